@@ -82,7 +82,7 @@ async function measure(log, state) {
     const begun = performance.now();
     const { data } = await platform.call(
       'GET',
-      `/v1/topics/orders/events/0/${offset}/fate?limit=${MATCHING}`,
+      `/v1/topics/orders/events/0/${offset}/deliveries?limit=${MATCHING}`,
     );
     if (request < 0) continue;
     durations.push(performance.now() - begun);
@@ -99,7 +99,7 @@ try {
   const empty = await measure('empty', 'skipped');
   say('Filling the attempt log');
   const { attempts, rows } = await seedAttempts(platform, uids, events);
-  const full = await measure(`${attempts} attempts in ${rows} rows`, 'delivered');
+  const full = await measure(`${attempts} attempts in ${rows} rows`, 'completed');
   say(`\n${formatTable([empty, full])}`);
 } finally {
   await platform.remove();

@@ -36,13 +36,17 @@ async function measure(kind, settings) {
   const [waits, reads] = [[], []];
   for (let offset = 0; offset < WARM_UP + events; offset += 1) {
     const [succeed] = await Promise.all([takers[kind](), post(`topics/${kind}/events`, {})]);
-    const path = `/v1/topics/${kind}/events/0/${offset}/fate`;
-    const waiting = platform.call('GET', `${path}?waitSeconds=20`);
+    const path = `/v1/topics/${kind}/events/0/${offset}/deliveries`;
+    const waiting = post(`topics/${kind}/waits`, {
+      waits: [{ id: `${kind}${offset}`, partition: 0, offset }],
+      waitSeconds: 20,
+    });
     await pause(50 + Math.random() * 50);
     const begun = performance.now();
     const [{ data }] = await Promise.all([waiting, succeed()]);
     const answered = performance.now();
-    if (data[0].state !== 'delivered') throw new Error(`Offset ${offset} is ${data[0].state}.`);
+    const [{ state }] = data[0].outcomes;
+    if (state !== 'completed') throw new Error(`Offset ${offset} is ${state}.`);
     await platform.call('GET', path);
     waits.push(answered - begun);
     reads.push(performance.now() - answered);

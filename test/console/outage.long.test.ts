@@ -80,29 +80,29 @@ const expectFigure = (place: Locator, value: number | string) =>
 const untilMissing = (count: number) => eventually(missing, (now) => now === count);
 
 /** Checks each page that counts the endpoint's events. All that are missing wait or are given up. */
-async function expectFigures(givenUp: number): Promise<void> {
-  const waiting = missing() - givenUp;
+async function expectFigures(dead: number): Promise<void> {
+  const waiting = missing() - dead;
   await expectFigure(stat(portal, 'Waiting'), waiting);
-  await expectFigure(stat(portal, 'Given up'), givenUp);
+  await expectFigure(stat(portal, 'Given up'), dead);
   if (waiting > 0) await expectText(portal, new RegExp(`^${waiting} events wait`));
-  if (givenUp > 0) await expectText(portal, new RegExp(`\\b${givenUp} events were given up`));
+  if (dead > 0) await expectText(portal, new RegExp(`\\b${dead} events were given up`));
   await follow('Endpoints');
   await expectFigure(cell(portal, 'Waiting'), waiting);
-  if (givenUp > 0) await expectText(portal, new RegExp(`^${givenUp} given up`));
+  if (dead > 0) await expectText(portal, new RegExp(`^${dead} given up`));
   await follow('Shop');
 
   await operator.goto('/console/subscriptions');
   await expectFigure(cell(operator, 'Undelivered'), waiting || '–');
-  if (givenUp > 0) await expectText(operator, new RegExp(`^${givenUp} dead letters`));
+  if (dead > 0) await expectText(operator, new RegExp(`^${dead} dead letters`));
   for (const path of ['', `subscriptions/${id}`]) {
     await operator.goto(`/console/${path}`);
     await expectFigure(stat(operator, 'Undelivered'), waiting);
-    await expectFigure(stat(operator, 'Dead letters'), givenUp);
+    await expectFigure(stat(operator, 'Dead letters'), dead);
   }
 }
 
 /** Opens all pages of the portal's list, and checks that each event is there once. */
-async function expectList(givenUp: number): Promise<void> {
+async function expectList(dead: number): Promise<void> {
   const more = portal.getByRole('button', { name: 'Show more' });
   await untilPasses(async () => {
     await more.evaluateAll((buttons) => buttons.forEach((button) => button.click()));
@@ -110,8 +110,8 @@ async function expectList(givenUp: number): Promise<void> {
     const count = (word: RegExp) => statuses.filter((status) => word.test(status)).length;
     expect([/Delivered/, /Waiting|Retrying/, /Given up/, /Unknown/].map(count)).toEqual([
       accepted.length,
-      missing() - givenUp,
-      givenUp,
+      missing() - dead,
+      dead,
       0,
     ]);
   });

@@ -286,7 +286,7 @@ describe('the portal, in a frame of another site', () => {
       (letters) => letters.data.length === 2,
     );
     await eventually(
-      () => millrace.must<{ data: unknown[] }>('GET', `${path}/waiting`),
+      () => millrace.must<{ data: unknown[] }>('GET', `${path}/deliveries?state=retrying`),
       (waiting) => waiting.data.length === 0,
     );
 

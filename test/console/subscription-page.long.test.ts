@@ -56,7 +56,7 @@ describe('subscription page: deliveries', () => {
     if (backoffSeconds.length === 0) await hook.waitForDeadLetters(4);
     else
       await eventually(
-        () => hook.waiting(),
+        () => hook.deliveries('state=retrying'),
         ({ data }) => data.filter(({ error }) => error).length === 4,
       );
     const open = (tab: string, allowErrors?: RegExp) =>

@@ -62,7 +62,7 @@ describe('the attempt log under kill -9', () => {
   const logged = (id: string, least: number): Promise<readonly number[]> =>
     eventually(
       async () =>
-        (await attemptsOf(client, id, 'limit=500&status=delivered')).map(({ offset }) => offset),
+        (await attemptsOf(client, id, 'limit=500&status=completed')).map(({ offset }) => offset),
       (offsets) => new Set(offsets).size >= least,
       120,
     );

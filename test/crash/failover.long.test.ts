@@ -123,7 +123,7 @@ describe('a failover that loses the last seconds', () => {
       receiver.respond(() => ({ status: 500 }));
       await publish('failed', TEN.slice(0, 3));
       await eventually(
-        () => list('subscriptions/failed/waiting'),
+        () => list('subscriptions/failed/deliveries?state=retrying'),
         ({ length }) => length === 3,
       );
       receiver.respond(() => ({ status: 200 }));

@@ -9,7 +9,7 @@ import { waitForAttempts } from '../support/attempts.js';
 import { uniqueName, type MillraceClient } from '../support/client.js';
 import { eventually } from '../support/eventually.js';
 import { expire } from '../support/expire.js';
-import { fateOf, reachesFate } from '../support/fate.js';
+import { fateOf, reachesFate, waitOnce } from '../support/fate.js';
 import { labels } from '../support/labelled-receiver.js';
 import { scrape } from '../support/metrics.js';
 import { notificationsAbout, notificationsTopicOf } from '../support/notifications.js';
@@ -57,10 +57,10 @@ describe('the attempt log', () => {
     await hook.operate('dead-letters/redrive');
     const attempts = await logged(hook.id, 4);
     expect(brief(attempts)).toEqual([
-      '0 #1 delivered 204',
-      '1 #1 delivered 200',
+      '0 #1 completed 204',
+      '1 #1 completed 200',
       '1 #1 failed 500',
-      '1 #2 dead-lettered 500',
+      '1 #2 dead 500',
     ]);
     const failure = {
       messageId: bad!.messageId,
@@ -80,21 +80,22 @@ describe('the attempt log', () => {
     const hook = await subscribe(topic, { headers }, { tenant: 'acme', filter });
     const key = await millrace().createKey({ scopes: ['manage'], tenant: 'acme' });
     const paid = await millrace().publish(topic, 'a1', { id: 'a1', type: 'paid', tenant: 'acme' });
-    await millrace().publish(topic, 'b1', { type: 'sent', tenant: 'acme' });
-    const names = { type: 'paid', eventId: 'a1', messageId: paid.messageId };
-    expect(await logged(hook.id, 1, 'eventId=a1')).toMatchObject([names]);
-    const read = (offset: number) =>
-      millrace().call('GET', `${hook.path}/deliveries/0/${offset}`, { key });
+    const unwanted = await millrace().publish(topic, 'b1', { type: 'sent', tenant: 'acme' });
+    const names = { type: 'paid', eventId: 'a1' };
+    expect(await logged(hook.id, 1, 'eventId=a1')).toMatchObject([
+      { ...names, messageId: paid.messageId },
+    ]);
+    const read = (id: string) => millrace().call('GET', `${hook.path}/deliveries/${id}`, { key });
     const { body } = await eventually(
-      () => read(0),
+      () => read(paid.messageId),
       (response) => response.body['request'] !== null,
     );
     const [sent] = hook.attemptsOf('a1');
     expect(body).toMatchObject({
       ...names,
-      expired: false,
+      id: paid.messageId,
       event: { id: 'a1', data: 'a1' },
-      attempts: [{ status: 'delivered' }],
+      attempts: 1,
       request: {
         rebuilt: true,
         body: sent!.body.toString(),
@@ -105,13 +106,13 @@ describe('the attempt log', () => {
         ]),
       },
     });
-    expect((await read(1)).body['code']).toBe('DELIVERIES.NOT_FOUND');
+    expect((await read(unwanted.messageId)).body['code']).toBe('DELIVERIES.NOT_FOUND');
     await expire(topic, 2);
     const gone = await eventually(
-      () => read(0),
-      (response) => response.body['expired'] === true,
+      () => read(paid.messageId),
+      (response) => response.body['event'] === null,
     );
-    expect(gone.body).toMatchObject({ ...names, event: null, request: null, attempts: [names] });
+    expect(gone.body).toMatchObject({ ...names, state: 'completed', request: null, attempts: 1 });
   }
 
   async function ofProbe(topic: string): Promise<void> {
@@ -120,7 +121,7 @@ describe('the attempt log', () => {
     await publishLabels(millrace(), topic, ...Array.from('abcdefghijklmnop', (key) => `${key}1`));
     await hook.shows(({ partitions }) => partitions[0]?.behind?.reason === 'breaker');
     hook.respond(() => ({ status: 200 }));
-    const delivered = await logged(hook.id, 16, 'status=delivered');
+    const delivered = await logged(hook.id, 16, 'status=completed');
     expect(delivered.filter(({ trigger }) => trigger === 'probe')).toHaveLength(1);
   }
 
@@ -140,9 +141,9 @@ describe('the attempt log', () => {
       '2 c1',
     ]);
     expect(brief(attempts)).toEqual([
-      '0 #1 delivered 200',
+      '0 #1 completed 200',
       '1 #1 failed 200',
-      '2 #1 delivered 200',
+      '2 #1 completed 200',
     ]);
   }
 
@@ -166,8 +167,8 @@ describe('the attempt log', () => {
           '0 #1 failed QUEUES.RETURNED',
           '0 #1 released',
           '0 #2 failed QUEUES.LEASE_EXPIRED',
-          '0 #3 delivered',
-          '1 #1 dead-lettered QUEUES.REJECTED',
+          '0 #3 completed',
+          '1 #1 dead QUEUES.REJECTED',
         ]);
       },
     );
@@ -179,7 +180,7 @@ describe('the attempt log', () => {
     await withSubscription({ topic, kind: 'batch', batch, filter }, async (id) => {
       await publishLabels(millrace(), topic, ...labels('k', 3));
       const file = expect.stringMatching(/^s3:\/\/lake\/./);
-      expect(await logged(id, 2, 'status=delivered')).toMatchObject(
+      expect(await logged(id, 2, 'status=completed')).toMatchObject(
         [0, 2].map((offset) => ({ offset, file })),
       );
     }).finally(() => s3.stop());
@@ -195,7 +196,7 @@ describe('the attempt log', () => {
     await untilPasses(async () =>
       expect(
         await Promise.all(
-          hooks.map(({ path }) => millrace().must('GET', `${path}/deliveries/0/0`)),
+          hooks.map(async (hook) => millrace().must('GET', await hook.deliveryPath(0))),
         ),
       ).toMatchObject([{ event: { data } }, { event: { data_base64: value.toString('base64') } }]),
     );
@@ -211,14 +212,14 @@ describe('the attempt log', () => {
   });
 });
 
-const success = { state: 'delivered', deliveredAt: expect.any(String) };
+const success = { state: 'completed', deliveredAt: expect.any(String) };
 
 /** What proves a delivery for each kind. */
 const evidence: Readonly<Record<SubscriptionKind, object>> = {
-  stream: { state: 'committed' },
+  stream: { state: 'completed' },
   queue: success,
   webhook: success,
-  batch: { state: 'written', file: { url: expect.stringContaining('s3://lake/') } },
+  batch: { state: 'completed', file: { url: expect.stringContaining('s3://lake/') } },
 };
 
 // `activity` joins the attempt log with the replies of all four modules that deliver.
@@ -247,8 +248,8 @@ describe("an event's fate", () => {
     }
     const [first] = await publishLabels(millrace(), topic, 'k1');
     const waited = eventually(
-      () => fateOf(millrace(), first!, '?waitSeconds=20'),
-      (fate) => fate.finished === true,
+      () => waitOnce(millrace(), first!, 20),
+      (answer) => answer?.finished === true,
     );
     await inEachKind(async ({ id, kind, path, step, taken, isPaused }) => {
       await eventually(
@@ -259,12 +260,12 @@ describe("an event's fate", () => {
       await millrace().must('POST', `${path}/pause`);
       await eventually(isPaused, Boolean);
     });
-    const { data, totals } = await waited;
-    expect(data.map(({ state }) => state)).toEqual([
-      'written',
-      'delivered',
-      'committed',
-      'delivered',
+    const { totals } = await fateOf(millrace(), first!);
+    expect((await waited)!.outcomes.map(({ state }) => state)).toEqual([
+      'completed',
+      'completed',
+      'completed',
+      'completed',
     ]);
     expect(totals).toMatchObject({
       subscriptions: 4,
@@ -273,7 +274,7 @@ describe("an event's fate", () => {
 
     const [second] = await publishLabels(millrace(), topic, 'k2');
     await inEachKind(async ({ id, kind, path }) => {
-      await reachesFate(millrace(), second!, id, { state: 'pending', next: { step: 'resume' } });
+      await reachesFate(millrace(), second!, id, { state: 'waiting', next: { step: 'resume' } });
       await finished(
         millrace(),
         await millrace().call('POST', `${path}/seek`, { json: { to: 'latest' } }),

@@ -60,7 +60,7 @@ describe('the client', () => {
     ]);
     const moved = await eventually(
       () => publisher!.waitFor(bad!, only),
-      ({ outcomes }) => outcomes[0]!.state === 'dead-letter-removed',
+      ({ outcomes }) => outcomes[0]!.reason === 'removed',
     );
     expect(moved.error).toMatchObject({ message: 'It is bad.' });
     const hidden = { result: undefined, error: { message: expect.stringContaining('consume') } };

@@ -474,12 +474,14 @@ sources:
     expect(count).toContain('Dead letters: 1.');
     expect(await must(`${next!.trim()} --wait`)).toBe('Delivered 1 of 1.\n');
     await eventually(
-      () => must(`deliveries list ${hook.id} --event-id a1 --limit 1`),
-      (text) => /^AT [^\n]+\n[^\n]+ told +a1 +0 +0 +delivered +200\n$/.test(text),
+      () => must(`deliveries attempts ${hook.id} --event-id a1 --limit 1`),
+      (text) => /^AT [^\n]+\n[^\n]+ told +a1 +msg_\w+ +completed +200\n$/.test(text),
     );
-    expect((await start(`deliveries list ${hook.id}`).ended).stderr).toContain('may be missing');
+    expect((await start(`deliveries attempts ${hook.id}`).ended).stderr).toContain(
+      'may be missing',
+    );
     await eventually(
-      () => must(`deliveries show ${hook.id} 0 0`),
+      () => must(`deliveries show ${hook.id} a1 --source /tests`),
       (text) => /answered 500[^]+webhook-signature: \[hidden\][^]+"data":"a1"/.test(text),
     );
   });
@@ -490,7 +492,7 @@ sources:
     hook.respond(() => ({ status: 500 }));
     await publishLabels(millrace(), topic, 'a1');
     await eventually(
-      () => must(`subscriptions waiting ${hook.id}`),
+      () => must(`deliveries list ${hook.id} --state retrying`),
       (text) => text.includes('answered 500'),
     );
     expect(await must(`subscriptions show ${hook.id}`)).toContain('[3600]');

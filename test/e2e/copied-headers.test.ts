@@ -87,9 +87,11 @@ describe('a topic that ignores CloudEvents headers', () => {
     expect(new Set(ids).size).toBe(3);
     expect((await browse(topic)).map(({ messageId }) => messageId)).toEqual(ids);
     expect(await list(`/v1/events?topic=${topic}&exact=${ids[1]}`)).toMatchObject([{ offset: 1 }]);
-    expect(await millrace().must('GET', `/v1/topics/${topic}/events/0/1/fate`)).toMatchObject({
-      messageId: ids[1],
-    });
+    expect(await millrace().must('GET', `/v1/topics/${topic}/events/0/1/deliveries`)).toMatchObject(
+      {
+        messageId: ids[1],
+      },
+    );
 
     expect((await new QueueWorker(millrace(), ofTenant).receive()).messages).toEqual([]);
     const key = await millrace().createKey({

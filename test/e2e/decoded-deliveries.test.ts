@@ -147,7 +147,7 @@ describe('a topic that decodes', () => {
       { data: order(1) },
     ]);
     const { body } = await eventually(
-      () => millrace().call('GET', `${hook.path}/deliveries/0/1`),
+      async () => millrace().call('GET', await hook.deliveryPath(1)),
       ({ status }) => status === 200,
     );
     expect(JSON.stringify(body['request'])).toContain('order-20');

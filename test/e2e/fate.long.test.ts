@@ -5,7 +5,7 @@ import type { ModuleName } from '#kafka/contracts/module-names.js';
 import { MillraceClient, uniqueName } from '../support/client.js';
 import { eventually } from '../support/eventually.js';
 import { expire } from '../support/expire.js';
-import { fateOf, reachesFate } from '../support/fate.js';
+import { fateOf, reachesFate, waitOnce } from '../support/fate.js';
 import { startInstallation } from '../support/installation.js';
 import { failing, labels, latch } from '../support/labelled-receiver.js';
 import { S3StandIn } from '../support/s3-stand-in.js';
@@ -47,8 +47,11 @@ describe("the states of an event's fate", () => {
       state: 'retrying',
       attempts: [{ responseStatus: 500, error: { answer: 'out of stock' } }],
     });
-    expect(next).toEqual({ step: 'attempt', at: (await hook.waiting()).data[0]!.nextAttemptAt });
-    await reaches(1, hook.id, { state: 'parked', waitsForOffset: 0 });
+    expect(next).toEqual({
+      step: 'attempt',
+      at: (await hook.deliveries('state=retrying')).data[0]!.nextAttemptAt,
+    });
+    await reaches(1, hook.id, { state: 'waiting', reason: 'ordering', waitsForOffset: 0 });
   });
 
   it('names a dead letter, also after a replay, and takes its deletion for no delivery', async () => {
@@ -58,18 +61,19 @@ describe("the states of an event's fate", () => {
     const dead = await hook.waitForDeadLetters(2);
     const [first, second] = [0, 1].map((at) => dead.find(({ offset }) => offset === at)!.id);
     await reaches(0, hook.id, {
-      state: 'dead-letter',
+      state: 'dead',
       deadLetterId: first,
-      next: { step: 'redrive' },
+      next: { step: 'retry' },
     });
     await millrace.must('DELETE', `${hook.path}/dead-letters/${first}`);
     await reaches(0, hook.id, {
-      state: 'dead-letter-removed',
-      attempts: [{ status: 'dead-lettered' }],
+      state: 'dead',
+      reason: 'removed',
+      attempts: [{ status: 'dead' }],
     });
     hook.respond(failing());
     await post(`${hook.path}/seek`, { to: { offsets: { 0: 1 } } });
-    expect((await reaches(1, hook.id, { state: 'delivered' })).deadLetterId).toBe(second);
+    expect((await reaches(1, hook.id, { state: 'completed' })).deadLetterId).toBe(second);
   });
 
   it('takes an expired dead letter for no delivery, and the audit log has the expiry', async () => {
@@ -80,7 +84,7 @@ describe("the states of an event's fate", () => {
     for (const each of [hook, keeping]) await each.waitForDeadLetters(1);
     const json = { deadLetterRetentionSeconds: 1 };
     await millrace.must('PATCH', hook.path, { json });
-    await reaches(0, hook.id, { state: 'dead-letter-removed' });
+    await reaches(0, hook.id, { state: 'dead', reason: 'removed' });
     const { data } = await eventually(
       () =>
         millrace.must<{ data: AuditEntry[] }>(
@@ -100,14 +104,11 @@ describe("the states of an event's fate", () => {
     const worker = new QueueWorker(millrace, await millrace.createQueue(topic));
     const [first, second] = await publish('a1', 'b1');
     await worker.settle('ack', (await worker.lease(2)).slice(1));
-    expect((await fateOf(millrace, second!)).data).toMatchObject([{ state: 'delivered' }]);
-    expect((await fateOf(millrace, first!, '?waitSeconds=0')).finished).toBe(false);
-    const [waited] = await Promise.all([
-      fateOf(millrace, first!, '?waitSeconds=20'),
-      worker.post('purge'),
-    ]);
-    expect(waited).toMatchObject({ finished: true, data: [{ state: 'skipped' }] });
-    expect((await fateOf(millrace, second!)).data).toMatchObject([{ state: 'delivered' }]);
+    expect((await fateOf(millrace, second!)).data).toMatchObject([{ state: 'completed' }]);
+    expect((await waitOnce(millrace, first!, 0))!.finished).toBe(false);
+    const [waited] = await Promise.all([waitOnce(millrace, first!, 20), worker.post('purge')]);
+    expect(waited).toMatchObject({ finished: true, outcomes: [{ state: 'skipped' }] });
+    expect((await fateOf(millrace, second!)).data).toMatchObject([{ state: 'completed' }]);
   });
 
   it('waits only for the named webhook, and not for its earlier request', async () => {
@@ -119,12 +120,11 @@ describe("the states of an event's fate", () => {
       return { status: 200 };
     });
     const [first, second] = await publish('a1', 'b1');
-    const query = `?subscription=${hook.id}&waitSeconds=`;
-    expect(await fateOf(millrace, second!, `${query}20`)).toMatchObject({
+    expect(await waitOnce(millrace, second!, 20, [hook.id])).toMatchObject({
       finished: true,
-      data: [{ state: 'delivered' }],
+      outcomes: [{ state: 'completed' }],
     });
-    expect((await fateOf(millrace, first!, `${query}0`)).finished).toBe(false);
+    expect((await waitOnce(millrace, first!, 0, [hook.id]))!.finished).toBe(false);
     open();
   });
 
@@ -132,7 +132,7 @@ describe("the states of an event's fate", () => {
     const hook = await subscribe(topic, { retry, concurrency: 1 });
     hook.respond(() => ({ status: 500 }));
     await publish(...labels('k', 40));
-    const { next } = await reaches(30, hook.id, { heldBy: 'breaker' });
+    const { next } = await reaches(30, hook.id, { reason: 'breaker' });
     expect(next).toEqual({ step: 'probe', at: null });
   });
 
@@ -140,12 +140,13 @@ describe("the states of an event's fate", () => {
     const filtered = await subscribe(topic, {}, { filter: { not: { exact: { id: 'k2' } } } });
     await publish('k1', 'k2', 'k3');
     const late = await subscribe(topic);
-    for (const offset of [0, 2]) await reaches(offset, filtered.id, { state: 'delivered' });
-    for (const { id } of [filtered, late]) await reaches(1, id, { state: 'not-matched' });
+    for (const offset of [0, 2]) await reaches(offset, filtered.id, { state: 'completed' });
+    for (const { id } of [filtered, late])
+      await reaches(1, id, { state: 'skipped', reason: 'not-matched' });
     await filtered.operate('resend', { events: [{ partition: 0, offset: 1 }] });
     await post(`${late.path}/seek`, { to: 'earliest' });
-    await reaches(1, filtered.id, { state: 'delivered', match: { result: 'filtered' } });
-    const { match } = await reaches(1, late.id, { state: 'delivered' });
+    await reaches(1, filtered.id, { state: 'completed', match: { result: 'filtered' } });
+    const { match } = await reaches(1, late.id, { state: 'completed' });
     expect(match).toMatchObject({ result: 'before-start', startOffset: 3 });
   });
 
@@ -155,7 +156,7 @@ describe("the states of an event's fate", () => {
     await publish('k1');
     const messages = await worker.lease(1);
     await reaches(0, worker.id, {
-      state: 'leased',
+      state: 'running',
       next: { step: 'lease-end', at: expect.any(String) },
     });
     await worker.settle('nack', messages, { delaySeconds: 600, reason: 'The bank is closed.' });
@@ -173,8 +174,8 @@ describe("the states of an event's fate", () => {
     await publish('k1', 'k2');
     await expire(topic, 1);
     await millrace.must('GET', `/v1/streams/${stream}/events?waitSeconds=20`);
-    expect(await reaches(0, stream, { state: 'gap' })).toMatchObject({
-      gapReason: 'expired',
+    expect(await reaches(0, stream, { state: 'expired' })).toMatchObject({
+      reason: null,
       match: { result: 'unknown' },
     });
   });
@@ -189,9 +190,9 @@ describe("the states of an event's fate", () => {
     try {
       const { uid } = await post('/v1/subscriptions', { id, topic, kind: 'batch', batch });
       await publish('k1');
-      await reaches(0, id, { state: 'pending', next: { step: 'file', at: expect.any(String) } });
+      await reaches(0, id, { state: 'waiting', next: { step: 'file', at: expect.any(String) } });
       await post(`/v1/subscriptions/${id}/flush`);
-      await reaches(0, id, { state: 'written', deliveredAt: expect.any(String) });
+      await reaches(0, id, { state: 'completed', deliveredAt: expect.any(String) });
       await withDatabase('batches', (database) =>
         database.query(
           `INSERT INTO batches.gaps (subscription_uid, topic, partition, topic_id, reason, from_offset, to_offset)
@@ -200,7 +201,7 @@ describe("the states of an event's fate", () => {
           [uid, topic],
         ),
       );
-      await reaches(0, id, { state: 'passed', attempts: [] });
+      await reaches(0, id, { state: 'unknown', reason: 'not-recorded', attempts: [] });
     } finally {
       await s3.stop();
     }
@@ -214,9 +215,13 @@ describe("the states of an event's fate", () => {
       await database.query('BEGIN; LOCK TABLE streams.positions');
       const { data } = await eventually(
         () => fateOf(millrace, event!),
-        (fate) => fate.data[0]?.state === 'pending',
+        (fate) => fate.data[0]?.state === 'waiting',
       );
-      expect(data[1]).toMatchObject({ match: { result: 'matched' }, state: 'unavailable' });
+      expect(data[1]).toMatchObject({
+        match: { result: 'matched' },
+        state: 'unknown',
+        reason: 'unavailable',
+      });
     });
   });
 });

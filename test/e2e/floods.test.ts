@@ -11,7 +11,7 @@ describe('an event that waits in a flood', () => {
     const client = millrace().library();
     const publish = (key: string) => client.publish(topic, { data: 'a1', key });
     const stateAt = async (offset: number) => {
-      const path = `/v1/topics/${topic}/events/0/${offset}/fate`;
+      const path = `/v1/topics/${topic}/events/0/${offset}/deliveries`;
       return (await millrace().must<{ data: { state: string }[] }>('GET', path)).data[0]!.state;
     };
     const reaches = (offset: number, wanted: string) =>
@@ -25,11 +25,15 @@ describe('an event that waits in a flood', () => {
     const receipts = leased.map(({ receipt }) => receipt);
     await millrace().must('POST', `/v1/queues/${id}/ack`, { json: { receipts } });
 
-    await reaches(300, 'delivered');
-    expect(await Promise.all([1, 299, 301].map(stateAt))).toEqual(['due', 'pending', 'pending']);
+    await reaches(300, 'completed');
+    expect(await Promise.all([1, 299, 301].map(stateAt))).toEqual([
+      'waiting',
+      'waiting',
+      'waiting',
+    ]);
 
     await millrace().must('POST', `/v1/queues/${id}/purge`);
-    await reaches(301, 'passed');
-    expect(await Promise.all([0, 302].map(stateAt))).toEqual(['delivered', 'delivered']);
+    await reaches(301, 'unknown');
+    expect(await Promise.all([0, 302].map(stateAt))).toEqual(['completed', 'completed']);
   });
 });

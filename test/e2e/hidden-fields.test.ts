@@ -123,7 +123,7 @@ describe("a topic's hidden fields", () => {
     for (const client of [customer, millrace()]) {
       const fate = await client.must(
         'GET',
-        `${path}/events/0/0/fate?subscription=${target.stream}`,
+        `${path}/events/0/0/deliveries?subscription=${target.stream}`,
       );
       expect(fate).toMatchObject({ data: [{ match: { result: 'matched' } }] });
     }
@@ -245,7 +245,8 @@ describe("a topic's hidden fields", () => {
         'GET /v1/schedules/{id}',
         'GET /v1/portal/event-types/{type}',
         'GET /v1/portal/endpoints/{id}/deliveries/{deliveryId}',
-        'GET /v1/subscriptions/{id}/deliveries/{partition}/{offset}',
+        'GET /v1/subscriptions/{id}/deliveries',
+        'GET /v1/subscriptions/{id}/deliveries/{deliveryId}',
         'GET /v1/subscriptions/{id}/dead-letters/{deadLetterId}',
         'GET /v1/queues/{id}/peek',
         'GET /v1/queues/{id}/messages',

@@ -23,8 +23,11 @@ const statsWith = (id: string, waiting: number) =>
   );
 
 async function heldBy(topic: string, offset: number) {
-  const path = `/v1/topics/${topic}/events/0/${offset}/fate`;
-  return (await millrace().must<{ data: { heldBy?: string }[] }>('GET', path)).data[0]!.heldBy;
+  const path = `/v1/topics/${topic}/events/0/${offset}/deliveries`;
+  return (
+    (await millrace().must<{ data: { reason: string | null }[] }>('GET', path)).data[0]!.reason ??
+    undefined
+  );
 }
 
 describe('events that wait for a limit', () => {

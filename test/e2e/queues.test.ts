@@ -103,7 +103,7 @@ describe('a queue', () => {
       [`${path}/attempts`]: { data: attempts.toReversed() },
       [`${path}/dead-letters`]: { data: [letter] },
       [`${path}/dead-letters/${letter!.id}`]: last,
-      [`/v1/topics/${topic}/events/0/0/fate`]: { data: [{ attempts }] },
+      [`/v1/topics/${topic}/events/0/0/deliveries`]: { data: [{ attempts }] },
     })) {
       expect(await millrace().must('GET', route)).toMatchObject(shown);
       const text = JSON.stringify(await customer.must('GET', route));
@@ -161,7 +161,7 @@ describe('a queue', () => {
       await millrace().must('POST', `/v1/queues/${worker.id}/${verb}`, { headers, body });
       for (const path of [
         `/v1/queues/${worker.id}/messages/k1?partition=0&offset=0`,
-        `/v1/topics/${topic}/events/0/0/fate`,
+        `/v1/topics/${topic}/events/0/0/deliveries`,
       ])
         expect(await millrace().text(path)).toContain(member);
     }
@@ -221,7 +221,9 @@ describe('a debounced queue', () => {
     expect((await worker.receive()).messages).toEqual([]);
     expect(await millrace().library().waitFor(first!)).toMatchObject({
       handled: false,
-      outcomes: [{ state: 'superseded', supersededByOffset: 1, deliveredAt: null }],
+      outcomes: [
+        { state: 'skipped', reason: 'superseded', supersededByOffset: 1, deliveredAt: null },
+      ],
     });
     await reachesFate(millrace(), last!, id, { state: 'delayed' });
     await manage(worker, 'retry-now', { messageIds: [last!.messageId] });
@@ -278,11 +280,11 @@ describe('a queue with a dead-letter topic', () => {
       () =>
         millrace().must<{ data: { state: string }[] }>(
           'GET',
-          `/v1/topics/${topic}/events/0/0/fate`,
+          `/v1/topics/${topic}/events/0/0/deliveries`,
         ),
-      ({ data }) => !['unavailable', 'pending'].includes(data[0]!.state),
+      ({ data }) => !['unknown', 'waiting'].includes(data[0]!.state),
     );
-    expect(fate.data).toMatchObject([{ state: 'dead-letter-removed', deliveredAt: null }]);
+    expect(fate.data).toMatchObject([{ state: 'dead', reason: 'removed', deliveredAt: null }]);
   });
 
   it('keeps a letter that the topic refuses, says why, and moves it later', async () => {

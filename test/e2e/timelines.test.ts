@@ -63,9 +63,7 @@ describe('a timeline', () => {
       expect((await client.timeline(paid, { view: 'failed' })).events).toMatchObject([
         {
           publishedBy: 'billing',
-          deliveries: [
-            { error: { message: 'No carrier.' }, attempts: [{ status: 'dead-lettered' }] },
-          ],
+          deliveries: [{ error: { message: 'No carrier.' }, attempts: [{ status: 'dead' }] }],
         },
       ]),
     );
@@ -75,7 +73,7 @@ describe('a timeline', () => {
     });
     expect(await client.timeline(placed)).toMatchObject({
       ended: true,
-      totals: { events: 2, failed: 1 },
+      totals: { events: 2, dead: 1 },
     });
     await expect(client.waitForTimeline(placed, { until: 'sent', ...AT_ONCE })).rejects.toThrow(
       '`until`',
@@ -115,7 +113,7 @@ describe('a timeline', () => {
       await worker.settle('reject', await worker.lease(1));
       expect(await client.timeline(job)).toMatchObject({
         ended: false,
-        totals: { failed: 1, running: 1 },
+        totals: { dead: 1 },
       });
       await millrace().createTopic({}, second);
       expect((await client.waitForTimeline(job)).events).toMatchObject([
@@ -141,13 +139,22 @@ describe('a timeline', () => {
     await untilPasses(async () =>
       expect(await client.timeline(job)).toMatchObject({
         ended: false,
-        events: [{ state: 'running', deliveries: [{ state: 'superseded', finished: false }] }],
+        events: [
+          {
+            state: 'running',
+            deliveries: [{ state: 'skipped', reason: 'superseded', finished: false }],
+          },
+        ],
       }),
     );
     await worker.settle('reject', leased, { reason: 'No stock.' });
     expect(await client.waitForTimeline(job)).toMatchObject({
-      totals: { events: 1, failed: 1 },
-      events: [{ deliveries: [{ state: 'superseded', error: { message: 'No stock.' } }] }],
+      totals: { events: 1, dead: 1 },
+      events: [
+        {
+          deliveries: [{ state: 'skipped', reason: 'superseded', error: { message: 'No stock.' } }],
+        },
+      ],
     });
   });
 
@@ -158,7 +165,7 @@ describe('a timeline', () => {
       await client.publish(first, event('job', undefined, { data, uniqueKey: 'u' }));
     await millrace().must('GET', `${worker.path}/stats`);
     await worker.settle('reject', await worker.lease(1));
-    expect((await client.waitForTimeline(id)).totals).toMatchObject({ events: 2, failed: 1 });
+    expect((await client.waitForTimeline(id)).totals).toMatchObject({ events: 2, dead: 1 });
   });
 
   it('is found by a replacing reminder in its middle', async () => {
@@ -227,9 +234,9 @@ describe('a timeline', () => {
       await millrace().must('POST', `/v1/subscriptions/${lake}/flush`);
       const { deliveries } = (await client.waitForTimeline(placed)).events[0]!;
       expect(deliveries.map(({ state }) => state).sort()).toEqual([
-        'committed',
-        'delivered',
-        'written',
+        'completed',
+        'completed',
+        'completed',
       ]);
     } finally {
       answer.open();
@@ -246,7 +253,7 @@ describe('a timeline', () => {
     await client.publish(first, event('placed', undefined, { id: 'a' }));
     expect(await client.timeline(id)).toMatchObject({
       ended: false,
-      events: [{ copies: 2, state: 'running' }],
+      events: [{ copies: 2, state: 'waiting' }],
     });
   });
 
@@ -300,7 +307,7 @@ describe('a timeline', () => {
       ]),
     );
     const { events, totals } = await client.timeline(id);
-    expect(totals).toEqual({ events: 901, failed: 0, running: 450, scheduled: 450 });
+    expect(totals).toMatchObject({ events: 901, completed: 1, waiting: 450, delayed: 450 });
     expect([events.length, new Set(events.map(({ messageId }) => messageId)).size]).toEqual([
       901, 901,
     ]);

@@ -74,7 +74,7 @@ describe('topics', () => {
       ['POST', '/v1/sources', { json: { topic: name, provider: 'github', secrets: [] } }],
       ['POST', '/v1/subscriptions', { json: endpoint }],
       ['GET', `${path}/events`],
-      ['GET', `${path}/events/0/0/fate`],
+      ['GET', `${path}/events/0/0/deliveries`],
       ['POST', '/v1/batch-jobs', { json: { topic: name } }],
     ];
 

@@ -78,10 +78,10 @@ describe('a transform', () => {
     const [dead] = await cut.waitForDeadLetters(1);
     expect(JSON.stringify(dead)).toContain('TRANSFORM.FAILED');
     await untilShaped(`${cut.path}/dead-letters/${dead!.id}`, { event: MARK });
-    await untilShaped(`${cut.path}/deliveries/0/0`, {
+    await untilShaped(await cut.deliveryPath(0), {
       request: { body: expect.stringContaining(CUT) },
     });
-    await untilShaped(`${cut.path}/deliveries/0/1`, { request: null, event: MARK });
+    await untilShaped(await cut.deliveryPath(1), { request: null, event: MARK });
     for (const { id } of [cut, batched, chat]) await untilFailing(id);
     expect(await cut.stats()).not.toHaveProperty('undecodable');
 

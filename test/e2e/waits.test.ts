@@ -1,4 +1,3 @@
-import { fateOf } from '../support/fate.js';
 import { useMillrace } from '../support/use-millrace.js';
 
 const millrace = useMillrace();
@@ -67,11 +66,11 @@ describe('waiting for a result', () => {
         waits.push(client.waitFor(await publish(letter)));
         await millrace().must('GET', `/v1/queues/${topic}/stats`);
       }
-      await expect(client.waitFor(first, AT_ONCE)).rejects.toThrow(/it is (due|pending)/);
+      await expect(client.waitFor(first, AT_ONCE)).rejects.toThrow('it is waiting');
       for (const finished of [...(await working(waits)), await client.waitFor(first)])
         expect(finished).toMatchObject({ handled: true, result: 'd'.repeat(bytes) });
 
-      expect((await publisher.library().waitFor(first)).outcomes[0]!.state).toBe('superseded');
+      expect((await publisher.library().waitFor(first)).outcomes[0]!.reason).toBe('superseded');
       expect(await client.job(topic, 'a')).not.toHaveProperty('result');
       const [next] = await working([client.waitFor(await publish('e'))]);
       expect(next!.result).toBe('e'.repeat(bytes));
@@ -109,7 +108,7 @@ describe('waiting for a result', () => {
     const jobs = await Promise.all(keys.map((key) => client.publish(topic, { key, data: key })));
     const ends = await working([jobs[0]!, jobs.at(-1)!].map((job) => client.waitFor(job)));
     expect(ends).toMatchObject([{ result: 'loud' }, { result: 'quiet' }]);
-    await expect(client.waitFor(jobs.at(-2)!, AT_ONCE)).rejects.toThrow('it is pending');
+    await expect(client.waitFor(jobs.at(-2)!, AT_ONCE)).rejects.toThrow('it is waiting');
     await client.subscriptions.delete(topic);
   });
 
@@ -132,17 +131,37 @@ describe('waiting for a result', () => {
     expect(await working(waits)).toMatchObject([{ result: 7 }, notFound, notFound]);
   });
 
+  it("lets a worker's key wait only for the jobs of its own queue", async () => {
+    const { client, topic, working } = await setUp();
+    const picky = await millrace().createQueue(topic, { filter: { exact: { type: 'other' } } });
+    const stream = await millrace().createStream(topic);
+    const hidden = await millrace().createQueue(topic);
+    const rights = { scopes: ['consume'], subscriptions: [topic, picky, stream] };
+    const worker = millrace()
+      .as(await millrace().createKey(rights))
+      .library();
+    const job = await client.publish(topic, { data: 7 });
+    const wait = (id?: string, event = job) =>
+      worker.waitFor(event, { subscriptions: id ? [id] : undefined });
+    expect(await working([wait(topic)])).toMatchObject([{ handled: true, result: 7 }]);
+    const foreign = await client.publish(await millrace().createTopic(), { data: 8 });
+    const refused = [wait(), wait(picky), wait(stream), wait(hidden), wait(topic, foreign)];
+    expect(await Promise.all(refused.map((each) => each.catch(({ code }) => code)))).toEqual([
+      'AUTH.SCOPE_MISSING',
+      'EVENTS.NOT_FOUND',
+      'SUBSCRIPTIONS.NOT_FOUND',
+      'AUTH.SUBSCRIPTION_FORBIDDEN',
+      'SUBSCRIPTIONS.NOT_FOUND',
+    ]);
+  });
+
   it('leaves out a stream that only browsers watch, unless it is named', async () => {
     const { client, topic, working } = await setUp();
     const stream = await millrace().createStream(topic);
     await millrace().must('POST', `/v1/streams/${stream}/tokens`, { json: {} });
     const job = await client.publish(topic, { data: 7 });
-    const outcomes = [{ state: 'delivered' }];
+    const outcomes = [{ state: 'completed' }];
     expect(await working([client.waitFor(job)])).toMatchObject([{ handled: true, outcomes }]);
-    expect(await fateOf(millrace(), job, '?waitSeconds=20')).toMatchObject({
-      finished: true,
-      data: outcomes,
-    });
     await expect(client.waitFor(job, { ...AT_ONCE, subscriptions: [stream] })).rejects.toThrow(
       'no-reader',
     );
@@ -156,7 +175,7 @@ describe('waiting for a result', () => {
     const job = await client.publish(topic, {});
     const options = { subscriptions: [topic], timeoutSeconds: Infinity };
     const waited = client.waitFor(job, options).catch((error) => error);
-    await expect(client.waitFor(job, AT_ONCE)).rejects.toThrow('pending');
+    await expect(client.waitFor(job, AT_ONCE)).rejects.toThrow('waiting');
     await millrace().must(method, `/v1/${path.replace('{id}', topic)}`);
     expect(await waited).toMatchObject(end);
   });

@@ -243,7 +243,7 @@ describe('a webhook with batches', () => {
     hook.receiver.respond(() => ({ status: 200, body: ' '.repeat(65_537) }));
     const published = await publishLabels(millrace(), topic, ...labels('a', 3));
     const { data } = await eventually(
-      () => hook.waiting(),
+      () => hook.deliveries('state=retrying'),
       (page) => page.data.length === 3,
     );
     expect(data[0]).toMatchObject({
@@ -448,7 +448,7 @@ describe('a key that is not text', () => {
     expect(await find('key=')).toEqual([{ keyBase64: '' }]);
     for (const query of ['keyBase64=*', 'key=k&keyBase64=aw=='])
       await expect(find(query)).rejects.toThrow('REQUEST.INVALID');
-    expect(await millrace().must('GET', `${events}/0/0/fate`)).toMatchObject(deleted);
+    expect(await millrace().must('GET', `${events}/0/0/deliveries`)).toMatchObject(deleted);
   });
 
   it('stays when the client publishes its event again', async () => {

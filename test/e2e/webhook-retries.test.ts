@@ -171,7 +171,10 @@ describe('a webhook whose receiver rejects everything', () => {
       // With the next probe, the one before has failed. Only the 20 failures before count.
       await broken.receiver.received(before + 2);
       const attemptsUsed = async () =>
-        (await broken.waiting('?limit=100')).data.reduce((sum, { attempts }) => sum + attempts, 0);
+        (await broken.deliveries('limit=100')).data.reduce(
+          (sum, { state, attempts }) => sum + attempts! - Number(state === 'running'),
+          0,
+        );
       await eventually(attemptsUsed, (used) => used >= 20);
       expect(await attemptsUsed()).toBe(20);
       gate.open();
@@ -267,62 +270,22 @@ const refusesA: LabelScript = (label) =>
 describe('the undelivered events of a webhook', () => {
   const subscribe = webhooksOf(millrace);
 
-  it('are listed with the last error, the next attempt, and the event that they wait for', async () => {
-    const topic = await millrace().createTopic({ partitions: 1 });
-    const subscription = await subscribe(topic, { ordering: 'key', retry: LATER });
-    subscription.respond(refusesA);
-    const before = Date.now();
-    const published = await publishLabels(millrace(), topic, 'a1', 'b1', 'a2');
-    await subscription.shows(
-      ({ pending, partitions }) => pending.parked === 1 && partitions[0]!.lag === 0,
-    );
-    const { data, nextCursor, partitions } = await subscription.waiting();
-    const event = { topic, partition: 0, key: 'a', source: '/tests', type: 'told' };
-    expect(data).toEqual([
-      {
-        ...event,
-        messageId: published[0]!.messageId,
-        eventId: 'a1',
-        offset: 0,
-        attempts: 1,
-        nextAttemptAt: expect.any(String),
-        waitsFor: null,
-        error: {
-          code: 'WEBHOOKS.STATUS',
-          message: expect.any(String),
-          status: 422,
-          answer: 'bad signature',
-        },
-      },
-      {
-        ...event,
-        messageId: published[2]!.messageId,
-        eventId: 'a2',
-        offset: 2,
-        attempts: 0,
-        nextAttemptAt: null,
-        waitsFor: published[0]!.messageId,
-        error: null,
-      },
-    ]);
-    expect(Date.parse(data[0]!.nextAttemptAt!)).toBeGreaterThanOrEqual(before + 3_600_000);
-    expect([nextCursor, partitions]).toEqual([null, []]);
-    await subscription.shows(({ lastFailure }) => lastFailure?.error.status === 422);
-    const first = await subscription.waiting('?limit=1');
-    const second = await subscription.waiting(`?limit=1&cursor=${first.nextCursor}`);
-    expect([...first.data, ...second.data]).toEqual(data);
-  });
-
   it('are retried at once on request, in the order of each key, without using up attempts', async () => {
     const topic = await millrace().createTopic({ partitions: 1 });
     const subscription = await subscribe(topic, { ordering: 'key', retry: LATER });
     subscription.respond(refusesA);
     const published = await publishLabels(millrace(), topic, 'a1', 'a2', 'b1', 'a3');
     await subscription.shows(({ pending }) => pending.parked === 2);
-    const { data: before } = await subscription.waiting();
+    const plan = async () =>
+      (await subscription.deliveries('state=retrying')).data.map((each) => [
+        each.attempts,
+        each.nextAttemptAt,
+      ]);
+    const before = await plan();
+    expect(before).toEqual([[1, expect.any(String)]]);
     const failed = await subscription.operate('retry-now');
     expect(failed).toMatchObject({ type: 'retry', total: 3, delivered: 0, failed: 3 });
-    expect((await subscription.waiting()).data).toEqual(before);
+    expect(await plan()).toEqual(before);
     expect(subscription.attemptsOf('a1')).toHaveLength(2);
     subscription.respond(() => ({ status: 200 }));
     const messageIds = [published[1]!.messageId];
@@ -342,19 +305,5 @@ describe('the undelivered events of a webhook', () => {
     await subscription.operate('retry-now');
     await subscription.takes(30);
     expect(new Set(subscription.taken).size).toBe(30);
-  });
-
-  it('are listed as a range of the topic while the webhook does not read it', async () => {
-    const topic = await millrace().createTopic({ partitions: 1 });
-    const subscription = await subscribe(topic);
-    await subscription.turn('pause');
-    await publishLabels(millrace(), topic, 'a1', 'a2');
-    await subscription.shows(({ partitions }) => partitions[0]!.behind?.reason === 'halted');
-    const behind = { fromOffset: 0, reason: 'halted' };
-    expect(await subscription.waiting()).toEqual({
-      data: [],
-      nextCursor: null,
-      partitions: [{ partition: 0, floorOffset: 0, endOffset: 2, lag: 2, behind }],
-    });
   });
 });

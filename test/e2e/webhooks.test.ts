@@ -189,8 +189,8 @@ describe('a webhook', () => {
     }
     expect(await subscription.takes(1)).toEqual(['a3']);
     await subscription.shows(({ pending: { parked } }) => parked === 1);
-    const { data } = await subscription.waiting();
-    expect(data.find(({ eventId }) => eventId === 'a2')?.waitsFor).toBe(data[0]!.messageId);
+    const { data } = await subscription.deliveries('state=waiting');
+    expect(data.find(({ eventId }) => eventId === 'a2')?.reason).toBe('ordering');
   });
 
   it('with order by key continues a key after its event became a dead letter', async () => {

@@ -317,13 +317,13 @@ describe('An Apache Kafka of three brokers', () => {
         });
         await expectOutput(`topics show ${frail}`, /offlinePartitions +\[1\].*^0 +0 +1$/ms);
         await expectAt(`${events}/0/0`, { offset: 0 });
-        await expectAt(`${events}/0/0/fate`, {});
+        await expectAt(`${events}/0/0/deliveries`, {});
         await expectAt(`${events}?partition=0&limit=1`, { data: [{ offset: 0 }] });
         await expectOutput(
           `tail ${frail} --partition 0 --from earliest --to latest`,
           /issues.opened/,
         );
-        for (const path of ['audit/stats', 'mail/stats', 'mail/waiting'])
+        for (const path of ['audit/stats', 'mail/stats'])
           await expectAt(`/v1/subscriptions/${path}`, { offlinePartitions: [1] });
         await expectOutput('subscriptions show audit', /offlinePartitions +\[1\]/);
         for (const path of [events, '/v1/subscriptions/payments/stats'])

@@ -130,7 +130,10 @@ export const routes: Readonly<Record<string, Route>> = {
   'DELETE /v1/topics/{topic}/scheduled-events/{id}': scheduled,
   'GET /v1/topics/{topic}/events': { scope: consume, limit: 'topic' },
   'GET /v1/topics/{topic}/events/{partition}/{offset}': { scope: consume, limit: 'topic' },
-  'GET /v1/topics/{topic}/events/{partition}/{offset}/fate': { scope: manage, limit: 'topic' },
+  'GET /v1/topics/{topic}/events/{partition}/{offset}/deliveries': {
+    scope: manage,
+    limit: 'topic',
+  },
   'POST /v1/topics/{topic}/waits': {
     scope: publish,
     orManage: true,
@@ -248,7 +251,9 @@ export const routes: Readonly<Record<string, Route>> = {
   },
   'GET /v1/subscriptions/{id}/stats': { scope: manage, orRead: true, limit: 'subscription' },
   'GET /v1/subscriptions/{id}/attempts': { scope: manage, limit: 'subscription' },
-  'GET /v1/subscriptions/{id}/deliveries/{partition}/{offset}': {
+  'GET /v1/subscriptions/{id}/deliveries': { scope: manage, limit: 'subscription' },
+  'GET /v1/subscriptions/{id}/deliveries/{deliveryId}': { scope: manage, limit: 'subscription' },
+  'GET /v1/subscriptions/{id}/deliveries/{deliveryId}/attempts': {
     scope: manage,
     limit: 'subscription',
   },

@@ -1,13 +1,19 @@
-import type { SubscriptionFate } from '#modules/activity/domain/fate/subscription-fate.js';
-import type { Fate } from '#modules/activity/use-cases/fate/get-fate.js';
+import { randomUUID } from 'node:crypto';
+
+import type { Infer } from '#common/json/schema.js';
+import type {
+  eventDeliveriesSchema,
+  waitAnswersSchema,
+} from '#modules/activity/http/event-deliveries.dto.js';
 import type { MillraceClient, Published } from './client.js';
 import { untilPasses } from './until-passes.js';
 
+type Fate = Infer<typeof eventDeliveriesSchema>;
 type Place = Pick<Published, 'topic' | 'partition' | 'offset'>;
 
 /** The path of an event's fate. */
 export const fatePath = ({ topic, partition, offset }: Place): string =>
-  `/v1/topics/${topic}/events/${partition}/${offset}/fate`;
+  `/v1/topics/${topic}/events/${partition}/${offset}/deliveries`;
 
 /** A page of an event's fate. `query` starts with `?`. */
 export const fateOf = (millrace: MillraceClient, place: Place, query = ''): Promise<Fate> =>
@@ -19,10 +25,22 @@ export function reachesFate(
   place: Place,
   id: string,
   expected: object,
-): Promise<SubscriptionFate> {
+): Promise<Fate['data'][number]> {
   return untilPasses(async () => {
     const [fate] = (await fateOf(millrace, place, `?subscription=${id}`)).data;
     expect(fate).toMatchObject(expected);
     return fate!;
   });
+}
+
+/** One request that waits for an event. Undefined: its time was over first. */
+export async function waitOnce(
+  millrace: MillraceClient,
+  { topic, partition, offset }: Place,
+  waitSeconds: number,
+  subscriptions?: readonly string[],
+) {
+  const json = { waits: [{ id: randomUUID(), partition, offset }], waitSeconds, subscriptions };
+  const path = `/v1/topics/${topic}/waits`;
+  return (await millrace.must<Infer<typeof waitAnswersSchema>>('POST', path, { json })).data[0];
 }

@@ -78,7 +78,7 @@ async function fill(dataDir: string) {
   return async (address: Address) => {
     const site = new Site(address);
     await checkWork(address, work);
-    const rejected = await site.list('subscriptions/work/attempts?status=dead-lettered', 1);
+    const rejected = await site.list('subscriptions/work/attempts?status=dead', 1);
     expect(rejected).toMatchObject([{ error: { code: 'QUEUES.REJECTED' } }]);
     const audited = async () => JSON.stringify(await site.list('activity/audit?limit=100'));
     await eventually(audited, (entries) => entries.includes('github'));

@@ -216,7 +216,7 @@ class Orders {
   async #operate(round) {
     if (round > 0) {
       const { partition, offset } = this.latest;
-      await this.call('GET', `/v1/topics/${TOPIC}/events/${partition}/${offset}/fate`);
+      await this.call('GET', `/v1/topics/${TOPIC}/events/${partition}/${offset}/deliveries`);
       await this.call('DELETE', `/v1/subscriptions/brief-${round - 1}`);
       await this.call('DELETE', `/v1/batch-jobs/brief-${round - 1}`);
     }

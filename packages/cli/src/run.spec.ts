@@ -208,11 +208,11 @@ describe('millrace publish --wait', () => {
         });
       if (waitSeconds === 0) return fate({ state: 'retrying', error: { message: 'down' } });
       await told.promise;
-      return fate({ state: 'delivered', finished: true });
+      return fate({ state: 'completed', finished: true });
     };
     const { stdout } = await millrace('publish t {} --wait', { fetch, stderr });
     expect(await told.promise).toBe('Waiting for mail (queue): retrying "down"\n');
-    expect(stdout).toContain('mail (queue): delivered');
+    expect(stdout).toContain('mail (queue): completed');
   });
 });
 

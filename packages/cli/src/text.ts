@@ -47,3 +47,7 @@ export const examples = (...commands: readonly string[]): string =>
 /** A number with its noun: 1 event, 2 events. */
 export const counted = (count: number, noun: string): string =>
   `${count} ${noun}${count === 1 ? '' : 's'}`;
+
+/** A state with its reason, such as `waiting (paused)`. */
+export const stateText = ({ state, reason }: { state: string; reason: string | null }): string =>
+  reason ? `${state} (${reason})` : state;

@@ -231,7 +231,7 @@ export class Millrace<Events = AnyEvents> {
   }
 
   /**
-   * Resolves when a timeline has ended, with or without success: check `totals.failed`. Millrace
+   * Resolves when a timeline has ended, with or without success: check `totals.dead`. Millrace
    * cannot see the rows of your outbox, so with an outbox, name the last event in `until`.
    * @throws MillraceError CLIENT.WAIT_TIMEOUT, or the signal's reason
    */

@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: 7814f69c991244bb05e35a94f1d0c02ea346ad7004a6e53e658d1b8452c918a9
+ * Source: bdffe15cad987a56cf24aeabf5c8114c28c85fcc3109ed77d3458b86395e13a2
  */
 export interface paths {
     "/livez": {
@@ -1462,7 +1462,7 @@ export interface paths {
         put?: never;
         /**
          * Send events again
-         * @description Sends up to 1,000 events of the topic again, whether they were delivered or not. They keep their message ids.
+         * @description Sends events of the topic again, whether they were delivered or not. They keep their message ids.
          */
         post: operations["DeliveriesController_resend"];
         delete?: never;
@@ -1675,7 +1675,7 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
-    "/v1/subscriptions/{id}/deliveries/{partition}/{offset}": {
+    "/v1/subscriptions/{id}/deliveries/{deliveryId}/attempts": {
         parameters: {
             query?: never;
             header?: never;
@@ -1683,10 +1683,10 @@ export interface paths {
             cookie?: never;
         };
         /**
-         * Read a delivery
-         * @description Returns an event that a webhook has attempted, with its attempts and its request. The event comes from the topic. The request is rebuilt from the webhook's present settings, without secret values.
+         * List the attempts of a delivery
+         * @description Returns the attempts of a webhook's delivery or a queue's job, newest first. It takes a message id, or the publisher's own id with `source` and `tenant`.
          */
-        get: operations["AttemptsController_delivery"];
+        get: operations["AttemptsController_listOfDelivery"];
         put?: never;
         post?: never;
         delete?: never;
@@ -1775,7 +1775,7 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
-    "/v1/topics/{topic}/events/{partition}/{offset}/fate": {
+    "/v1/topics/{topic}/events/{partition}/{offset}/deliveries": {
         parameters: {
             query?: never;
             header?: never;
@@ -1783,10 +1783,10 @@ export interface paths {
             cookie?: never;
         };
         /**
-         * Show an event's fate
-         * @description Lists the topic's subscriptions, matching ones first: why each matches or does not, its attempts, the event's present state, and what comes next. With `waitSeconds`, it responds as soon as they have finished the event.
+         * List an event's deliveries
+         * @description Lists the topic's subscriptions, matching ones first: why each matches or does not, its attempts, the event's present state, and what comes next.
          */
-        get: operations["FateController_fate"];
+        get: operations["EventDeliveriesController_deliveries"];
         put?: never;
         post?: never;
         delete?: never;
@@ -1806,9 +1806,9 @@ export interface paths {
         put?: never;
         /**
          * Wait for many events
-         * @description Responds as soon as the subscriptions have finished some of these events, and lists those. A wait that fails has its own `problem`. The request changes nothing.
+         * @description Responds as soon as the subscriptions have finished some of these events, and lists those. A wait that fails has its own `problem`. The request changes nothing. With only the scope `consume`, name your queues in `subscriptions`, and give each `messageId`.
          */
-        post: operations["FateController_waits"];
+        post: operations["EventDeliveriesController_waits"];
         delete?: never;
         options?: never;
         head?: never;
@@ -1826,7 +1826,7 @@ export interface paths {
          * Search the events of all topics
          * @description Lists stored events by text, tenant, type and time, newest first. Each request reads a limited part: repeat it with `cursor` until `nextCursor` is null.
          */
-        get: operations["FateController_list"];
+        get: operations["EventDeliveriesController_list"];
         put?: never;
         post?: never;
         delete?: never;
@@ -1846,7 +1846,7 @@ export interface paths {
          * Find an event by its message id
          * @description Searches for all stored copies of an event, newest first. Each request reads a limited part: repeat it with `cursor` until `nextCursor` is null.
          */
-        get: operations["FateController_find"];
+        get: operations["EventDeliveriesController_find"];
         put?: never;
         post?: never;
         delete?: never;
@@ -1864,7 +1864,7 @@ export interface paths {
         };
         /**
          * List a customer's events
-         * @description Returns up to 50 events, newest first, with a row for each endpoint that wants them. The statuses `retrying` and `given-up` without a search come by endpoint instead.
+         * @description Returns up to 50 events, newest first, with a row for each endpoint that wants them. The states `delayed`, `running`, `retrying` and `dead` without a search come by endpoint instead.
          */
         get: operations["PortalDeliveriesController_deliveries"];
         put?: never;
@@ -1967,6 +1967,46 @@ export interface paths {
          * @description Lists the events and reminders of a chain as a tree, with their deliveries. The message id of any of its events also names the chain. Each request does limited work: repeat it with `cursor` until `nextCursor` is null. The key also needs the scope `consume`.
          */
         get: operations["TimelinesController_get"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/subscriptions/{id}/deliveries": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List a webhook's deliveries
+         * @description Returns up to 100 deliveries, newest first. A list of unfinished or dead ones, or of a failure group, begins with the oldest of each partition instead. Each request reads a limited part: repeat it with `cursor` until `nextCursor` is null.
+         */
+        get: operations["WebhookDeliveriesController_list"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/subscriptions/{id}/deliveries/{deliveryId}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Read a delivery
+         * @description Takes a message id, or the publisher's own id with `source` and `tenant`. Of duplicates, the newest counts, unless `partition` and `offset` name one. The request is rebuilt from the webhook's present settings, without secret values.
+         */
+        get: operations["WebhookDeliveriesController_get"];
         put?: never;
         post?: never;
         delete?: never;
@@ -3623,7 +3663,14 @@ export interface components {
             offset: number;
         };
         ResendBody: {
-            events: components["schemas"]["ChosenEventBody"][];
+            /** @description Message ids, or the publisher's own ids. */
+            ids?: string[];
+            /** @description The source of own ids. Default: `/topics/{topic}`. */
+            source?: string;
+            /** @description The tenant of own ids. Default: the subscription's. */
+            tenant?: string;
+            /** @description Instead of `ids`: any events of the topic, also those that the filter rejects. */
+            events?: components["schemas"]["ChosenEventBody"][];
         };
         TestBody: {
             /** @description A CloudEvent in JSON format; `specversion`, `id`, `source`, `type` and `time` are optional. Default: an event of type `millrace.test`. */
@@ -4879,7 +4926,7 @@ export interface components {
         PortalProgressView: {
             waiting: components["schemas"]["UndeliveredView"];
             /** @description Events that have used up their attempts. */
-            givenUp: number;
+            dead: number;
             /**
              * Format: date-time
              * @description Null: nothing has failed, or the endpoint is not active.
@@ -5176,12 +5223,12 @@ export interface components {
             partition: number;
             offset: number;
             /**
-             * @description `dead-lettered`: it failed, and the event became a dead letter. `released`: a lease ended without using up a delivery.
+             * @description `dead`: it failed, and no retry follows. `released`: a lease ended without using up an attempt.
              * @enum {string}
              */
-            status: "delivered" | "failed" | "dead-lettered" | "released";
+            status: "completed" | "failed" | "dead" | "released";
             /**
-             * @description `probe`: it tested a failing receiver. `operation`: a user asked for a redrive, a resend or a retry.
+             * @description `probe`: it tested a failing receiver. `operation`: a user asked for a retry or a resend.
              * @enum {string}
              */
             trigger: "schedule" | "probe" | "operation";
@@ -5206,87 +5253,6 @@ export interface components {
              * @description Attempts before this time may be missing. Null: the attempt log is switched off.
              */
             completeSince: string | null;
-        };
-        RebuiltRequestView: {
-            /**
-             * @description It is rebuilt from the webhook's present settings, so an earlier attempt may have sent another one.
-             * @enum {boolean}
-             */
-            rebuilt: true;
-            /** @enum {string} */
-            method: "POST";
-            url: string;
-            /** @description A value is `[hidden]` if it may be secret, or if it differs between attempts. */
-            headers: {
-                name: string;
-                value: string;
-            }[];
-            /** @description Of a webhook with batches: a batch with only this event. */
-            body: string;
-            /** @enum {string} */
-            bodyEncoding: "utf8" | "base64";
-            /** @description The size of the whole body. */
-            bodyBytes: number;
-            /** @description Whether `body` has only its first 64 KiB. */
-            bodyTruncated: boolean;
-        };
-        AttemptView: {
-            /**
-             * Format: date-time
-             * @description When the attempt ended.
-             */
-            at: string;
-            /** @description The event's type. Null: neither the log nor the topic tells it. */
-            type: string | null;
-            /** @description The event's id. Null: as for `type`. */
-            eventId: string | null;
-            /** @description Null: as for `type`. */
-            messageId: string | null;
-            partition: number;
-            offset: number;
-            /**
-             * @description `dead-lettered`: it failed, and the event became a dead letter. `released`: a lease ended without using up a delivery.
-             * @enum {string}
-             */
-            status: "delivered" | "failed" | "dead-lettered" | "released";
-            /**
-             * @description `probe`: it tested a failing receiver. `operation`: a user asked for a redrive, a resend or a retry.
-             * @enum {string}
-             */
-            trigger: "schedule" | "probe" | "operation";
-            /** @description 1 + the attempts that the event had used up before. Null for files. */
-            number: number | null;
-            /** @description Of the request, the lease, or writing the file. Null: unknown. */
-            durationMs: number | null;
-            /** @description The receiver's HTTP status. */
-            responseStatus: number | null;
-            error: components["schemas"]["AttemptFaultView"] | null;
-            /** @description Only for queues, and only for a key without a tenant. */
-            debug?: components["schemas"]["DebugInfoView"];
-            /** @description The URL of the file. */
-            file: string | null;
-        };
-        DeliveryView: {
-            /** @description The subscription's id. */
-            subscription: string;
-            /** @description The event's type. Null: neither the log nor the topic tells it. */
-            type: string | null;
-            /** @description The event's id. Null: as for `type`. */
-            eventId: string | null;
-            /** @description Null: as for `type`. */
-            messageId: string | null;
-            partition: number;
-            offset: number;
-            /** @description Whether the topic no longer has the event. */
-            expired: boolean;
-            /** @description Null: the event has expired, or the module `webhooks` has not replied. */
-            request: components["schemas"]["RebuiltRequestView"] | null;
-            /** @description The newest 100, oldest first. */
-            attempts: components["schemas"]["AttemptView"][];
-            /** @description CloudEvents 1.0, JSON format. Null: it has expired. */
-            event: {
-                [key: string]: unknown;
-            } | null;
         };
         AuditEntryView: {
             /** Format: uuid */
@@ -5380,6 +5346,42 @@ export interface components {
             /** @description The counts that are not exact. `waiting` is estimated in a large backlog. */
             approximate: ("waiting" | "completed")[];
         };
+        AttemptView: {
+            /**
+             * Format: date-time
+             * @description When the attempt ended.
+             */
+            at: string;
+            /** @description The event's type. Null: neither the log nor the topic tells it. */
+            type: string | null;
+            /** @description The event's id. Null: as for `type`. */
+            eventId: string | null;
+            /** @description Null: as for `type`. */
+            messageId: string | null;
+            partition: number;
+            offset: number;
+            /**
+             * @description `dead`: it failed, and no retry follows. `released`: a lease ended without using up an attempt.
+             * @enum {string}
+             */
+            status: "completed" | "failed" | "dead" | "released";
+            /**
+             * @description `probe`: it tested a failing receiver. `operation`: a user asked for a retry or a resend.
+             * @enum {string}
+             */
+            trigger: "schedule" | "probe" | "operation";
+            /** @description 1 + the attempts that the event had used up before. Null for files. */
+            number: number | null;
+            /** @description Of the request, the lease, or writing the file. Null: unknown. */
+            durationMs: number | null;
+            /** @description The receiver's HTTP status. */
+            responseStatus: number | null;
+            error: components["schemas"]["AttemptFaultView"] | null;
+            /** @description Only for queues, and only for a key without a tenant. */
+            debug?: components["schemas"]["DebugInfoView"];
+            /** @description The URL of the file. */
+            file: string | null;
+        };
         PortalListedDeliveryView: {
             id: string;
             /** @description Its id. */
@@ -5388,13 +5390,16 @@ export interface components {
             eventId: string | null;
             messageId: string | null;
             key: string | null;
-            /** @enum {string} */
-            status: "delivered" | "waiting" | "retrying" | "given-up" | "skipped" | "unknown";
             /**
-             * @description `recovery`: a test of the failing endpoint must succeed first.
+             * @description `unknown`: Millrace cannot tell. See `reason`.
+             * @enum {string}
+             */
+            state: "waiting" | "delayed" | "running" | "retrying" | "completed" | "dead" | "cancelled" | "skipped" | "expired" | "unknown";
+            /**
+             * @description Why it is in this state. Null: there is nothing to add.
              * @enum {string|null}
              */
-            waitsFor: "activation" | "recovery" | "earlier-event" | "turn" | null;
+            reason: "breaker" | "backlog" | "no-reader" | "destination" | "perTenant.concurrency" | "perTenant.maxPerSecond" | "perKey.concurrency" | "perKey.maxPerSecond" | "paused" | "disabled" | "broken" | "ordering" | "cancelling" | "removed" | "superseded" | "not-matched" | "unreadable" | "not-recorded" | "unavailable" | null;
             /** Format: date-time */
             nextAttemptAt: string | null;
             /**
@@ -5417,7 +5422,7 @@ export interface components {
              */
             at: string;
             /** @enum {string} */
-            status: "delivered" | "failed";
+            status: "completed" | "failed";
             /** @description It has failed, and no retry follows. */
             final: boolean;
             /** @description Somebody has asked for it. */
@@ -5444,6 +5449,29 @@ export interface components {
              */
             completeSince: string | null;
         };
+        RebuiltRequestView: {
+            /**
+             * @description It is rebuilt from the webhook's present settings, so an earlier attempt may have sent another one.
+             * @enum {boolean}
+             */
+            rebuilt: true;
+            /** @enum {string} */
+            method: "POST";
+            url: string;
+            /** @description A value is `[hidden]` if it may be secret, or if it differs between attempts. */
+            headers: {
+                name: string;
+                value: string;
+            }[];
+            /** @description Of a webhook with batches: a batch with only this event. */
+            body: string;
+            /** @enum {string} */
+            bodyEncoding: "utf8" | "base64";
+            /** @description The size of the whole body. */
+            bodyBytes: number;
+            /** @description Whether `body` has only its first 64 KiB. */
+            bodyTruncated: boolean;
+        };
         PortalAttemptFactsView: {
             /**
              * Format: date-time
@@ -5451,7 +5479,7 @@ export interface components {
              */
             at: string;
             /** @enum {string} */
-            status: "delivered" | "failed";
+            status: "completed" | "failed";
             /** @description It has failed, and no retry follows. */
             final: boolean;
             /** @description Somebody has asked for it. */
@@ -5469,13 +5497,16 @@ export interface components {
             eventId: string | null;
             messageId: string | null;
             key: string | null;
-            /** @enum {string} */
-            status: "delivered" | "waiting" | "retrying" | "given-up" | "skipped" | "unknown";
             /**
-             * @description `recovery`: a test of the failing endpoint must succeed first.
+             * @description `unknown`: Millrace cannot tell. See `reason`.
+             * @enum {string}
+             */
+            state: "waiting" | "delayed" | "running" | "retrying" | "completed" | "dead" | "cancelled" | "skipped" | "expired" | "unknown";
+            /**
+             * @description Why it is in this state. Null: there is nothing to add.
              * @enum {string|null}
              */
-            waitsFor: "activation" | "recovery" | "earlier-event" | "turn" | null;
+            reason: "breaker" | "backlog" | "no-reader" | "destination" | "perTenant.concurrency" | "perTenant.maxPerSecond" | "perKey.concurrency" | "perKey.maxPerSecond" | "paused" | "disabled" | "broken" | "ordering" | "cancelling" | "removed" | "superseded" | "not-matched" | "unreadable" | "not-recorded" | "unavailable" | null;
             /** Format: date-time */
             nextAttemptAt: string | null;
             /** @description Whether the event is no longer kept. */
@@ -5609,6 +5640,72 @@ export interface components {
              * @description Events and attempts count from this time.
              */
             since: string;
+        };
+        DeliveryView: {
+            /** @description The message id, which the receiver gets as `webhook-id`. */
+            id: string;
+            /** @description Null: Millrace no longer knows it. */
+            eventId: string | null;
+            /** @description Null: Millrace no longer knows it. */
+            source: string | null;
+            tenant: string | null;
+            /** @description Null: Millrace no longer knows it. */
+            type: string | null;
+            key: string | null;
+            /** @description Replaces `key` if the key is not text, or is empty. */
+            keyBase64?: string;
+            /**
+             * @description The record has a key and a null value: the key is deleted.
+             * @enum {boolean}
+             */
+            tombstone?: true;
+            topic: string;
+            partition: number;
+            offset: number;
+            /**
+             * @description `unknown`: Millrace cannot tell. See `reason`.
+             * @enum {string}
+             */
+            state: "waiting" | "delayed" | "running" | "retrying" | "completed" | "dead" | "cancelled" | "skipped" | "expired" | "unknown";
+            /**
+             * @description Why it is in this state. Null: there is nothing to add.
+             * @enum {string|null}
+             */
+            reason: "breaker" | "backlog" | "no-reader" | "destination" | "perTenant.concurrency" | "perTenant.maxPerSecond" | "perKey.concurrency" | "perKey.maxPerSecond" | "paused" | "disabled" | "broken" | "ordering" | "cancelling" | "removed" | "superseded" | "not-matched" | "unreadable" | "not-recorded" | "unavailable" | null;
+            /** @description Those that have begun. Null: that is not known. */
+            attempts: number | null;
+            /**
+             * Format: date-time
+             * @description Null: the topic no longer has the event.
+             */
+            createdAt: string | null;
+            /**
+             * Format: date-time
+             * @description When its newest attempt began.
+             */
+            startedAt: string | null;
+            /** Format: date-time */
+            finishedAt: string | null;
+            /** Format: date-time */
+            nextAttemptAt: string | null;
+            /** @description Of the last failed attempt, until one succeeds. */
+            error: components["schemas"]["AttemptFaultView"] | null;
+            /** @description The payload, while the topic has it. It needs the scope `consume`. */
+            data?: unknown;
+            /** @description Replaces `data` if the payload is binary. */
+            data_base64?: string;
+            /** @description Not in lists. Null: `event` is null, or the module `webhooks` has not replied. */
+            request?: components["schemas"]["RebuiltRequestView"] | null;
+            /** @description Not in lists. CloudEvents 1.0, JSON format. Null: the topic no longer has it. */
+            event?: {
+                [key: string]: unknown;
+            } | null;
+        };
+        DeliveryPageView: {
+            data: components["schemas"]["DeliveryView"][];
+            nextCursor: string | null;
+            /** @description Whether some deliveries could not be read, and may be missing. */
+            isPartial: boolean;
         };
         DeadLetterView: {
             id: string;
@@ -10891,6 +10988,12 @@ export interface operations {
                             parked: number;
                             deadLetters: number;
                         };
+                        /** @description Deliveries whose request has been in flight for over a second. */
+                        running: number;
+                        /** @description Those that have failed, and wait for their next attempt. */
+                        retrying: number;
+                        /** @description Those that wait for the end of a debounce. */
+                        delayed: number;
                         /** @description Limit of pending records per process. Further events stay in the log. */
                         maxPending: number;
                         /**
@@ -11510,7 +11613,7 @@ export interface operations {
                      *         "events": 12,
                      *         "isExact": true
                      *       },
-                     *       "givenUp": 0,
+                     *       "dead": 0,
                      *       "nextAttemptAt": "2026-03-02T09:30:00.000Z",
                      *       "failingSince": "2026-03-02T09:30:00.000Z",
                      *       "lastFailure": {
@@ -12350,11 +12453,8 @@ export interface operations {
             content: {
                 /**
                  * @example {
-                 *       "events": [
-                 *         {
-                 *           "partition": 0,
-                 *           "offset": 41
-                 *         }
+                 *       "ids": [
+                 *         "msg_4kq5vx2mt7bn6cr3slw3zpa2de"
                  *       ]
                  *     }
                  */
@@ -13411,8 +13511,8 @@ export interface operations {
                 limit?: number;
                 /** @description `nextCursor` of the previous page. */
                 cursor?: string;
-                /** @description `failed` includes `dead-lettered`. */
-                status?: "delivered" | "failed" | "dead-lettered" | "released";
+                /** @description `failed` includes `dead`. */
+                status?: "completed" | "failed" | "dead" | "released";
                 /** @description Only attempts at or after this time. */
                 since?: string;
                 /** @description Only attempts before this time. */
@@ -13491,8 +13591,8 @@ export interface operations {
                 limit?: number;
                 /** @description `nextCursor` of the previous page. */
                 cursor?: string;
-                /** @description `failed` includes `dead-lettered`. */
-                status?: "delivered" | "failed" | "dead-lettered" | "released";
+                /** @description `failed` includes `dead`. */
+                status?: "completed" | "failed" | "dead" | "released";
                 /** @description Only attempts at or after this time. */
                 since?: string;
                 /** @description Only attempts before this time. */
@@ -13558,20 +13658,29 @@ export interface operations {
             };
         };
     };
-    AttemptsController_delivery: {
+    AttemptsController_listOfDelivery: {
         parameters: {
             query?: {
+                /** @description With `offset`: one event. */
+                partition?: number;
+                /** @description With `partition`: one event. */
+                offset?: number;
                 /** @description The topic of `partition` and `offset`, if the webhook has several. */
                 topic?: string;
+                /** @description With the publisher's own id: its source. Default: `/topics/{topic}`. */
+                source?: string;
+                /** @description With the publisher's own id: its tenant. Default: the subscription's. */
+                tenant?: string;
+                limit?: number;
+                /** @description `nextCursor` of the previous page. */
+                cursor?: string;
             };
             header?: never;
             path: {
                 /** @example mail */
                 id: string;
-                /** @example 0 */
-                partition: number;
-                /** @example 41 */
-                offset: number;
+                /** @example msg_4kq5vx2mt7bn6cr3slw3zpa2de */
+                deliveryId: string;
             };
             cookie?: never;
         };
@@ -13584,34 +13693,9 @@ export interface operations {
                 content: {
                     /**
                      * @example {
-                     *       "subscription": "mail",
-                     *       "type": "order.created",
-                     *       "eventId": "order-1042",
-                     *       "messageId": "msg_4kq5vx2mt7bn6cr3slw3zpa2de",
-                     *       "partition": 0,
-                     *       "offset": 41,
-                     *       "expired": false,
-                     *       "request": {
-                     *         "rebuilt": true,
-                     *         "method": "POST",
-                     *         "url": "https://example.com/hooks",
-                     *         "headers": [
-                     *           {
-                     *             "name": "webhook-id",
-                     *             "value": "msg_4kq5vx2mt7bn6cr3slw3zpa2de"
-                     *           },
-                     *           {
-                     *             "name": "webhook-signature",
-                     *             "value": "[hidden]"
-                     *           }
-                     *         ],
-                     *         "body": "{\"type\":\"order.created\",\"timestamp\":\"2026-03-02T09:30:00.000Z\",\"data\":{\"orderId\":\"1042\",\"total\":59.9}}",
-                     *         "bodyEncoding": "utf8",
-                     *         "bodyBytes": 102,
-                     *         "bodyTruncated": false
-                     *       },
-                     *       "attempts": [
+                     *       "data": [
                      *         {
+                     *           "subscription": "mail",
                      *           "at": "2026-03-02T09:30:00.000Z",
                      *           "type": "order.created",
                      *           "eventId": "order-1042",
@@ -13630,21 +13714,11 @@ export interface operations {
                      *           "file": null
                      *         }
                      *       ],
-                     *       "event": {
-                     *         "specversion": "1.0",
-                     *         "id": "order-1042",
-                     *         "source": "/shop",
-                     *         "type": "order.created",
-                     *         "time": "2026-03-02T09:30:00.000Z",
-                     *         "partitionkey": "1042",
-                     *         "data": {
-                     *           "orderId": "1042",
-                     *           "total": 59.9
-                     *         }
-                     *       }
+                     *       "nextCursor": null,
+                     *       "completeSince": "2026-03-02T09:30:00.000Z"
                      *     }
                      */
-                    "application/json": components["schemas"]["DeliveryView"];
+                    "application/json": components["schemas"]["AttemptPageView"];
                 };
             };
             /** @description An error; docs/errors.md explains the codes. */
@@ -14079,7 +14153,7 @@ export interface operations {
             };
         };
     };
-    FateController_fate: {
+    EventDeliveriesController_deliveries: {
         parameters: {
             query?: {
                 limit?: number;
@@ -14091,8 +14165,6 @@ export interface operations {
                 subscription?: string;
                 /** @description The event's message id. With it, the scope `publish` is enough to see the outcomes. */
                 messageId?: string;
-                /** @description How long to wait until the selected subscriptions have finished the event. */
-                waitSeconds?: number;
             };
             header?: never;
             path: {
@@ -14153,6 +14225,8 @@ export interface operations {
                      *             }
                      *           },
                      *           "state": "retrying",
+                     *           "reason": null,
+                     *           "resultKept": false,
                      *           "finished": false,
                      *           "error": {
                      *             "code": "WEBHOOKS.TIMEOUT_HEADERS",
@@ -14220,8 +14294,6 @@ export interface operations {
                             filtered: number;
                             otherTenant: number;
                         };
-                        /** @description With `waitSeconds`: whether all selected subscriptions have finished the event, also those of later pages. */
-                        finished?: boolean;
                         data: {
                             subscription: {
                                 id: string;
@@ -14265,16 +14337,21 @@ export interface operations {
                                 } | null;
                             };
                             /**
-                             * @description `delivered`, `committed` and `written` are successes. `passed`: the subscription is past the event, and the outcome is no longer known. `unavailable`: its module has not replied.
+                             * @description `unknown`: Millrace cannot tell. See `reason`.
                              * @enum {string}
                              */
-                            state: "due" | "retrying" | "delayed" | "parked" | "leased" | "dead-letter" | "pending" | "delivered" | "committed" | "written" | "skipped" | "superseded" | "cancelled" | "dead-letter-removed" | "gap" | "passed" | "not-matched" | "unavailable";
+                            state: "waiting" | "delayed" | "running" | "retrying" | "completed" | "dead" | "cancelled" | "skipped" | "expired" | "unknown";
+                            /**
+                             * @description Why it is in this state. Null: there is nothing to add.
+                             * @enum {string|null}
+                             */
+                            reason: "breaker" | "backlog" | "no-reader" | "destination" | "perTenant.concurrency" | "perTenant.maxPerSecond" | "perKey.concurrency" | "perKey.maxPerSecond" | "paused" | "disabled" | "broken" | "ordering" | "cancelling" | "removed" | "superseded" | "not-matched" | "unreadable" | "not-recorded" | "unavailable" | null;
                             /** @description Nothing more happens to the event unless a user asks for it. */
                             finished: boolean;
                             /** @description Null: nothing more happens, or that is not known. */
                             next: {
                                 /** @enum {string} */
-                                step: "attempt" | "lease" | "read" | "file" | "lease-end" | "earlier-event" | "probe" | "resume" | "enable" | "redrive";
+                                step: "attempt" | "lease" | "read" | "file" | "lease-end" | "response" | "earlier-event" | "probe" | "resume" | "enable" | "retry";
                                 /**
                                  * Format: date-time
                                  * @description Null: it has no fixed time.
@@ -14289,18 +14366,18 @@ export interface operations {
                             /** @description The newest 20, oldest first. */
                             attempts: components["schemas"]["AttemptView"][];
                             hasEarlierAttempts: boolean;
-                            /** @enum {string} */
-                            heldBy?: "breaker" | "backlog" | "no-reader" | "destination" | "perTenant.concurrency" | "perTenant.maxPerSecond" | "perKey.concurrency" | "perKey.maxPerSecond";
                             /**
                              * @description Only watchers read this stream, so it commits nothing.
                              * @enum {boolean}
                              */
                             isOnlyWatched?: true;
                             error?: components["schemas"]["AttemptFaultView"];
-                            /** @description An unfinished or dead message's newest progress. It and `result` need the scope `consume`. */
+                            /** @description An unfinished or dead job's newest progress. It and `result` need the scope `consume`. */
                             progress?: unknown;
-                            /** @description The result of a delivered message, for the queue's `resultSeconds`. */
+                            /** @description The result of a completed job, for the queue's `resultSeconds`. */
                             result?: unknown;
+                            /** @description True without `result`: the handler returned no value. */
+                            resultKept: boolean;
                             /** @description The worker has succeeded, but its result is missing, for this reason. */
                             resultError?: string;
                             deadLetterId?: string;
@@ -14313,8 +14390,6 @@ export interface operations {
                                 /** Format: date-time */
                                 writtenAt: string;
                             };
-                            /** @enum {string} */
-                            gapReason?: "expired" | "unreadable";
                         }[];
                         /** @description Null: this is the last page. */
                         nextCursor: string | null;
@@ -14332,7 +14407,7 @@ export interface operations {
             };
         };
     };
-    FateController_waits: {
+    EventDeliveriesController_waits: {
         parameters: {
             query?: never;
             header?: never;
@@ -14381,7 +14456,7 @@ export interface operations {
                         data: {
                             id: string;
                             finished: boolean;
-                            /** @description As in a fate, but `attempts` and `deliveredAt` may be left empty. */
+                            /** @description As in the deliveries of an event, but `attempts` and `deliveredAt` may be left empty. */
                             outcomes: {
                                 subscription: {
                                     id: string;
@@ -14425,16 +14500,21 @@ export interface operations {
                                     } | null;
                                 };
                                 /**
-                                 * @description `delivered`, `committed` and `written` are successes. `passed`: the subscription is past the event, and the outcome is no longer known. `unavailable`: its module has not replied.
+                                 * @description `unknown`: Millrace cannot tell. See `reason`.
                                  * @enum {string}
                                  */
-                                state: "due" | "retrying" | "delayed" | "parked" | "leased" | "dead-letter" | "pending" | "delivered" | "committed" | "written" | "skipped" | "superseded" | "cancelled" | "dead-letter-removed" | "gap" | "passed" | "not-matched" | "unavailable";
+                                state: "waiting" | "delayed" | "running" | "retrying" | "completed" | "dead" | "cancelled" | "skipped" | "expired" | "unknown";
+                                /**
+                                 * @description Why it is in this state. Null: there is nothing to add.
+                                 * @enum {string|null}
+                                 */
+                                reason: "breaker" | "backlog" | "no-reader" | "destination" | "perTenant.concurrency" | "perTenant.maxPerSecond" | "perKey.concurrency" | "perKey.maxPerSecond" | "paused" | "disabled" | "broken" | "ordering" | "cancelling" | "removed" | "superseded" | "not-matched" | "unreadable" | "not-recorded" | "unavailable" | null;
                                 /** @description Nothing more happens to the event unless a user asks for it. */
                                 finished: boolean;
                                 /** @description Null: nothing more happens, or that is not known. */
                                 next: {
                                     /** @enum {string} */
-                                    step: "attempt" | "lease" | "read" | "file" | "lease-end" | "earlier-event" | "probe" | "resume" | "enable" | "redrive";
+                                    step: "attempt" | "lease" | "read" | "file" | "lease-end" | "response" | "earlier-event" | "probe" | "resume" | "enable" | "retry";
                                     /**
                                      * Format: date-time
                                      * @description Null: it has no fixed time.
@@ -14449,18 +14529,18 @@ export interface operations {
                                 /** @description The newest 20, oldest first. */
                                 attempts: components["schemas"]["AttemptView"][];
                                 hasEarlierAttempts: boolean;
-                                /** @enum {string} */
-                                heldBy?: "breaker" | "backlog" | "no-reader" | "destination" | "perTenant.concurrency" | "perTenant.maxPerSecond" | "perKey.concurrency" | "perKey.maxPerSecond";
                                 /**
                                  * @description Only watchers read this stream, so it commits nothing.
                                  * @enum {boolean}
                                  */
                                 isOnlyWatched?: true;
                                 error?: components["schemas"]["AttemptFaultView"];
-                                /** @description An unfinished or dead message's newest progress. It and `result` need the scope `consume`. */
+                                /** @description An unfinished or dead job's newest progress. It and `result` need the scope `consume`. */
                                 progress?: unknown;
-                                /** @description The result of a delivered message, for the queue's `resultSeconds`. */
+                                /** @description The result of a completed job, for the queue's `resultSeconds`. */
                                 result?: unknown;
+                                /** @description True without `result`: the handler returned no value. */
+                                resultKept: boolean;
                                 /** @description The worker has succeeded, but its result is missing, for this reason. */
                                 resultError?: string;
                                 deadLetterId?: string;
@@ -14473,8 +14553,6 @@ export interface operations {
                                     /** Format: date-time */
                                     writtenAt: string;
                                 };
-                                /** @enum {string} */
-                                gapReason?: "expired" | "unreadable";
                             }[];
                             /** @description RFC 9457 problem details. Some codes have additional members. */
                             problem?: {
@@ -14509,7 +14587,7 @@ export interface operations {
             };
         };
     };
-    FateController_list: {
+    EventDeliveriesController_list: {
         parameters: {
             query?: {
                 limit?: number;
@@ -14628,7 +14706,7 @@ export interface operations {
             };
         };
     };
-    FateController_find: {
+    EventDeliveriesController_find: {
         parameters: {
             query?: {
                 limit?: number;
@@ -14746,13 +14824,14 @@ export interface operations {
                 limit?: number;
                 /** @description `nextCursor` of the previous page. */
                 cursor?: string;
+                /** @description Default: all. */
+                state?: "waiting" | "delayed" | "running" | "retrying" | "completed" | "dead" | "cancelled" | "skipped" | "expired";
+                /** @description Only events of this type. A final `*` stands for any rest. */
+                type?: string;
                 /** @description Only the events of the endpoint with this id. */
                 endpoint?: string;
-                status?: "delivered" | "waiting" | "retrying" | "given-up";
                 /** @description An event's whole id, key, message id or correlation id. */
                 q?: string;
-                /** @description Only events of this type. */
-                type?: string;
                 /** @description Only events at or after this time. */
                 since?: string;
                 /** @description Only events before this time. */
@@ -14779,8 +14858,8 @@ export interface operations {
                      *           "eventId": "order-1042",
                      *           "messageId": "msg_4kq5vx2mt7bn6cr3slw3zpa2de",
                      *           "key": "order-1042",
-                     *           "status": "retrying",
-                     *           "waitsFor": "turn",
+                     *           "state": "retrying",
+                     *           "reason": null,
                      *           "nextAttemptAt": "2026-03-02T09:30:00.000Z",
                      *           "at": "2026-03-02T09:30:00.000Z"
                      *         }
@@ -14809,8 +14888,8 @@ export interface operations {
                 limit?: number;
                 /** @description `nextCursor` of the previous page. */
                 cursor?: string;
-                /** @description `failed` includes `dead-lettered`. */
-                status?: "delivered" | "failed" | "dead-lettered" | "released";
+                /** @description `failed` includes `dead`. */
+                status?: "completed" | "failed" | "dead" | "released";
                 /** @description Only attempts at or after this time. */
                 since?: string;
                 /** @description Only attempts before this time. */
@@ -14902,8 +14981,8 @@ export interface operations {
                      *       "eventId": "order-1042",
                      *       "messageId": "msg_4kq5vx2mt7bn6cr3slw3zpa2de",
                      *       "key": "order-1042",
-                     *       "status": "retrying",
-                     *       "waitsFor": "turn",
+                     *       "state": "retrying",
+                     *       "reason": null,
                      *       "nextAttemptAt": "2026-03-02T09:30:00.000Z",
                      *       "expired": true,
                      *       "request": null,
@@ -15163,9 +15242,14 @@ export interface operations {
                      *       "ended": false,
                      *       "totals": {
                      *         "events": 6,
-                     *         "failed": 0,
+                     *         "dead": 0,
+                     *         "expired": 0,
+                     *         "retrying": 0,
                      *         "running": 0,
-                     *         "scheduled": 0
+                     *         "waiting": 0,
+                     *         "unknown": 0,
+                     *         "delayed": 0,
+                     *         "completed": 0
                      *       },
                      *       "truncated": false,
                      *       "skippedTopics": [],
@@ -15183,11 +15267,17 @@ export interface operations {
                         complete: boolean;
                         /** @description Millrace has no more work for the events and subscriptions that the key sees. */
                         ended: boolean;
+                        /** @description All events, and those in each state. */
                         totals: {
                             events: number;
-                            failed: number;
+                            dead: number;
+                            expired: number;
+                            retrying: number;
                             running: number;
-                            scheduled: number;
+                            waiting: number;
+                            unknown: number;
+                            delayed: number;
+                            completed: number;
                         };
                         /** @description The chain is too large, so events are missing. */
                         truncated: boolean;
@@ -15208,8 +15298,16 @@ export interface operations {
                             type: string;
                             /** @description The subscription that the event names as its publisher. */
                             publishedBy: string | null;
-                            /** @enum {string} */
-                            state: "failed" | "running" | "scheduled" | "done";
+                            /**
+                             * @description The first of these that one of its deliveries has. A reminder is `delayed` until it is published, or `dead`.
+                             * @enum {string}
+                             */
+                            state: "dead" | "expired" | "retrying" | "running" | "waiting" | "unknown" | "delayed" | "completed";
+                            /**
+                             * @description Why it is in this state. Null: there is nothing to add.
+                             * @enum {string|null}
+                             */
+                            reason: "breaker" | "backlog" | "no-reader" | "destination" | "perTenant.concurrency" | "perTenant.maxPerSecond" | "perKey.concurrency" | "perKey.maxPerSecond" | "paused" | "disabled" | "broken" | "ordering" | "cancelling" | "removed" | "superseded" | "not-matched" | "unreadable" | "not-recorded" | "unavailable" | null;
                             /**
                              * Format: date-time
                              * @description When it was stored, or is due.
@@ -15241,14 +15339,19 @@ export interface operations {
                                     status: "active" | "paused" | "disabled" | "broken";
                                 };
                                 /**
-                                 * @description `delivered`, `committed` and `written` are successes. `passed`: the subscription is past the event, and the outcome is no longer known. `unavailable`: its module has not replied.
+                                 * @description `unknown`: Millrace cannot tell. See `reason`.
                                  * @enum {string}
                                  */
-                                state: "due" | "retrying" | "delayed" | "parked" | "leased" | "dead-letter" | "pending" | "delivered" | "committed" | "written" | "skipped" | "superseded" | "cancelled" | "dead-letter-removed" | "gap" | "passed" | "not-matched" | "unavailable";
+                                state: "waiting" | "delayed" | "running" | "retrying" | "completed" | "dead" | "cancelled" | "skipped" | "expired" | "unknown";
+                                /**
+                                 * @description Why it is in this state. Null: there is nothing to add.
+                                 * @enum {string|null}
+                                 */
+                                reason: "breaker" | "backlog" | "no-reader" | "destination" | "perTenant.concurrency" | "perTenant.maxPerSecond" | "perKey.concurrency" | "perKey.maxPerSecond" | "paused" | "disabled" | "broken" | "ordering" | "cancelling" | "removed" | "superseded" | "not-matched" | "unreadable" | "not-recorded" | "unavailable" | null;
                                 /** @description Null: nothing more happens, or that is not known. */
                                 next: {
                                     /** @enum {string} */
-                                    step: "attempt" | "lease" | "read" | "file" | "lease-end" | "earlier-event" | "probe" | "resume" | "enable" | "redrive";
+                                    step: "attempt" | "lease" | "read" | "file" | "lease-end" | "response" | "earlier-event" | "probe" | "resume" | "enable" | "retry";
                                     /**
                                      * Format: date-time
                                      * @description Null: it has no fixed time.
@@ -15269,7 +15372,7 @@ export interface operations {
                                 /** @description The newest three, oldest first. */
                                 attempts: components["schemas"]["AttemptView"][];
                             }[];
-                            /** @description The event's fate lists them. */
+                            /** @description The event's own list of deliveries has them. */
                             moreDeliveries: number;
                             /** @description The view omits so many events between this one and the next. */
                             foldedAfter: number;
@@ -15277,6 +15380,184 @@ export interface operations {
                         /** @description Null: this is the last page. */
                         nextCursor: string | null;
                     };
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    WebhookDeliveriesController_list: {
+        parameters: {
+            query?: {
+                limit?: number;
+                /** @description `nextCursor` of the previous page. */
+                cursor?: string;
+                /** @description Default: all. */
+                state?: "waiting" | "delayed" | "running" | "retrying" | "completed" | "dead" | "cancelled" | "skipped" | "expired";
+                /** @description Only events of this type. A final `*` stands for any rest. */
+                type?: string;
+                /** @description Only those of the failure group with this id. */
+                group?: string;
+            };
+            header?: never;
+            path: {
+                /** @example mail */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "data": [
+                     *         {
+                     *           "id": "msg_4kq5vx2mt7bn6cr3slw3zpa2de",
+                     *           "eventId": "order-1042",
+                     *           "source": "/shop",
+                     *           "tenant": null,
+                     *           "type": "order.created",
+                     *           "key": null,
+                     *           "topic": "orders",
+                     *           "partition": 0,
+                     *           "offset": 41,
+                     *           "state": "retrying",
+                     *           "reason": null,
+                     *           "attempts": 1,
+                     *           "createdAt": "2026-03-02T09:30:00.000Z",
+                     *           "startedAt": "2026-03-02T09:30:00.000Z",
+                     *           "finishedAt": null,
+                     *           "nextAttemptAt": "2026-03-02T09:30:30.000Z",
+                     *           "error": {
+                     *             "code": "WEBHOOKS.TIMEOUT_HEADERS",
+                     *             "message": "No response came in time."
+                     *           },
+                     *           "data": {
+                     *             "orderId": "1042",
+                     *             "total": 59.9
+                     *           }
+                     *         }
+                     *       ],
+                     *       "nextCursor": null,
+                     *       "isPartial": false
+                     *     }
+                     */
+                    "application/json": components["schemas"]["DeliveryPageView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    WebhookDeliveriesController_get: {
+        parameters: {
+            query?: {
+                /** @description With `offset`: one event. */
+                partition?: number;
+                /** @description With `partition`: one event. */
+                offset?: number;
+                /** @description The topic of `partition` and `offset`, if the webhook has several. */
+                topic?: string;
+                /** @description With the publisher's own id: its source. Default: `/topics/{topic}`. */
+                source?: string;
+                /** @description With the publisher's own id: its tenant. Default: the subscription's. */
+                tenant?: string;
+            };
+            header?: never;
+            path: {
+                /** @example mail */
+                id: string;
+                /** @example msg_4kq5vx2mt7bn6cr3slw3zpa2de */
+                deliveryId: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "id": "msg_4kq5vx2mt7bn6cr3slw3zpa2de",
+                     *       "eventId": "order-1042",
+                     *       "source": "/shop",
+                     *       "tenant": null,
+                     *       "type": "order.created",
+                     *       "key": null,
+                     *       "topic": "orders",
+                     *       "partition": 0,
+                     *       "offset": 41,
+                     *       "state": "retrying",
+                     *       "reason": null,
+                     *       "attempts": 1,
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "startedAt": "2026-03-02T09:30:00.000Z",
+                     *       "finishedAt": null,
+                     *       "nextAttemptAt": "2026-03-02T09:30:30.000Z",
+                     *       "error": {
+                     *         "code": "WEBHOOKS.TIMEOUT_HEADERS",
+                     *         "message": "No response came in time."
+                     *       },
+                     *       "data": {
+                     *         "orderId": "1042",
+                     *         "total": 59.9
+                     *       },
+                     *       "request": {
+                     *         "rebuilt": true,
+                     *         "method": "POST",
+                     *         "url": "https://example.com/hooks",
+                     *         "headers": [
+                     *           {
+                     *             "name": "webhook-id",
+                     *             "value": "msg_4kq5vx2mt7bn6cr3slw3zpa2de"
+                     *           },
+                     *           {
+                     *             "name": "webhook-signature",
+                     *             "value": "[hidden]"
+                     *           }
+                     *         ],
+                     *         "body": "{\"type\":\"order.created\",\"timestamp\":\"2026-03-02T09:30:00.000Z\",\"data\":{\"orderId\":\"1042\",\"total\":59.9}}",
+                     *         "bodyEncoding": "utf8",
+                     *         "bodyBytes": 102,
+                     *         "bodyTruncated": false
+                     *       },
+                     *       "event": {
+                     *         "specversion": "1.0",
+                     *         "id": "order-1042",
+                     *         "source": "/shop",
+                     *         "type": "order.created",
+                     *         "time": "2026-03-02T09:30:00.000Z",
+                     *         "partitionkey": "1042",
+                     *         "data": {
+                     *           "orderId": "1042",
+                     *           "total": 59.9
+                     *         }
+                     *       }
+                     *     }
+                     */
+                    "application/json": components["schemas"]["DeliveryView"];
                 };
             };
             /** @description An error; docs/errors.md explains the codes. */

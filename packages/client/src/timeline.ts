@@ -77,8 +77,8 @@ const reasonsOf = ({ ended, events, skippedTopics, unavailableModules, totals }:
       ? `It has ${totals.events} events.`
       : "It has 0 events. Pass a correlation id or a message id, not an event's id or key.",
     ...[...skippedTopics, ...unavailableModules].map((name) => `${name} is unavailable.`),
-    ...events.flatMap(({ type, state, at, deliveries }) =>
-      state === 'scheduled'
+    ...events.flatMap(({ type, state, position, at, deliveries }) =>
+      state === 'delayed' && !position
         ? `${type} is scheduled for ${at}.`
         : deliveries
             .filter((each) => !each.finished)

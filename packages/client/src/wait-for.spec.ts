@@ -14,8 +14,8 @@ const never = new Promise<never>(() => {});
 
 const answer = ({ id }: { id: string }, ...states: string[]) => ({
   id,
-  finished: !states.includes('pending'),
-  outcomes: states.map((state) => ({ subscription, state, finished: state !== 'pending' })),
+  finished: !states.includes('waiting'),
+  outcomes: states.map((state) => ({ subscription, state, finished: state !== 'waiting' })),
 });
 
 function serving(respond: (body: Body, count: number) => object[] | Response | typeof never) {
@@ -36,7 +36,7 @@ describe('waitFor', () => {
   it('asks again through a restart, under the same id', async () => {
     const { millrace, requests } = serving(
       ({ waits }, count) =>
-        [[], new Response('', { status: 503 }), [answer(waits[0]!, 'delivered')]][count - 1]!,
+        [[], new Response('', { status: 503 }), [answer(waits[0]!, 'completed')]][count - 1]!,
     );
     expect(await millrace.waitFor(at(0))).toMatchObject({ handled: true });
     expect(requests[2]!.waits).toEqual(requests[0]!.waits);
@@ -44,7 +44,7 @@ describe('waitFor', () => {
 
   it('is not handled if one outcome is a failure, or if nothing matches', async () => {
     const { millrace } = serving(({ waits }) => [
-      answer(waits[0]!, 'written', 'skipped'),
+      answer(waits[0]!, 'completed', 'skipped'),
       answer(waits[1]!),
     ]);
     expect(await Promise.all([0, 1].map((offset) => millrace.waitFor(at(offset))))).toMatchObject([
@@ -55,7 +55,7 @@ describe('waitFor', () => {
 
   it('gathers calls, lets a later one pass them, and ends a request with its last call', async () => {
     const { millrace, requests } = serving(({ waits }) =>
-      waits.length > 1 ? never : [answer(waits[0]!, 'delivered')],
+      waits.length > 1 ? never : [answer(waits[0]!, 'completed')],
     );
     const stop = new AbortController();
     const stuck = Array.from({ length: 500 }, (_, n) =>
@@ -76,7 +76,7 @@ describe('waitFor', () => {
     const problems = [404, 429].map((status) => ({ status, code: `E${status}`, detail: '' }));
     const { millrace } = serving(({ waits }, count) =>
       waits.map((wait) => ({
-        ...answer(wait, 'delivered'),
+        ...answer(wait, 'completed'),
         problem: count === 1 ? problems[wait.offset] : undefined,
       })),
     );
@@ -91,11 +91,11 @@ describe('waitFor', () => {
 
   it.each([0, 0.01])('says what is unfinished after %d s', async (timeoutSeconds) => {
     const { millrace } = serving(({ waits, waitSeconds }) =>
-      waitSeconds ? never : [answer(waits[0]!, 'pending')],
+      waitSeconds ? never : [answer(waits[0]!, 'waiting')],
     );
     await expect(millrace.waitFor(at(0), { timeoutSeconds })).rejects.toMatchObject({
       code: 'CLIENT.WAIT_TIMEOUT',
-      message: expect.stringContaining('In the queue mail, it is pending (paused).'),
+      message: expect.stringContaining('In the queue mail, it is waiting (paused).'),
     });
   });
 

@@ -36,7 +36,7 @@ export type StoredAt =
   | (Pick<Published, 'topic' | 'partition' | 'offset'> & Partial<Pick<Published, 'messageId'>>)
   | Scheduled;
 
-const isSuccess = ({ state }: Outcome) => ['delivered', 'committed', 'written'].includes(state);
+const isSuccess = ({ state }: Outcome) => state === 'completed';
 
 const finishedWith = <Result>(outcomes: readonly Outcome[]): Finished<Result> => {
   const failed = outcomes.filter((outcome) => !isSuccess(outcome));
@@ -44,7 +44,7 @@ const finishedWith = <Result>(outcomes: readonly Outcome[]): Finished<Result> =>
   const dropped = message ? { code: 'CLIENT.VALUE_DROPPED', message } : undefined;
   const handled = outcomes.length > 0 && failed.length === 0;
   const why = failed[0]
-    ? `The event's state is ${failed[0].state}.`
+    ? `The event's state is ${failed[0].state}${failed[0].reason ? ` (${failed[0].reason})` : ''}.`
     : 'No subscription matches the event, apart from any stream that is only watched.';
   const unhandled = { code: 'CLIENT.NOT_HANDLED', message: why };
   return {
@@ -72,8 +72,8 @@ const timedOut = (seconds: number, last?: Answer): MillraceError => {
   const outcomes = last?.outcomes ?? [];
   const reasons = outcomes
     .filter(({ finished }) => !finished)
-    .map(({ subscription: { kind, id, status }, state, heldBy, error }) => {
-      const why = status === 'active' ? (error?.message ?? heldBy) : status;
+    .map(({ subscription: { kind, id, status }, state, reason, error }) => {
+      const why = status === 'active' ? (error?.message ?? reason) : status;
       return `In the ${kind} ${id}, it is ${state}${why ? ` (${why})` : ''}.`;
     });
   if (last && outcomes.length === 0) reasons.push('It is still scheduled.');

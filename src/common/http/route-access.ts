@@ -3,13 +3,13 @@ import { SetMetadata, type CustomDecorator } from '@nestjs/common';
 /** Metadata key of a handler's access rule. */
 export const ROUTE_ACCESS = 'millrace:route-access';
 
-/** The allowed callers of a handler: everybody, or a key with `scope` (null: any valid key) or `orScope`. */
+/** The allowed callers of a handler: everybody, or a key with `scope` (null: any valid key) or one of `orScopes`. */
 export type RouteAccess =
   | { readonly open: true }
   | {
       readonly open: false;
       readonly scope: string | null;
-      readonly orScope?: string | undefined;
+      readonly orScopes?: readonly string[];
       /** The route shows the whole installation, so the key must have no limit and no tenant. */
       readonly unlimited?: boolean;
     };
@@ -18,10 +18,10 @@ export type RouteAccess =
 export const PublicRoute = (): CustomDecorator =>
   SetMetadata(ROUTE_ACCESS, { open: true } satisfies RouteAccess);
 
-/** Allows keys with one of two scopes to call a handler; without a scope, any valid key. */
+/** Allows keys with one of these scopes to call a handler; without a scope, any valid key. */
 export const DeclareScope = (
   scope: string | null = null,
-  orScope?: string,
+  orScopes: readonly string[] = [],
   { unlimited = false } = {},
 ): CustomDecorator =>
-  SetMetadata(ROUTE_ACCESS, { open: false, scope, orScope, unlimited } satisfies RouteAccess);
+  SetMetadata(ROUTE_ACCESS, { open: false, scope, orScopes, unlimited } satisfies RouteAccess);

@@ -12,7 +12,7 @@ export class MetricsController {
   constructor(private readonly registry: MetricsRegistry) {}
 
   @Get('metrics')
-  @DeclareScope('read', 'manage', { unlimited: true })
+  @DeclareScope('read', ['manage'], { unlimited: true })
   @Header('content-type', 'text/plain; version=0.0.4; charset=utf-8')
   @Explain({
     summary: 'Read the metrics',

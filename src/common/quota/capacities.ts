@@ -61,7 +61,7 @@ export function capacitiesOf(limits: ProcessLimits) {
     /** Each has a connection, and the end of each scan looks at all of them. */
     waiting_scans: Math.min(files(limits, 1 / 48), 1_024),
     /** One event in one subscription. Each takes some kB, and a row in the slow check. */
-    fate_waits: between(20_000, mebibytes * 10, 50_000),
+    event_waits: between(20_000, mebibytes * 10, 50_000),
     /** A quarter of the 128 cancellations that run at once stays free for those that need not wait. */
     cancel_waits: 96,
     slow_requests: files(limits, 1 / 48),

@@ -1,6 +1,11 @@
 import * as s from '#common/json/schema.js';
 import { defineReport, defineRequest } from './contract.js';
-import { attemptFaultSchema, debugInfoSchema } from './delivery-shapes.js';
+import {
+  attemptFaultSchema,
+  debugInfoSchema,
+  positionFields,
+  topicField,
+} from './delivery-shapes.js';
 import { statusNoteRequest } from './status-waits.js';
 
 /**
@@ -119,6 +124,25 @@ export const excludeBlocks = defineRequest({
     ranges: s.array(s.object({ partition: count(), from: count(), to: count('Exclusive.') })),
   }),
   timeoutMs: 4_000,
+});
+
+/** The sender has checked its caller's right to the subscription. */
+export const locateDeliveries = defineRequest({
+  name: 'activity.deliveries.locate.v1',
+  owner: 'activity',
+  access: 'internal',
+  description: "Returns the positions of a subscription's events with these ids.",
+  schema: s.closed({
+    subscriptionUid: s.string(),
+    ids: s.array(s.string()),
+    source: s.optional(s.string()),
+    tenant: s.optional(s.string()),
+    holder: s.array(s.string(), 'Whose share of the quota `scans` the search uses.'),
+  }),
+  replySchema: s.object({ events: s.array(s.object({ topic: topicField, ...positionFields })) }),
+  timeoutMs: 30_000,
+  // A search may be long. The quota limits searches, and is fair to tenants.
+  concurrency: 1_000,
 });
 
 /** Ends the waits for events. */

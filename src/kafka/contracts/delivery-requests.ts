@@ -162,6 +162,9 @@ export const deliveryStatsFields = {
   ...limitStatsFields,
   partitions: s.array(progressSchema),
   pending: pendingCountsSchema,
+  running: s.integer('Deliveries whose request has been in flight for over a second.'),
+  retrying: s.integer('Those that have failed, and wait for their next attempt.'),
+  delayed: s.integer('Those that wait for the end of a debounce.'),
   maxPending: s.integer('Limit of pending records per process. Further events stay in the log.'),
   ...healthFields,
   nextAttemptAt: s.nullable(
@@ -177,6 +180,20 @@ export interface GapPage {
   readonly gaps: readonly DeliveryGap[];
   readonly next: string | null;
 }
+
+/** The public states in which a delivery can have a pending record. */
+export const rowStates = ['waiting', 'delayed', 'running', 'retrying', 'dead'] as const;
+
+const rowChoice = s.closed({
+  state: s.optional(s.choice(rowStates, 'The page may also have others: check their statuses.')),
+  group,
+  messageIds: s.optional(s.array(s.string())),
+});
+export type RowChoice = s.Infer<typeof rowChoice>;
+
+/** A request for pending records. Without `only`, it means all but the dead letters. */
+const waitingRequest = s.closed({ ...pageRequest.properties, only: s.optional(rowChoice) });
+export type WaitingRequest = s.Infer<typeof waitingRequest>;
 
 /** A page of events that wait for delivery. */
 export interface WaitingPage extends OfflinePartitions {
@@ -287,10 +304,10 @@ export function deliveryRequests(owner: ModuleName, kind: string) {
       OPERATION_TIMEOUT_MS,
     );
   return {
-    waiting: request<PageRequest, WaitingPage>(
+    waiting: request<WaitingRequest, WaitingPage>(
       'waiting.list',
       `Events that wait for delivery to a ${kind} subscription, and why.`,
-      pageRequest,
+      waitingRequest,
       s.object({ waiting: anyList, partitions: anyList, next: s.nullable(s.string()) }),
     ),
     deadLetters: request<PageRequest, DeadLetterPage>(

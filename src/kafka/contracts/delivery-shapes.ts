@@ -97,7 +97,11 @@ export const waitingEventSchema = s.named('WaitingEventView', {
   waitsFor: s.nullable(s.string('Message id of the earlier event of its key that it waits for.')),
   error: s.nullable(attemptFaultSchema, 'Error of the last attempt.'),
 });
-export type WaitingEvent = s.Infer<typeof waitingEventSchema>;
+export type WaitingEvent = s.Infer<typeof waitingEventSchema> & {
+  readonly topicId: string;
+  readonly tenant?: string;
+  readonly deadAt?: string;
+};
 
 /** A dead letter without its payload. */
 export const deadLetterSchema = s.named('DeadLetterSummaryView', {

@@ -43,6 +43,11 @@ export interface DeliveryStatus {
   /** When the retry or delay is due, the lease ends, or the open file closes at the latest. */
   readonly until?: string;
   readonly heldBy?: (typeof holds)[number];
+  /** The attempts that have begun, if a row knows them. */
+  readonly attempts?: number;
+  /** When the newest attempt began, and when the delivery ended, if a row knows that. */
+  readonly startedAt?: string;
+  readonly finishedAt?: string;
   /** For a success: the newest filter and leader epoch that its position has seen. */
   readonly seen?: { readonly filterRevision?: number; readonly leaderEpoch?: number };
   /** The error of the last failed attempt, or that of the destination. */

@@ -27,8 +27,9 @@ const unreadOf = ({ unread, isCaughtUp }: QueueStats & { isCaughtUp?: boolean })
 export function stateCounts(stats: CountableStats): StateCounts {
   const unfinished = stats.undelivered.events;
   if ('pending' in stats) {
-    const { retrying, deadLetters: dead } = stats.pending;
-    return { waiting: Math.max(0, unfinished - retrying), delayed: 0, running: 0, retrying, dead };
+    const { delayed, running, retrying, pending } = stats;
+    const waiting = Math.max(0, unfinished - delayed - running - retrying);
+    return { waiting, delayed, running, retrying, dead: pending.deadLetters };
   }
   const { ready, blocked, leased: running, delayed, retrying = 0, deadLetters: dead } = stats;
   // The owner's figures are the newest. Only the stored count knows which unread events match.

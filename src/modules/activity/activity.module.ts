@@ -16,7 +16,8 @@ import { AttemptsController } from './http/attempts.controller.js';
 import { AuditLogController } from './http/audit-log.controller.js';
 import { ConsoleModule } from './http/console/console.module.js';
 import { CountersController } from './http/counters.controller.js';
-import { FateController } from './http/fate.controller.js';
+import { EventDeliveriesController } from './http/event-deliveries.controller.js';
+import { WebhookDeliveriesController } from './http/webhook-deliveries.controller.js';
 import { ListsController } from './http/lists.controller.js';
 import { PortalDeliveriesController } from './http/portal.controller.js';
 import { TimelinesController } from './http/timelines.controller.js';
@@ -24,6 +25,7 @@ import { AuditHandlers } from './kafka/audit.handlers.js';
 import { BlockFiltersHandlers } from './kafka/block-filters.handlers.js';
 import { IncidentsHandlers } from './kafka/incidents.handlers.js';
 import { ReportReader } from './kafka/report-reader.js';
+import { DeliveriesHandlers } from './kafka/deliveries.handlers.js';
 import { EncryptionHandlers } from './kafka/encryption.handlers.js';
 import { TenantActivityHandlers } from './kafka/tenant-activity.handlers.js';
 import { AttemptStore } from './persistence/attempt.store.js';
@@ -49,6 +51,9 @@ import { VisibleSubscriptions } from './reading/visible-subscriptions.js';
 import { TopicSizes } from './reading/topic-sizes.js';
 import { AwaitMessages } from './use-cases/await-messages.js';
 import { ExpireAttempts } from './use-cases/attempts/expire-attempts.js';
+import { DescribeDeliveries } from './use-cases/attempts/describe-deliveries.js';
+import { FindDeliveries } from './use-cases/attempts/find-deliveries.js';
+import { LocateDeliveries } from './use-cases/attempts/locate-deliveries.js';
 import { GetDelivery } from './use-cases/attempts/get-delivery.js';
 import { ListAttempts } from './use-cases/attempts/list-attempts.js';
 import { ListDeliveries } from './use-cases/attempts/list-deliveries.js';
@@ -69,7 +74,6 @@ import { SampleTopics } from './use-cases/counters/sample-topics.js';
 import { SelectCounters } from './use-cases/counters/select-counters.js';
 import { SurveyBacklogs } from './use-cases/counters/survey-backlogs.js';
 import { AwaitEvents } from './use-cases/fate/await-events.js';
-import { AwaitFate } from './use-cases/fate/await-fate.js';
 import { GetFate } from './use-cases/fate/get-fate.js';
 import { ListEvents } from './use-cases/fate/list-events.js';
 import { OpenWaits } from './use-cases/fate/open-waits.js';
@@ -104,13 +108,15 @@ import { SurveyChains } from './use-cases/timeline/survey-chains.js';
     AuditLogController,
     BlockFiltersHandlers,
     CountersController,
-    FateController,
+    EventDeliveriesController,
     PortalDeliveriesController,
     IncidentsHandlers,
     ListsController,
     EncryptionHandlers,
     TenantActivityHandlers,
     TimelinesController,
+    WebhookDeliveriesController,
+    DeliveriesHandlers,
     statusNoteHandlers(noteFateStatuses),
     tenantDeletionHandlers(clearActivity, CounterStore),
   ],
@@ -121,7 +127,10 @@ import { SurveyChains } from './use-cases/timeline/survey-chains.js';
     AttemptStore,
     AwaitMessages,
     ExpireAttempts,
+    DescribeDeliveries,
+    FindDeliveries,
     GetDelivery,
+    LocateDeliveries,
     ListDeliveries,
     ListAttempts,
     NamesInTopics,
@@ -160,7 +169,6 @@ import { SurveyChains } from './use-cases/timeline/survey-chains.js';
     // Fate
     statusWaiterFor('activity'),
     AwaitEvents,
-    AwaitFate,
     OpenWaits,
     DeliveryModules,
     ListEvents,

@@ -59,6 +59,7 @@ import { pauseAfterFailover } from './use-cases/pause-after-failover.js';
 import { ReadSubscriptions } from './use-cases/read-subscriptions.js';
 import { ReencryptSubscriptions } from './use-cases/reencrypt-subscriptions.js';
 import { SeekSubscription } from './use-cases/seek-subscription.js';
+import { ResendDeliveries } from './use-cases/resend-deliveries.js';
 import { SendAgain } from './use-cases/send-again.js';
 
 const useCases = [
@@ -76,6 +77,7 @@ const useCases = [
   ReadSubscriptions,
   ReencryptSubscriptions,
   SeekSubscription,
+  ResendDeliveries,
   SendAgain,
 ];
 

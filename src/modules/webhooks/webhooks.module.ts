@@ -16,6 +16,7 @@ import { WebhooksHandlers } from './kafka/webhooks.handlers.js';
 import { DeletedTopicStore } from './persistence/deleted-topic.store.js';
 import { EndpointStore } from './persistence/endpoint.store.js';
 import { PlaceStore } from './persistence/place.store.js';
+import { SlowRequestStore } from './persistence/slow-request.store.js';
 import { EndpointMonitor } from './sending/endpoint-monitor.js';
 import { PushDelivery } from './sending/engine/push-delivery.js';
 import { IdleConnections } from './sending/idle-connections.js';
@@ -68,6 +69,7 @@ import { GetWebhookStats } from './use-cases/get-webhook-stats.js';
         storeOf(EndpointStore, 'webhooks'),
         storeOf(DeletedTopicStore, 'webhooks'),
         storeOf(PlaceStore, 'webhooks'),
+        storeOf(SlowRequestStore, 'webhooks'),
         EndDeletedTopics,
         FindUndelivered,
         PushDelivery,

@@ -123,7 +123,7 @@ export class AuthGuard implements CanActivate {
     rememberPrincipal(call, principal);
     this.uses.note(principal.keyUid);
     this.calls?.admit(principal.tenant);
-    const hasOther = access.orScope !== undefined && hasScope(principal, access.orScope as Scope);
+    const hasOther = access.orScopes?.some((scope) => hasScope(principal, scope as Scope));
     if (access.scope !== null && !hasOther) requireScope(principal, access.scope as Scope);
     if (access.unlimited) requireUnlimited(principal);
     return true;

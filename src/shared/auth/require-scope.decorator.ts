@@ -9,10 +9,13 @@ export { PublicRoute } from '#common/http/route-access.js';
 /**
  * Allows keys with a scope to call a REST route or a public Kafka command. Adds the guard, because
  * Nest's global guards do not apply to microservices.
- * @param orScope another scope that is enough
+ * @param orScopes other scopes, each of which is enough
  */
-export const RequireScope = (scope: Scope, orScope?: Scope): MethodDecorator & ClassDecorator =>
-  applyDecorators(DeclareScope(scope, orScope), UseGuards(AuthGuard));
+export const RequireScope = (
+  scope: Scope,
+  ...orScopes: Scope[]
+): MethodDecorator & ClassDecorator =>
+  applyDecorators(DeclareScope(scope, orScopes), UseGuards(AuthGuard));
 
 /** Allows `?access_token=` instead of a key on a REST route: see ReadTokens. */
 export const TakesReadToken = (): MethodDecorator => SetMetadata(TAKES_READ_TOKEN, true);

@@ -207,9 +207,11 @@ export class WatchedQueue {
     const risky = this.acks.filter((_, at) => [0, 5].some((later) => !this.acks[at + later]?.okAt));
     const faults: string[] = [];
     for (const [name, { partition, offset }] of new Map(risky.map((ack) => [nameOf(ack), ack]))) {
-      const path = `/v1/topics/${topic}/events/${partition}/${offset}/fate`;
-      const fate = await call(target, 'GET', `${path}?subscription=${this.id}&waitSeconds=20`);
-      const [{ state, result }] = (fate as { data: [{ state: string; result?: string }] }).data;
+      const waits = [{ id: name, partition, offset }];
+      const body = { waits, subscriptions: [this.id], waitSeconds: 20 };
+      const answer = await call(target, 'POST', `/v1/topics/${topic}/waits`, body);
+      const { data } = answer as { data: { outcomes: { state: string; result?: string }[] }[] };
+      const { state = 'unfinished', result } = data[0]?.outcomes[0] ?? {};
       const isRight = this.cancelled.has(name)
         ? state === 'cancelled' && result === undefined
         : this.acks.some((ack) => ack.receipt === result && nameOf(ack) === name);

@@ -75,8 +75,10 @@ export function describeCommandTwins(
       await untilMatches(() => millrace().must('POST', `${path}/test`), { error });
       await millrace().publish(topic, 'a1');
       await hook.waitForDeadLetters(1);
-      await untilMatches(() => millrace().call('GET', `${path}/deliveries/0/0`), {
-        body: { request: webhook, attempts: [{ error }] },
+      const delivery = await hook.deliveryPath(0);
+      await untilMatches(() => millrace().must('GET', delivery), { request: webhook });
+      await untilMatches(() => millrace().must('GET', `${delivery}/attempts`), {
+        data: [{ error }],
       });
       expect(receiver.requests.at(-1)!.path).toBe(target);
 

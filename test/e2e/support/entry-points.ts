@@ -44,7 +44,10 @@ function pathOf(method: string, template: string, target: Target, given: object)
     module: 'access',
     ...given,
   };
-  return template.replaceAll(/\{(\w+)\}/g, (_, part: string) => parts[part]!);
+  // Only the portal has its own ids for deliveries.
+  return template
+    .replace(/(?<=^\/v1\/subscriptions.*)deliveryId/, 'messageId')
+    .replaceAll(/\{(\w+)\}/g, (_, part: string) => parts[part]!);
 }
 
 /** Every row of the access table as an entry point. @param parts values for the parameters of paths */

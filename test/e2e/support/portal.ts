@@ -264,14 +264,14 @@ export function describePortal(millrace: () => MillraceClient): void {
         body: { request: { body: expect.stringContaining('early1') }, attempts: [{ error }] },
       });
 
-      const givenUp = 'deliveries?status=given-up&limit=1';
-      const first = (await call<PortalDeliveryPageView>('GET', givenUp)).body;
+      const dead = 'deliveries?state=dead&limit=1';
+      const first = (await call<PortalDeliveryPageView>('GET', dead)).body;
       expect(first.data).toMatchObject([{ eventId: 'early1', id: data[1]!.deliveryId }]);
-      await untilMatches(() => call('GET', `${givenUp}&cursor=${first.nextCursor}`), {
+      await untilMatches(() => call('GET', `${dead}&cursor=${first.nextCursor}`), {
         body: { data: [{ eventId: 'late1' }], nextCursor: null },
       });
       await untilMatches(() => call('GET', `${path}/progress`), {
-        body: { waiting: { events: 0, isExact: true }, givenUp: 2 },
+        body: { waiting: { events: 0, isExact: true }, dead: 2 },
       });
 
       hook.respond(failing());
@@ -309,7 +309,7 @@ export function describePortal(millrace: () => MillraceClient): void {
 
       const list = async (query = '') =>
         (await call<PortalDeliveryPageView>('GET', `deliveries?${query}`)).body;
-      const held = { eventId: 'held1', status: 'waiting', waitsFor: 'activation' };
+      const held = { eventId: 'held1', state: 'waiting', reason: 'disabled' };
       await untilMatches(list, { data: [held, { eventId: 'gone1' }], nextCursor: null });
       const { data, nextCursor } = await list('limit=1');
       expect((await list(`cursor=${nextCursor}`)).data).toMatchObject([{ eventId: 'gone1' }]);
@@ -318,7 +318,7 @@ export function describePortal(millrace: () => MillraceClient): void {
       for (const query of [
         'q=payload1',
         'q=foreign1',
-        'status=delivered',
+        'state=completed',
         'until=2020-01-01T00:00:00Z',
       ])
         expect((await list(query)).data).toEqual([]);
@@ -338,14 +338,14 @@ export function describePortal(millrace: () => MillraceClient): void {
       hook.respond(failing('waits1'));
       await publish(tenant, 'waits1');
       await eventually(
-        () => hook.waiting(),
+        () => hook.deliveries('state=retrying'),
         ({ data }) => data[0]?.attempts === 1,
       );
       const { body } = await eventually(
         () => call<PortalAttemptPageView>('GET', 'attempts'),
         (answer) => answer.body.data.length === 1,
       );
-      await untilMatches(() => call('GET', 'deliveries?status=retrying'), {
+      await untilMatches(() => call('GET', 'deliveries?state=retrying'), {
         body: { data: [{ eventId: 'waits1', nextAttemptAt: expect.any(String) }] },
       });
       hook.respond(failing());

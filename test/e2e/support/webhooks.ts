@@ -1,4 +1,5 @@
 /** Webhook subscriptions of a test, each with a scripted receiver. */
+import type { Page } from '#common/collections/paging.js';
 import type {
   DeadLetterSummary,
   DeliveryGap,
@@ -6,8 +7,8 @@ import type {
   EndpointHealth,
   PendingCounts,
   OperationState,
-  WaitingEvent,
 } from '#kafka/contracts/delivery-shapes.js';
+import type { DeliveryRecord } from '#modules/activity/domain/attempts/delivery-record.js';
 import type { MillraceClient, Published } from '../../support/client.js';
 import { eventually } from '../../support/eventually.js';
 import { keyOf, LabelledReceiver } from '../../support/labelled-receiver.js';
@@ -18,13 +19,6 @@ export interface WebhookStats extends EndpointHealth {
   readonly partitions: readonly DeliveryProgress[];
   readonly pending: PendingCounts;
   readonly maxPending: number;
-}
-
-/** The response to GET …/waiting. */
-export interface WaitingPage {
-  readonly data: readonly WaitingEvent[];
-  readonly nextCursor: string | null;
-  readonly partitions: readonly DeliveryProgress[];
 }
 
 /** The part of a subscription that the tests use. */
@@ -67,9 +61,18 @@ export class WebhookSubscription extends LabelledReceiver {
     return eventually(() => this.stats(), satisfied);
   }
 
-  /** A page of waiting events. `query` starts with `?`. */
-  waiting(query = ''): Promise<WaitingPage> {
-    return this.millrace.must<WaitingPage>('GET', `${this.path}/waiting${query}`);
+  /** A page of its deliveries. */
+  deliveries(query = ''): Promise<Page<DeliveryRecord>> {
+    return this.millrace.must<Page<DeliveryRecord>>('GET', `${this.path}/deliveries?${query}`);
+  }
+
+  /** The path of the delivery at an offset, in a topic with one partition. */
+  async deliveryPath(offset: number): Promise<string> {
+    const found = await eventually(
+      async () => (await this.deliveries()).data.find((each) => each.offset === offset),
+      Boolean,
+    );
+    return `${this.path}/deliveries/${found!.id}`;
   }
 
   async gaps(): Promise<readonly DeliveryGap[]> {

@@ -11,7 +11,7 @@ import {
   subscriptionsState,
   type SubscriptionState,
 } from '#kafka/contracts/subscriptions.contracts.js';
-import { AttemptLog, type Attempt } from '#modules/activity/domain/attempts/attempt.js';
+import { AttemptLog, RESULTS, type Attempt } from '#modules/activity/domain/attempts/attempt.js';
 import { PeriodStore } from '#modules/activity/persistence/period.store.js';
 import { ReportListeners } from '#modules/activity/persistence/report-listeners.js';
 import { namesOf } from '#shared/telemetry/attempt-log/event-names.js';
@@ -87,7 +87,10 @@ describe('the list of attempts', () => {
     await harness.send(groups.flatMap(([status, ranges]) => groupsOf(own, ranges, { status })));
     const sent = groups.flatMap(([status, ranges]) =>
       ranges.flatMap(({ offset, count, at }) =>
-        Array.from({ length: count }, (_, index) => `${iso(at)} ${offset + index} ${status}`),
+        Array.from(
+          { length: count },
+          (_, index) => `${iso(at)} ${offset + index} ${RESULTS[status]}`,
+        ),
       ),
     );
     const all = await waitForAttempts(harness.client, own.id, sent.length);
@@ -97,7 +100,7 @@ describe('the list of attempts', () => {
     expect(all.map(({ at }) => at)).toEqual(all.map(({ at }) => at).sort());
     const filters: Record<string, (attempt: Attempt) => boolean> = {
       'limit=3': () => true,
-      'limit=7&status=failed': ({ status }) => status === 'failed' || status === 'dead-lettered',
+      'limit=7&status=failed': ({ status }) => status === 'failed' || status === 'dead',
       'status=released': ({ status }) => status === 'released',
       [`limit=9&since=${iso(1_001)}&until=${iso(45_000)}`]: ({ at }) =>
         at >= iso(1_001) && at < iso(45_000),
@@ -166,7 +169,7 @@ describe('the names of events', () => {
       [`eventId=${long}&limit=3`]: [1, 11, 21, 31],
       'eventId=%22%0A': [2, 12, 22, 32],
       [`messageId=${idOf('e7')}`]: [7, 40],
-      [`messageId=${idOf('e7')}&status=delivered`]: [7],
+      [`messageId=${idOf('e7')}&status=completed`]: [7],
       [`type=sent&since=${iso(1_014)}&until=${iso(1_028)}`]: [14, 21],
       'eventId=e': [],
     };
@@ -251,17 +254,9 @@ describe('the names of events', () => {
       [null, idOf('lost')],
       [null, null],
     ]);
-    for (const offset of [1, 2, 9]) {
-      const path = `/v1/subscriptions/${hook.id}/deliveries/0/${offset}`;
-      const lost = {
-        expired: true,
-        type: null,
-        event: null,
-        request: null,
-        attempts: [{ offset }],
-      };
-      expect(await harness.client.must('GET', path)).toMatchObject(lost);
-    }
+    const path = `/v1/subscriptions/${hook.id}/deliveries/${idOf('lost')}?partition=0&offset=2`;
+    const lost = { offset: 2, type: null, event: null, request: null };
+    expect(await harness.client.must('GET', path)).toMatchObject(lost);
   });
 });
 

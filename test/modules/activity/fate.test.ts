@@ -10,14 +10,13 @@ import {
   subscriptionsState,
   type SubscriptionState,
 } from '#kafka/contracts/subscriptions.contracts.js';
-import { DeliveryModules } from '#modules/activity/reading/delivery-modules.js';
 import { GetFate, type Fate } from '#modules/activity/use-cases/fate/get-fate.js';
 import type { EventList } from '#modules/activity/use-cases/fate/list-events.js';
 import { subscriptionState } from '#shared/subscriptions/testing/subscription-state.js';
 import { StatusWaiter } from '#shared/subscriptions/waits/status-waiter.js';
 import { eventually } from '../../support/eventually.js';
 import { expire } from '../../support/expire.js';
-import { fateOf, fatePath } from '../../support/fate.js';
+import { fateOf, fatePath, waitOnce } from '../../support/fate.js';
 import { ModuleApp, startModules, testBed } from '../../support/module-app.js';
 
 const producer = new Kafka({
@@ -118,7 +117,7 @@ describe("an event's fate, without the modules that deliver", () => {
     app.apply(subscriptionsState, state.uid, state);
     await store('first');
     await store('second');
-    expect((await fateOf(app.client, at(1))).data).toMatchObject([{ state: 'not-matched' }]);
+    expect((await fateOf(app.client, at(1))).data).toMatchObject([{ reason: 'not-matched' }]);
   });
 
   it('says that nothing matched, by the filter of that offset', async () => {
@@ -128,7 +127,7 @@ describe("an event's fate, without the modules that deliver", () => {
     expect(await fateOf(app.client, at(0))).toMatchObject({
       totals: { subscriptions: 1, matched: 0, filtered: 1 },
       data: [
-        { state: 'not-matched', match: { filter: { revision: 1, isCurrent: false, clauses } } },
+        { reason: 'not-matched', match: { filter: { revision: 1, isCurrent: false, clauses } } },
       ],
     });
     expect(JSON.stringify(await fateOf(keyWith({ scopes: ['manage'] }), at(0)))).not.toMatch(
@@ -166,16 +165,15 @@ describe("an event's fate, without the modules that deliver", () => {
   it('ends a wait at once without a match, and refuses names that the key cannot see', async () => {
     subscribe('hidden');
     await store('a');
-    expect((await fateOf(app.client, at(0), '?waitSeconds=20')).finished).toBe(true);
+    expect((await waitOnce(app.client, at(0), 20))!.finished).toBe(true);
     for (const name of ['hidden', 'misspelt']) {
-      const path = `${fatePath(at(0))}?waitSeconds=20&subscription=${name}`;
-      const { body } = await keyWith({ tenant: 'acme' }).call('GET', path);
-      expect(body['code']).toBe('SUBSCRIPTIONS.NOT_FOUND');
+      const answer = await waitOnce(keyWith({ tenant: 'acme' }), at(0), 20, [name]);
+      expect(answer!.problem?.code).toBe('SUBSCRIPTIONS.NOT_FOUND');
     }
   });
 
   describe('with waits', () => {
-    const quota = () => app.app.get(Quotas).of('fate_waits');
+    const quota = () => app.app.get(Quotas).of('event_waits');
     const ask = async (waits: object[], client = app.client, waitSeconds = 0.001) => {
       const json = {
         waits: waits.map((wait) => ({ id: 'a', partition: 0, ...wait })),
@@ -193,16 +191,12 @@ describe("an event's fate, without the modules that deliver", () => {
 
     it('waits through the outage of a module, within a quota', async () => {
       const waits = jest.spyOn(StatusWaiter.prototype, 'wait');
-      const waited = fateOf(app.client, at(1), '?waitSeconds=20');
+      const waited = waitOnce(app.client, at(1), 20);
       await eventually(() => quota().used, Boolean);
       jest.replaceProperty(quota(), 'capacity', 1);
-      expect((await app.client.call('GET', `${fatePath(at(1))}?waitSeconds=1`)).status).toBe(429);
-      const [, { uid }, , onStatus] = waits.mock.calls[0]!;
-      jest
-        .spyOn(DeliveryModules.prototype, 'statuses')
-        .mockResolvedValue({ [uid]: { state: 'committed' } });
-      onStatus({ state: 'committed' });
-      expect(await waited).toMatchObject({ finished: true, data: [{ state: 'committed' }, {}] });
+      expect(await ask([{ offset: 1 }])).toMatchObject(refused('REQUEST.SHARE_USED_UP'));
+      waits.mock.calls[0]![3]({ state: 'committed' });
+      expect(await waited).toMatchObject({ finished: true, outcomes: [{ state: 'completed' }] });
     });
 
     it('continues a wait in the next request, but not for another tenant', async () => {
@@ -235,9 +229,7 @@ describe("an event's fate, without the modules that deliver", () => {
   it('rejects invalid places and queries', async () => {
     await store('a');
     const places = [-1, 0.5, NaN, 1e30].map((offset) => fatePath(at(offset)));
-    const queries = ['?limit=101', '?waitSeconds=21', '?match=x', '?cursor=x'].map(
-      (query) => fatePath(at(0)) + query,
-    );
+    const queries = ['?limit=101', '?match=x', '?cursor=x'].map((query) => fatePath(at(0)) + query);
     for (const path of [...places, ...queries])
       expect([path, (await app.client.call('GET', path)).status]).toEqual([path, 400]);
   });

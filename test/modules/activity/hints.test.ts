@@ -85,7 +85,7 @@ describe('a look at the present states', () => {
   });
 
   it("works while waits fill the key's share", async () => {
-    const quota = app.app.get(OpenWaits)['quotas'].of('fate_waits');
+    const quota = app.app.get(OpenWaits)['quotas'].of('event_waits');
     const release = quota.take(holderOf(ADMIN), Math.ceil(quota.capacity * 0.75))!;
     expect(await look(['a']).finally(release)).toMatchObject({ data: [{ finished: true }] });
   });

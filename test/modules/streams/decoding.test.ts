@@ -224,7 +224,7 @@ describe('a registry that is away', () => {
       { value: '{"plain":true}', headers: ofTenant('acme') },
     ]);
     registry.stop();
-    for (const path of ['events', 'events/0/0', 'events/0/0/fate', 'try-filter']) {
+    for (const path of ['events', 'events/0/0', 'events/0/0/deliveries', 'try-filter']) {
       const [method, json] = path === 'try-filter' ? ['POST', {}] : ['GET'];
       expect(await app.client.call(method, `/v1/topics/${topic}/${path}`, { json })).toMatchObject({
         status: 503,

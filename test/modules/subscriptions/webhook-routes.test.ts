@@ -1,5 +1,5 @@
 import { MillraceError, type ErrorKind } from '#common/errors/millrace-error.js';
-import type { DeadLetterSummary, WaitingEvent } from '#kafka/contracts/delivery-shapes.js';
+import type { DeadLetterSummary } from '#kafka/contracts/delivery-shapes.js';
 import { testWebhook, webhookRequests } from '#kafka/contracts/webhooks.contracts.js';
 import { uniqueName } from '../../support/client.js';
 import { SubscriptionsApp } from './subscriptions-app.js';
@@ -21,13 +21,6 @@ const letter: DeadLetterSummary = {
   attempts: 10,
   deadAt: '2026-01-01T00:00:00Z',
   error: { code: 'WEBHOOKS.STATUS', message: 'It answered 500.', status: 500 },
-};
-const { id: _id, deadAt: _deadAt, ...placed } = letter;
-const waiting: WaitingEvent = {
-  ...placed,
-  topic: 'orders',
-  nextAttemptAt: '2026-01-01T00:00:00Z',
-  waitsFor: null,
 };
 const event = { specversion: '1.0', id: '1', source: '/s', type: 't', data: { n: 1 } };
 
@@ -56,7 +49,13 @@ describe('the routes under a webhook subscription', () => {
       json,
     });
 
-  const counted = { undelivered: { events: 3, isExact: true }, nextAttemptAt: null };
+  const counted = {
+    undelivered: { events: 3, isExact: true },
+    nextAttemptAt: null,
+    running: 0,
+    retrying: 1,
+    delayed: 0,
+  };
 
   it('return the stats and gaps of the module for the kind', async () => {
     const pending = { retrying: 1, parked: 2, deadLetters: 3 };
@@ -94,20 +93,6 @@ describe('the routes under a webhook subscription', () => {
     const { key } = app.createKey({ scopes: ['read'] });
     const read = await app.client.must('GET', `/v1/subscriptions/${webhook.id}/stats`, { key });
     expect(read).toEqual({ ...stats, lastFailure: { ...lastFailure, error } });
-  });
-
-  it('list waiting events page by page, and partitions with more of them', async () => {
-    const behind = { fromOffset: 40, reason: 'breaker' } as const;
-    const partitions = [{ partition: 0, floorOffset: 40, endOffset: 52, lag: 12, behind }];
-    app.webhooks.answers(webhookRequests.waiting, () => ({
-      waiting: [waiting],
-      partitions,
-      next: 'more',
-    }));
-    const list = await call('GET', 'waiting?limit=1&cursor=before');
-    expect(list.body).toEqual({ data: [waiting], nextCursor: 'more', partitions });
-    const asked = { subscriptionUid: webhook.uid, limit: 1, after: 'before' };
-    expect(app.webhooks.asked(webhookRequests.waiting).at(-1)).toEqual(asked);
   });
 
   it('list dead letters page by page, return one with its event, and delete it', async () => {
@@ -190,7 +175,6 @@ describe('the routes under a webhook subscription', () => {
   });
 
   it.each([
-    ['GET', 'waiting', undefined],
     ['GET', 'dead-letters', undefined],
     ['GET', 'dead-letters/dl-1', undefined],
     ['DELETE', 'dead-letters/dl-1', undefined],
@@ -210,7 +194,6 @@ describe('the routes under a webhook subscription', () => {
   const routes = [
     ['GET', 'stats'],
     ['GET', 'gaps'],
-    ['GET', 'waiting'],
     ['GET', 'secret'],
     ['POST', 'secret/rotate'],
     ['GET', 'dead-letters'],

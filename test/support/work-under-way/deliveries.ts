@@ -177,8 +177,8 @@ function failedWebhook(list: 'waiting' | 'dead-letters', unsent: readonly string
         await site.call('POST', `${path}/resume`);
         await site.operate(`${id}/${waits ? 'retry-now' : 'dead-letters/redrive'}`, {});
         for (const { partition, offset } of orders) {
-          const fate = `topics/orders/events/${partition}/${offset}/fate?subscription=${id}`;
-          await untilMatches(() => site.list(fate), [{ state: 'delivered' }]);
+          const fate = `topics/orders/events/${partition}/${offset}/deliveries?subscription=${id}`;
+          await untilMatches(() => site.list(fate), [{ state: 'completed' }]);
         }
         for (const request of receiver.requests) verifySignature(request, secret);
         expect(

@@ -2,7 +2,7 @@ import type { components } from '@millrace/client';
 import { Option, type Command } from 'commander';
 
 import type { Session } from '../session.js';
-import { examples, facts, printable, printableLines } from '../text.js';
+import { examples, facts, printable, printableLines, stateText } from '../text.js';
 import { atLeast, duration } from '../values.js';
 
 type Attempt = components['schemas']['AttemptView'];
@@ -17,24 +17,33 @@ interface ListOptions {
   readonly messageId?: string;
 }
 
-const STATUSES = ['delivered', 'failed', 'dead-lettered', 'released'] as const;
+const STATUSES = ['completed', 'failed', 'dead', 'released'] as const;
+const DELIVERY = '/v1/subscriptions/{id}/deliveries/{deliveryId}';
 
 /** Adds `millrace deliveries`. */
 export function addDeliveries(program: Command, session: () => Session): void {
   const deliveries = program
     .command('deliveries')
     .summary('find out what was sent to whom, and with which result')
-    .description('Reads the attempt log. An attempt appears there some seconds after its end.')
+    .description("Shows a webhook's deliveries. An attempt appears some seconds after its end.")
     .addHelpText(
       'after',
       examples(
-        'deliveries list mail --status failed',
-        'deliveries list --tenant acme --event-id order-1042',
-        'deliveries show mail 0 41',
+        'deliveries list mail --state dead',
+        'deliveries attempts --tenant acme --event-id order-1042',
+        'deliveries show mail order-1042',
       ),
     );
   deliveries
-    .command('list [subscription]')
+    .command('list <webhook>')
+    .description("list a webhook's deliveries with their states")
+    .option('--state <state>', 'only those in this state, such as waiting, retrying or dead')
+    .option('--type <type>', 'only events of this type')
+    .option('--group <id>', 'only those of this failure group')
+    .option('--limit <count>', 'at most so many', atLeast(1), 50)
+    .action((id, options) => listDeliveries(session(), id, options));
+  deliveries
+    .command('attempts [subscription]')
     .description("list the attempts of a subscription or of a tenant's webhooks, newest first")
     .option('--tenant <tenant>', "without a subscription: this tenant's; default: the key's own")
     .addOption(new Option('--status <status>', 'only those with this result').choices(STATUSES))
@@ -46,15 +55,16 @@ export function addDeliveries(program: Command, session: () => Session): void {
     .action((id, options, command) => {
       if (id !== undefined && options.tenant !== undefined)
         command.error('error: name a subscription or --tenant, not both');
-      return list(session(), id, options);
+      return listAttempts(session(), id, options);
     });
   deliveries
     .command('show')
     .argument('<subscription>')
-    .argument('<partition>', 'as in the list', atLeast(0))
-    .argument('<offset>', 'as in the list', atLeast(0))
+    .argument('<id>', "a message id, or the publisher's own id")
+    .option('--source <source>', 'the source of an own id')
+    .option('--tenant <tenant>', 'the tenant of an own id')
     .description("show an event's attempts, with a webhook's request or a queue's stack traces")
-    .action((id, partition, offset) => show(session(), { id, partition, offset }));
+    .action((id, deliveryId, query) => show(session(), { params: { id, deliveryId }, query }));
 }
 
 const resultOf = ({ error, responseStatus, file }: Attempt) =>
@@ -66,7 +76,32 @@ function noteHoles(session: Session, completeSince: string | null, since = ''): 
   else if (completeSince > since) session.note(`Attempts before ${completeSince} may be missing.`);
 }
 
-function list(session: Session, id: string | undefined, options: ListOptions) {
+function listDeliveries(session: Session, id: string, { limit, ...filter }: { limit: number }) {
+  let missing = limit;
+  return session.list(
+    async (page) => {
+      const query = { ...filter, ...page, limit: Math.min(page.limit, missing) };
+      const path = '/v1/subscriptions/{id}/deliveries';
+      const { data, nextCursor, isPartial } = await session.request('GET', path, {
+        params: { id },
+        query,
+      });
+      if (isPartial) session.note('Some deliveries could not be read, and may be missing.');
+      missing -= data.length;
+      return { data, nextCursor: missing > 0 ? nextCursor : null };
+    },
+    ({ type, attempts, nextAttemptAt, error, ...delivery }) => ({
+      id: delivery.id,
+      type,
+      state: stateText(delivery),
+      attempts,
+      nextAttemptAt,
+      error: error?.message,
+    }),
+  );
+}
+
+function listAttempts(session: Session, id: string | undefined, options: ListOptions) {
   const { limit, last, ...filter } = options;
   const since =
     last === undefined ? undefined : new Date(Math.max(0, Date.now() - last * 1_000)).toISOString();
@@ -82,14 +117,13 @@ function list(session: Session, id: string | undefined, options: ListOptions) {
       return { data, nextCursor: missing > 0 ? nextCursor : null };
     },
     (attempt) => {
-      const { at, subscription, type, eventId, partition, offset, status } = attempt;
+      const { at, subscription, type, eventId, messageId, status } = attempt;
       return {
         at,
         subscription,
         type,
         eventId,
-        partition,
-        offset,
+        messageId,
         status,
         result: resultOf(attempt),
       };
@@ -97,27 +131,28 @@ function list(session: Session, id: string | undefined, options: ListOptions) {
   );
 }
 
-type Place = { id: string; partition: number; offset: number };
+interface Named {
+  readonly params: { id: string; deliveryId: string };
+  readonly query: { source?: string; tenant?: string };
+}
 
-async function showOfQueue(session: Session, { id, ...query }: Place) {
-  const path = '/v1/subscriptions/{id}/attempts';
-  const page = await session.request('GET', path, { params: { id }, query });
+async function showOfQueue(session: Session, page: components['schemas']['AttemptPageView']) {
   const texts = page.data.toReversed().map(({ at, status, durationMs: ms, error, debug }) => {
     const text = facts({ at, status, ms, worker: debug?.worker, error: error?.message });
     return debug?.stack ? `${text}\n${printableLines(debug.stack)}` : text;
   });
-  await session.show(page, texts.join('\n\n') || 'The log has no attempt of this message.');
+  await session.show(page, texts.join('\n\n') || 'The log has no attempt of this job.');
 }
 
-async function show(session: Session, params: Place) {
+async function show(session: Session, named: Named) {
   const { kind } = await session.request('GET', '/v1/subscriptions/{id}', {
-    params: { id: params.id },
+    params: { id: named.params.id },
   });
-  if (kind === 'queue') return showOfQueue(session, params);
-  const path = '/v1/subscriptions/{id}/deliveries/{partition}/{offset}';
-  const found = await session.request('GET', path, { params });
-  const { type, eventId, messageId, expired, request } = found;
-  const attempts = found.attempts.map((attempt) => {
+  const page = await session.request('GET', `${DELIVERY}/attempts`, named);
+  if (kind === 'queue') return showOfQueue(session, page);
+  const found = await session.request('GET', DELIVERY, named);
+  const { id, type, eventId, event, request } = found;
+  const attempts = page.data.toReversed().map((attempt) => {
     const { at, status, durationMs, error } = attempt;
     return { at, status, ms: durationMs, result: resultOf(attempt), answer: error?.answer };
   });
@@ -129,7 +164,11 @@ async function show(session: Session, params: Place) {
         '',
         request.bodyTruncated ? `${request.body}…` : request.body,
       ]
-    : [expired ? 'The event has expired.' : 'Millrace cannot rebuild the request now.'];
-  const text = [facts({ type, eventId, messageId }, attempts), '', ...lines.map(printable)];
+    : [event === null ? 'The event has expired.' : 'Millrace cannot rebuild the request now.'];
+  const text = [
+    facts({ id, type, eventId, state: stateText(found) }, attempts),
+    '',
+    ...lines.map(printable),
+  ];
   await session.show(found, text.join('\n'));
 }

@@ -11,7 +11,7 @@ import { addAbortSignal } from 'node:stream';
 
 import { Failure } from '../failure.js';
 import type { Session } from '../session.js';
-import { examples } from '../text.js';
+import { examples, stateText } from '../text.js';
 import { topicsOf } from '../topics-of.js';
 import { atOption, duration, inOption, timingOf } from '../values.js';
 
@@ -177,14 +177,16 @@ async function requireWaitable({ client, signal }: Session, { topic, waiting }: 
 const lineOf = ({
   subscription: { id, kind },
   state,
+  reason,
   error,
   result,
   resultError,
   supersededByOffset,
 }: Outcome): string => {
-  if (supersededByOffset) return `${id} (${kind}): ${state} by offset ${supersededByOffset}`;
+  if (supersededByOffset)
+    return `${id} (${kind}): ${state}, superseded by offset ${supersededByOffset}`;
   const detail = result === undefined ? (resultError ?? error?.message) : result;
-  return `${id} (${kind}): ${state}${detail === undefined ? '' : ` ${JSON.stringify(detail)}`}`;
+  return `${id} (${kind}): ${stateText({ state, reason })}${detail === undefined ? '' : ` ${JSON.stringify(detail)}`}`;
 };
 
 async function showOutcomes(session: Session, published: Published, options: WaitOptions) {

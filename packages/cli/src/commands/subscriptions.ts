@@ -2,7 +2,6 @@ import { Option, type Command } from 'commander';
 
 import { Failure } from '../failure.js';
 import { finish } from '../operation.js';
-import { keyCellOf } from '../payload.js';
 import type { Session } from '../session.js';
 import { examples, facts, table } from '../text.js';
 import { jsonObject } from '../values.js';
@@ -57,7 +56,6 @@ export function addSubscriptions(program: Command, session: () => Session): void
     .description('send a test event to a webhook')
     .option('--type <type>', 'send the example of this event type')
     .action((id, { type }) => test(session(), id, type));
-  add('waiting', 'list the events that wait for another attempt', waiting);
   add('retry-now', 'try the failed events at once', retryNow);
   add('pause', 'stop delivering; events wait in the topic', changeStatus('pause'));
   add('resume', 'continue where it was paused', changeStatus('resume'));
@@ -183,18 +181,6 @@ async function test(session: Session, id: string, type: string | undefined) {
   await session.show(result, facts(result));
   if (!result.delivered) throw new Failure('failed', 'The receiver did not accept the test.');
 }
-
-const waiting = (session: Session, id: string) =>
-  session.list(
-    (query) => session.request('GET', `${PATH}/waiting`, { params: { id }, query }),
-    ({ type, attempts, nextAttemptAt, error, ...event }) => ({
-      type,
-      key: keyCellOf(event),
-      attempts,
-      nextAttemptAt,
-      error: error?.message,
-    }),
-  );
 
 async function retryNow(session: Session, id: string) {
   const started = await session.request('POST', `${PATH}/retry-now`, { params: { id }, body: {} });

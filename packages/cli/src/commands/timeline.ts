@@ -3,7 +3,7 @@ import type { Command } from 'commander';
 
 import { Failure } from '../failure.js';
 import type { Session } from '../session.js';
-import { counted, examples, printable } from '../text.js';
+import { counted, examples, printable, stateText } from '../text.js';
 
 const MAX_INDENT = 20;
 
@@ -26,9 +26,9 @@ function linesOf(event: TimelineEvent, start: number): string[] {
     `${type} ${eventId} in ${topic}, by ${publishedBy ?? source}`,
     depth === 0 && event.causationId && `- its cause ${event.causationId} is not in this timeline`,
     reminder && `- reminder: ${position ? 'fired' : (reminder.error ?? `waits until ${event.at}`)}`,
-    ...event.deliveries.map(({ subscription, state, attempts, ...rest }) => {
+    ...event.deliveries.map(({ subscription, attempts, ...rest }) => {
       const error = rest.error ?? attempts.findLast((attempt) => attempt.error)?.error;
-      return `- ${subscription.id}: ${state}${error ? `, after: ${error.message} ${rest.answer ?? ''}` : ''}`.trimEnd();
+      return `- ${subscription.id}: ${stateText(rest)}${error ? `, after: ${error.message} ${rest.answer ?? ''}` : ''}`.trimEnd();
     }),
     event.moreDeliveries > 0 && `- ${counted(event.moreDeliveries, 'more subscription')}`,
     event.foldedAfter > 0 && `... ${counted(event.foldedAfter, 'more event')} (--view all)`,
@@ -54,9 +54,9 @@ async function show(session: Session, id: string, options: TimelineOptions): Pro
         ? 'The readable parts have no such event. Try again.'
         : 'No event has this correlation id or message id. For a key or an id, use "millrace find".',
     );
-  const counts = Object.entries(totals).map(([name, count]) =>
-    name === 'events' ? counted(count, 'event') : `${count} ${name}`,
-  );
+  const counts = Object.entries(totals)
+    .filter(([, count]) => count > 0)
+    .map(([name, count]) => (name === 'events' ? counted(count, 'event') : `${count} ${name}`));
   const head = `${correlationId} has ${ended ? '' : 'not '}ended: ${counts.join(', ')}`;
   const lines = events.flatMap((event) => linesOf(event, Date.parse(events[0]!.at)));
   await session.show(timeline, [head, ...lines].map(printable).join('\n'));

@@ -105,8 +105,8 @@ async function holdsBacklog(
   }
   for (const { offset, waits } of newest.values()) {
     if (offset < floor || offsets.has(offset)) continue;
-    const { state, heldBy } = (await fateOf(session, of, { partition, offset })) ?? {};
-    if (state !== 'delivered' && state !== 'dead-letter' && !(waits && heldBy)) return false;
+    const { finished, reason } = (await fateOf(session, of, { partition, offset })) ?? {};
+    if (!finished && !(waits && reason)) return false;
   }
   return true;
 }
@@ -173,7 +173,7 @@ function eventsFrom(session: Session, { topic, raw }: Subscription, at: Position
 }
 
 async function fateOf({ request }: Session, { id, topic }: Subscription, at: Position) {
-  const path = '/v1/topics/{topic}/events/{partition}/{offset}/fate';
+  const path = '/v1/topics/{topic}/events/{partition}/{offset}/deliveries';
   return (await request('GET', path, { params: { topic, ...at }, query: { subscription: id } }))
     .data[0];
 }

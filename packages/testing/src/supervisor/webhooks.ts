@@ -42,7 +42,7 @@ export async function redirect(content: Content, id: string, url: string): Promi
   });
   Object.assign(content.definitions.subscriptions?.[id]?.webhook ?? {}, change(url, undefined));
   // The module that sends answers this only when it knows of the change.
-  await session.request('GET', '/v1/subscriptions/{id}/waiting', { params });
+  await session.request('GET', '/v1/subscriptions/{id}/stats', { params });
 }
 
 /** The present secrets of the webhooks whose URL begins with this one. */

@@ -3,11 +3,14 @@ import { OptionalField, OptionalText, QueryInteger } from '#common/http/fields.j
 import { PageQuery } from '#common/http/page-query.js';
 import { RequestInvalid } from '#common/http/request-errors.js';
 import * as s from '#common/json/schema.js';
-import { attemptStatuses, type AttemptStatus } from '#kafka/contracts/activity.contracts.js';
 import type { ChosenEvent } from '#kafka/contracts/delivery-shapes.js';
 import * as sample from '#kafka/contracts/samples.js';
-import { rebuiltRequestSchema } from '#kafka/contracts/webhooks.contracts.js';
-import { attemptSchema, MAX_ATTEMPTS_OF_EVENT, type Attempt } from '../domain/attempts/attempt.js';
+import {
+  attemptResults,
+  attemptSchema,
+  type Attempt,
+  type AttemptResult,
+} from '../domain/attempts/attempt.js';
 import type { AttemptFilter } from '../use-cases/attempts/list-attempts.js';
 import { timeOf } from './time-range.js';
 
@@ -24,8 +27,8 @@ export function chosenEvent(partition: number, offset: number): ChosenEvent {
 
 /** The parameters of all lists of attempts. */
 export class AttemptsQuery extends PageQuery {
-  @OptionalField(s.choice(attemptStatuses, '`failed` includes `dead-lettered`.'))
-  readonly status?: AttemptStatus;
+  @OptionalField(s.choice(attemptResults, '`failed` includes `dead`.'))
+  readonly status?: AttemptResult;
 
   @OptionalText(64, { format: 'date-time', description: 'Only attempts at or after this time.' })
   readonly since?: string;
@@ -72,15 +75,8 @@ export class SubscriptionAttemptsQuery extends AttemptsQuery {
   readonly topic?: string;
 }
 
-/** The query of `GET /v1/subscriptions/{id}/deliveries/{partition}/{offset}`. */
-export class DeliveryQuery {
-  @OptionalText(249, TOPIC_OF_EVENT)
-  readonly topic?: string;
-}
-
 const subscription = s.string("The subscription's id.");
 const topic = s.optional(s.string('Only for a webhook with `topics`. Empty: it was deleted.'));
-const { type, eventId, messageId, partition, offset } = attemptSchema.properties;
 
 /** A page of attempts, newest first. */
 export const attemptPageSchema = s.named('AttemptPageView', {
@@ -93,23 +89,6 @@ export const attemptPageSchema = s.named('AttemptPageView', {
     s.time(),
     'Attempts before this time may be missing. Null: the attempt log is switched off.',
   ),
-});
-
-/** One event on its way to one webhook. */
-export const deliverySchema = s.named('DeliveryView', {
-  subscription,
-  type,
-  eventId,
-  messageId,
-  partition,
-  offset,
-  expired: s.boolean('Whether the topic no longer has the event.'),
-  request: s.nullable(
-    rebuiltRequestSchema,
-    'Null: the event has expired, or the module `webhooks` has not replied.',
-  ),
-  attempts: s.array(attemptSchema, `The newest ${MAX_ATTEMPTS_OF_EVENT}, oldest first.`),
-  event: s.nullable(s.anyObject(), 'CloudEvents 1.0, JSON format. Null: it has expired.'),
 });
 
 /** An attempt for examples in /openapi.json. */

@@ -2,7 +2,6 @@ import { Controller, Get, Param, Query } from '@nestjs/common';
 import { ApiResponse, ApiTags } from '@nestjs/swagger';
 
 import { ClientGone } from '#common/http/client-gone.decorator.js';
-import { pick } from '#common/json/schema.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
 import { Quotas } from '#common/quota/quotas.js';
 import * as sample from '#kafka/contracts/samples.js';
@@ -18,7 +17,7 @@ import { attemptExample, filterOf } from './attempt.dto.js';
 import {
   attemptFacts,
   eventNames,
-  listedDeliverySchema,
+  deliveryFacts,
   portalAttemptPageSchema,
   PortalAttemptsQuery,
   PortalDeliveriesQuery,
@@ -36,8 +35,8 @@ const example = {
   id: 'v1.…',
   ...names,
   key: 'order-1042',
-  status: 'retrying',
-  waitsFor: 'turn',
+  state: 'retrying',
+  reason: null,
   nextAttemptAt: sample.at,
 };
 
@@ -59,7 +58,7 @@ export class PortalDeliveriesController {
   @Explain({
     summary: "List a customer's events",
     description:
-      'Returns up to 50 events, newest first, with a row for each endpoint that wants them. The statuses `retrying` and `given-up` without a search come by endpoint instead.',
+      'Returns up to 50 events, newest first, with a row for each endpoint that wants them. The states `delayed`, `running`, `retrying` and `dead` without a search come by endpoint instead.',
     response: { ...sample.page({ ...example, at: sample.at }), isPartial: false },
   })
   @ApiResponse({ status: 200, schema: portalDeliveryPageSchema })
@@ -74,9 +73,16 @@ export class PortalDeliveriesController {
       this.listDeliveries.execute(principal, selected),
     );
     return {
-      data: data.map((each) =>
-        pick(listedDeliverySchema, { ...each, id: this.ids.deliveryId(each.endpoint, each) }),
-      ),
+      data: data.map((each) => {
+        const { subscription, record } = each;
+        const event = {
+          ...record,
+          messageId: record.id,
+          topic: subscription.topics && record.topic,
+        };
+        const id = this.ids.deliveryId(subscription.id, event);
+        return { id, ...deliveryFacts(each), at: record.createdAt };
+      }),
       nextCursor: nextCursor && this.ids.hideCursor(nextCursor),
       isPartial,
     };
@@ -129,16 +135,12 @@ export class PortalDeliveriesController {
     @Param('id') endpoint: string,
     @Param('deliveryId') id: string,
   ): Promise<PortalDeliveryView> {
-    const { messageId, ...chosen } = this.ids.eventOf(endpoint, id);
-    const [delivery, status] = await this.quotas.scan(holderOf(principal), gone, () =>
-      Promise.all([
-        this.getDelivery.execute(principal, endpoint, chosen, messageId),
-        this.listDeliveries.statusOf(principal, endpoint, chosen),
-      ]),
+    const listed = this.ids.eventOf(endpoint, id);
+    const delivery = await this.quotas.scan(holderOf(principal), gone, () =>
+      this.getDelivery.listed(principal, endpoint, listed),
     );
-    const key = delivery.event?.partitionkey ?? null;
-    const { expired, request, attempts } = delivery;
-    const shown = { expired, request, attempts: attempts.map(attemptFacts) };
-    return { id, endpoint, ...eventNames(delivery), key, ...status, ...shown };
+    const { event, request, attempts } = delivery;
+    const shown = { expired: event === null, request, attempts: attempts.map(attemptFacts) };
+    return { id, ...deliveryFacts(delivery), ...shown };
   }
 }

@@ -1,18 +1,13 @@
 /** Attempts and deliveries as customers see them: without positions, and in their words. */
-import { PickType } from '@nestjs/swagger';
-
-import { OptionalField, OptionalText } from '#common/http/fields.js';
-import { PageQuery } from '#common/http/page-query.js';
+import { OptionalText } from '#common/http/fields.js';
 import * as s from '#common/json/schema.js';
+import { stateFields } from '#kafka/contracts/public-state.js';
 import { rebuiltRequestSchema } from '#kafka/contracts/webhooks.contracts.js';
 import { failureSchema, failureView } from '#shared/auth/portal/failure.dto.js';
 import type { Attempt } from '../domain/attempts/attempt.js';
-import {
-  selectableStatuses,
-  waitReasons,
-  type SelectableStatus,
-} from '../domain/attempts/customer-status.js';
+import type { Delivery } from '../use-cases/attempts/describe-deliveries.js';
 import { attemptPageSchema, AttemptsQuery } from './attempt.dto.js';
+import { DeliveriesQuery } from './delivery.dto.js';
 
 /** The query of `GET /v1/portal/attempts`. */
 export class PortalAttemptsQuery extends AttemptsQuery {
@@ -21,21 +16,12 @@ export class PortalAttemptsQuery extends AttemptsQuery {
 }
 
 /** The query of `GET /v1/portal/deliveries`. */
-export class PortalDeliveriesQuery extends PickType(PageQuery, ['limit']) {
-  @OptionalText(12_000, '`nextCursor` of the previous page.')
-  readonly cursor?: string;
-
+export class PortalDeliveriesQuery extends DeliveriesQuery {
   @OptionalText(64, 'Only the events of the endpoint with this id.')
   readonly endpoint?: string;
 
-  @OptionalField(s.choice(selectableStatuses))
-  readonly status?: SelectableStatus;
-
   @OptionalText(4_096, "An event's whole id, key, message id or correlation id.")
   readonly q?: string;
-
-  @OptionalText(4_096, 'Only events of this type.')
-  readonly type?: string;
 
   @OptionalText(64, { format: 'date-time', description: 'Only events at or after this time.' })
   readonly since?: string;
@@ -46,7 +32,7 @@ export class PortalDeliveriesQuery extends PickType(PageQuery, ['limit']) {
 
 const factsSchema = s.named('PortalAttemptFactsView', {
   at: s.time('When the attempt ended.'),
-  status: s.choice(['delivered', 'failed']),
+  status: s.choice(['completed', 'failed']),
   final: s.boolean('It has failed, and no retry follows.'),
   manual: s.boolean('Somebody has asked for it.'),
   number: s.nullable(s.integer()),
@@ -76,16 +62,12 @@ const deliveryFields = {
   id: s.string(),
   ...names,
   key: name,
-  status: s.choice([...selectableStatuses, 'skipped', 'unknown']),
-  waitsFor: s.nullable(
-    s.choice(waitReasons),
-    '`recovery`: a test of the failing endpoint must succeed first.',
-  ),
+  ...stateFields,
   nextAttemptAt: s.nullable(s.time()),
 };
 
 /** A delivery in a list. */
-export const listedDeliverySchema = s.named('PortalListedDeliveryView', {
+const listedDeliverySchema = s.named('PortalListedDeliveryView', {
   ...deliveryFields,
   at: s.nullable(s.time(), 'When the event was stored. Null: it is no longer kept.'),
 });
@@ -110,14 +92,20 @@ export type PortalDeliveryView = s.Infer<typeof portalDeliverySchema>;
 /** Shows what an attempt did. */
 export const attemptFacts = (attempt: Attempt): s.Infer<typeof factsSchema> => ({
   at: attempt.at,
-  status: attempt.status === 'delivered' ? 'delivered' : 'failed',
-  final: attempt.status === 'dead-lettered',
+  status: attempt.status === 'completed' ? 'completed' : 'failed',
+  final: attempt.status === 'dead',
   manual: attempt.trigger === 'operation',
   number: attempt.number,
   durationMs: attempt.durationMs,
   responseStatus: attempt.responseStatus,
   error: failureView(attempt.error),
 });
+
+/** Shows a delivery, without its id. */
+export function deliveryFacts({ subscription, record }: Delivery) {
+  const { id: messageId, type, eventId, key, state, reason, nextAttemptAt } = record;
+  return { endpoint: subscription.id, type, eventId, messageId, key, state, reason, nextAttemptAt };
+}
 
 /** Copies the names of an event. */
 export const eventNames = ({

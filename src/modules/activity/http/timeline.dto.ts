@@ -3,13 +3,13 @@ import { PageQuery } from '#common/http/page-query.js';
 import * as s from '#common/json/schema.js';
 import { positionFields } from '#kafka/contracts/delivery-shapes.js';
 import { attemptSchema } from '../domain/attempts/attempt.js';
-import { eventStates } from '../domain/timeline/tree.js';
-import { subscriptionFateFields } from './fate.dto.js';
+import { timelineStates } from '../domain/timeline/event-state.js';
+import { outcomeFields } from './event-deliveries.dto.js';
 
-const { subscription, state, next, error, deliveredAt } = subscriptionFateFields;
-const ofFate = { subscription, state, next, error, deliveredAt };
+const { subscription, state, reason, next, error, deliveredAt } = outcomeFields;
+const ofOutcome = { subscription, state, reason, next, error, deliveredAt };
 const delivery = s.object({
-  ...ofFate,
+  ...ofOutcome,
   finished: s.boolean(
     'False also while a queue has yet to publish its outcome or dead letter, or a successor in another chain has not ended.',
   ),
@@ -28,14 +28,18 @@ const event = s.object({
   source: s.string(),
   type: s.string(),
   publishedBy: s.nullable(s.string(), 'The subscription that the event names as its publisher.'),
-  state: s.choice(eventStates),
+  state: s.choice(
+    timelineStates,
+    'The first of these that one of its deliveries has. A reminder is `delayed` until it is published, or `dead`.',
+  ),
+  reason,
   at: s.time('When it was stored, or is due.'),
   position: s.optional(s.object(positionFields, 'A reminder has none until it is published.')),
   copies: s.integer('How often the topic has it. A failed or running copy stands for all.'),
   excerpt: s.nullable(s.string(), 'The start of the payload.'),
   reminder: s.optional(s.object({ scheduledAt: s.time(), error: s.nullable(s.string()) })),
   deliveries: s.array(delivery, 'Up to ten, failed ones first.'),
-  moreDeliveries: s.integer("The event's fate lists them."),
+  moreDeliveries: s.integer("The event's own list of deliveries has them."),
   foldedAfter: s.integer('The view omits so many events between this one and the next.'),
 });
 
@@ -46,12 +50,20 @@ export const timelineSchema = s.object({
   otherTenants: s.array(s.string(), 'Up to 100 tenants with a timeline of their own for this id.'),
   complete: s.boolean('False: the search goes on, and `data` is empty. Continue with the cursor.'),
   ended: s.boolean('Millrace has no more work for the events and subscriptions that the key sees.'),
-  totals: s.object({
-    events: s.integer(),
-    failed: s.integer(),
-    running: s.integer(),
-    scheduled: s.integer(),
-  }),
+  totals: s.object(
+    {
+      events: s.integer(),
+      dead: s.integer(),
+      expired: s.integer(),
+      retrying: s.integer(),
+      running: s.integer(),
+      waiting: s.integer(),
+      unknown: s.integer(),
+      delayed: s.integer(),
+      completed: s.integer(),
+    },
+    'All events, and those in each state.',
+  ),
   truncated: s.boolean('The chain is too large, so events are missing.'),
   skippedTopics: s.array(s.string(), 'Millrace could not read parts of them.'),
   unavailableModules: s.array(s.string(), 'They have not replied.'),

@@ -10,6 +10,7 @@ import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import { holderOf } from '#shared/auth/holder.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
+import { noTotals } from '../domain/timeline/event-state.js';
 import { GetTimeline } from '../use-cases/timeline/get-timeline.js';
 import { TimelineQuery, timelineSchema } from './timeline.dto.js';
 
@@ -35,7 +36,7 @@ export class TimelinesController {
       otherTenants: [],
       complete: false,
       ended: false,
-      totals: { events: 6, failed: 0, running: 0, scheduled: 0 },
+      totals: { ...noTotals(), events: 6 },
       truncated: false,
       skippedTopics: [],
       unavailableModules: [],

@@ -8,13 +8,14 @@ import { keysConfig } from '#common/config/keys.config.js';
 import { Cipher } from '#common/encryption/cipher.js';
 import { keyRingOf } from '#common/encryption/key-ring.js';
 import { MillraceError } from '#common/errors/millrace-error.js';
-import type { PageRequest } from '#kafka/contracts/delivery-requests.js';
+import type { WaitingRequest } from '#kafka/contracts/delivery-requests.js';
 import {
   MAX_LISTED_STATUSES,
   type EventPosition,
   type DeliveryStatuses,
   type ListedStatus,
 } from '#kafka/contracts/delivery-status.js';
+import { queueRequests } from '#kafka/contracts/queues.contracts.js';
 import { decryptUrl } from '#kafka/contracts/stored-url.js';
 import {
   subscriptionKinds,
@@ -108,17 +109,10 @@ export class DeliveryModules {
     }
   }
 
-  /**
-   * A page of a webhook's dead letters, or of its events that wait for a retry.
-   * @throws RequestTimedOut, RemoteError
-   */
-  async failedEvents(page: PageRequest, areDead: boolean) {
-    if (areDead) {
-      const { deadLetters, next } = await this.client.request(webhookRequests.deadLetters, page);
-      return { rows: deadLetters, next };
-    }
-    const { waiting, next } = await this.client.request(webhookRequests.waiting, page);
-    return { rows: waiting.filter(({ attempts }) => attempts > 0), next };
+  /** A page of the pending records of a webhook or a queue. @throws RequestTimedOut, RemoteError */
+  rows({ uid, kind }: SubscriptionState, page: Omit<WaitingRequest, 'subscriptionUid'>) {
+    const { waiting } = kind === 'queue' ? queueRequests : webhookRequests;
+    return this.client.request(waiting, { ...page, subscriptionUid: uid });
   }
 
   private async ask(
@@ -135,7 +129,7 @@ export class DeliveryModules {
       });
     } catch (error) {
       if (!(error instanceof MillraceError)) throw error;
-      this.logger.warn(`A fate lacks its ${kind} subscriptions: ${error.message}`);
+      this.logger.warn(`An event's deliveries lack its ${kind} subscriptions: ${error.message}`);
       return { statuses: {} };
     }
   }

@@ -6,6 +6,7 @@ import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts
 import { subscribedTopics, topicViews } from '#kafka/contracts/subscription-topics.js';
 import {
   subscriptionsState,
+  type SubscriptionOf,
   type SubscriptionState,
 } from '#kafka/contracts/subscriptions.contracts.js';
 import type { StateGroup, StateIndex } from '#kafka/transport/state/state-index.js';
@@ -126,6 +127,13 @@ export class VisibleSubscriptions {
     if (subscription !== undefined && seesSubscription(principal, subscription))
       return subscription;
     throw new SubscriptionNotFound(id);
+  }
+
+  /** Like `require`, for a webhook. */
+  async requireWebhook(principal: Principal, id: string): Promise<SubscriptionOf<'webhook'>> {
+    const subscription = await this.require(principal, id);
+    if (subscription.kind !== 'webhook') throw new SubscriptionNotFound(id, 'webhook');
+    return subscription;
   }
 
   /** The webhooks of a tenant, as this process knows them now. */

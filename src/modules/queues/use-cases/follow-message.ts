@@ -54,7 +54,7 @@ export class FollowMessage {
       );
       const first = await read();
       if (isNews(first) || leftMs() <= 0) return first;
-      return this.quotas.during('fate_waits', holder, async () => {
+      return this.quotas.during('event_waits', holder, async () => {
         const wakeUp = new WakeUp();
         let mayHaveNews = false;
         const wants = request.after === undefined ? 'end' : 'changes';

@@ -21,6 +21,7 @@ import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { accepted, acceptedHeaders } from '#shared/subscriptions/http/operation.dto.js';
 import { ChoiceInvalid } from '../domain/subscription.errors.js';
 import { AskDelivery } from '../use-cases/ask-delivery.js';
+import { ResendDeliveries } from '../use-cases/resend-deliveries.js';
 import {
   failedExample,
   ResendBody,
@@ -36,7 +37,10 @@ const { attempts: _, ...example } = failedExample;
 @PathExamples({ id: 'mail' })
 @Controller('subscriptions/:id')
 export class DeliveriesController {
-  constructor(private readonly askDelivery: AskDelivery) {}
+  constructor(
+    private readonly askDelivery: AskDelivery,
+    private readonly resendDeliveries: ResendDeliveries,
+  ) {}
 
   @Get('waiting')
   @RequireScope('manage')
@@ -127,8 +131,8 @@ export class DeliveriesController {
   @Explain({
     summary: 'Send events again',
     description:
-      'Sends up to 1,000 events of the topic again, whether they were delivered or not. They keep their message ids.',
-    request: { events: [{ partition: 0, offset: 41 }] },
+      'Sends events of the topic again, whether they were delivered or not. They keep their message ids.',
+    request: { ids: [sample.messageId] },
     response: sample.operation('resend'),
   })
   @ApiResponse({ status: 202, schema: operationSchema, headers: acceptedHeaders })
@@ -138,8 +142,7 @@ export class DeliveriesController {
     @Body() body: ResendBody,
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<OperationState> {
-    const { events } = body;
-    return accepted(reply, await this.askDelivery.start(principal, id, 'resend', { events }));
+    return accepted(reply, await this.resendDeliveries.execute(principal, id, body));
   }
 
   @Post('test')

@@ -1,4 +1,4 @@
-import { ApiProperty, ApiPropertyOptional } from '@nestjs/swagger';
+import { ApiPropertyOptional } from '@nestjs/swagger';
 import { Type } from 'class-transformer';
 import {
   ArrayMaxSize,
@@ -90,15 +90,31 @@ export class ChosenEventBody extends bodyOf({
   offset: s.integer({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER }),
 }) {}
 
-/** Body of POST …/resend. */
-export class ResendBody {
-  @ApiProperty({ type: [ChosenEventBody], minItems: 1, maxItems: MAX_NAMED })
+/** Body of POST …/resend. It needs `ids` or `events`. */
+export class ResendBody extends bodyOf({
+  ids: s.optional(
+    s.array(s.string({ minLength: 1, maxLength: 4_096 }), {
+      minItems: 1,
+      maxItems: 100,
+      description: "Message ids, or the publisher's own ids.",
+    }),
+  ),
+  source: s.optional(s.string('The source of own ids. Default: `/topics/{topic}`.')),
+  tenant: s.optional(s.string("The tenant of own ids. Default: the subscription's.")),
+}) {
+  @ApiPropertyOptional({
+    type: [ChosenEventBody],
+    minItems: 1,
+    maxItems: MAX_NAMED,
+    description: 'Instead of `ids`: any events of the topic, also those that the filter rejects.',
+  })
+  @ValidateIf(({ ids }: ResendBody) => ids === undefined)
   @IsArray()
   @ArrayMinSize(1)
   @ArrayMaxSize(MAX_NAMED)
   @ValidateNested({ each: true })
   @Type(() => ChosenEventBody)
-  readonly events!: ChosenEventBody[];
+  readonly events?: ChosenEventBody[];
 }
 
 /** Body of POST …/seek. It needs `to` or `confirmation`. */

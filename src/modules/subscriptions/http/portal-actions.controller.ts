@@ -49,7 +49,7 @@ export class PortalActionsController {
     description: 'Counts the events that it has not got, and gives the cause and the next attempt.',
     response: {
       waiting: { events: 12, isExact: true },
-      givenUp: 0,
+      dead: 0,
       nextAttemptAt: sample.at,
       failingSince: sample.at,
       lastFailure: { message: 'The endpoint did not respond in time.', responseStatus: null },

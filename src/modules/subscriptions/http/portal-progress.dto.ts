@@ -6,7 +6,7 @@ import { failureView } from '#shared/auth/portal/failure.dto.js';
 /** The events that an endpoint has not got, and why. */
 export const progressSchema = s.named('PortalProgressView', {
   waiting: undeliveredSchema,
-  givenUp: s.integer('Events that have used up their attempts.'),
+  dead: s.integer('Events that have used up their attempts.'),
   nextAttemptAt: s.nullable(s.time(), 'Null: nothing has failed, or the endpoint is not active.'),
   failingSince: s.nullable(s.time(), 'The first failure since the last success.'),
   lastFailure: s.nullable(
@@ -18,7 +18,7 @@ export type ProgressView = s.Infer<typeof progressSchema>;
 /** Shows a webhook's stats to its customer. */
 export const progressView = ({ lastFailure, ...stats }: Counted<DeliveryStats>): ProgressView => ({
   waiting: stats.undelivered,
-  givenUp: stats.pending.deadLetters,
+  dead: stats.pending.deadLetters,
   nextAttemptAt: stats.nextAttemptAt,
   failingSince: stats.failingSince,
   lastFailure: lastFailure && {

@@ -18,6 +18,9 @@ const progress: DeliveryProgress = {
 };
 const webhook: Counted<DeliveryStats> = {
   nextAttemptAt: null,
+  running: 0,
+  retrying: 0,
+  delayed: 0,
   undelivered: { events: 1, isExact: true },
   partitions: [progress, { ...progress, partition: 1, behind: null }],
   pending: { retrying: 1, parked: 0, deadLetters: 3 },

@@ -45,6 +45,7 @@ export class GetWebhookStats {
       ...progress,
       partitions: progress.partitions.map(laneProgressOf),
       pending,
+      ...(await this.rows.states(subscription.uid)),
       maxPending: this.limits.maxPending,
       ...health,
       nextAttemptAt,

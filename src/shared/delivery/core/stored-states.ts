@@ -41,6 +41,9 @@ export const IS_LOADED = `${stateIn('loaded')} AND (taken OR due IS NULL)`;
 /** SQL: the undelivered rows among `IS_LOADED`. */
 export const WAITS_IN_MEMORY = `${IS_LOADED} AND state <> 'done'`;
 
+/** SQL: a webhook's request for the row `e` is in flight. A counted failure ends that at once (ADR 313). */
+export const IS_SENDING = `(${stateIn('retrying', 'e.state')} AND e.sent_attempts = e.attempts AND e.sent_until > now())`;
+
 const SEEK = '#seek';
 
 /**

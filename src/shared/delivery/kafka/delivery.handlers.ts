@@ -14,6 +14,7 @@ import type {
   ResendRequest,
   RetryRequest,
   WaitingPage,
+  WaitingRequest,
 } from '#kafka/contracts/delivery-requests.js';
 import type {
   ConfirmedRedrive,
@@ -44,7 +45,7 @@ export function deliveryHandlers(requests: DeliveryRequests): Type {
     ) {}
 
     @HandlesRequest(requests.waiting)
-    waiting(@Payload() request: PageRequest): Promise<WaitingPage> {
+    waiting(@Payload() request: WaitingRequest): Promise<WaitingPage> {
       return this.listWaitingEvents.execute(request);
     }
 

@@ -17,6 +17,7 @@ import { NoteStartsOfWaits1798588800070 } from './migrations/1798588800070-note-
 import { CreateFailureRates1798588800071 } from './migrations/1798588800071-create-failure-rates.js';
 import { StoreFailureCauses1798588800095 } from './migrations/1798588800095-store-failure-causes.js';
 import { ReportConditions1798588800099 } from './migrations/1798588800099-report-conditions.js';
+import { MarkSlowRequests1798588800110 } from './migrations/1798588800110-mark-slow-requests.js';
 
 /** The migrations of the engine's tables. */
 export const deliveryMigrations = [
@@ -37,4 +38,5 @@ export const deliveryMigrations = [
   CreateFailureRates1798588800071,
   StoreFailureCauses1798588800095,
   ReportConditions1798588800099,
+  MarkSlowRequests1798588800110,
 ];

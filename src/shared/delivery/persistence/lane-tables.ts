@@ -2,7 +2,7 @@ import { isRecent } from '#common/database/deadlines.js';
 import { healthLimits } from '#shared/subscriptions/domain/assess-health.js';
 import type { KindTables } from '#shared/subscriptions/kind-adapter.js';
 import { deleteFrom } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
-import { columnWithoutSeek, stateIn, WAITS_IN_MEMORY } from '../core/stored-states.js';
+import { columnWithoutSeek, IS_SENDING, stateIn, WAITS_IN_MEMORY } from '../core/stored-states.js';
 import { removePending } from './delayed.store.js';
 import { EARLY_END, removeEarlyEnds, successors } from './early-ends.js';
 import { FLOOR_POSITIONS, LANE_POSITIONS, OFF_THE_FLOOR } from './lane-positions.js';
@@ -69,6 +69,7 @@ const PENDING = `(
     'burst', e.burst, 'progress', e.progress,
     'isSetAside', e.topic_id <> asked.topic_id, 'isLeased', e.lease IS NOT NULL,
     'lease', e.lease, 'due', ${milliseconds(postponed('due'))}, 'heldUntil', ${heldUntilOf('asked.uid')},
+    'sentAt', CASE WHEN ${IS_SENDING} THEN ${milliseconds('e.sent_at')} END,
     'pause', CASE WHEN e.waits_since IS NOT NULL THEN json_build_object(
       'since', ${milliseconds(postponed('waits_since'))}, 'notBefore', ${milliseconds(postponed('not_before'))}) END,
     'waitsForOffset', CASE WHEN ${SHOWN_STATE} = 'parked' THEN coalesce(

@@ -1,7 +1,8 @@
 import type { DataSource } from 'typeorm';
 
+import type { DeliveryStats } from '#kafka/contracts/delivery-requests.js';
 import type { PendingCounts } from '#kafka/contracts/delivery-shapes.js';
-import { stateIn, WAITS_IN_MEMORY } from '../core/stored-states.js';
+import { IS_SENDING, stateIn, WAITS_IN_MEMORY } from '../core/stored-states.js';
 import { countOf } from './pending-totals.js';
 
 /** Counts the pending records of subscriptions. */
@@ -17,6 +18,24 @@ export class ProgressQueries {
       [subscriptionUid, now],
     );
     return rows.map(({ count }) => count);
+  }
+
+  /** The rows of a webhook that are in three public states. The others are `waiting` or `dead`. */
+  async states(subscriptionUid: string) {
+    const [counts] = await this.dataSource.query<
+      [Pick<DeliveryStats, 'running' | 'retrying' | 'delayed'>]
+    >(
+      `SELECT count(*) FILTER (WHERE shown = 'running')::int AS running,
+         count(*) FILTER (WHERE shown = 'delayed')::int AS delayed,
+         count(*) FILTER (WHERE shown = 'retrying')::int
+           + (SELECT ${countOf('retry')} FROM pending_counts WHERE subscription_uid = $1) AS retrying
+       FROM (SELECT CASE WHEN ${IS_SENDING} THEN 'running' WHEN state <> 'retry' THEN 'waiting'
+           WHEN attempts > 0 OR waits_since IS NOT NULL THEN 'retrying'
+           WHEN burst IS NOT NULL AND due > now() THEN 'delayed' END AS shown
+         FROM pending_records e WHERE subscription_uid = $1 AND ${WAITS_IN_MEMORY}) AS loaded`,
+      [subscriptionUid],
+    );
+    return counts;
   }
 
   /** The number of the subscription's rows by state. Redriven ones count as retrying. */

@@ -1,18 +1,21 @@
 import type { DataSource } from 'typeorm';
 
 import type { RecordPosition } from '#kafka/client/read-record.js';
+import type { RowChoice } from '#kafka/contracts/delivery-requests.js';
 import type { AttemptFault, EventSummary } from '#kafka/contracts/delivery-shapes.js';
 import type { Burst, PendingName } from '../core/checkpoint.js';
 import type { RetryPause } from '../core/retry-schedule.js';
-import { stateIn, type StateIn } from '../core/stored-states.js';
+import { IS_SENDING, STATE_SETS, stateIn, type StateIn } from '../core/stored-states.js';
 import type { RetryPlan } from '../status/next-attempt.js';
 import { firstOfKey, pauseOf, postponed, type PauseColumns } from './pending-records.js';
-import { FOLLOW_INDEXES } from './plans.js';
+import { filter, FOLLOW_INDEXES } from './plans.js';
 
 /** A stored event that waits for delivery. */
 export interface StoredWaiting extends RecordPosition, PendingName {
   readonly rowId: number;
-  readonly state: StateIn<'undelivered'>;
+  readonly state: StateIn<'undelivered'> | 'dead';
+  readonly tenant: Buffer | null;
+  readonly deadAt: Date | null;
   /** Failed attempts. */
   readonly attempts: number;
   /** Set for `retry` and `delayed`: time of the next attempt, by the schedule at the time of the failure. */
@@ -63,11 +66,21 @@ export class WaitingStore {
     subscriptionUid: string,
     limit: number,
     { partition, offset, rowId }: WaitingPosition = FIRST_WAITING,
+    only?: RowChoice,
   ): Promise<readonly StoredWaiting[]> {
-    const after = [partition, offset, rowId];
+    const values = [
+      subscriptionUid,
+      limit,
+      partition,
+      offset,
+      rowId,
+      only?.group,
+      only?.messageIds,
+    ];
     const rows = await this.dataSource.transaction(async (manager) => {
-      await manager.query(FOLLOW_INDEXES);
-      return manager.query<WaitingRow[]>(LIST, [subscriptionUid, limit, ...after]);
+      // Other indexes lead to the rows of a group or an id.
+      if (!(only?.group ?? only?.messageIds)) await manager.query(FOLLOW_INDEXES);
+      return manager.query<WaitingRow[]>(listing(only), values);
     });
     return rows.map(({ waits_since, not_before, ...row }) => ({
       ...row,
@@ -121,14 +134,34 @@ export class WaitingStore {
   }
 }
 
+type Candidates = readonly [states: readonly StoredWaiting['state'][], condition: string];
+
+/** The rows that may be in each public state. Only `laneStatus` knows which of them are. */
+const CANDIDATES: Record<NonNullable<RowChoice['state']>, Candidates> = {
+  waiting: [STATE_SETS.undelivered, `(attempts = 0 OR blocked OR state IN ('parked', 'redrive'))`],
+  delayed: [['retry', 'delayed'], 'attempts = 0'],
+  running: [STATE_SETS.retrying, `taken AND ${IS_SENDING}`],
+  retrying: [['retry', 'delayed'], '(attempts > 0 OR waits_since IS NOT NULL)'],
+  dead: [['dead'], 'true'],
+};
+
+/** SQL: the next rows of each chosen state. The states are literals, for the partial indexes. */
+function nextRows(only: RowChoice | undefined): string {
+  const all = [...STATE_SETS.undelivered, ...(only ? ['dead'] : [])];
+  const [states, condition] = only?.state ? CANDIDATES[only.state] : [all, 'true'];
+  const rowsIn = (state: string) => `(
+    SELECT * FROM pending_records e
+    WHERE subscription_uid = $1 AND state = '${state}' AND summary IS NOT NULL AND ${filter(condition)}
+      AND (partition, "offset", id) > ($3::bigint, $4::bigint, $5::bigint)
+      AND ($6::text IS NULL OR failure_group = $6) AND ($7::text[] IS NULL OR ${MESSAGE_ID} = ANY ($7))
+    ORDER BY partition, "offset" FETCH FIRST $2 ROWS WITH TIES)`;
+  return states.map(rowsIn).join(' UNION ALL ');
+}
+
 /** In each key, the first event that is not parked blocks the others. */
-const LIST = `
+const listing = (only: RowChoice | undefined): string => `
   WITH page AS (
-    SELECT e.* FROM unnest('{retry,redrive,parked,delayed}'::text[]) AS listed, LATERAL (
-      SELECT * FROM pending_records
-      WHERE subscription_uid = $1 AND state = listed AND summary IS NOT NULL
-        AND (partition, "offset", id) > ($3::bigint, $4::bigint, $5::bigint)
-      ORDER BY partition, "offset" FETCH FIRST $2 ROWS WITH TIES) AS e
+    SELECT * FROM (${nextRows(only)}) AS e
     ORDER BY partition, "offset", id LIMIT $2
   ), heads AS MATERIALIZED (
     SELECT DISTINCT ON (1, 2, 3) h.topic, h.partition, order_key, summary
@@ -139,6 +172,7 @@ const LIST = `
   )
   SELECT e.id AS "rowId", e.subscription_uid AS "subscriptionUid", e.topic, e.topic_id AS "topicId",
     e.partition, e."offset", e.state, e.attempts, ${PAUSE}, e.summary, e.error, e.burst,
+    e.tenant, CASE WHEN e.state = 'dead' THEN e.dead_at END AS "deadAt",
     CASE WHEN e.lease IS NULL AND NOT (e.blocked AND e.due <= now()) THEN ${postponed('due')} END AS due,
     coalesce(h.summary, (SELECT summary FROM (${firstOfKey('e')}) AS first)) AS "waitsFor",
     ${heldUntilOf('$1')} AS "heldUntil"

@@ -24,6 +24,8 @@ export interface EventPendingRecord extends ScheduledRecord {
   readonly isSetAside: boolean;
   readonly isLeased: boolean;
   readonly lease?: LeaseId | null;
+  /** When a webhook's request began that is still in flight, in Unix milliseconds. */
+  readonly sentAt?: number | null;
   readonly progress?: string | null;
   readonly waitsForOffset: number | null;
 }
@@ -93,10 +95,21 @@ function storedStatus(question: LaneQuestion, row: LaneStatusRow): DeliveryStatu
   if (waiting !== undefined) {
     const heldBy = row.lane?.reason === 'breaker' ? 'breaker' : undefined;
     const progress = parsed(waiting.progress ?? waiting.lease?.progress);
-    return { ...facts, heldBy, progress, ...waitingStatus(question, waiting) };
+    return {
+      ...facts,
+      heldBy,
+      progress,
+      attempts: waiting.attempts,
+      ...waitingStatus(question, waiting),
+    };
   }
   if (dead?.isSetAside === false)
-    return { ...facts, state: 'dead-letter', progress: parsed(dead.progress) };
+    return {
+      ...facts,
+      state: 'dead-letter',
+      attempts: dead.attempts,
+      progress: parsed(dead.progress),
+    };
   const status = { ...facts, ...offsetStatus(question, row) };
   if (status.state === 'dead-letter-removed' && row.result?.failed)
     return { ...status, error: parsed(row.result.json) as DeliveryStatus['error'] };
@@ -108,6 +121,9 @@ const parsed = (json: string | null | undefined): unknown =>
   json ? parseKeepingDigits(json) : undefined;
 
 function waitingStatus({ policy, now }: LaneQuestion, waiting: EventPendingRecord): DeliveryStatus {
+  const { sentAt, attempts } = waiting;
+  if (sentAt)
+    return { state: 'leased', attempts: attempts + 1, startedAt: new Date(sentAt).toISOString() };
   // Beside a flood, an event is parked although its key is free. So is a unique job's successor.
   const isUnordered = policy.allowsUniqueJobs && !policy.ordered;
   const isFree =

@@ -1,12 +1,13 @@
 import { Inject, Injectable } from '@nestjs/common';
 import { decodePageCursor, readPage, type PageOrder } from '#common/collections/paging.js';
 import { CursorInvalid } from '#common/http/request-errors.js';
-import type { PageRequest, WaitingPage } from '#kafka/contracts/delivery-requests.js';
+import type { WaitingPage, WaitingRequest } from '#kafka/contracts/delivery-requests.js';
 import type { WaitingEvent } from '#kafka/contracts/delivery-shapes.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { laneProgressOf } from '#shared/subscriptions/domain/progress.js';
 import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
 import { ReadBacklogs } from '#shared/subscriptions/use-cases/read-backlogs.js';
+import { withoutSeek } from '../core/stored-states.js';
 import { DELIVERY_POLICIES } from '../delivery-module.options.js';
 import type { DeliveryPolicies } from '../engine/ports.js';
 import {
@@ -27,7 +28,12 @@ export class ListWaitingEvents {
   ) {}
 
   /** @throws SubscriptionNotFound, CursorInvalid, LogUnavailable, DatabaseUnavailable */
-  async execute({ subscriptionUid, limit, after: cursor }: PageRequest): Promise<WaitingPage> {
+  async execute({
+    subscriptionUid,
+    limit,
+    after: cursor,
+    only,
+  }: WaitingRequest): Promise<WaitingPage> {
     const subscription = await this.directory.require(subscriptionUid);
     const { partitions, offlinePartitions } = await this.read.progress(
       subscription,
@@ -35,7 +41,7 @@ export class ListWaitingEvents {
     );
     // The rows are read after the floors. Otherwise a row that a floor has passed could be missing.
     const { data, nextCursor } = await readPage({ limit, cursor }, ORDER, (count, after) =>
-      this.store.list(subscriptionUid, count, after),
+      this.store.list(subscriptionUid, count, after, only),
     );
     const isOnline = ({ topic, partition }: StoredWaiting): boolean =>
       !offlinePartitions?.includes(partition) ||
@@ -63,12 +69,15 @@ const ORDER: PageOrder<WaitingPosition, WaitingPosition> = {
 };
 
 function shown(
-  { topic, partition, offset, attempts, summary, waitsFor, error }: StoredWaiting,
+  { topic, partition, offset, attempts, summary, waitsFor, error, ...row }: StoredWaiting,
   nextAttemptAt: string | null,
 ): WaitingEvent {
   return {
     ...summary,
     topic,
+    topicId: withoutSeek(row.topicId),
+    tenant: row.tenant?.toString() || undefined,
+    deadAt: row.deadAt?.toISOString(),
     partition,
     offset,
     attempts,

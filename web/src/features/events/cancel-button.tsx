@@ -4,7 +4,7 @@ import { ConfirmRequest, DialogButton } from '../../components';
 import { useStoredEvent } from './event-content';
 import type { EventPosition, SubscriptionFate } from './queries';
 
-const UNFINISHED = new Set(['pending', 'due', 'retrying', 'delayed', 'parked', 'leased']);
+const UNFINISHED = new Set(['waiting', 'delayed', 'running', 'retrying']);
 const RESULTS = {
   cancelled: 'The message is cancelled.',
   cancelling: 'The message is cancelled. It ends when its worker stops.',

@@ -47,7 +47,7 @@ export function EventPage() {
           {can('manage') ? (
             <FatePanel position={position} />
           ) : (
-            <Notice>To see the event's fate, your key needs the scope manage.</Notice>
+            <Notice>To see the event's deliveries, your key needs the scope manage.</Notice>
           )}
           {stored && (
             <Panel title="Details" actions={<RepeatsLink stored={stored} />}>

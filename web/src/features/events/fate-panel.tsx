@@ -97,7 +97,7 @@ export function FatePanel({ position }: { position: EventPosition }) {
   const fate = useQuery(fateQuery(position, view));
   if (hasStatus(fate.error, 404))
     return (
-      <Panel title="Fate">
+      <Panel title="Deliveries">
         <Empty title="There is no event at this position.">
           Check the topic, partition and offset. A tenant's key sees only its own events, until they
           expire.
@@ -106,11 +106,11 @@ export function FatePanel({ position }: { position: EventPosition }) {
     );
   return (
     <Panel
-      title="Fate"
+      title="Deliveries"
       description={fate.data && summaryOf(fate.data)}
       actions={<SearchField label="Subscription id" param="subscription" />}
     >
-      <Loaded query={fate} what="the event's fate">
+      <Loaded query={fate} what="the event's deliveries">
         {(latest) =>
           subscription && latest.data.length === 0 ? (
             <Empty title="No subscription of this topic has this id." />

@@ -11,20 +11,12 @@ import type { TimeAxis } from './time-axis';
 import { Track } from './track';
 
 /** Whether the subscription is a webhook or a queue that is not going to get the event anyway. */
-const canResend = ({ subscription: { kind, status }, match, state }: SubscriptionFate): boolean =>
+const canResend = ({ subscription: { kind, status }, match, ...row }: SubscriptionFate): boolean =>
   (kind === 'webhook' || kind === 'queue') &&
   status !== 'broken' &&
   !['unknown', 'other-tenant'].includes(match.result) &&
-  [
-    'delivered',
-    'passed',
-    'skipped',
-    'superseded',
-    'cancelled',
-    'dead-letter-removed',
-    'gap',
-    'not-matched',
-  ].includes(state);
+  row.finished &&
+  row.next?.step !== 'retry';
 
 function Causes({ row, position }: { row: SubscriptionFate; position: EventPosition }) {
   const { state, deadLetterId, waitsForOffset, supersededByOffset, hasEarlierAttempts } = row;
@@ -56,12 +48,12 @@ function Causes({ row, position }: { row: SubscriptionFate; position: EventPosit
           Waiting events
         </Link>
       )}
-      {state === 'gap' && (
+      {state === 'expired' && (
         <Link to="/subscriptions/$id/gaps" params={params}>
           Gaps
         </Link>
       )}
-      {state === 'written' && (
+      {row.file && (
         <Link to="/subscriptions/$id/files" params={params}>
           Files
         </Link>
@@ -121,7 +113,7 @@ export function FateRow({
             <ResendButton
               subscription={row.subscription}
               place={position}
-              label={row.state === 'not-matched' ? 'Send anyway' : 'Resend'}
+              label={row.reason === 'not-matched' ? 'Send anyway' : 'Resend'}
             />
           )}
         </div>

@@ -4,41 +4,18 @@ import type { Fate, SubscriptionFate } from './queries';
 
 type Words<Key extends string | undefined, Value = string> = Record<NonNullable<Key>, Value>;
 
-/** Each state's chip, and what it means if the chip does not say it all. */
-export const STATES: Words<
-  SubscriptionFate['state'],
-  [label: string, tone: Tone, meaning?: string]
-> = {
-  delivered: ['Delivered', 'good'],
-  committed: ['Committed', 'good', 'A reader has committed a cursor after the event.'],
-  written: ['In a file', 'good'],
-  pending: ['Pending', 'info'],
-  due: ['Due', 'info', 'The event is on its way, or next in line.'],
+/** Each state's chip. */
+export const STATES: Words<SubscriptionFate['state'], [label: string, tone: Tone]> = {
+  waiting: ['Waiting', 'info'],
   delayed: ['Delayed', 'info'],
-  leased: ['Leased', 'info', 'A worker has the message.'],
+  running: ['Running', 'info'],
   retrying: ['Retrying', 'warn'],
-  parked: ['Parked', 'warn'],
-  'dead-letter': ['Dead letter', 'bad'],
-  gap: ['Gap', 'bad', 'The event expired or became unreadable before the subscription read it.'],
-  skipped: ['Skipped', 'warn', 'A seek or purge moved the subscription past the event.'],
-  superseded: ['Superseded', 'neutral', 'A later event of its key took its place.'],
-  cancelled: ['Cancelled', 'neutral', 'A user cancelled the message.'],
-  'dead-letter-removed': [
-    'Dead letter removed',
-    'bad',
-    'Its dead letter was deleted, or moved to a dead-letter topic.',
-  ],
-  passed: [
-    'Passed',
-    'neutral',
-    'The subscription is past the event, and the outcome is no longer known.',
-  ],
-  'not-matched': ['Not matched', 'neutral'],
-  unavailable: [
-    'Unknown',
-    'warn',
-    'The module that delivers this kind did not reply, so the present state is unknown.',
-  ],
+  completed: ['Completed', 'good'],
+  dead: ['Dead', 'bad'],
+  cancelled: ['Cancelled', 'neutral'],
+  skipped: ['Skipped', 'neutral'],
+  expired: ['Expired', 'bad'],
+  unknown: ['Unknown', 'warn'],
 };
 
 /** What comes next. */
@@ -48,11 +25,12 @@ export const STEPS: Words<NonNullable<SubscriptionFate['next']>['step']> = {
   read: 'Waits for a reader to commit it',
   file: 'The next file closes',
   'lease-end': 'The lease ends',
+  response: 'Waits for the response',
   'earlier-event': 'Waits for an earlier event of its key',
   probe: 'Waits for a probe to succeed',
   resume: 'Waits until you resume the subscription',
   enable: 'Waits until you enable the subscription',
-  redrive: 'Waits until you redrive it',
+  retry: 'Waits until you retry it',
 };
 
 /** The name and the colour of an attempt's result. */
@@ -60,13 +38,25 @@ export const ATTEMPTS: Words<
   SubscriptionFate['attempts'][number]['status'],
   [label: string, tone: Tone]
 > = {
-  delivered: ['Delivered', 'good'],
+  completed: ['Completed', 'good'],
   failed: ['Failed', 'bad'],
-  'dead-lettered': ['Last attempt failed', 'bad'],
+  dead: ['Last attempt failed', 'bad'],
   released: ['Released', 'neutral'],
 };
 
-const HOLDS: Words<SubscriptionFate['heldBy']> = {
+/** Each reason as a sentence. */
+const REASONS: Words<NonNullable<SubscriptionFate['reason']>> = {
+  paused: 'The subscription is paused.',
+  disabled: 'The subscription is disabled.',
+  broken: 'The subscription is broken.',
+  ordering: 'An earlier event of its key comes first.',
+  cancelling: 'It is cancelled, and ends when its worker stops.',
+  removed: 'Its dead letter was deleted, or moved to a dead-letter topic.',
+  superseded: 'A later event of its key took its place.',
+  'not-matched': 'The subscription does not want the event.',
+  unreadable: 'The event became unreadable before the subscription read it.',
+  'not-recorded': 'The subscription is past the event, and the outcome is no longer known.',
+  unavailable: 'The module that delivers this kind did not reply, so the present state is unknown.',
   breaker: 'The endpoint keeps failing, so its breaker is open.',
   backlog: 'The subscription is behind.',
   'no-reader': 'No reader is connected.',
@@ -77,15 +67,14 @@ const HOLDS: Words<SubscriptionFate['heldBy']> = {
   'perKey.maxPerSecond': 'Its key is at its rate limit.',
 };
 
-/** The present state in sentences; empty if the chip says it all. */
-export const meaningOf = (row: SubscriptionFate): string =>
-  [
-    STATES[row.state][2],
-    row.state === 'delivered' && !row.deliveredAt && 'The attempt log does not list this success.',
-    row.heldBy && HOLDS[row.heldBy],
-  ]
-    .filter(Boolean)
-    .join(' ');
+const WITHOUT_REASON: Partial<Words<SubscriptionFate['state']>> = {
+  skipped: 'A seek or purge moved the subscription past the event.',
+  expired: 'The event expired before the subscription read it.',
+};
+
+/** The present state in a sentence; empty if the chip says it all. */
+export const meaningOf = ({ state, reason }: Pick<SubscriptionFate, 'state' | 'reason'>): string =>
+  reason ? REASONS[reason] : (WITHOUT_REASON[state] ?? '');
 
 /** Whether a subscription wants the event, or may have wanted it. */
 export const isMatch = ({ match: { result } }: SubscriptionFate): boolean =>

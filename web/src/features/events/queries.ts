@@ -2,7 +2,7 @@ import { infiniteQueryOptions, queryOptions } from '@tanstack/react-query';
 import { api, type ResponseOf } from '../../api/client';
 
 const EVENT = '/v1/topics/{topic}/events/{partition}/{offset}';
-const FATE = '/v1/topics/{topic}/events/{partition}/{offset}/fate';
+const FATE = '/v1/topics/{topic}/events/{partition}/{offset}/deliveries';
 const TIMELINE = '/v1/timelines/{correlationId}';
 const REFRESH_MS = 3000;
 

@@ -105,7 +105,7 @@ function Findings({
         />
       </div>
       {search.q && new Set(rows.map(({ messageId }) => messageId)).size < rows.length && (
-        <Notice>An event was published more than once. Each copy has its own fate.</Notice>
+        <Notice>An event was published more than once. Each copy has its own deliveries.</Notice>
       )}
       {search.q && rows[0] && rows.length <= FEW_ROWS && can('manage') && (
         <NewestFate row={rows[0]} />

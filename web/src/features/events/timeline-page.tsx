@@ -31,9 +31,12 @@ function Tree({ timeline: { data, totals, ended } }: { timeline: Timeline }) {
     <section className="panel timeline">
       <div className="row">
         <Chip tone={ended ? 'neutral' : 'info'}>{ended ? 'Ended' : 'Not ended'}</Chip>
-        {plural(totals.events, 'event')}: {totals.failed} failed, {totals.running} running,{' '}
-        {totals.scheduled} scheduled
-        {(view || totals.failed > 0) && (
+        {plural(totals.events, 'event')}:{' '}
+        {Object.entries(totals)
+          .filter(([name, count]) => name !== 'events' && count > 0)
+          .map(([state, count]) => `${count} ${state}`)
+          .join(', ')}
+        {(view || totals.dead + totals.expired + totals.retrying > 0) && (
           <Link
             className="button small"
             to="/timelines"

@@ -2,7 +2,7 @@ import { Link, useSearch } from '@tanstack/react-router';
 import { Chip, EventLink, Time } from '../../components';
 import { formatSeconds, formatTime, plural } from '../../lib/format';
 import { PanelLink, placeText } from './event-name';
-import { STATES, STEPS } from './fate-words';
+import { meaningOf, STATES, STEPS } from './fate-words';
 import type { Timeline } from './queries';
 import type { TimeAxis } from './time-axis';
 import { marksOf } from './track';
@@ -10,7 +10,6 @@ import { marksOf } from './track';
 type Event = Timeline['data'][number];
 
 const MAX_INDENT = 8;
-const TONES = { failed: 'bad', running: 'info', scheduled: 'info', done: 'good' };
 
 /** The times that an event's bar spans, in order. */
 export const timesOf = ({ at, reminder, deliveries }: Event): string[] =>
@@ -18,11 +17,11 @@ export const timesOf = ({ at, reminder, deliveries }: Event): string[] =>
 
 function Step({ step }: { step: Event['deliveries'][number] }) {
   const { subscription, state, next, attempts, failed } = step;
-  const [label, tone, meaning] = STATES[state];
+  const [label, tone] = STATES[state];
   const error = step.error ?? attempts.findLast((attempt) => attempt.error)?.error;
   return (
     <div className="row small">
-      <Chip tone={tone} title={meaning}>
+      <Chip tone={tone} title={meaningOf(step)}>
         {label}
       </Chip>
       <Link to="/subscriptions/$id" params={{ id: subscription.id }}>
@@ -47,7 +46,7 @@ function Bar({ event, axis }: { event: Event; axis: TimeAxis }) {
   const xs = timesOf(event).map(axis.xOf);
   const own = { at: event.at, className: event.position ? 'tone-neutral' : 'planned' };
   return (
-    <svg className={`track tone-${TONES[event.state]}`} aria-hidden>
+    <svg className={`track tone-${STATES[event.state][1]}`} aria-hidden>
       {axis.ticks.map(({ x }) => (
         <line key={x} x1={x} x2={x} y2="100%" />
       ))}

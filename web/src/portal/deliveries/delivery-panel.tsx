@@ -19,7 +19,7 @@ import { REFRESH_MS, titleOf, useEndpoints } from '../endpoints/queries';
 import { isStopped } from '../endpoints/status';
 import { hrefOf } from '../route';
 import { api, useSession } from '../session';
-import { DeliveryStatus, NextStep, Outcome } from './outcome';
+import { DeliveryStatus, hasNextAttempt, NextStep, Outcome } from './outcome';
 import { expectAttempts, type Delivery } from './queries';
 
 type Request = NonNullable<Delivery['request']>;
@@ -131,7 +131,7 @@ export function DeliveryPanel({
       actions={
         !readOnly &&
         delivery?.expired === false &&
-        delivery.status !== 'waiting' && (
+        !['waiting', 'delayed', 'running'].includes(delivery.state) && (
           <Button icon="replay" busy={resend.isPending} onClick={() => resend.mutate(last?.at)}>
             Resend
           </Button>
@@ -162,7 +162,7 @@ export function DeliveryPanel({
                     <Outcome attempt={last} /> {last.error?.message}
                   </>
                 ),
-                'Next attempt': found.waitsFor && <NextStep {...found} />,
+                'Next attempt': hasNextAttempt(found) && <NextStep {...found} />,
                 Key: found.key,
                 'Event ID': found.eventId && <Id value={found.eventId} label="Copy the event ID" />,
                 'webhook-id': found.messageId && (

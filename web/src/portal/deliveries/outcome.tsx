@@ -5,24 +5,28 @@ import type { Delivery, ListedDelivery } from './queries';
 export function Outcome({ attempt }: { attempt: Delivery['attempts'][number] }) {
   const { status, responseStatus, error } = attempt;
   return (
-    <Chip tone={status === 'delivered' ? 'good' : 'bad'} title={error?.message}>
-      {responseStatus} {status === 'delivered' ? 'Delivered' : 'Failed'}
+    <Chip tone={status === 'completed' ? 'good' : 'bad'} title={error?.message}>
+      {responseStatus} {status === 'completed' ? 'Completed' : 'Failed'}
     </Chip>
   );
 }
 
-const STATUSES: Record<ListedDelivery['status'], [Tone, string, string?]> = {
-  delivered: ['good', 'Delivered'],
+const STATES: Record<ListedDelivery['state'], [Tone, string, string?]> = {
+  completed: ['good', 'Completed'],
   waiting: ['neutral', 'Waiting'],
   retrying: ['warn', 'Retrying'],
-  'given-up': ['bad', 'Given up'],
-  skipped: ['neutral', 'Skipped', 'It was replaced, removed or too old, and will not be sent.'],
+  delayed: ['neutral', 'Delayed'],
+  running: ['neutral', 'Running'],
+  dead: ['bad', 'Dead', 'Its last attempt has failed. You can send it again.'],
+  cancelled: ['neutral', 'Cancelled'],
+  skipped: ['neutral', 'Skipped', 'It was replaced or left out, and will not be sent.'],
+  expired: ['neutral', 'Expired', 'It was too old, and will not be sent.'],
   unknown: ['neutral', 'Unknown'],
 };
 
 /** The status of an event. */
-export function DeliveryStatus({ status }: Pick<ListedDelivery, 'status'>) {
-  const [tone, word, meaning] = STATUSES[status];
+export function DeliveryStatus({ state }: Pick<ListedDelivery, 'state'>) {
+  const [tone, word, meaning] = STATES[state];
   return (
     <Chip tone={tone} title={meaning}>
       {word}
@@ -30,18 +34,24 @@ export function DeliveryStatus({ status }: Pick<ListedDelivery, 'status'>) {
   );
 }
 
-const WAITS_FOR = {
-  activation: 'When the endpoint is active',
-  recovery: 'When the endpoint works',
-  'earlier-event': 'After an earlier event',
-  turn: 'Soon',
+const WAITS_FOR: Partial<Record<NonNullable<ListedDelivery['reason']>, string>> = {
+  paused: 'When the endpoint is active',
+  disabled: 'When the endpoint is active',
+  breaker: 'When the endpoint works',
+  ordering: 'After an earlier event',
 };
+
+/** Whether an attempt is yet to begin. */
+export const hasNextAttempt = ({ state, reason }: Pick<ListedDelivery, 'state' | 'reason'>) =>
+  ['waiting', 'delayed', 'retrying'].includes(state) && reason !== 'broken';
 
 /** When an event is sent, or what it waits for. */
 export function NextStep({
   nextAttemptAt,
-  waitsFor,
-}: Pick<ListedDelivery, 'nextAttemptAt' | 'waitsFor'>) {
+  state,
+  reason,
+}: Pick<ListedDelivery, 'nextAttemptAt' | 'state' | 'reason'>) {
   if (nextAttemptAt) return <Time relative planned value={nextAttemptAt} />;
-  return waitsFor ? WAITS_FOR[waitsFor] : <span className="muted">–</span>;
+  if (!hasNextAttempt({ state, reason })) return <span className="muted">–</span>;
+  return (reason && WAITS_FOR[reason]) ?? 'Soon';
 }

@@ -16,10 +16,11 @@ export type ListedDelivery = ResponseOf<'GET', '/v1/portal/deliveries'>['data'][
 
 /** The statuses that a filter can select, with their names. */
 export const STATUSES = {
-  delivered: 'Delivered',
+  completed: 'Completed',
   waiting: 'Waiting',
   retrying: 'Retrying',
-  'given-up': 'Given up',
+  running: 'Running',
+  dead: 'Dead',
 };
 
 /** Selects deliveries. Empty values select all. */
@@ -42,7 +43,7 @@ async function readPage({ status = '', ...filter }: Filter, from: string, signal
   const startedAt = performance.now();
   const query = {
     ...filter,
-    status: status in STATUSES ? (status as keyof typeof STATUSES) : undefined,
+    state: status in STATUSES ? (status as keyof typeof STATUSES) : undefined,
     limit: PAGE_SIZE,
   };
   const page = await firstFindings((cursor) => {

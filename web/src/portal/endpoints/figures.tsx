@@ -18,7 +18,7 @@ const useLastAttempts = (endpoint: string, limit: number, refetchInterval?: numb
     refetchInterval,
   });
 
-const isDelivered = ({ status }: Attempt) => status === 'delivered';
+const isDelivered = ({ status }: Attempt) => status === 'completed';
 
 /** One bar per attempt, the newest on the right. A failure is red and short. */
 function Bars({ attempts }: { attempts: readonly Attempt[] }) {
@@ -56,8 +56,8 @@ export function Waiting({ id, refreshMs }: { id: string; refreshMs: number }) {
 /** The events that an endpoint has not got, and the results of its last attempts. */
 export function Figures({ id }: { id: string }) {
   const { data: attempts = [] } = useLastAttempts(id, SAMPLE, REFRESH_MS);
-  const givenUp = useProgress(id).data?.givenUp;
-  const givenUpList = hrefOf(`/endpoints/${id}`, { status: 'given-up' });
+  const dead = useProgress(id).data?.dead;
+  const deadList = hrefOf(`/endpoints/${id}`, { status: 'dead' });
   const [last] = attempts;
   const delivered = attempts.filter(isDelivered).length;
   const durations = attempts.flatMap(({ durationMs, responseStatus }) =>
@@ -72,9 +72,9 @@ export function Figures({ id }: { id: string }) {
         hint="Including retries"
       />
       <Stat
-        label="Given up"
-        value={givenUp ? <a href={givenUpList}>{formatCount(givenUp)}</a> : (givenUp ?? '–')}
-        tone={givenUp ? 'bad' : undefined}
+        label="Dead"
+        value={dead ? <a href={deadList}>{formatCount(dead)}</a> : (dead ?? '–')}
+        tone={dead ? 'bad' : undefined}
         hint="No retry follows"
       />
       <Stat

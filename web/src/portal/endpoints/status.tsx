@@ -10,7 +10,7 @@ const STATUSES: Record<Endpoint['status'], [Tone, string]> = {
   disabled: ['bad', 'Disabled'],
 };
 
-/** An endpoint's status in one word, and the events that were given up. */
+/** An endpoint's status in one word, and the events that are dead. */
 export function StatusChip({ endpoint }: { endpoint: Endpoint }) {
   const progress = useProgress(endpoint.id).data;
   // The progress is newer than the status, which follows a periodic check.
@@ -19,9 +19,7 @@ export function StatusChip({ endpoint }: { endpoint: Endpoint }) {
   return (
     <span className="cell-row">
       <Chip tone={tone}>{word}</Chip>
-      {progress && progress.givenUp > 0 && (
-        <Chip tone="bad">{formatCount(progress.givenUp)} given up</Chip>
-      )}
+      {progress && progress.dead > 0 && <Chip tone="bad">{formatCount(progress.dead)} dead</Chip>}
     </span>
   );
 }

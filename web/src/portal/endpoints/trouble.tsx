@@ -16,7 +16,7 @@ function headlineOf(endpoint: Endpoint, progress?: Progress): string | undefined
     `This endpoint has been ${word} since ${formatZonedTime(time)}.`;
   if (isStopped(endpoint) || (!progress && endpoint.status === 'failing'))
     return since(endpoint.status, endpoint.statusSince);
-  if (!progress || !(progress.givenUp || progress.nextAttemptAt)) return undefined;
+  if (!progress || !(progress.dead || progress.nextAttemptAt)) return undefined;
   const { failingSince } = progress;
   return failingSince ? since('failing', failingSince) : 'Some events have not arrived.';
 }
@@ -30,11 +30,11 @@ function causeOf({ status, statusMessage }: Endpoint, progress?: Progress): stri
     : message;
 }
 
-function Counts({ waiting, givenUp, nextAttemptAt }: Progress) {
+function Counts({ waiting, dead, nextAttemptAt }: Progress) {
   return (
     <p>
       {waiting.events > 0 && `${countOfEvents(waiting, 'event waits', 'events wait')}. `}
-      {givenUp > 0 && `${plural(givenUp, 'event was', 'events were')} given up. `}
+      {dead > 0 && `${plural(dead, 'delivery is', 'deliveries are')} dead. `}
       {nextAttemptAt && (
         <>
           Next attempt: <Time relative planned value={nextAttemptAt} />.

@@ -2,7 +2,7 @@ import type { AttemptFacts } from '#kafka/contracts/activity.contracts.js';
 import { debugInfoOf } from '#kafka/contracts/delivery-shapes.js';
 import { unpackRanges, type AttemptRange } from '#shared/telemetry/attempt-log/attempt-ranges.js';
 import type { EventNames } from '#shared/telemetry/attempt-log/event-names.js';
-import type { Attempt } from './attempt.js';
+import { RESULTS, type Attempt } from './attempt.js';
 
 /** A row of the attempt log: attempts of one subscription in one partition with the same result. */
 export interface AttemptPack {
@@ -102,7 +102,7 @@ export const attemptOf = (
   messageId: names.messageId ?? null,
   partition: pack.facts.partition,
   offset,
-  status: pack.facts.status,
+  status: RESULTS[pack.facts.status],
   trigger: pack.facts.trigger,
   number: pack.facts.number ?? null,
   durationMs: range.durationMs < 0 ? null : range.durationMs,

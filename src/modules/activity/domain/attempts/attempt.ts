@@ -1,10 +1,22 @@
 import * as s from '#common/json/schema.js';
-import { attemptStatuses, attemptTriggers } from '#kafka/contracts/activity.contracts.js';
+import { attemptTriggers, type AttemptStatus } from '#kafka/contracts/activity.contracts.js';
 import {
   attemptFaultSchema,
   debugField,
   positionFields,
 } from '#kafka/contracts/delivery-shapes.js';
+
+/** How an attempt ended, in the words of the public states. */
+export const attemptResults = ['completed', 'failed', 'dead', 'released'] as const;
+export type AttemptResult = (typeof attemptResults)[number];
+
+/** The public word for each stored status. */
+export const RESULTS: Readonly<Record<AttemptStatus, AttemptResult>> = {
+  delivered: 'completed',
+  failed: 'failed',
+  'dead-lettered': 'dead',
+  released: 'released',
+};
 
 /** One try to deliver one event to one subscription. AttemptView describes the fields. */
 export const attemptSchema = s.named('AttemptView', {
@@ -14,12 +26,12 @@ export const attemptSchema = s.named('AttemptView', {
   messageId: s.nullable(s.string('Null: as for `type`.')),
   ...positionFields,
   status: s.choice(
-    attemptStatuses,
-    '`dead-lettered`: it failed, and the event became a dead letter. `released`: a lease ended without using up a delivery.',
+    attemptResults,
+    '`dead`: it failed, and no retry follows. `released`: a lease ended without using up an attempt.',
   ),
   trigger: s.choice(
     attemptTriggers,
-    '`probe`: it tested a failing receiver. `operation`: a user asked for a redrive, a resend or a retry.',
+    '`probe`: it tested a failing receiver. `operation`: a user asked for a retry or a resend.',
   ),
   number: s.nullable(
     s.integer('1 + the attempts that the event had used up before. Null for files.'),
@@ -54,6 +66,7 @@ export abstract class AttemptLog {
   abstract ofEvents(
     positions: readonly EventOffset[],
     subscriptionUids: readonly string[],
+    limit?: number,
   ): Promise<(position: EventOffset, subscriptionUid: string) => Attempt[]>;
 
   /**

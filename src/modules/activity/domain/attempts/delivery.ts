@@ -1,14 +1,62 @@
 import { errorClass } from '#common/errors/millrace-error.js';
 import type { CloudEvent } from '#common/events/cloud-event.js';
-import { messageId } from '#common/events/message-id.js';
+import { isMessageId, messageId } from '#common/events/message-id.js';
+import type { EventInTopic } from '#kafka/contracts/delivery-shapes.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { Attempt } from './attempt.js';
 
-/** The attempt log has no attempt of this event for this subscription. */
+/** The subscription has no delivery with this id that the caller may see. */
 export class DeliveryNotFound extends errorClass('DELIVERIES.NOT_FOUND', 'not-found') {
-  constructor(id: string) {
-    super(`The subscription ${id} has no attempt of the event at this position.`, { id });
+  constructor(id: string, deliveryId: string | null) {
+    super(
+      `The subscription ${id} has no such delivery. Give its message id, or its event's id with the source and the tenant.`,
+      { id, deliveryId },
+    );
   }
 }
+
+/** The search has not covered the subscription's topics, so the delivery may exist. */
+export class DeliverySearchUnfinished extends errorClass(
+  'DELIVERIES.SEARCH_UNFINISHED',
+  'unavailable',
+) {
+  constructor() {
+    super('The search for this id is not finished. Repeat the request.');
+  }
+}
+
+/** Names a delivery. A position saves the search, and chooses among duplicates. */
+export interface DeliveryName extends Partial<EventInTopic> {
+  /** A message id if it has that form, otherwise the publisher's own id. */
+  readonly id: string;
+  readonly source?: string | undefined;
+  readonly tenant?: string | undefined;
+}
+
+/** The message id that a name stands for in one of a subscription's topics. */
+export function messageIdIn(
+  { topic, tenant: owner }: SubscriptionState,
+  name: DeliveryName,
+): string {
+  const { id, source = `/topics/${topic}`, tenant = owner ?? undefined } = name;
+  return isMessageId(id) ? id : messageId(topic, { id, source, tenant });
+}
+
+/** Whether a name means this event. A scheduled one also has its publisher's id (ADR 296). */
+export function isNamed(view: SubscriptionState, name: DeliveryName, event: CloudEvent): boolean {
+  const isScheduled =
+    !isMessageId(name.id) &&
+    event.id.startsWith(name.id) &&
+    event.extensions['scheduledid'] === name.id;
+  return (
+    messageId(view.topic, event) ===
+    messageIdIn(view, isScheduled ? { ...name, id: event.id } : name)
+  );
+}
+
+/** After a truncation, the attempts of a lost event have the same offset. This drops them. */
+export const attemptsAmong = <Each extends Attempt>(all: readonly Each[], id: string): Each[] =>
+  all.filter((each) => (each.messageId ?? id) === id);
 
 /**
  * Whether the event that Kafka has at an attempt's offset is the attempted one. After a truncation,

@@ -33,7 +33,7 @@ export function hasText(event: CloudEvent, text: string): boolean {
 }
 
 /** Whether an event has a type. A final `*` stands for any rest. */
-export const hasType = ({ type }: CloudEvent, pattern: string): boolean =>
+export const hasType = ({ type }: Pick<CloudEvent, 'type'>, pattern: string): boolean =>
   pattern.endsWith('*') ? type.startsWith(pattern.slice(0, -1)) : type === pattern;
 
 /** The part of the payload around a text, or else its start; null: the payload is binary. */

@@ -1,42 +1,40 @@
 import {
   pendingRecordStates,
-  offsetStates,
   isUnfinished,
   successStates,
   type DeliveryStatus,
 } from '#kafka/contracts/delivery-status.js';
+import type { EngineState } from '#kafka/contracts/public-state.js';
 import type {
   SubscriptionKind,
   SubscriptionState,
 } from '#kafka/contracts/subscriptions.contracts.js';
 import type { MatchResult } from './match.js';
 
-/** What has become of an event in a subscription. docs/activity.md explains each state. */
-export const fateStates = [
-  ...pendingRecordStates,
-  ...offsetStates,
-  'not-matched',
-  'unavailable',
-] as const;
-export type FateState = (typeof fateStates)[number];
+/** What has become of an event in a subscription. Users see it through `publicState`. */
+type FateState = EngineState['state'];
 
-/** What must happen next. `resume`, `enable` and `redrive` are up to a user. */
+/** What must happen next. `resume`, `enable` and `retry` are up to a user. */
 export const nextSteps = [
   'attempt',
   'lease',
   'read',
   'file',
   'lease-end',
+  'response',
   'earlier-event',
   'probe',
   'resume',
   'enable',
-  'redrive',
+  'retry',
 ] as const;
 type NextStep = (typeof nextSteps)[number];
 
 /** An event's present state in a subscription, and its next step. */
-export interface Outcome extends Omit<DeliveryStatus, 'state' | 'until' | 'truncatedAt' | 'seen'> {
+export interface Outcome extends Omit<
+  DeliveryStatus,
+  'state' | 'until' | 'truncatedAt' | 'seen' | 'attempts'
+> {
   readonly state: FateState;
   /** Null: nothing more happens, or that is not known. */
   readonly next: { readonly step: NextStep; readonly at: string | null } | null;
@@ -86,9 +84,10 @@ function nextOf(
 ): Outcome['next'] {
   if (!waitingStates.has(state) || status === 'broken') return null;
   if (state === 'pending' && match === 'unknown') return null;
-  if (state === 'dead-letter') return { step: 'redrive', at: null };
-  // A lease goes on during a pause.
-  if (state === 'leased') return { step: 'lease-end', at: until ?? null };
+  if (state === 'dead-letter') return { step: 'retry', at: null };
+  // A lease or a request goes on during a pause.
+  if (state === 'leased')
+    return { step: kind === 'queue' ? 'lease-end' : 'response', at: until ?? null };
   if (status !== 'active') return { step: status === 'paused' ? 'resume' : 'enable', at: null };
   if (state === 'parked') return { step: 'earlier-event', at: null };
   if (heldBy === 'breaker') return { step: 'probe', at: null };

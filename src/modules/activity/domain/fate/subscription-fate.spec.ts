@@ -12,7 +12,7 @@ import { subscriptionFate } from './subscription-fate.js';
 
 const at = '2026-01-01T00:00:00.000Z';
 const later = '2026-01-02T00:00:00.000Z';
-const success = { at, status: 'delivered' } as Attempt;
+const success = { at, status: 'completed' } as Attempt;
 const failure = { at, status: 'failed' } as Attempt;
 
 function fate(

@@ -1,4 +1,5 @@
 import type { DeliveryStatus } from '#kafka/contracts/delivery-status.js';
+import { publicState, type ShownState } from '#kafka/contracts/public-state.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { briefError } from '#shared/subscriptions/domain/delivery-status.js';
 import type { Attempt } from '../attempts/attempt.js';
@@ -45,13 +46,13 @@ export function subscriptionFate(
   const attempts = isDoubtful
     ? []
     : logged.filter(({ at }) => at > (deliveryStatus?.truncatedAt ?? ''));
-  const deliveredAt = attempts.findLast((each) => each.status === 'delivered')?.at ?? null;
+  const deliveredAt = attempts.findLast((each) => each.status === 'completed')?.at ?? null;
   const succeeded = deliveredAt !== null;
   const outcome = outcomeOf({ subscription, match: match.result, deliveryStatus, succeeded });
   // A dead letter takes its error along when it is moved or deleted.
   const lastError =
     outcome.state === 'dead-letter-removed' &&
-    attempts.findLast((each) => each.status === 'dead-lettered')?.error;
+    attempts.findLast((each) => each.status === 'dead')?.error;
   return {
     subscription: { id, kind, tenant, status },
     match,
@@ -63,3 +64,7 @@ export function subscriptionFate(
     hasEarlierAttempts: attempts.length > SHOWN_ATTEMPTS,
   };
 }
+
+/** The state and the reason that users see. */
+export const shownState = (fate: SubscriptionFate): ShownState =>
+  publicState(fate, fate.subscription.status);

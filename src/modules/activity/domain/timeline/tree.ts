@@ -91,7 +91,7 @@ export function treeOf({ entries, askedId, tenant: named, version }: Chain) {
   return { tenant, otherTenants, nodes, asked, version };
 }
 
-/** The states of an event in a timeline, the most notable first. */
+/** How notable an event is, for folding and for the view of failures. The most notable comes first. */
 export const eventStates = ['failed', 'running', 'scheduled', 'done'] as const;
 export type EventState = (typeof eventStates)[number];
 

@@ -1,78 +1,48 @@
 import { Injectable } from '@nestjs/common';
 
-import type { CloudEvent } from '#common/events/cloud-event.js';
-import { messageId } from '#common/events/message-id.js';
-import type { ChosenEvent, EventInTopic } from '#kafka/contracts/delivery-shapes.js';
+import type { SubscriptionOf } from '#kafka/contracts/subscriptions.contracts.js';
 import type { RebuiltRequest } from '#kafka/contracts/webhooks.contracts.js';
-import { requireTopic } from '#shared/subscriptions/domain/require-topic.js';
-import { shapeFor } from '#shared/subscriptions/domain/shape-for.js';
-import { namesOf } from '#shared/telemetry/attempt-log/event-names.js';
+import { tenantFor } from '#shared/auth/permissions.js';
+import type { AttemptedEvent } from '#shared/auth/portal/opaque-ids.js';
 import type { Principal } from '#shared/auth/principal.js';
-import { SubscriptionNotFound } from '#shared/subscriptions/subscription.errors.js';
-import { AttemptLog, type Attempt } from '../../domain/attempts/attempt.js';
-import { DeliveryNotFound, isEventOf } from '../../domain/attempts/delivery.js';
+import { MAX_ATTEMPTS_OF_EVENT } from '../../domain/attempts/attempt.js';
+import type { DeliveryName } from '../../domain/attempts/delivery.js';
 import { DeliveryModules } from '../../reading/delivery-modules.js';
-import { StoredEvents } from '../../reading/stored-events.js';
 import { VisibleSubscriptions } from '../../reading/visible-subscriptions.js';
+import { DescribeDeliveries, type Delivery } from './describe-deliveries.js';
+import { FindDeliveries, type FoundDelivery } from './find-deliveries.js';
 
-/** One event on its way to one webhook. DeliveryView describes the fields. */
-export interface Delivery extends ChosenEvent, Pick<Attempt, 'type' | 'eventId' | 'messageId'> {
-  readonly subscription: string;
-  readonly expired: boolean;
-  readonly request: RebuiltRequest | null;
-  readonly attempts: readonly Attempt[];
-  readonly event: CloudEvent | null;
-}
+type WithRequest = Delivery & { readonly request: RebuiltRequest | null };
 
-/** Joins the attempts of an event, the event in its topic, and the request that carries it. */
+/** Returns one delivery of a webhook, with the request that carries its event. */
 @Injectable()
 export class GetDelivery {
   constructor(
     private readonly subscriptions: VisibleSubscriptions,
-    private readonly attempts: AttemptLog,
-    private readonly events: StoredEvents,
+    private readonly find: FindDeliveries,
+    private readonly describe: DescribeDeliveries,
     private readonly modules: DeliveryModules,
   ) {}
 
-  /**
-   * An attempt or `listedAs` must prove that the webhook may have the event.
-   * @param listedAs the message id with which the portal has listed the event for this webhook
-   * @throws SubscriptionForbidden, SubscriptionNotFound, DeliveryNotFound, LogUnavailable,
-   *   RegistryUnavailable
-   */
-  async execute(
-    principal: Principal,
-    id: string,
-    { topic: named, ...chosen }: EventInTopic,
-    listedAs?: string | null,
-  ): Promise<Delivery> {
-    const subscription = requireTopic(await this.subscriptions.require(principal, id), named);
-    const { uid, topic, kind } = subscription;
-    if (kind !== 'webhook') throw new SubscriptionNotFound(id, 'webhook');
-    const position = { topic, topicId: this.subscriptions.topicIdOf(subscription), ...chosen };
-    const all = (await this.attempts.ofEvents([position], [uid]))(position, uid);
-    const newest = listedAs
-      ? (all.findLast((each) => each.messageId === listedAs) ?? {
-          type: null,
-          eventId: null,
-          messageId: listedAs,
-        })
-      : all.at(-1);
-    if (newest === undefined) throw new DeliveryNotFound(id);
-    const stored = (await this.events.find(position, subscription))?.event;
-    const event = stored && isEventOf(subscription, newest.messageId, stored) ? stored : null;
-    const names = event ? namesOf(event, messageId(topic, event)) : newest;
-    return {
-      subscription: id,
-      type: names.type,
-      eventId: names.eventId,
-      messageId: names.messageId,
-      ...chosen,
-      expired: event === null,
-      request: event && (await this.modules.request(subscription, position, names.messageId!)),
-      // After a truncation, the attempts of a lost event have the same offset.
-      attempts: all.filter((each) => (each.messageId ?? names.messageId) === names.messageId),
-      event: event && shapeFor(subscription, event),
-    };
+  /** @throws SubscriptionForbidden, TenantForbidden, and like `FindDeliveries.byId` */
+  async byId(principal: Principal, id: string, name: DeliveryName): Promise<WithRequest> {
+    const webhook = await this.subscriptions.requireWebhook(principal, id);
+    tenantFor(principal, name.tenant);
+    return this.show(webhook, await this.find.byId(webhook, name));
+  }
+
+  /** For the portal. @throws SubscriptionNotFound, and like `FindDeliveries.listed` */
+  async listed(principal: Principal, id: string, event: AttemptedEvent): Promise<WithRequest> {
+    const webhook = await this.subscriptions.requireWebhook(principal, id);
+    return this.show(webhook, await this.find.listed(webhook, event, event.messageId));
+  }
+
+  private async show(webhook: SubscriptionOf<'webhook'>, found: FoundDelivery) {
+    const { event, position } = found.stored;
+    const [[delivery], request] = await Promise.all([
+      this.describe.execute([found], MAX_ATTEMPTS_OF_EVENT),
+      event && this.modules.request(webhook, position, found.names.messageId),
+    ]);
+    return { ...delivery!, request };
   }
 }

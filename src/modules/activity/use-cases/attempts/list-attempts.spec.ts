@@ -24,6 +24,7 @@ async function scansOf(webhooks: number, filter: Partial<AttemptFilter>): Promis
     store as unknown as AttemptStore,
     {} as NamesInTopics,
     quotas,
+    {} as never,
   );
   const caller = { principal: ADMIN, gone: new AbortController().signal };
   await list.ofTenant(caller, 'acme', {

@@ -25,16 +25,23 @@ import {
   type FoundAttempt,
   type Selection,
 } from '../../domain/attempts/attempt-pack.js';
-import type { Attempt } from '../../domain/attempts/attempt.js';
+import {
+  RESULTS,
+  type Attempt,
+  type AttemptResult,
+  type EventOffset,
+} from '../../domain/attempts/attempt.js';
+import { attemptsAmong, type DeliveryName } from '../../domain/attempts/delivery.js';
 import { AttemptStore, type ScannedPacks } from '../../persistence/attempt.store.js';
 import { NamesInTopics } from '../../reading/names-in-topics.js';
 import { VisibleSubscriptions } from '../../reading/visible-subscriptions.js';
+import { FindDeliveries } from './find-deliveries.js';
 
 /** Which attempts to list. Times are Unix milliseconds; `until` is exclusive. */
 export interface AttemptFilter extends Partial<EventNames> {
-  readonly status?: AttemptStatus;
-  readonly since: number | undefined;
-  readonly until: number | undefined;
+  readonly status?: AttemptResult;
+  readonly since?: number | undefined;
+  readonly until?: number | undefined;
   readonly limit: number;
   readonly cursor?: string;
 }
@@ -59,9 +66,10 @@ const SHORT_PAGE = 100;
 /** The list of one event reaches back by so many failures. */
 const MAX_OF_EVENT = 2_000;
 
-function statusesOf(status: AttemptStatus | undefined): readonly AttemptStatus[] {
+function statusesOf(status: AttemptResult | undefined): readonly AttemptStatus[] {
   if (status === undefined) return attemptStatuses;
-  return status === 'failed' ? ['failed', 'dead-lettered'] : [status];
+  if (status === 'failed') return ['failed', 'dead-lettered'];
+  return attemptStatuses.filter((stored) => RESULTS[stored] === status);
 }
 
 function keyBefore({ until, cursor }: AttemptFilter): AttemptKey {
@@ -98,6 +106,7 @@ export class ListAttempts {
     private readonly store: AttemptStore,
     private readonly namesInTopics: NamesInTopics,
     private readonly quotas: Quotas,
+    private readonly find: FindDeliveries,
   ) {}
 
   /**
@@ -111,12 +120,35 @@ export class ListAttempts {
     event: EventInTopic | undefined,
   ): Promise<AttemptPage> {
     const subscription = await this.subscriptions.require(caller.principal, id);
-    const selection = { ...selectionOf(filter), offset: event?.offset };
-    if (selection.names !== undefined && subscription.kind !== 'webhook')
+    if (selectionOf(filter).names !== undefined && subscription.kind !== 'webhook')
       throw new RequestInvalid('Only webhooks can be searched by type, eventId or messageId.');
     if (event === undefined) return this.list(caller, [subscription], filter);
     const view = requireTopic(subscription, event.topic);
     const position = { ...event, topicId: this.subscriptions.topicIdOf(view) };
+    return this.at(caller, subscription, position, filter);
+  }
+
+  /** The attempts of one delivery or job. @throws CursorInvalid, ShareUsedUp, and like `FindDeliveries.byId` */
+  async ofDelivery(
+    caller: Caller,
+    id: string,
+    name: DeliveryName,
+    filter: AttemptFilter,
+  ): Promise<AttemptPage> {
+    const subscription = await this.subscriptions.require(caller.principal, id);
+    tenantFor(caller.principal, name.tenant);
+    const { stored, names } = await this.scan(caller, () => this.find.byId(subscription, name));
+    const page = await this.at(caller, subscription, stored.position, filter);
+    return { ...page, data: attemptsAmong(page.data, names.messageId) };
+  }
+
+  private async at(
+    caller: Caller,
+    subscription: SubscriptionState,
+    position: EventOffset,
+    filter: AttemptFilter,
+  ): Promise<AttemptPage> {
+    const selection = { ...selectionOf(filter), offset: position.offset };
     const around = await this.store.packsAround([position], [subscription.uid], MAX_OF_EVENT);
     const statuses = statusesOf(filter.status);
     const packs = around.filter(({ facts }) => statuses.includes(facts.status));

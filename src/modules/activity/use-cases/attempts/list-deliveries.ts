@@ -1,233 +1,210 @@
 import { Inject, Injectable } from '@nestjs/common';
-import pLimit, { type LimitFunction } from 'p-limit';
 
-import { chunksOf } from '#common/collections/chunks-of.js';
 import { groupBy } from '#common/collections/group-by.js';
 import { decodePageCursor, encodePageCursor, type Page } from '#common/collections/paging.js';
-import { isMessageId, messageId } from '#common/events/message-id.js';
-import { recordTime } from '#common/events/record-time.js';
+import { isMessageId } from '#common/events/message-id.js';
 import { RequestInvalid } from '#common/http/request-errors.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
-import type { EventInTopic, EventSummary } from '#kafka/contracts/delivery-shapes.js';
-import { MAX_STATUSES } from '#kafka/contracts/delivery-status.js';
-import { inTopic, topicViews } from '#kafka/contracts/subscription-topics.js';
+import { rowStates, type WaitingPage } from '#kafka/contracts/delivery-requests.js';
+import type { EventPosition } from '#kafka/contracts/delivery-status.js';
+import type { PublicState } from '#kafka/contracts/public-state.js';
+import { topicViews } from '#kafka/contracts/subscription-topics.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { Principal } from '#shared/auth/principal.js';
+import type { RecordView } from '#shared/schema-registry/read-once.js';
 import { startOffsetOf } from '#shared/subscriptions/domain/delivery-status.js';
-import { AttemptLog } from '../../domain/attempts/attempt.js';
-import {
-  customerStatus,
-  type CustomerStatus,
-  type SelectableStatus,
-} from '../../domain/attempts/customer-status.js';
-import { checkedStatus } from '../../domain/fate/checked-status.js';
-import { explainMatch, matchResultOf } from '../../domain/fate/match.js';
-import { subscriptionFate } from '../../domain/fate/subscription-fate.js';
+import { hasType } from '../../domain/fate/event-text.js';
+import { matchResultOf } from '../../domain/fate/match.js';
 import { DeliveryModules } from '../../reading/delivery-modules.js';
-import { StoredEvents, type StoredEvent } from '../../reading/stored-events.js';
+import { StoredEvents } from '../../reading/stored-events.js';
 import { VisibleSubscriptions } from '../../reading/visible-subscriptions.js';
 import { SearchEvents, type Hit, type SearchQuery } from '../fate/search-events.js';
+import { DescribeDeliveries, type Delivery } from './describe-deliveries.js';
+import { FindDeliveries, namesOf, type FoundDelivery } from './find-deliveries.js';
 
-/**
- * For all lists of a tenant together. Each event costs a query in the module `webhooks`, whose
- * checkpoints must not wait for those.
- */
-const EVENTS_AT_ONCE = 4;
-/** Later events of a list get the status `unknown`, so that timeouts do not add up. */
-const ASK_WITHIN_MS = 10_000;
-const UNKNOWN = customerStatus({ state: 'unavailable', next: null });
-const MAX_EVENTS = 50;
+/** The events of a page are in memory together. A customer's may each have many endpoints. */
+const MAX_EVENTS = { ofWebhook: 100, ofCustomer: 50 };
+/** A list goes on for so long while it has found nothing. */
+const SEARCH_MS = 1_000;
+const READ_ATTEMPTS = 3;
+/** Begins the cursor of a list of waiting deliveries that has left the rows for the log. */
+const IN_LOG = 'log.';
 
 /** Which deliveries to list. */
 export interface DeliveryQuery extends Pick<
   SearchQuery,
   'type' | 'from' | 'to' | 'limit' | 'cursor'
 > {
+  /** A webhook's id. Only a portal token may omit it. */
   readonly endpoint?: string;
-  readonly status?: SelectableStatus;
+  readonly state?: PublicState;
+  /** The id of a failure group. */
+  readonly group?: string;
   /** An event's whole id, key, message id or correlation id. */
   readonly q?: string;
 }
 
-type Names = Pick<EventSummary, 'type' | 'eventId' | 'messageId' | 'key'>;
-
-/** One event on its way to one endpoint. `at` is null if its topic no longer has it. */
-export interface ListedDelivery extends Names, CustomerStatus, EventInTopic {
-  readonly endpoint: string;
-  readonly at: string | null;
-}
-
 interface Result<Item> extends Page<Item> {
-  /** Whether a part of the log, or a status that the query selects by, could not be read. */
+  /** Whether a part of the log, or a state that the query selects by, could not be read. */
   readonly isPartial: boolean;
 }
 
-/** An event, and the webhooks that want it, each as it reads the event's topic. */
-interface Candidate {
-  readonly names: Names;
-  readonly stored: StoredEvent;
-  readonly webhooks: readonly SubscriptionState[];
-}
+type Webhooks = readonly SubscriptionState[];
 
-/** Lists a customer's events with their status, also those that have had no attempt. */
+/** From this offset on, a webhook's events may wait without a row. */
+const floorAmong =
+  ({ partitions }: WaitingPage) =>
+  (at: Pick<EventPosition, 'topic' | 'partition'>): number =>
+    partitions.find(
+      ({ topic = at.topic, partition }) => topic === at.topic && partition === at.partition,
+    )?.floorOffset ?? Number.MAX_SAFE_INTEGER;
+
+/** Lists the deliveries of a webhook or a customer, also those that have had no attempt (ADR 313). */
 @Injectable()
 export class ListDeliveries {
-  private readonly askingTenants = new Map<string, LimitFunction>();
-
   constructor(
     private readonly subscriptions: VisibleSubscriptions,
     private readonly search: SearchEvents,
     private readonly events: StoredEvents,
     private readonly modules: DeliveryModules,
-    private readonly attempts: AttemptLog,
+    private readonly find: FindDeliveries,
+    private readonly describe: DescribeDeliveries,
     @Inject(CLOCK) private readonly clock: Clock,
   ) {}
 
-  /**
-   * @param principal a portal token
-   * @throws SubscriptionNotFound, RequestInvalid, CursorInvalid, LogUnavailable, RequestTimedOut
-   */
-  async execute(principal: Principal, asked: DeliveryQuery): Promise<Result<ListedDelivery>> {
-    const query = { ...asked, limit: Math.min(asked.limit, MAX_EVENTS) };
-    const { endpoint, status, q, type, from, to } = query;
+  /** @throws SubscriptionForbidden, SubscriptionNotFound, RequestInvalid, CursorInvalid, LogUnavailable, RequestTimedOut */
+  async execute(principal: Principal, query: DeliveryQuery): Promise<Result<Delivery>> {
+    const { endpoint, state, from, to } = query;
     if ((from ?? 0) >= (to ?? this.clock.now().getTime()))
       throw new RequestInvalid('The period must begin in the past, and before its end.');
     const webhooks =
       endpoint === undefined
         ? this.subscriptions.webhooksOf(principal, principal.tenant!)
-        : [await this.subscriptions.require(principal, endpoint)];
-    const hasRows = status === 'given-up' || status === 'retrying';
-    const { data, nextCursor, isPartial } = await (hasRows &&
-    (q ?? type ?? from ?? to) === undefined
+        : [await this.subscriptions.requireWebhook(principal, endpoint)];
+    const most = Math.min(query.limit, MAX_EVENTS[principal.portal ? 'ofCustomer' : 'ofWebhook']);
+    const endsAt = this.clock.monotonicMs() + SEARCH_MS;
+    const data: Delivery[] = [];
+    for (let { cursor } = query; ;) {
+      const page = await this.candidates(principal, webhooks, {
+        ...query,
+        cursor,
+        limit: most - data.length,
+      });
+      const all = await this.describe.execute(page.data, READ_ATTEMPTS);
+      data.push(...all.filter(({ record }) => record.state === (state ?? record.state)));
+      const isPartial =
+        page.isPartial || (!!state && all.some(({ record }) => record.reason === 'unavailable'));
+      cursor = page.nextCursor ?? undefined;
+      const goesOn = data.length === 0 || (cursor === IN_LOG && data.length < most);
+      if (!cursor || !goesOn || isPartial || this.clock.monotonicMs() > endsAt)
+        return { data, nextCursor: page.nextCursor, isPartial };
+    }
+  }
+
+  private candidates(principal: Principal, webhooks: Webhooks, query: DeliveryQuery) {
+    const { state, group, q, from, to } = query;
+    const viewer = principal.portal ? principal : webhooks[0]!;
+    if (group !== undefined) return this.fromRows(webhooks, query);
+    if (state === 'waiting' && !principal.portal) return this.waiting(webhooks[0]!, query);
+    const hasRows = state !== 'waiting' && rowStates.some((each) => each === state);
+    return hasRows && (q ?? from ?? to) === undefined
       ? this.fromRows(webhooks, query)
-      : this.fromLog(principal, webhooks, query));
-    const all = await this.withStatuses(principal.tenant!, data);
-    if (status === undefined) return { data: all, nextCursor, isPartial };
+      : this.fromLog(viewer, webhooks, query);
+  }
+
+  /** The rows below the floor, and then the log above it. So it reads no completed history. */
+  private async waiting(
+    webhook: SubscriptionState,
+    query: DeliveryQuery,
+  ): Promise<Result<FoundDelivery>> {
+    const { cursor = null, limit } = query;
+    const isInLog = cursor?.startsWith(IN_LOG);
+    const asked = isInLog ? { limit: 1, after: null } : { limit, after: cursor };
+    const rows = await this.modules.rows(webhook, { ...asked, only: { state: 'waiting' } });
+    const floorOf = floorAmong(rows);
+    if (isInLog) {
+      const resumed = { ...query, cursor: cursor!.slice(IN_LOG.length) || undefined };
+      const page = await this.fromLog(webhook, [webhook], resumed, floorOf);
+      return { ...page, nextCursor: page.nextCursor && IN_LOG + page.nextCursor };
+    }
     return {
-      data: all.filter((each) => each.status === status),
-      nextCursor,
-      isPartial: isPartial || all.some((each) => each.status === 'unknown'),
+      data: await this.ofRows(
+        webhook,
+        rows.waiting.filter((row) => row.offset < floorOf(row)),
+        query,
+      ),
+      nextCursor: rows.next ?? (rows.partitions.length > 0 ? IN_LOG : null),
+      isPartial: rows.offlinePartitions !== undefined,
     };
   }
 
-  /** The present status of a listed event. @throws like `execute` */
-  async statusOf(principal: Principal, id: string, chosen: EventInTopic): Promise<CustomerStatus> {
-    const { stored, webhooks } = await this.locate(
-      await this.subscriptions.require(principal, id),
-      chosen,
-    );
-    return (await this.statuses(stored, webhooks))[0]!;
-  }
-
-  /** It never searches payloads, because an endpoint's transform may hide parts of them. */
+  /**
+   * It never searches payloads, because a webhook's transform may hide parts of them.
+   * @param floorOf replaces the webhook's start. After a seek, it may lie before that.
+   */
   private async fromLog(
-    { tenant }: Principal,
-    webhooks: readonly SubscriptionState[],
+    viewer: RecordView,
+    webhooks: Webhooks,
     { q, ...query }: DeliveryQuery,
-  ): Promise<Result<Candidate>> {
+    floorOf?: SearchQuery['firstOffset'],
+  ): Promise<Result<FoundDelivery>> {
     const byTopic = groupBy(webhooks.flatMap(topicViews), ({ topic }) => topic);
-    const candidateOf = (hit: Hit): Candidate | undefined => {
+    const wanted = floorOf ? ['matched', 'before-start'] : ['matched'];
+    const select = (hit: Hit): FoundDelivery[] | undefined => {
       const { topic } = hit.position;
-      const stored = this.events.describe(hit, tenant);
+      const stored = this.events.describe(hit, viewer.tenant);
       const wanting = byTopic
         .get(topic)!
-        .filter((each) => matchResultOf(each, stored) === 'matched');
+        .filter((each) => wanted.includes(matchResultOf(each, stored)));
       if (wanting.length === 0) return undefined;
-      const { id: eventId, type, partitionkey: key = null } = hit.event;
-      const names = { eventId, type, key, messageId: messageId(topic, hit.event) };
-      return { names, stored, webhooks: wanting };
+      const names = namesOf(topic, hit.event);
+      return wanting.map((subscription) => ({ subscription, names, stored }));
     };
-    const firstOffset: SearchQuery['firstOffset'] = (at) =>
+    const startOf: SearchQuery['firstOffset'] = (at) =>
       Math.min(...byTopic.get(at.topic)!.map((each) => startOffsetOf(each, at)));
+    const term = q && isMessageId(q) ? { messageId: q } : { exact: q };
     const { data, nextCursor, searched } = await this.search.execute(
-      { tenant },
+      viewer,
       [...byTopic.keys()],
-      { ...query, ...(q && isMessageId(q) ? { messageId: q } : { exact: q }), firstOffset },
-      candidateOf,
+      { ...query, ...term, firstOffset: floorOf ?? startOf },
+      select,
     );
-    return { data, nextCursor, isPartial: searched.skippedTopics.length > 0 };
+    return { data: data.flat(), nextCursor, isPartial: searched.skippedTopics.length > 0 };
   }
 
   /** Failed events may be rare in the log, or gone from it. Their rows name them all. */
-  private async fromRows(
-    webhooks: readonly SubscriptionState[],
-    { status, limit, cursor }: DeliveryQuery,
-  ): Promise<Result<Candidate>> {
+  private async fromRows(webhooks: Webhooks, query: DeliveryQuery): Promise<Result<FoundDelivery>> {
+    const { limit, cursor, group } = query;
+    const only = { state: rowStates.find((each) => each === query.state), group };
     const [first = '', resumed] = cursor ? decodePageCursor(cursor, 2).map(String) : [];
     const left = webhooks
       .filter(({ uid }) => uid >= first)
       .sort((a, b) => (a.uid < b.uid ? -1 : 1));
-    const page = { data: [] as Candidate[], nextCursor: null, isPartial: false };
+    const page = { data: [] as FoundDelivery[], nextCursor: null, isPartial: false };
     for (const webhook of left) {
       const { uid } = webhook;
       if (page.data.length === limit) return { ...page, nextCursor: encodePageCursor([uid, '']) };
       const after = (uid === first && resumed) || null;
-      const request = { subscriptionUid: uid, limit: limit - page.data.length, after };
-      const { rows, next } = await this.modules.failedEvents(request, status === 'given-up');
-      for (const names of rows) page.data.push({ names, ...(await this.locate(webhook, names)) });
-      if (next !== null) return { ...page, nextCursor: encodePageCursor([uid, next]) };
+      const rows = await this.modules.rows(webhook, {
+        limit: limit - page.data.length,
+        after,
+        only,
+      });
+      page.data.push(...(await this.ofRows(webhook, rows.waiting, query)));
+      page.isPartial ||= rows.offlinePartitions !== undefined;
+      if (rows.next !== null) return { ...page, nextCursor: encodePageCursor([uid, rows.next]) };
     }
     return page;
   }
 
-  private async locate(webhook: SubscriptionState, { topic, partition, offset }: EventInTopic) {
-    const view = inTopic(webhook, topic ?? webhook.topic);
-    // The topic was deleted. The empty id finds no other event in its place.
-    const topicId = view ? this.subscriptions.topicIdOf(view) : '';
-    const position = { topic: topic ?? webhook.topic, topicId, partition, offset };
-    const stored = view && (await this.events.find(position, view));
-    return {
-      stored: stored ?? { position, event: null, record: undefined },
-      webhooks: [view ?? webhook],
-    };
-  }
-
-  private async withStatuses(tenant: string, candidates: readonly Candidate[]) {
-    const limit = this.askingTenants.get(tenant) ?? pLimit(EVENTS_AT_ONCE);
-    this.askingTenants.set(tenant, limit);
-    const endsAt = this.clock.monotonicMs() + ASK_WITHIN_MS;
-    const ask = (each: Candidate) => this.deliveriesOf(each, this.clock.monotonicMs() < endsAt);
-    try {
-      return (await Promise.all(candidates.map((each) => limit(ask, each)))).flat();
-    } finally {
-      if (this.askingTenants.get(tenant)?.activeCount === 0) this.askingTenants.delete(tenant);
-    }
-  }
-
-  private async deliveriesOf(
-    { names, stored, webhooks }: Candidate,
-    hasTime: boolean,
-  ): Promise<ListedDelivery[]> {
-    const at = recordTime(stored.record?.timestamp ?? -1) ?? null;
-    const statuses: CustomerStatus[] = [];
-    if (hasTime)
-      for (const part of chunksOf(webhooks, MAX_STATUSES))
-        statuses.push(...(await this.statuses(stored, part)));
-    const event = { ...names, ...stored.position, at };
-    return webhooks.map(({ id, topics }, index) => ({
-      ...event,
-      ...(statuses[index] ?? UNKNOWN),
-      endpoint: id,
-      topic: topics && event.topic,
-    }));
-  }
-
-  /** It applies the rules of an event's fate, so the portal and the console agree. */
-  private async statuses(stored: StoredEvent, webhooks: readonly SubscriptionState[]) {
-    const uids = webhooks.map(({ uid }) => uid);
-    const [statuses, attemptsOf] = await Promise.all([
-      this.modules.statuses(stored.position, webhooks),
-      this.attempts.ofEvents([stored.position], uids),
-    ]);
-    return webhooks.map((subscription) => {
-      const match = explainMatch(subscription, stored, false);
-      const status = statuses[subscription.uid];
-      const checked = status && checkedStatus(subscription, stored, match, status);
-      const logged = attemptsOf(stored.position, subscription.uid);
-      return customerStatus(
-        subscriptionFate({ subscription, match }, checked, logged),
-        checked?.until,
-      );
-    });
+  private async ofRows(
+    webhook: SubscriptionState,
+    rows: WaitingPage['waiting'],
+    { type }: DeliveryQuery,
+  ) {
+    const found: FoundDelivery[] = [];
+    for (const row of rows)
+      if (!type || hasType(row, type)) found.push(await this.find.ofRow(webhook, row));
+    return found;
   }
 }

@@ -3,6 +3,7 @@ import { Injectable } from '@nestjs/common';
 import { WakeUp } from '#common/async/wake-up.js';
 import { chunksOf } from '#common/collections/chunks-of.js';
 import { MillraceError } from '#common/errors/millrace-error.js';
+import { EventNotFound } from '#common/events/topic.errors.js';
 import { Quotas } from '#common/quota/quotas.js';
 import type { ChosenEvent } from '#kafka/contracts/delivery-shapes.js';
 import { MAX_RESULTS_BYTES, MAX_STATUSES } from '#kafka/contracts/delivery-status.js';
@@ -11,20 +12,33 @@ import type { RequestClient } from '#kafka/transport/client/request-client.js';
 import { InjectRequestClient } from '#kafka/transport/tokens.js';
 import { RemoteError } from '#kafka/transport/transport.errors.js';
 import { holderOf } from '#shared/auth/holder.js';
-import { hasScope, requirePublishing } from '#shared/auth/permissions.js';
+import {
+  hasScope,
+  mayPublishTo,
+  requirePublishing,
+  requireScope,
+  seesTopic,
+} from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
+import { SubscriptionNotFound } from '#shared/subscriptions/subscription.errors.js';
 import {
   checkPeriodMs,
   REVIEW_EVERY_MS,
   StatusWaiter,
 } from '#shared/subscriptions/waits/status-waiter.js';
+import { isWanted } from '../../domain/fate/publisher-view.js';
 import type { SubscriptionFate } from '../../domain/fate/subscription-fate.js';
 import { DeliveryModules } from '../../reading/delivery-modules.js';
 import { ReadableTopics } from '../../reading/readable-topics.js';
+import { VisibleSubscriptions } from '../../reading/visible-subscriptions.js';
 import { awaitsLog, type CutStatus, type EventWait } from './event-wait.js';
 import { GetFate, shownTo } from './get-fate.js';
-import { ASK_AGAIN_MS, OpenWaits, PAUSES_FOR_LOG } from './open-waits.js';
+import { OpenWaits } from './open-waits.js';
 
+/** The pause after a fate that did not end the wait. */
+const ASK_AGAIN_MS = 250;
+/** So many pauses give the attempt log time to show a success, or a removed dead letter's error. */
+const PAUSES_FOR_LOG = 8;
 /** An unanswered wait stays open this long after its response, for the caller's next request. */
 const KEEP_MS = 2_000;
 /** The time that a request without `waitSeconds` gives the modules for the present statuses. */
@@ -54,6 +68,8 @@ export interface WaitsRequest {
   readonly waitSeconds: number;
   /** Aborts when the caller has left. */
   readonly gone: AbortSignal;
+  /** The caller may learn only of the events that its queues want. */
+  readonly isConsumer?: true;
 }
 
 /** The end of a wait, or its present state. */
@@ -78,6 +94,7 @@ interface Entry {
   answer?: Omit<WaitAnswer, 'id'>;
 }
 
+const CONSUMER_SCOPES: Principal['scopes'] = new Set(['consume', 'publish']);
 const UNFINISHED = { finished: false, outcomes: [] } as const;
 
 /** Gives an error to its own wait, so that the other waits of the request go on. */
@@ -99,6 +116,7 @@ export class AwaitEvents {
   constructor(
     @InjectRequestClient('activity') private readonly client: RequestClient,
     private readonly topics: ReadableTopics,
+    private readonly subscriptions: VisibleSubscriptions,
     private readonly getFate: GetFate,
     private readonly modules: DeliveryModules,
     private readonly waits: OpenWaits,
@@ -106,8 +124,9 @@ export class AwaitEvents {
     private readonly quotas: Quotas,
   ) {}
 
-  /** @throws TopicForbidden, TopicNotFound, ShareUsedUp, KeyInvalid, KeyExpired, LogUnavailable, RequestTimedOut */
-  execute(request: WaitsRequest): Promise<readonly WaitAnswer[]> {
+  /** @throws ScopeMissing, SubscriptionForbidden, SubscriptionNotFound, TopicForbidden, TopicNotFound, ShareUsedUp, KeyInvalid, KeyExpired, LogUnavailable, RequestTimedOut */
+  async execute(original: WaitsRequest): Promise<readonly WaitAnswer[]> {
+    const request = await this.admitConsumer(original);
     const { principal, topic, subscription, waitSeconds, gone } = request;
     return this.quotas.during('readers', holderOf(principal), async () => {
       const { uid } = await this.topics.require(principal, topic);
@@ -120,6 +139,25 @@ export class AwaitEvents {
         this.keep(entries, scope, waitSeconds > 0 && !gone.aborted);
       }
     });
+  }
+
+  /** A key that consumes all the named queues could receive their jobs, so it may wait like their publisher. */
+  private async admitConsumer(request: WaitsRequest): Promise<WaitsRequest> {
+    const { principal, topic, subscription } = request;
+    const isPublisher = hasScope(principal, 'publish') && mayPublishTo(principal, topic);
+    if ((hasScope(principal, 'manage') || isPublisher) && seesTopic(principal, topic))
+      return request;
+    if (subscription === undefined || !hasScope(principal, 'consume')) {
+      if (!hasScope(principal, 'manage')) requireScope(principal, 'publish');
+      return request;
+    }
+    for (const id of subscription.split(',')) {
+      const queue = await this.subscriptions.require(principal, id);
+      if (queue.kind !== 'queue' || queue.topic !== topic)
+        throw new SubscriptionNotFound(id, 'queue');
+    }
+    const rights = { scopes: CONSUMER_SCOPES, topics: [topic], publishTopics: [topic] };
+    return { ...request, principal: { ...principal, ...rights }, isConsumer: true };
   }
 
   /** Continues a wait only for the same caller and the same question. */
@@ -195,7 +233,7 @@ export class AwaitEvents {
     const asked = { topicUid, tenant: principal.tenant, events: named };
     const { events } = await this.client.request(locateScheduledEvents, asked);
     const [now, holder] = [performance.now(), holderOf(principal)];
-    const periodMs = checkPeriodMs(this.quotas.of('fate_waits').usedBy(holder));
+    const periodMs = checkPeriodMs(this.quotas.of('event_waits').usedBy(holder));
     for (const [index, entry] of due.entries())
       await alone(entry, () => {
         const { at, error, dueInMs = 0 } = events[index]!;
@@ -225,9 +263,9 @@ export class AwaitEvents {
         await alone(entry, async () => {
           const found = await find(entry.at!, entry.asked.messageId);
           entry.close?.();
-          const how = { wantsEnd: waitSeconds > 0, followsUnique: true };
-          entry.wait = this.waits.open(principal, found, { subscription }, how);
+          entry.wait = this.waits.open(principal, found, { subscription }, waitSeconds > 0);
           entry.close = entry.wait.close.bind(entry.wait);
+          if (request.isConsumer && !entry.wait.targets.some(isWanted)) throw new EventNotFound();
         });
     });
   }

@@ -48,8 +48,6 @@ export interface Fate extends Omit<MatchPage, 'data'>, KeyFields {
   readonly storedAt: string | null;
   readonly attemptsCompleteSince: string | null;
   readonly data: readonly SubscriptionFate[];
-  /** After a wait: whether all selected subscriptions have finished, also those of other pages. */
-  readonly finished?: boolean;
 }
 
 /** A worker's values are as private as the payload. Whoever guesses an id knows its message id. */
@@ -57,6 +55,8 @@ const withoutValues = (fate: SubscriptionFate): SubscriptionFate => ({
   ...fate,
   progress: undefined,
   result: undefined,
+  // With the flag, a hidden result would look like no value.
+  resultKept: fate.result === undefined ? fate.resultKept : undefined,
   resultError: fate.result !== undefined || fate.resultError ? NEEDS_CONSUME : undefined,
 });
 

@@ -25,11 +25,6 @@ import { EventWait } from './event-wait.js';
 import { GetFate, type FoundEvent } from './get-fate.js';
 import { sharingWaits, type Waiter } from './shared-waits.js';
 
-/** The pause after a fate that did not end the wait. */
-export const ASK_AGAIN_MS = 250;
-/** So many pauses give the attempt log time to show a success, or a removed dead letter's error. */
-export const PAUSES_FOR_LOG = 8;
-
 /** Opens waits within their quota, and checks that they may go on. */
 @Injectable()
 export class OpenWaits {
@@ -48,14 +43,14 @@ export class OpenWaits {
 
   /**
    * Begins to wait for the selected subscriptions. A misspelt name must not count as finished.
-   * `EventWait.start` explains the options.
+   * `EventWait.start` explains `wantsEnd`.
    * @throws SubscriptionNotFound, ShareUsedUp, CursorInvalid
    */
   open(
     principal: Principal,
     { uid, stored }: FoundEvent,
     query: Omit<MatchQuery, 'limit'>,
-    { wantsEnd = true, followsUnique = false } = {},
+    wantsEnd: boolean,
   ): EventWait {
     const all = { ...query, limit: Infinity };
     // Any tenant may wait for an event that the log no longer has.
@@ -74,15 +69,15 @@ export class OpenWaits {
     const holder = holderOf(principal).map((name) => (wantsEnd ? name : `looks of ${name}`));
     const wait = new EventWait(located, targets, areNamed, this.hold(holder, targets.length || 1));
     // The successor may be another publisher's job, which only a consumer could receive anyway.
-    const follows = followsUnique && showsValues && stored.event && hasUniqueKey(stored.event);
+    const follows = showsValues && stored.event && hasUniqueKey(stored.event);
     wait.start(this.waiter, holder, wantsEnd, follows ? this.follower : undefined);
     return wait;
   }
 
   /** Counts waits in the quota. @returns a function that gives them back @throws ShareUsedUp */
   hold(holder: Holder, amount: number): () => void {
-    const release = this.quotas.of('fate_waits').take(holder, amount);
-    if (release === undefined) throw new ShareUsedUp('fate_waits');
+    const release = this.quotas.of('event_waits').take(holder, amount);
+    if (release === undefined) throw new ShareUsedUp('event_waits');
     return release;
   }
 

@@ -14,8 +14,9 @@ import type { Principal } from '#shared/auth/principal.js';
 import type { Attempt } from '../../domain/attempts/attempt.js';
 import { checkedStatus } from '../../domain/fate/checked-status.js';
 import { explainMatch, matchResultOf, type LocatedEvent } from '../../domain/fate/match.js';
-import { subscriptionFate } from '../../domain/fate/subscription-fate.js';
+import { shownState, subscriptionFate } from '../../domain/fate/subscription-fate.js';
 import type { Entry } from '../../domain/timeline/chain.js';
+import { COMPLETED, withDelivery, type TimelineState } from '../../domain/timeline/event-state.js';
 import { DeliveryModules } from '../../reading/delivery-modules.js';
 import { GetFate } from '../fate/get-fate.js';
 
@@ -30,6 +31,7 @@ export interface Check {
   total: number;
   failed: number;
   open: number;
+  state: TimelineState;
   /** The first few subscriptions: failed ones, then unfinished ones. */
   shown: readonly SubscriptionState[];
   /** By subscription uid: the status of the event in another chain that has superseded this one. */
@@ -63,7 +65,7 @@ function eventsOf(entries: readonly Entry[]): HasEvent {
 
 /**
  * A delivery's fate. Here it is finished only when it can cause no further event. A superseded one
- * runs, fails and ends with its successor.
+ * runs, fails and ends with its successor, whose state is `last`.
  */
 export function stepOf(
   delivery: Delivery,
@@ -85,7 +87,8 @@ export function stepOf(
   const finished = (last.finished || !!fate.isOnlyWatched) && !willMove && !status?.owesOutcome;
   const failed = FAILURES.has(last.state) || (!last.finished && error !== undefined);
   const answer = attempts.findLast((each) => each.error)?.error?.answer?.slice(0, 200);
-  return { subscription, state, finished, failed, next, error, answer, deliveredAt, attempts };
+  const facts = { finished, failed, next, error, answer, deliveredAt, attempts };
+  return { step: { subscription, ...shownState(fate), ...facts }, last: shownState(last) };
 }
 
 /** Finds the fates of many events, in batches. */
@@ -105,7 +108,7 @@ export class CheckDeliveries {
     for await (const { entry, uid, stored } of this.read(inquiry.principal, entries)) {
       const key = `${uid} ${entry.tenant ?? ''}`;
       if (!candidates.has(key)) candidates.set(key, this.candidates(inquiry, uid, entry));
-      const check = { total: 0, failed: 0, open: 0, shown: [] };
+      const check = { total: 0, failed: 0, open: 0, state: COMPLETED, shown: [] };
       checks.set(entry, check);
       for (const each of candidates.get(key)!)
         if (WANTED.has(matchResultOf(each, stored))) batch.set(deliveryOf(each, stored), check);
@@ -153,8 +156,10 @@ export class CheckDeliveries {
         (batch.get(delivery)!.successors ??= new Map()).set(delivery.subscription.uid, status);
       for (const delivery of part) {
         const check = batch.get(delivery)!;
-        const { state, failed, finished } = stepOf(delivery, check, statuses.get(delivery));
-        if (state === 'not-matched') continue;
+        const { step, last } = stepOf(delivery, check, statuses.get(delivery));
+        const { reason, failed, finished } = step;
+        if (reason === 'not-matched') continue;
+        check.state = withDelivery(check.state, last, finished);
         const place = failed || !finished ? check.failed : check.total;
         check.shown = check.shown
           .toSpliced(place, 0, delivery.subscription)

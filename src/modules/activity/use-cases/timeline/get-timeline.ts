@@ -7,6 +7,7 @@ import { requireScope, withVisibleDebugInfo } from '#shared/auth/permissions.js'
 import type { Principal } from '#shared/auth/principal.js';
 import { excerptOf } from '../../domain/fate/event-text.js';
 import type { Entry } from '../../domain/timeline/chain.js';
+import { noTotals } from '../../domain/timeline/event-state.js';
 import { AttemptStore } from '../../persistence/attempt.store.js';
 import { DeliveryModules } from '../../reading/delivery-modules.js';
 import type { StoredEvent } from '../../reading/stored-events.js';
@@ -53,7 +54,7 @@ function hasEnded(survey: Survey, reminderSeconds = Infinity): boolean {
   const { totals, isSteady, truncated, skippedTopics, silent, nextDueAt } = survey;
   const isWhole = isSteady && !truncated && skippedTopics.length === 0 && silent.size === 0;
   const isDue = nextDueAt < Date.now() + reminderSeconds * 1000;
-  return isWhole && totals.events > 0 && totals.running === 0 && !isDue;
+  return isWhole && totals.events > 0 && !survey.isBusy && !isDue;
 }
 
 function contentOf(stored: StoredEvent, { shown }: Check) {
@@ -109,12 +110,7 @@ export class GetTimeline {
       otherTenants: survey?.otherTenants.slice(0, SHOWN.tenants) ?? [],
       complete: survey !== undefined,
       ended: survey !== undefined && hasEnded({ ...survey, silent }, query.reminderSeconds),
-      totals: survey?.totals ?? {
-        events: chain.entries.length,
-        failed: 0,
-        running: 0,
-        scheduled: 0,
-      },
+      totals: survey?.totals ?? { ...noTotals(), events: chain.entries.length },
       truncated: survey?.truncated ?? false,
       skippedTopics: [...new Set([...(survey?.skippedTopics ?? []), ...chain.damagedTopics])],
       unavailableModules: [...silent],
@@ -149,7 +145,7 @@ export class GetTimeline {
         source,
         type,
         publishedBy,
-        state: survey.states[at]!,
+        ...survey.shown[at]!,
         at: new Date(entry.at).toISOString(),
         position: content && { partition: content.partition, offset: content.offset },
         copies: copies.filter(({ position }) => position).length,
@@ -172,7 +168,7 @@ export class GetTimeline {
     return (delivery: (typeof all)[number], check: Check) => {
       const logged = attemptsOf(delivery.position, delivery.subscription.uid);
       const shown = logged.map((attempt) => withVisibleDebugInfo(principal, attempt));
-      return stepOf(delivery, check, statuses.get(delivery), shown);
+      return stepOf(delivery, check, statuses.get(delivery), shown).step;
     };
   }
 }

@@ -7,6 +7,7 @@ import { maxBy } from '#common/collections/max-by.js';
 import { tenantFor } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { Chain, type Entry } from '../../domain/timeline/chain.js';
+import { COMPLETED, noTotals, type TimelineState } from '../../domain/timeline/event-state.js';
 import { eventStates, fold, treeOf, type EventState } from '../../domain/timeline/tree.js';
 import { CheckDeliveries, type Check, type Inquiry } from './check-deliveries.js';
 import { GatherChain } from './gather-chain.js';
@@ -50,9 +51,18 @@ function stateOf({ reminder }: Entry, check?: Check): EventState {
   return reminder && reminder.status !== 'published' ? 'scheduled' : 'done';
 }
 
+function shownStateOf(entry: Entry, check?: Check): TimelineState {
+  if (check) return check.state;
+  const state = stateOf(entry);
+  return state === 'done'
+    ? COMPLETED
+    : { state: state === 'failed' ? 'dead' : 'delayed', reason: null };
+}
+
 function surveyOf(chain: Chain, tree: ReturnType<typeof treeOf>, checks: Map<Entry, Check>) {
   const rank = (entry: Entry) => eventStates.indexOf(stateOf(entry, checks.get(entry)));
-  const totals = { events: tree.nodes.length, failed: 0, running: 0, scheduled: 0 };
+  const totals = { ...noTotals(), events: tree.nodes.length };
+  let isBusy = false;
   let nextDueAt = Infinity;
   let truncated = chain.cut.has(null) || chain.cut.has(tree.tenant);
   // Each copy has its own deliveries. The most notable one stands for the event.
@@ -60,16 +70,27 @@ function surveyOf(chain: Chain, tree: ReturnType<typeof treeOf>, checks: Map<Ent
     copies.reduce((a, b) => (rank(b) < rank(a) ? b : a)),
   );
   const states = notable.map((entry) => stateOf(entry, checks.get(entry)));
+  const shown = notable.map((entry) => shownStateOf(entry, checks.get(entry)));
   tree.nodes.forEach(({ copies, owner }, at) => {
     const waiting = copies.find((entry) => stateOf(entry) === 'scheduled');
     nextDueAt = Math.min(nextDueAt, waiting?.at ?? Infinity);
-    totals.failed += Number(states[at] === 'failed');
-    totals.running += Number(copies.some((entry) => checks.get(entry)?.open));
-    totals.scheduled += Number(waiting !== undefined);
+    totals[shown[at]!.state] += 1;
+    isBusy ||= copies.some((entry) => checks.get(entry)?.open);
     truncated ||= chain.cut.has(owner);
   });
   const unfolded = fold(tree.nodes, states);
-  return { ...tree, checks, notable, states, unfolded, totals, nextDueAt, truncated };
+  return {
+    ...tree,
+    checks,
+    notable,
+    states,
+    shown,
+    unfolded,
+    totals,
+    isBusy,
+    nextDueAt,
+    truncated,
+  };
 }
 
 const weightOf = (all: readonly Work[]): number =>

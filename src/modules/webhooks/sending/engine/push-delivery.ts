@@ -1,4 +1,5 @@
 import { Injectable, Inject } from '@nestjs/common';
+import { TaskRunner } from '#common/async/task-runner.js';
 import { AcceptQueue } from '#common/http/accept-queue.js';
 import { MetricsRegistry, showGauge } from '#common/metrics/metrics-registry.js';
 import { EgressProxy } from '#common/net/egress-proxy.js';
@@ -12,6 +13,7 @@ import { CountAttempts } from '#shared/delivery/use-cases/count-attempts.js';
 import { DeliveryMetrics } from '#shared/subscriptions/metrics/delivery-metrics.js';
 import { Reporter } from '#shared/telemetry/attempt-log/reporter.js';
 import { PlaceStore } from '../../persistence/place.store.js';
+import { SlowRequestStore } from '../../persistence/slow-request.store.js';
 import { EndpointMonitor } from '../endpoint-monitor.js';
 import { IdleConnections } from '../idle-connections.js';
 import { WebhookTargets } from '../webhook-targets.js';
@@ -20,6 +22,7 @@ import { BatchingSubscriber } from './batching-subscriber.js';
 import { Handshakes } from './handshakes.js';
 import type { DeliveryListener, AttemptOutcome } from './ports.js';
 import { ShareQueues } from './share-queues.js';
+import { SLOW_MS, SlowRequests } from './slow-requests.js';
 
 /** Sends events to webhook receivers, and reports the receivers that fail or are gone. */
 @Injectable()
@@ -41,7 +44,9 @@ export class PushDelivery implements DeliveryMode, DeliveryListener {
     @Inject(EgressProxy) private readonly proxy: EgressProxy | null,
     private readonly places: PlaceStore,
     private readonly idle: IdleConnections,
-    @Inject(CLOCK) clock: Clock,
+    @Inject(CLOCK) private readonly clock: Clock,
+    private readonly marks: SlowRequestStore,
+    private readonly tasks: TaskRunner,
   ) {
     this.handshakes = new Handshakes(clock);
     this.admission = new Admission(quotas.of('webhook_requests'));
@@ -72,6 +77,16 @@ export class PushDelivery implements DeliveryMode, DeliveryListener {
   }
 
   watch(engine: DeliveryEngine): void {
+    const slow = new SlowRequests(this.marks);
+    this.tasks.add({
+      name: 'Marking the slow requests of webhooks',
+      everyMs: SLOW_MS,
+      run: () =>
+        slow.report(
+          engine.allSubscribers as Iterable<BatchingSubscriber>,
+          this.clock.monotonicMs(),
+        ),
+    });
     showGauge(
       this.registry,
       'millrace_webhook_in_flight',

@@ -258,6 +258,16 @@ export class PushSubscriber extends Subscriber implements Sender {
     return (this.places ??= new SharedPlaces(this, this.services));
   }
 
+  /** The requests in flight that began between two monotonic times. */
+  *requestsBetween(from: number, to: number) {
+    for (const { lane, owner } of this.lanes)
+      for (const first of lane.deliveries) {
+        const { state, startedAt } = first;
+        if (state === 'in-flight' && startedAt > from && startedAt <= to)
+          yield { partition: owner.name.partition, startedAt, members: this.membersOf(first) };
+      }
+  }
+
   /** Lanes take turns: a lane that returned a delivery moves to the end. */
   private nextOf(now: number): Taken | undefined {
     const probe = this.breaker.state === 'closed' ? undefined : Math.random();

@@ -16,7 +16,7 @@ import { readJson } from '../../../lib/json';
 import { EventDetails, Payload, titleOf } from '../../events/event-content';
 import type { Place } from '../../events/event-name';
 import { EventPanel, OpenEventButton } from '../../events/event-panel';
-import { ATTEMPTS } from '../../events/fate-words';
+import { STATES } from '../../events/fate-words';
 import { ResendButton } from '../../events/resend-button';
 import { Steps } from '../../events/steps';
 import { subscriptionQuery, type Subscription } from '../queries';
@@ -52,8 +52,14 @@ function Request({ method, url, headers, body, ...facts }: NonNullable<Delivery[
   );
 }
 
-function Contents({ delivery }: { delivery: Delivery }) {
-  const { event, messageId, request, attempts, partition, offset } = delivery;
+function Contents({
+  delivery,
+  attempts,
+}: {
+  delivery: Delivery;
+  attempts: Schemas['AttemptView'][];
+}) {
+  const { event, id: messageId, request, partition, offset } = delivery;
   return (
     <>
       <Section title="Payload">
@@ -63,11 +69,9 @@ function Contents({ delivery }: { delivery: Delivery }) {
         <Steps row={{ attempts }} />
       </Section>
       {request && <Request {...request} />}
-      {messageId && (
-        <Section title="Details">
-          <EventDetails event={event ?? {}} {...{ messageId, partition, offset }} />
-        </Section>
-      )}
+      <Section title="Details">
+        <EventDetails event={event ?? {}} {...{ messageId, partition, offset }} />
+      </Section>
     </>
   );
 }
@@ -81,24 +85,31 @@ function WebhookPanel({
   const { topic = subscription.topic, partition, offset } = place;
   const query = useQuery({
     queryKey: ['delivery', uid, place],
-    queryFn: ({ signal }) =>
-      api('GET', '/v1/subscriptions/{id}/deliveries/{partition}/{offset}', {
-        params: { id, partition, offset },
-        query: { topic: place.topic },
-        signal,
-      }),
-    refetchInterval: ({ state }) => (state.data ? REFRESH_MS : false),
+    queryFn: async ({ signal }) => {
+      const at = { query: { topic: place.topic, partition, offset }, signal };
+      const { data } = await api('GET', '/v1/subscriptions/{id}/attempts', {
+        params: { id },
+        ...at,
+      });
+      const deliveryId = data[0]?.messageId;
+      if (!deliveryId) return null;
+      const path = '/v1/subscriptions/{id}/deliveries/{deliveryId}';
+      return {
+        delivery: await api('GET', path, { params: { id, deliveryId }, ...at }),
+        attempts: data.filter(({ messageId }) => messageId === deliveryId).toReversed(),
+      };
+    },
+    refetchInterval: (own) => (own.state.data ? REFRESH_MS : false),
     gcTime: 0,
   });
-  const { type, eventId, attempts, expired = true } = query.data ?? {};
-  const last = attempts?.at(-1);
+  const { type, eventId, state, event } = query.data?.delivery ?? {};
   return (
     <SidePanel
       title={titleOf(type)}
       subtitle={eventId && <Id value={eventId} label="Copy the event's id" />}
-      badges={last && <Chip tone={ATTEMPTS[last.status][1]}>{ATTEMPTS[last.status][0]}</Chip>}
+      badges={state && <Chip tone={STATES[state][1]}>{STATES[state][0]}</Chip>}
       actions={
-        !expired &&
+        event &&
         status !== 'broken' && (
           <>
             <OpenEventButton position={{ topic, partition, offset }} />
@@ -108,11 +119,11 @@ function WebhookPanel({
       }
       onClose={onClose}
     >
-      {hasStatus(query.error, 404) ? (
+      {query.data === null || hasStatus(query.error, 404) ? (
         <Empty title="There is no such delivery.">The attempt log may have dropped it.</Empty>
       ) : (
         <Loaded query={query} what="the delivery">
-          {(delivery) => <Contents delivery={delivery} />}
+          {(found) => found && <Contents {...found} />}
         </Loaded>
       )}
     </SidePanel>

@@ -46,7 +46,7 @@ const STATUS: Column<Attempt> = {
   header: 'Status',
   cell: ({ status, responseStatus, error }) => (
     <Chip tone={ATTEMPTS[status][1]} title={error?.message}>
-      {status === 'dead-lettered' ? 'Dead letter' : ATTEMPTS[status][0]}
+      {status === 'dead' ? 'Dead' : ATTEMPTS[status][0]}
       {responseStatus && ` ${responseStatus}`}
     </Chip>
   ),

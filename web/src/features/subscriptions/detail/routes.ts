@@ -42,7 +42,7 @@ export const subscriptionDetailRoutes = [
     createRoute({
       getParentRoute,
       path: 'waiting',
-      validateSearch: textParams('event'),
+      validateSearch: textParams('event', 'state'),
       component: lazyRouteComponent(() => import('./lists/waiting-tab'), 'WaitingTab'),
     }),
     createRoute({

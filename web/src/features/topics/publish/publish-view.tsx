@@ -42,7 +42,7 @@ function Stored({
   duplicate?: boolean;
 }) {
   const link = useSession().can('consume') && (
-    <EventLink position={{ topic, partition, offset }}>See its fate</EventLink>
+    <EventLink position={{ topic, partition, offset }}>See its deliveries</EventLink>
   );
   return (
     <Notice tone={duplicate ? 'warn' : 'good'} action={link}>

@@ -26,9 +26,9 @@ function Filters() {
   const setParams = useSetParams();
   const [showsTimes, setShowsTimes] = useState(false);
   const statuses = {
-    delivered: 'Delivered',
+    completed: 'Completed',
     failed: 'Failed',
-    ...(kind !== 'batch' && { 'dead-lettered': 'Dead letter' }),
+    ...(kind !== 'batch' && { dead: 'Dead' }),
     ...(kind === 'queue' && { released: 'Released' }),
   };
   const time = (name: string, value?: string) => ({

@@ -2,15 +2,17 @@ import { Navigate } from '@tanstack/react-router';
 import { api, type Schemas } from '../../../../api/client';
 import {
   Button,
+  ChoiceField,
   Empty,
   Facts,
   Failure,
+  Notice,
   Panel,
   Section,
   Time,
   type Column,
 } from '../../../../components';
-import { OfflineNotice } from '../../../cluster/notices';
+import { useParam } from '../../../../hooks/use-param';
 import { keyTextOf } from '../../../events/event-key';
 import {
   EventName,
@@ -27,17 +29,19 @@ import { FaultCell, FaultView } from '../fault';
 import { useStats, useSubscription } from '../use-subscription';
 import { List, useList } from './list';
 
-type Waiting = Schemas['WaitingEventView'];
+type Waiting = Schemas['DeliveryView'];
 
+const OTHER_STATES = { waiting: 'Waiting', delayed: 'Delayed', running: 'Running' };
+const STATES = Object.keys(OTHER_STATES) as (keyof typeof OTHER_STATES)[];
 const asRetries = (search: object) => ({ ...search, state: 'retrying' });
-const keyOf = (event: Waiting) => `${placeText(event)}.${event.messageId}`;
+const keyOf = (event: Waiting) => `${placeText(event)}.${event.id}`;
 
 function NextAttempt({ event }: { event: Waiting }) {
   const { status } = useSubscription();
   if (status !== 'active') return `None while ${status}`;
-  if (event.waitsFor) return 'After an earlier event';
+  if (event.reason === 'ordering') return 'After an earlier event';
   if (event.nextAttemptAt) return <Time relative planned value={event.nextAttemptAt} />;
-  return 'Being sent';
+  return event.state === 'running' ? 'Being sent' : 'Soon';
 }
 
 /** The event that the URL names. It may have left the list. */
@@ -52,7 +56,7 @@ function OpenedWaiting({ rows }: { rows: readonly Waiting[] }) {
     <EventPanel
       key={opened}
       position={{ ...place, topic }}
-      known={event}
+      known={event && { type: event.type!, eventId: event.eventId!, messageId: event.id }}
       subscription={id}
       onClose={close}
     >
@@ -61,9 +65,8 @@ function OpenedWaiting({ rows }: { rows: readonly Waiting[] }) {
           <Facts
             facts={{
               'Next attempt': <NextAttempt event={event} />,
-              'Failed attempts': event.attempts,
+              Attempts: event.attempts,
               Key: keyTextOf(event),
-              'Waits for': event.waitsFor && <code>{event.waitsFor}</code>,
             }}
           />
           {event.error && <FaultView fault={event.error} />}
@@ -82,9 +85,15 @@ export function WaitingTab() {
 
 function WaitingEvents() {
   const { id, status, topics } = useSubscription();
+  const [chosen] = useParam('state');
+  const state = STATES.find((each) => each === chosen) ?? 'retrying';
   const list = useList(
-    ['waiting'],
-    (request) => api('GET', '/v1/subscriptions/{id}/waiting', request),
+    ['waiting', state],
+    (request) =>
+      api('GET', '/v1/subscriptions/{id}/deliveries', {
+        ...request,
+        query: { ...request.query, state },
+      }),
     keyOf,
   );
   const retry = useOperation((messageIds?: string[]) =>
@@ -115,7 +124,7 @@ function WaitingEvents() {
     {
       header: 'Actions',
       hideHeader: true,
-      cell: (event) => retryButton('Retry now', list.isGone(event), [event.messageId]),
+      cell: (event) => retryButton('Retry now', list.isGone(event), [event.id]),
     },
   ];
   const undelivered = useStats().data?.undelivered;
@@ -123,21 +132,22 @@ function WaitingEvents() {
   return (
     <Panel
       title="Waiting events"
-      description={`${undelivered ? waitingText(undelivered) : ''} The list has those that wait for another attempt, or behind an earlier event of their key.`}
+      description={undelivered && waitingText(undelivered)}
       actions={retryButton('Retry all now', isIdle)}
     >
       <Failure error={retry.error} title="Could not start the retry." />
+      <search className="toolbar">
+        <ChoiceField label="State" param="state" options={{ '': 'Retrying', ...OTHER_STATES }} />
+      </search>
       <List
         list={list}
         label="Waiting events"
         columns={columns}
-        empty={
-          <Empty icon="clock" title="No event waits for a retry.">
-            An event appears here after a failed attempt.
-          </Empty>
-        }
+        empty={<Empty icon="clock" title={`No delivery is ${state}.`} />}
       />
-      <OfflineNotice partitions={list.query.data?.offlinePartitions} />
+      {list.query.data?.isPartial && (
+        <Notice>Some deliveries could not be read, and may be missing.</Notice>
+      )}
       <OpenedWaiting rows={list.rows.filter((event) => !list.isGone(event))} />
     </Panel>
   );

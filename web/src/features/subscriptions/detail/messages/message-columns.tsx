@@ -3,7 +3,6 @@ import { Chip, ConfirmRequest, DialogButton, Time, type Column } from '../../../
 import { compactJson } from '../../../../lib/json';
 import { keyTextOf } from '../../../events/event-key';
 import { EventName, PanelLink, placeText } from '../../../events/event-name';
-import { STATES } from '../../../events/fate-words';
 import { useSubscription } from '../use-subscription';
 
 /** A row of a queue's list. */
@@ -23,7 +22,7 @@ const progressOf = ({ progress }: Message) =>
   );
 
 function statusOf({ outcome, cancelling, heldBy }: Message) {
-  if (outcome) return <Chip tone={STATES[outcome][1]}>{STATES[outcome][0]}</Chip>;
+  if (outcome) return <Chip>{outcome}</Chip>;
   if (cancelling) return <Chip tone="warn">Cancelling</Chip>;
   return heldBy && <Chip>{heldBy === 'key' ? 'Behind its key' : `Limit ${heldBy}`}</Chip>;
 }

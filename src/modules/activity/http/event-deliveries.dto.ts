@@ -9,15 +9,20 @@ import {
   keyFields,
   positionFields,
 } from '#kafka/contracts/delivery-shapes.js';
-import { holds, MAX_STATUSES } from '#kafka/contracts/delivery-status.js';
+import { MAX_STATUSES } from '#kafka/contracts/delivery-status.js';
+import { stateFields } from '#kafka/contracts/public-state.js';
 import {
   subscriptionKinds,
   subscriptionStatuses,
 } from '#kafka/contracts/subscriptions.contracts.js';
 import { attemptSchema } from '../domain/attempts/attempt.js';
 import { matchResults, unreadReasons, type MatchResult } from '../domain/fate/match.js';
-import { fateStates, nextSteps } from '../domain/fate/outcome.js';
-import { SHOWN_ATTEMPTS } from '../domain/fate/subscription-fate.js';
+import { nextSteps } from '../domain/fate/outcome.js';
+import {
+  SHOWN_ATTEMPTS,
+  shownState,
+  type SubscriptionFate,
+} from '../domain/fate/subscription-fate.js';
 import * as s from '#common/json/schema.js';
 
 const MAX_TEXT = 16 * 1024;
@@ -48,8 +53,8 @@ const filter = s.object({
   ),
 });
 
-/** The fields of an event's fate in one subscription. */
-export const subscriptionFateFields = {
+/** The fields of an event's delivery in one subscription. */
+export const outcomeFields = {
   subscription: s.object({
     id: s.string(),
     kind: s.choice(subscriptionKinds),
@@ -61,10 +66,7 @@ export const subscriptionFateFields = {
     startOffset: s.integer("The subscription's start in the partition."),
     filter: s.nullable(filter, 'Null: no filter was applied to the event.'),
   }),
-  state: s.choice(
-    fateStates,
-    '`delivered`, `committed` and `written` are successes. `passed`: the subscription is past the event, and the outcome is no longer known. `unavailable`: its module has not replied.',
-  ),
+  ...stateFields,
   finished: s.boolean('Nothing more happens to the event unless a user asks for it.'),
   next: s.nullable(
     s.object({
@@ -79,17 +81,15 @@ export const subscriptionFateFields = {
   ),
   attempts: s.array(attemptSchema, `The newest ${SHOWN_ATTEMPTS}, oldest first.`),
   hasEarlierAttempts: s.boolean(),
-  heldBy: s.optional(s.choice(holds)),
   isOnlyWatched: s.optional(s.confirmed('Only watchers read this stream, so it commits nothing.')),
   error: s.optional(attemptFaultSchema),
   progress: s.optional(
     s.anyValue(
-      "An unfinished or dead message's newest progress. It and `result` need the scope `consume`.",
+      "An unfinished or dead job's newest progress. It and `result` need the scope `consume`.",
     ),
   ),
-  result: s.optional(
-    s.anyValue("The result of a delivered message, for the queue's `resultSeconds`."),
-  ),
+  result: s.optional(s.anyValue("The result of a completed job, for the queue's `resultSeconds`.")),
+  resultKept: s.boolean('True without `result`: the handler returned no value.'),
   resultError: s.optional(
     s.string('The worker has succeeded, but its result is missing, for this reason.'),
   ),
@@ -97,14 +97,17 @@ export const subscriptionFateFields = {
   waitsForOffset: s.optional(s.integer('The earlier event of the same key and partition.')),
   supersededByOffset: s.optional(s.integer('The later event of the same key and partition.')),
   file: s.optional(s.object({ url: s.string(), writtenAt: s.time() })),
-  gapReason: s.optional(s.choice(['expired', 'unreadable'])),
 };
-const subscriptionFate = s.object(subscriptionFateFields);
+const outcomeSchema = s.object(outcomeFields);
+
+/** Shows an event's delivery in one subscription, without the engine's words. */
+export const outcomeView = (fate: SubscriptionFate) =>
+  s.pick(outcomeSchema, { ...fate, ...shownState(fate), resultKept: fate.resultKept === true });
 
 const storedAt = s.nullable(s.time(), 'The time of the Kafka record.');
 
-/** The schema of an event's fate. */
-export const fateSchema = s.object({
+/** The schema of an event's deliveries. */
+export const eventDeliveriesSchema = s.object({
   messageId: s.nullable(s.string(), 'Null: the log has no readable event at this offset.'),
   ...keyFields,
   key: s.nullable(s.string(), "The event's key. It and the next two need the scope `consume`."),
@@ -124,12 +127,7 @@ export const fateSchema = s.object({
     },
     "All of the topic's subscriptions that the key may see, whatever the query selects.",
   ),
-  finished: s.optional(
-    s.boolean(
-      'With `waitSeconds`: whether all selected subscriptions have finished the event, also those of later pages.',
-    ),
-  ),
-  data: s.array(subscriptionFate),
+  data: s.array(outcomeSchema),
   nextCursor: s.nullable(s.string(), 'Null: this is the last page.'),
 });
 
@@ -183,8 +181,8 @@ export const waitAnswersSchema = s.object({
       id: s.string(),
       finished: s.boolean(),
       outcomes: s.array(
-        subscriptionFate,
-        'As in a fate, but `attempts` and `deliveredAt` may be left empty.',
+        outcomeSchema,
+        'As in the deliveries of an event, but `attempts` and `deliveredAt` may be left empty.',
       ),
       problem: s.optional(problemSchema),
     }),
@@ -217,8 +215,8 @@ export const foundSchema = s.object({
   }),
 });
 
-/** The query of `GET /v1/topics/{topic}/events/{partition}/{offset}/fate`. */
-export class FateQuery extends PageQuery {
+/** The query of `GET /v1/topics/{topic}/events/{partition}/{offset}/deliveries`. */
+export class EventDeliveriesQuery extends PageQuery {
   @QueryInteger({ minimum: 1, maximum: MAX_STATUSES, default: DEFAULT_PAGE_LIMIT })
   override readonly limit: number = DEFAULT_PAGE_LIMIT;
 
@@ -233,13 +231,6 @@ export class FateQuery extends PageQuery {
     "The event's message id. With it, the scope `publish` is enough to see the outcomes.",
   )
   readonly messageId?: string;
-
-  @QueryInteger({
-    minimum: 0,
-    maximum: 20,
-    description: 'How long to wait until the selected subscriptions have finished the event.',
-  })
-  readonly waitSeconds?: number;
 }
 
 /** The query of `GET /v1/events/{messageId}`. */

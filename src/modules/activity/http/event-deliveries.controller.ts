@@ -6,6 +6,7 @@ import { ClientGone } from '#common/http/client-gone.decorator.js';
 import { parseFilterText } from '#common/http/filter-text.js';
 import { problemOf } from '#common/http/problem.js';
 import { RequestInvalid } from '#common/http/request-errors.js';
+import type * as s from '#common/json/schema.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
 import { Quotas } from '#common/quota/quotas.js';
 import { parseTimestamp } from '#common/time/timestamp.js';
@@ -15,19 +16,19 @@ import { holderOf } from '#shared/auth/holder.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { AwaitEvents } from '../use-cases/fate/await-events.js';
-import { AwaitFate } from '../use-cases/fate/await-fate.js';
-import { GetFate, type Fate } from '../use-cases/fate/get-fate.js';
+import { GetFate } from '../use-cases/fate/get-fate.js';
 import { ListEvents, type EventList } from '../use-cases/fate/list-events.js';
 import { attemptExample, chosenEvent } from './attempt.dto.js';
 import {
-  FateQuery,
-  fateSchema,
+  EventDeliveriesQuery,
+  eventDeliveriesSchema,
   FindEventQuery,
   foundSchema,
   ListEventsQuery,
+  outcomeView,
   waitAnswersSchema,
   WaitsBody,
-} from './fate.dto.js';
+} from './event-deliveries.dto.js';
 
 const type = JSON.stringify(sample.event.type);
 const clause = { field: 'type', test: 'exact', negated: false, expected: type, found: type };
@@ -55,21 +56,20 @@ const foundExample = {
 @ApiTags('activity')
 @PathExamples({ topic: 'orders', partition: 0, offset: 41, messageId: sample.messageId })
 @Controller()
-export class FateController {
+export class EventDeliveriesController {
   constructor(
     private readonly getFate: GetFate,
-    private readonly awaitFate: AwaitFate,
     private readonly awaitEvents: AwaitEvents,
     private readonly listEvents: ListEvents,
     private readonly quotas: Quotas,
   ) {}
 
-  @Get('topics/:topic/events/:partition/:offset/fate')
+  @Get('topics/:topic/events/:partition/:offset/deliveries')
   @RequireScope('manage', 'publish')
   @Explain({
-    summary: "Show an event's fate",
+    summary: "List an event's deliveries",
     description:
-      "Lists the topic's subscriptions, matching ones first: why each matches or does not, its attempts, the event's present state, and what comes next. With `waitSeconds`, it responds as soon as they have finished the event.",
+      "Lists the topic's subscriptions, matching ones first: why each matches or does not, its attempts, the event's present state, and what comes next.",
     response: {
       messageId: sample.messageId,
       key: sample.event.partitionkey,
@@ -91,6 +91,8 @@ export class FateController {
           filter: { revision: 1, isCurrent: true, clauses: [clause], moreClauses: 0 },
         },
         state: 'retrying',
+        reason: null,
+        resultKept: false,
         finished: false,
         error: attemptExample.error,
         next: { step: 'attempt', at: sample.later },
@@ -100,30 +102,29 @@ export class FateController {
       }),
     },
   })
-  @ApiOkResponse({ schema: fateSchema })
-  async fate(
+  @ApiOkResponse({ schema: eventDeliveriesSchema })
+  async deliveries(
     @CurrentPrincipal() principal: Principal,
     @ClientGone() gone: AbortSignal,
     @Param('topic') topic: string,
     @Param('partition') partition: number,
     @Param('offset') offset: number,
-    @Query() query: FateQuery,
-  ): Promise<Fate> {
+    @Query() query: EventDeliveriesQuery,
+  ): Promise<s.Infer<typeof eventDeliveriesSchema>> {
     const chosen = chosenEvent(partition, offset);
-    if (query.waitSeconds !== undefined)
-      return this.awaitFate.execute({ principal, topic, chosen, query, gone }, query.waitSeconds);
-    return this.quotas.scan(holderOf(principal), gone, () =>
+    const page = await this.quotas.scan(holderOf(principal), gone, () =>
       this.getFate.execute(principal, topic, chosen, query),
     );
+    return { ...page, data: page.data.map(outcomeView) };
   }
 
   @Post('topics/:topic/waits')
   @HttpCode(200)
-  @RequireScope('manage', 'publish')
+  @RequireScope('manage', 'publish', 'consume')
   @Explain({
     summary: 'Wait for many events',
     description:
-      'Responds as soon as the subscriptions have finished some of these events, and lists those. A wait that fails has its own `problem`. The request changes nothing.',
+      'Responds as soon as the subscriptions have finished some of these events, and lists those. A wait that fails has its own `problem`. The request changes nothing. With only the scope `consume`, name your queues in `subscriptions`, and give each `messageId`.',
     request: { waits: [{ id: sample.uid, partition: 0, offset: 41 }], waitSeconds: 20 },
     response: { data: [{ id: sample.uid, finished: true, outcomes: [] }] },
   })
@@ -150,6 +151,7 @@ export class FateController {
     return {
       data: answers.map(({ error, ...rest }) => ({
         ...rest,
+        outcomes: rest.outcomes.map(outcomeView),
         problem: error && problemOf(error).body,
       })),
     };

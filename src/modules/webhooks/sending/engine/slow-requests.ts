@@ -1,0 +1,76 @@
+import type { PushSubscriber } from './push-subscriber.js';
+
+/** A request that takes this long has a row anyway. Quicker ones cost nothing. */
+export const SLOW_MS = 1_000;
+
+/** Says that the request of a pending record is in flight. */
+export interface RequestMark {
+  readonly uid: string;
+  readonly topicId: string;
+  readonly partition: number;
+  readonly offset: number;
+  /** The failed attempts before it. Null removes the mark. */
+  readonly attempts: number | null;
+  readonly ageMs: number;
+  /** If this process dies, the mark ends with the request's timeout. */
+  readonly timeoutMs: number;
+}
+
+/** Stores marks. */
+export interface RequestMarks {
+  /** @returns those that it has skipped, because their rows are locked */
+  put<Mark extends RequestMark>(marks: readonly Mark[]): Promise<ReadonlySet<Mark>>;
+}
+
+type KnownMark = RequestMark & { readonly startedAt: number };
+
+/** Lets every process see which deliveries are `running`. It only observes them (ADR 313). */
+export class SlowRequests {
+  private readonly stored = new Map<string, KnownMark>();
+
+  constructor(private readonly store: RequestMarks) {}
+
+  /** Stores the changes since the last report. @param mono monotonic milliseconds */
+  async report(subscribers: Iterable<PushSubscriber>, mono: number): Promise<void> {
+    const changes = new Map<string, KnownMark>();
+    for (const [name, mark] of this.stored) changes.set(name, { ...mark, attempts: null });
+    for (const mark of marksOf(subscribers, mono)) {
+      const name = `${mark.uid} ${mark.topicId} ${mark.partition} ${mark.offset}`;
+      if (this.stored.get(name)?.startedAt === mark.startedAt) changes.delete(name);
+      else changes.set(name, mark);
+    }
+    if (changes.size === 0) return;
+    const skipped = await this.store.put([...changes.values()]);
+    for (const [name, mark] of changes) {
+      if (skipped.has(mark)) continue;
+      if (mark.attempts === null) this.stored.delete(name);
+      else this.stored.set(name, mark);
+    }
+  }
+}
+
+function* marksOf(subscribers: Iterable<PushSubscriber>, mono: number): Iterable<KnownMark> {
+  for (const subscriber of subscribers) {
+    if (subscriber.busy === 0) continue;
+    const {
+      state: { uid },
+      attemptTimeoutMs: timeoutMs,
+    } = subscriber;
+    for (const { partition, startedAt, members } of subscriber.requestsBetween(
+      mono - timeoutMs,
+      mono - SLOW_MS,
+    ))
+      for (const { topicId, offset, attempts, rowState } of members)
+        if (rowState === 'stored')
+          yield {
+            uid,
+            topicId,
+            partition,
+            offset,
+            attempts,
+            startedAt,
+            ageMs: mono - startedAt,
+            timeoutMs,
+          };
+  }
+}
