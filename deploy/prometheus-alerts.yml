@@ -21,7 +21,7 @@ groups:
           description: >-
             All or most of its attempts fail. The error is in `health.message` of
             GET /v1/subscriptions/{{ $labels.subscription }}. Repair the workers or the receiver, or
-            correct the address or the credentials. Then redrive any dead letters.
+            correct the address or the credentials. Then retry any dead letters.
 
       - alert: MillraceSubscriptionStalled
         expr: |
@@ -68,8 +68,8 @@ groups:
           summary: 'The {{ $labels.kind }} subscription {{ $labels.subscription }} is disabled: {{ $labels.reason }}.'
           description: >-
             It delivers nothing until somebody acts. For `gone`, its endpoint answered 410: correct
-            the address and enable it, or delete it. For `failing`, its endpoint has failed for too
-            long: repair it and enable it. For `topic-deleted`, delete it.
+            the address and resume it, or delete it. For `failing`, its endpoint has failed for too
+            long: repair it and resume it. For `topic-deleted`, delete it.
 
       - alert: MillraceWebhookProxyFailing
         expr: millrace_webhook_proxy_failing == 1
@@ -125,7 +125,7 @@ groups:
           description: >-
             These events get no further attempt.
             GET /v1/subscriptions/{{ $labels.subscription }}/dead-letters lists them with their last
-            error. Remove the cause, and redrive them. The alert lasts while one is left.
+            error. Remove the cause, and retry them. The alert lasts while one is left.
 
       - alert: MillraceMoreSubscriptionsInTrouble
         expr: |
@@ -538,7 +538,7 @@ groups:
           description: >-
             It could not handle a message of another module.
             GET /v1/transport/{{ $labels.module }}/dead-letters lists the messages with their errors.
-            Remove the cause, and redrive them.
+            Remove the cause, and retry them.
 
       - alert: MillraceCommandsUnanswered
         expr: |

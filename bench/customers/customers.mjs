@@ -144,7 +144,9 @@ export class Customers {
     const failed = behind.filter((customer) => this.#isDown(customer));
     this.hasOutage = false;
     await times(failed.length, (index) =>
-      this.platform.call('POST', `/v1/subscriptions/hook-${failed[index]}/retry-now`, {}),
+      this.platform.call('POST', `/v1/subscriptions/hook-${failed[index]}/retry`, {
+        state: 'retrying',
+      }),
     );
   }
 

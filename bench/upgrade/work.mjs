@@ -18,13 +18,14 @@ const retries = (count, seconds) => ({ retry: { scheduleSeconds: Array(count).fi
 /** Of 40 customers, the first ones have these troubles. */
 const TROUBLES = [
   { kind: 'webhook retries', status: 422, settings: retries(30, 30) },
-  { kind: 'dead webhook events', status: 422, settings: retries(0), cure: 'dead-letters/redrive' },
+  { kind: 'dead webhook events', status: 422, settings: retries(0), cure: 'retry', state: 'dead' },
   { kind: 'paused webhooks', cure: 'resume' },
   {
     kind: 'lagging webhooks',
     status: 503,
     settings: retries(5, HOUR),
-    cure: 'retry-now',
+    cure: 'retry',
+    state: 'retrying',
     events: 60,
     keys: 45,
   },
@@ -117,7 +118,7 @@ export async function customers(app) {
       );
       await forEach(
         troubled,
-        ({ id, cure }) => cure && app.call('POST', `subscriptions/${id}/${cure}`, {}),
+        ({ id, cure, state }) => cure && app.call('POST', `subscriptions/${id}/${cure}`, { state }),
       );
     },
   };
@@ -140,8 +141,8 @@ async function jobs(app) {
       app.work('jobs');
       await settle(app, 'jobs', 'ack', held);
       await settle(app, 'jobs', 'extend', abandoned, { leaseSeconds: 1 });
-      for (const cure of ['retry-now', 'dead-letters/redrive'])
-        await app.call('POST', `subscriptions/jobs/${cure}`, {});
+      for (const state of ['retrying', 'dead'])
+        await app.call('POST', 'subscriptions/jobs/retry', { state });
     },
   };
 }

@@ -81,7 +81,7 @@ describe("a queue's messages", () => {
     );
     await expectText(first(page), 'Has left this page');
     const [request] = await Promise.all([
-      page.waitForRequest(/retry-now/),
+      page.waitForRequest(/\/retry$/),
       press(page, 'Run this page now'),
     ]);
     expect(request.postDataJSON().messageIds).toHaveLength(1);
@@ -105,7 +105,7 @@ describe("a queue's messages", () => {
     await press(page, 'Retry');
     await page
       .getByRole('dialog')
-      .getByRole('button', { name: /^Redrive/ })
+      .getByRole('button', { name: /^Retry/ })
       .click();
     await show(page, 'Waiting 274');
     await expectText(first(page), 'job-1');

@@ -211,10 +211,10 @@ it("shows the receiver's counts on every page during an outage", async () => {
   await expectGoodLooks(portal, 'outage-disabled');
   await operator.goto('/console/');
   await expectFigure(cell(operator, 'Undelivered'), missing() - 2);
-  await chooseAction(portal, 'Recover failed events');
+  await chooseAction(portal, 'Retry failed events');
   await choose(portal, 'Failed since', 'Another time');
   await portal.getByLabel('Date and time').fill('2999-01-01T00:00');
-  await press('Recover');
+  await press('Retry');
   await expectText(portal, new RegExp(`^${missing() - 2} events will be sent when`));
   await press('Done');
 

@@ -291,10 +291,10 @@ describe('the portal, in a frame of another site', () => {
     );
 
     await follow(portal, 'Billing');
-    await chooseAction(portal, 'Recover failed events');
+    await chooseAction(portal, 'Retry failed events');
     await choose(portal, 'Failed since', 'Another time');
     await portal.getByLabel('Date and time').fill('2020-01-01T00:00');
-    await press(portal, 'Recover');
+    await press(portal, 'Retry');
     await expectText(portal, '2 events will be sent');
     await close(portal, 'Done');
     await expectRows(portal, 'Delivered', 3);

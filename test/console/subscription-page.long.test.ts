@@ -104,7 +104,7 @@ describe('subscription page: deliveries', () => {
   it('finds deliveries by status, event and time, and shows and resends one', async () => {
     const { hook, topic, open } = await failing([3_600]);
     hook.respond(() => ({ status: 200 }));
-    await hook.operate('retry-now');
+    await hook.operate('retry', { state: 'retrying' });
     await attemptsOf(hook, 8);
     const page = await open('/deliveries');
     await expectRows(page, 'Deliveries', 8);
@@ -136,30 +136,30 @@ describe('subscription page: deliveries', () => {
     await page.getByRole('link', { name: hook.id }).first().waitFor();
   });
 
-  it('redrives the counted dead letters, not a later one, and shows the progress', async () => {
+  it('retries the counted dead letters, not a later one, and shows the progress', async () => {
     const { hook, publish, open } = await failing([]);
     const page = await open('/dead-letters');
     await expectHostileAsText(page);
     await expectGoodLooks(page, 'subscription-dead-letters');
-    await press(page, 'Redrive all');
+    await press(page, 'Retry all');
     await expectText(page, 'Millrace counted 4 dead letters.');
     await publish([{ type: 'late', data: 1 }]);
     await expectText(page, 'Show changes');
-    await expectGoodLooks(page, 'subscription-redrive');
+    await expectGoodLooks(page, 'subscription-retry');
     expect(await page.locator('tbody tr').count()).toBe(4);
     const answer = latch();
     hook.respond(() => answer.opened.then(() => ({ status: 200 })));
-    await press(page, 'Redrive 4 dead letters');
+    await press(page, 'Retry 4 dead letters');
     await expectText(page, '0 of 4 events delivered.');
     answer.open();
     await expectText(page, '4 of 4 events delivered.');
     await expectRows(page, 'Dead letters', 1);
     expect(await hook.deadLetters()).toMatchObject([{ type: 'late' }]);
     await page.reload();
-    await expectText(page, 'The redrive is done.');
+    await expectText(page, 'The retry is done.');
   });
 
-  it('shows a dead letter at its own URL, and redrives or deletes chosen ones', async () => {
+  it('shows a dead letter at its own URL, and retries or deletes chosen ones', async () => {
     const { hook, open } = await failing([]);
     const letters = (await hook.deadLetters()).toSorted((a, b) => a.offset - b.offset);
     const page = await open(`/dead-letters?letter=${letters[0]!.id}`, /404.*dead-letters/);
@@ -167,19 +167,19 @@ describe('subscription page: deliveries', () => {
     const select = (index: number) =>
       page.getByLabel(`Select dead letter ${letters[index]!.id}`, { exact: true }).check();
     const redriveOne = async (left: number) => {
-      await press(page, 'Redrive 1 dead letter');
+      await press(page, 'Retry 1 dead letter');
       await expectRows(page, 'Dead letters', left);
       await expectText(page, '1 of 1 event delivered.');
     };
     await expectText(page.getByRole('figure', { name: 'Payload' }), HOSTILE);
     await expectGoodLooks(page, 'subscription-dead-letter');
     hook.respond(() => ({ status: 200 }));
-    await press(page, 'Redrive');
+    await press(page, 'Retry');
     await redriveOne(3);
     await select(2);
-    await press(page, 'Redrive selected');
+    await press(page, 'Retry selected');
     await redriveOne(2);
-    await press(page, 'Redrive by filter');
+    await press(page, 'Retry by filter');
     await page
       .getByLabel('Filter', { exact: true })
       .fill(JSON.stringify({ exact: { id: letters[3]!.eventId } }));
@@ -194,7 +194,7 @@ describe('subscription page: deliveries', () => {
     await expectText(page, 'There is no such dead letter.');
   });
 
-  it('opens with the failure groups, and retries, deletes and redrives one', async () => {
+  it('opens with the failure groups, and retries and deletes one', async () => {
     const { millrace } = harness;
     const topic = await millrace.createTopic({ partitions: 1 });
     const worker = new QueueWorker(millrace, await millrace.createQueue(topic));
@@ -231,8 +231,8 @@ describe('subscription page: deliveries', () => {
     await press(row(0), 'Retry now');
     await worker.settle('ack', await worker.lease(4));
     await expectRows(page, 'Failures', 1);
-    await press(row(0), 'Redrive');
-    await press(page, 'Redrive 2 dead letters');
+    await press(row(0), 'Retry dead');
+    await press(page, 'Retry 2 dead letters');
     await worker.lease(2);
   });
 
@@ -247,10 +247,10 @@ describe('subscription page: deliveries', () => {
     await press(page, 'Next page');
     await expectRows(page, 'Dead letters', 2);
     await page.getByLabel('Select this page').check();
-    await press(page, 'Redrive selected');
+    await press(page, 'Retry selected');
     await expectText(page, 'Millrace counted 2 dead letters.');
     await press(page, 'Cancel');
-    await press(page, 'Redrive all');
+    await press(page, 'Retry all');
     await expectText(page, 'Millrace counted 52 dead letters.');
   });
 
@@ -339,7 +339,7 @@ describe('subscription page: actions', () => {
     await press(page, 'Send');
     await expectText(page, 'The receiver accepted the test.');
     await press(page, 'Close');
-    await press(page, 'Enable');
+    await press(page, 'Resume');
     await isActive();
     await chooseAction(page, 'Pause');
     await expectText(page, 'It has been paused since');
@@ -399,8 +399,8 @@ describe('subscription page: actions', () => {
     await expectText(page, 'The purge is done.');
     expect((await worker.receive()).messages).toEqual([]);
     await openTab(page, 'Dead letters');
-    await press(page, 'Redrive all');
-    await press(page, 'Redrive 1 dead letter');
+    await press(page, 'Retry all');
+    await press(page, 'Retry 1 dead letter');
     await expectText(page, 'The events wait for workers.');
     await expectGoodLooks(page, 'subscription-progress');
     await chooseAction(page, 'Delete');

@@ -57,8 +57,8 @@ const create = (customers: readonly number[], filter: object | null = null) =>
     await call(millrace, 'PUT', pathOf(customer), definition);
   });
 
-const act = (customers: readonly number[], action: string) =>
-  forEach(customers, (each) => call(millrace, 'POST', `${pathOf(each)}/${action}`, {}));
+const act = (customers: readonly number[], action: string, body = {}) =>
+  forEach(customers, (each) => call(millrace, 'POST', `${pathOf(each)}/${action}`, body));
 
 const setFilter = (customers: readonly number[], filter: object | null) =>
   forEach(customers, (each) => call(millrace, 'PATCH', pathOf(each), { filter }));
@@ -144,7 +144,9 @@ it(`gives each of ${CUSTOMERS} customers all its events, in order, and no others
     await publish([...created, ...paused, ...resumed, ...widened]);
     await act(paused, 'resume');
   }
-  await act(range(0, CUSTOMERS + 20 * rounds.length).filter(isDown), 'retry-now');
+  await act(range(0, CUSTOMERS + 20 * rounds.length).filter(isDown), 'retry', {
+    state: 'retrying',
+  });
   await publish(range(0, CUSTOMERS));
   await busy.drained(BOUND_SECONDS);
 

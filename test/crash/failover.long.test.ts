@@ -154,11 +154,11 @@ describe('a failover that loses the last seconds', () => {
     expect((await receive('delayed', 10)).map(({ event }) => event.id).sort()).toEqual(TEN);
   });
 
-  it('hands out the rejected jobs again, and gives their dead letters new ids', async () => {
+  it('hands out the rejected jobs again, and their dead letters keep their ids', async () => {
     await settle('rejected', 'reject', await receive('rejected', 10));
     const letters = await list<{ id: string }>('subscriptions/rejected/dead-letters');
     expect(letters).toHaveLength(10);
-    expect(letters.filter(({ id }) => lost.deadLetterIds.includes(id))).toEqual([]);
+    expect(letters.map(({ id }) => id).sort()).toEqual(lost.deadLetterIds.sort());
   });
 
   it('sends the failed webhooks again, and reports no gap', async () => {

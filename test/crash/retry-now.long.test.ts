@@ -49,8 +49,8 @@ describe('kill -9 after waiting events were retried on request', () => {
     const { id, total } = await call<OperationState>(
       millrace,
       'POST',
-      `/v1/subscriptions/${audience.webhook(stuck).id}/retry-now`,
-      {},
+      `/v1/subscriptions/${audience.webhook(stuck).id}/retry`,
+      { state: 'retrying' },
     );
     expect(total).toBe(waiting);
     const progress = () => call<OperationState>(millrace, 'GET', `/v1/operations/${id}`);

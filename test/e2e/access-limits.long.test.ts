@@ -59,8 +59,10 @@ describe('the access table', () => {
   const makeTarget = async (topic: string, tenant: string | null): Promise<Target> => {
     const endpoint = { url: 'http://127.0.0.1:9/' };
     const webhook = await millrace().createWebhook(topic, endpoint, { tenant });
-    const redrive = `/v1/subscriptions/${webhook}/dead-letters/redrive`;
-    const { id: operation } = await millrace().must<{ id: string }>('POST', redrive);
+    const redrive = `/v1/subscriptions/${webhook}/retry`;
+    const { id: operation } = await millrace().must<{ id: string }>('POST', redrive, {
+      json: { state: 'dead' },
+    });
     const json = { topic, tenant, provider: 'github', secrets: [] };
     const { id: source } = await millrace().must<{ id: string }>('POST', '/v1/sources', { json });
     const schedule = uniqueName('schedule');

@@ -54,7 +54,7 @@ describe('the attempt log', () => {
     const [, bad] = await publishLabels(millrace(), topic, 'a1', 'b1');
     await hook.waitForDeadLetters(1);
     hook.respond(() => ({ status: 200 }));
-    await hook.operate('dead-letters/redrive');
+    await hook.operate('retry', { state: 'dead' });
     const attempts = await logged(hook.id, 4);
     expect(brief(attempts)).toEqual([
       '0 #1 completed 204',

@@ -106,13 +106,13 @@ describe("the client's management", () => {
     }
   });
 
-  it('counts a job without a handler among the retries of retryNow', async () => {
+  it('counts a job without a handler among the retrying ones', async () => {
     const stop = new AbortController();
     jest.spyOn(console, 'warn').mockImplementation((text) => {
       if (text.includes('no handler')) stop.abort();
     });
     await client.work(id, { a: () => {} }, { topic, signal: stop.signal });
-    expect((await client.subscriptions.retryNow(id)).total).toBeGreaterThan(0);
+    expect((await client.subscriptions.retry(id, { state: 'retrying' })).total).toBeGreaterThan(0);
   });
 
   it('compares a filter that a peek does not show, in any order of fields', async () => {

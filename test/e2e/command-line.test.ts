@@ -466,9 +466,9 @@ sources:
     await publishLabels(millrace(), topic, 'a1');
     await hook.waitForDeadLetters(1);
     expect(await must(`dead-letters list ${hook.id}`)).toContain('answered 500');
-    expect((await start(`dead-letters redrive ${hook.id} --wait`).ended).code).toBe(1);
+    expect((await start(`dead-letters retry ${hook.id} --wait`).ended).code).toBe(1);
     hook.respond(() => ({ status: 200 }));
-    const [count, next] = (await must(`dead-letters redrive ${hook.id} --dry-run`)).split(
+    const [count, next] = (await must(`dead-letters retry ${hook.id} --dry-run`)).split(
       '\nmillrace ',
     );
     expect(count).toContain('Dead letters: 1.');
@@ -499,7 +499,7 @@ sources:
     hook.respond(() => ({ status: 200 }));
     await must(`subscriptions update ${hook.id} --settings {"perTenant":{"concurrency":2}}`);
     expect(await must(`subscriptions show ${hook.id}`)).toContain('"perTenant":{"concurrency":2,');
-    await must(`subscriptions retry-now ${hook.id}`);
+    await must(`subscriptions retry ${hook.id}`);
     expect(await hook.takes(1)).toEqual(['a1']);
   });
 

@@ -131,7 +131,7 @@ describe('a topic that ignores CloudEvents headers', () => {
     expect(first.map((text) => text.includes('"tenant":"acme"'))).toEqual([true, false]);
 
     receiver.respond(() => ({ status: 200 }));
-    await millrace().must('POST', `${path}/dead-letters/redrive`, { json: {} });
+    await millrace().must('POST', `${path}/retry`, { json: { state: 'dead' } });
     await untilPasses(async () => expect(sent().slice(2).sort()).toEqual(first.toSorted()));
     await receiver.close();
   });

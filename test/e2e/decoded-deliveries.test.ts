@@ -140,7 +140,7 @@ describe('a topic that decodes', () => {
     });
 
     hook.receiver.respond(() => ({ status: 200 }));
-    expect((await hook.operate('dead-letters/redrive', { filter: BIG })).total).toBe(1);
+    expect((await hook.operate('retry', { state: 'dead', filter: BIG })).total).toBe(1);
     await hook.operate('resend', { events: [{ partition: 0, offset: 0 }] });
     expect((await bodiesOf(hook, 4)).slice(2)).toMatchObject([
       { data: order(20) },

@@ -27,7 +27,7 @@ describe('failure groups', () => {
       data: [{ example: { eventId: 'c1' } }],
     });
     hook.respond(() => ({ status: 200 }));
-    expect(await hook.operate('retry-now', { group: data[0]!.id })).toMatchObject({
+    expect(await hook.operate('retry', { state: 'retrying', group: data[0]!.id })).toMatchObject({
       total: 2,
       delivered: 2,
     });
@@ -44,9 +44,9 @@ describe('failure groups', () => {
     const of = (text: string) => ({ group: data.find(({ pattern }) => pattern === text)!.id });
     const confirm = await dryRun(millrace(), `${path}/dead-letters/delete`, of('a *'));
     expect(await finished(millrace(), await confirm())).toMatchObject({ type: 'delete', total: 2 });
-    await millrace().must('POST', `${path}/dead-letters/redrive`, { json: of('b *') });
+    await millrace().must('POST', `${path}/retry`, { json: { state: 'dead', ...of('b *') } });
     await (
-      await dryRun(millrace(), `${path}/dead-letters/redrive`, of('c *'))
+      await dryRun(millrace(), `${path}/retry`, { state: 'dead', ...of('c *') })
     )();
     expect(labelsOf(await worker.lease(2))).toEqual(['b 1', 'c 1']);
     expect(
@@ -95,10 +95,10 @@ describe('failure groups', () => {
       ['dead-letters/delete', { all: false }],
       ['dead-letters/delete', { all: true, group }],
       ['dead-letters/delete', { all: true, filter: {} }],
-      ['dead-letters/redrive', { group: null }],
-      ['dead-letters/redrive', { group: '' }],
-      ['dead-letters/redrive', { group, ids: ['1'] }],
-      ['retry-now', { group, messageIds: ['msg_1'] }],
+      ['retry', { state: 'dead', group: null }],
+      ['retry', { state: 'dead', group: '' }],
+      ['retry', { state: 'dead', group, ids: ['1'] }],
+      ['retry', { state: 'retrying', group, ids: ['msg_1'] }],
     ] as const)
       expect([json, (await millrace().call('POST', `${path}/${route}`, { json })).status]).toEqual([
         json,

@@ -102,9 +102,9 @@ describe("a topic's hidden fields", () => {
   });
 
   it('cannot be guessed with a filter or a search', async () => {
-    const redrive = `/v1/subscriptions/${target.webhook}/dead-letters/redrive`;
+    const redrive = `/v1/subscriptions/${target.webhook}/retry`;
     const count = (filter: object) =>
-      customer.must('POST', redrive, { json: { filter, dryRun: true } });
+      customer.must('POST', redrive, { json: { state: 'dead', filter, dryRun: true } });
     expect([await count(guess), await count(wrongGuess)]).toMatchObject([
       { total: 0 },
       { total: 1 },
@@ -218,7 +218,7 @@ describe("a topic's hidden fields", () => {
     const { token } = await openPortal(millrace(), tenant);
     const attempts = `/v1/portal/attempts?endpoint=${target.webhook}`;
     const { deliveryId } = await firstOf<{ deliveryId: string }>(millrace().as(token), attempts);
-    const ids = { messageId, deliveryId, deadLetterId: letter.split('/').at(-1)! };
+    const ids = { messageId, deliveryId };
     const program = await ForeignProgram.start(millrace().installation);
     const responses = new Map<string, string>();
     try {
@@ -247,7 +247,7 @@ describe("a topic's hidden fields", () => {
         'GET /v1/portal/endpoints/{id}/deliveries/{deliveryId}',
         'GET /v1/subscriptions/{id}/deliveries',
         'GET /v1/subscriptions/{id}/deliveries/{deliveryId}',
-        'GET /v1/subscriptions/{id}/dead-letters/{deadLetterId}',
+        'GET /v1/subscriptions/{id}/dead-letters/{messageId}',
         'GET /v1/queues/{id}/peek',
         'GET /v1/queues/{id}/messages',
       ]),

@@ -37,7 +37,7 @@ describe("the list of a queue's jobs", () => {
       { id: 'e', outcome: 'cancelled' },
       { id: 'a', outcome: 'delivered', result: { rows: 7 } },
     ]);
-    await client.subscriptions.redrive(id, {});
+    await client.subscriptions.retry(id, { state: 'dead' });
     expect(await list()).toMatchObject([{ id: 'b' }]);
     await worker.settle('reject', await worker.lease(1), { reason: 'Worse.' });
     expect(await list({ state: 'dead' })).toMatchObject([{ error: { message: 'Worse.' } }]);

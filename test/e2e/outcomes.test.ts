@@ -73,7 +73,7 @@ describe('the outcomes of a queue', () => {
     try {
       await eventually(async () => calls, Boolean);
       await eventsIn(outcomeTopic, 1);
-      await client.subscriptions.redrive(id, {});
+      await client.subscriptions.retry(id, { state: 'dead' });
       const [dead, delivered] = await eventsIn(outcomeTopic, 2);
       const job = {
         queue: id,

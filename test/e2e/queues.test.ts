@@ -45,7 +45,7 @@ describe('a queue', () => {
       { attempts: 1, error: { code: 'QUEUES.REJECTED', message: 'No such customer.' } },
       { attempts: 2, error: { code: 'QUEUES.RETURNED', message: 'The bank says \0 \ud83d.' } },
     ]);
-    const redrive = await manage(worker, 'dead-letters/redrive');
+    const redrive = await manage(worker, 'retry', { state: 'dead' });
     for (const { messageId, event } of leased) {
       const again = await worker.lease(1);
       expect(again).toMatchObject([{ messageId, event, deliveryCount: 1 }]);
@@ -53,6 +53,38 @@ describe('a queue', () => {
     }
     expect(await finished(millrace(), redrive)).toMatchObject({ total: 2, delivered: 2 });
     await deadLetters(worker, 0);
+  });
+
+  it('retries dead, retrying and delayed jobs by their ids, in one operation', async () => {
+    const { topic, worker, leased } = await leasedQueue(3, { retry: { backoffSeconds: [3_600] } });
+    const settle = (verb: string, ...jobs: typeof leased) =>
+      millrace().must('POST', `/v1/queues/${worker.id}/${verb}`, {
+        json: { receipts: jobs.map(({ receipt }) => receipt) },
+      });
+    await settle('reject', leased[0]!, leased[1]!);
+    await settle('nack', leased[2]!);
+    const delayed = await millrace()
+      .library()
+      .publish(topic, { id: 'late', type: 'told', extensions: { delayseconds: 3_600 } });
+    await eventually(
+      () => millrace().must<{ delayed: number }>('GET', `/v1/subscriptions/${worker.id}/counts`),
+      (counts) => counts.delayed === 1,
+    );
+    const choice = { ids: ['k1', leased[2]!.messageId, delayed.messageId], source: '/tests' };
+    const foreign = await manage(worker, 'retry', { ...choice, ids: ['k1'], tenant: 'other' });
+    expect(foreign.body).toMatchObject({ total: 0 });
+    const retry = await manage(worker, 'retry', choice);
+    const again = await worker.lease(3);
+    expect(again.map(({ messageId }) => messageId).sort()).toEqual(
+      [leased[0]!, leased[2]!, delayed].map(({ messageId }) => messageId).sort(),
+    );
+    await settle('ack', ...again);
+    expect(await finished(millrace(), retry)).toMatchObject({
+      type: 'retry',
+      total: 3,
+      delivered: 3,
+    });
+    expect(await deadLetters(worker, 1)).toMatchObject([{ id: leased[1]!.messageId }]);
   });
 
   it('gives each delivery its own earlier progress, also after a redrive, and marks the last', async () => {
@@ -67,7 +99,7 @@ describe('a queue', () => {
     expect(other).not.toHaveProperty('progress');
     await worker.settle('nack', [first!], { progress: { row: 9 } });
     await deadLetters(worker, 1);
-    await manage(worker, 'dead-letters/redrive');
+    await manage(worker, 'retry', { state: 'dead' });
     expect(await worker.lease(1)).toMatchObject([{ deliveryCount: 1, progress: { row: 9 } }]);
   });
 
@@ -117,7 +149,7 @@ describe('a queue', () => {
     await worker.settle('reject', leased);
     await finished(millrace(), await manage(worker, 'seek', { to: 'earliest' }));
     await finished(millrace(), await worker.post('purge'));
-    const redrive = await manage(worker, 'dead-letters/redrive');
+    const redrive = await manage(worker, 'retry', { state: 'dead' });
     const { body } = await worker.post('messages/k1/cancel?partition=0&offset=0');
     expect(body).toEqual({ state: 'cancelled' });
     expect(await finished(millrace(), redrive)).toMatchObject({ total: 1, delivered: 0 });
@@ -173,7 +205,7 @@ describe('a queue', () => {
     await worker.settle('ack', [leased[2]!]);
     await worker.settle('nack', [leased[3]!], { delaySeconds: 600 });
     const [revived, dead] = await deadLetters(worker, 2);
-    const redrive = await manage(worker, 'dead-letters/redrive', { ids: [revived!.id] });
+    const redrive = await manage(worker, 'retry', { state: 'dead', ids: [revived!.id] });
     const [redriven] = await worker.lease(1);
     const resend = await manage(worker, 'resend', { events: [{ partition: 0, offset: 2 }] });
     await publishLabels(millrace(), topic, 'k6');
@@ -226,7 +258,7 @@ describe('a debounced queue', () => {
       ],
     });
     await reachesFate(millrace(), last!, id, { state: 'delayed' });
-    await manage(worker, 'retry-now', { messageIds: [last!.messageId] });
+    await manage(worker, 'retry', { state: 'retrying', ids: [last!.messageId] });
     expect(labelsOf(await worker.lease(1))).toEqual(['k2']);
   });
 });
@@ -459,7 +491,7 @@ describe('a delay that cannot be obeyed', () => {
     };
     const done = { results: [{ index: 0, ok: true }] };
     expect(await settle('reject', { reason: 'no' })).toEqual(done);
-    await manage(worker, 'dead-letters/redrive');
+    await manage(worker, 'retry', { state: 'dead' });
     expect(await settle('nack', { delaySeconds: 3_600 })).toEqual(done);
   });
 });

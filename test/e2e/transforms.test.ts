@@ -88,7 +88,7 @@ describe('a transform', () => {
     const transform = { omit: null, body: { text: '{{data}}' } };
     await millrace().must('PATCH', cut.path, { json: { transform } });
     await millrace().must('POST', `${cut.path}/test`, { json: {} });
-    await cut.operate('dead-letters/redrive');
+    await cut.operate('retry', { state: 'dead' });
     expect((await bodiesOf(cut, 3)).slice(1)).toEqual([
       expect.stringContaining('{"text":{"subscription"'),
       '{"text":"top secret"}',

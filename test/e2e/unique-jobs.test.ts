@@ -26,7 +26,7 @@ describe('a unique job', () => {
     const worker = new QueueWorker(millrace(), await millrace().createQueue(topic));
     await publish(topic, 'dead');
     await worker.settle('reject', await worker.lease(1));
-    await millrace().library().subscriptions.redrive(worker.id, {});
+    await millrace().library().subscriptions.retry(worker.id, { state: 'dead' });
     await eventually(
       () => millrace().must<{ ready: number }>('GET', `/v1/queues/${worker.id}/stats`),
       ({ ready }) => ready === 1,

@@ -30,7 +30,7 @@ describe('a dead letter of a webhook', () => {
     expect(subscription.arrived).toHaveLength(3);
     const [deadLetter] = deadLetters;
     expect(deadLetter).toEqual({
-      id: expect.any(String),
+      id: published[0]!.messageId,
       messageId: published[0]!.messageId,
       partition: 0,
       offset: 0,
@@ -83,8 +83,8 @@ describe('a dead letter of a webhook', () => {
     subscription.respond((label) => ({
       status: subscription.attemptsOf(label).length === 3 ? 500 : 200,
     }));
-    const done = await subscription.operate('dead-letters/redrive', { ids: [one!.id] });
-    expect(done).toMatchObject({ type: 'redrive', total: 1, delivered: 1, failed: 0 });
+    const done = await subscription.operate('retry', { ids: [one!.id] });
+    expect(done).toMatchObject({ type: 'retry', total: 1, delivered: 1, failed: 0 });
     expect(done.finishedAt).not.toBeNull();
     expect(subscription.taken).toEqual(['a1']);
     const attempts = subscription.attemptsOf('a1');
@@ -99,7 +99,7 @@ describe('a dead letter of a webhook', () => {
     const { subscription } = await deadLettered({ retry: once }, 'a1', 'b1', 'a2');
     subscription.respond(allWork);
     const filter = { prefix: { id: 'a' } };
-    const done = await subscription.operate('dead-letters/redrive', { filter });
+    const done = await subscription.operate('retry', { state: 'dead', filter });
     expect(done).toMatchObject({ total: 2, delivered: 2, failed: 0 });
     expect(subscription.taken.toSorted()).toEqual(['a1', 'a2']);
     expect((await subscription.deadLetters()).map(({ eventId }) => eventId)).toEqual(['b1']);
@@ -107,9 +107,12 @@ describe('a dead letter of a webhook', () => {
 
   it('is redriven by a confirmation only if the dry run has counted it', async () => {
     const { topic, subscription } = await deadLettered({ retry: once }, 'a1', 'a2', 'b1');
-    const path = `${subscription.path}/dead-letters/redrive`;
-    const confirm = await dryRun(millrace(), path, { filter: { prefix: { id: 'a' } } });
-    await subscription.operate('dead-letters/redrive', { filter: { exact: { id: 'a2' } } });
+    const path = `${subscription.path}/retry`;
+    const confirm = await dryRun(millrace(), path, {
+      state: 'dead',
+      filter: { prefix: { id: 'a' } },
+    });
+    await subscription.operate('retry', { state: 'dead', filter: { exact: { id: 'a2' } } });
     await publishLabels(millrace(), topic, 'a3');
     await subscription.waitForDeadLetters(4);
     subscription.respond(allWork);
@@ -133,7 +136,7 @@ describe('a dead letter of a webhook', () => {
       return { status: 200 };
     });
     const before = subscription.receiver.requests.length;
-    const done = await subscription.operate('dead-letters/redrive');
+    const done = await subscription.operate('retry', { state: 'dead' });
     expect(done).toMatchObject({ total: 8, delivered: 8, failed: 0 });
     const again = subscription.arrived.slice(before);
     for (const key of ['a', 'b'])
@@ -144,11 +147,13 @@ describe('a dead letter of a webhook', () => {
 
   it('is redriven by an operation, whose URL is returned at once', async () => {
     const { subscription } = await deadLettered({ retry: once }, 'a1');
-    const path = `${subscription.path}/dead-letters/redrive`;
-    const { status, location, body } = await millrace().call('POST', path);
+    const path = `${subscription.path}/retry`;
+    const { status, location, body } = await millrace().call('POST', path, {
+      json: { state: 'dead' },
+    });
     expect(status).toBe(202);
     expect(location).toBe(`/v1/operations/${String(body['id'])}`);
-    expect(body).toMatchObject({ type: 'redrive', total: 1, finishedAt: null });
+    expect(body).toMatchObject({ type: 'retry', total: 1, finishedAt: null });
     const done = () => millrace().must('GET', location ?? '');
     await eventually(done, (operation) => operation['status'] === 'done');
   });
@@ -158,7 +163,7 @@ describe('a dead letter of a webhook', () => {
     const witness = await subscribe(topic);
     subscription.respond(allWork);
     await subscription.turn('pause');
-    const done = subscription.operate('dead-letters/redrive');
+    const done = subscription.operate('retry', { state: 'dead' });
     await subscription.shows(({ pending }) => pending.retrying === 2);
     await publishLabels(millrace(), topic, 'b1');
     await witness.takes(1);
@@ -172,9 +177,19 @@ describe('a dead letter of a webhook', () => {
   it('that fails again becomes a dead letter again, and the operation counts it', async () => {
     const { subscription } = await deadLettered({ retry: once }, 'a1', 'b1');
     subscription.respond((label) => ({ status: label === 'a1' ? 500 : 200 }));
-    const done = await subscription.operate('dead-letters/redrive');
+    const done = await subscription.operate('retry', { state: 'dead' });
     expect(done).toMatchObject({ total: 2, delivered: 1, failed: 1 });
     expect(await subscription.deadLetters()).toMatchObject([{ eventId: 'a1', attempts: 1 }]);
+  });
+
+  it('is the newest one, if its event was published twice', async () => {
+    const { topic, subscription, deadLetters } = await deadLettered({ retry: once }, 'a1');
+    await publishLabels(millrace(), topic, 'a1');
+    await subscription.waitForDeadLetters(2);
+    const path = `${subscription.path}/dead-letters/${deadLetters[0]!.id}`;
+    expect(await millrace().must('GET', path)).toMatchObject({ offset: 1 });
+    await millrace().must('DELETE', path);
+    expect(await subscription.deadLetters()).toMatchObject([{ offset: 0 }]);
   });
 
   it('can be deleted for good', async () => {
@@ -188,7 +203,7 @@ describe('a dead letter of a webhook', () => {
       expect([status, body['code']]).toEqual([404, 'SUBSCRIPTIONS.DEAD_LETTER_NOT_FOUND']);
     }
     subscription.respond(allWork);
-    expect(await subscription.operate('dead-letters/redrive')).toMatchObject({ total: 1 });
+    expect(await subscription.operate('retry', { state: 'dead' })).toMatchObject({ total: 1 });
     await publishLabels(millrace(), topic, 'c1');
     await subscription.takes(2);
     expect(subscription.taken.toSorted()).toEqual([deadLetters[1]!.eventId, 'c1'].toSorted());
@@ -199,7 +214,7 @@ describe('a dead letter of a webhook', () => {
     const { subscription: other } = await deadLettered({ retry: once }, 'b1');
     const path = `${other.path}/dead-letters/${deadLetters[0]!.id}`;
     expect((await millrace().call('GET', path)).status).toBe(404);
-    const done = await other.operate('dead-letters/redrive', { ids: [deadLetters[0]!.id] });
+    const done = await other.operate('retry', { ids: [deadLetters[0]!.id] });
     expect(done).toMatchObject({ total: 0, delivered: 0 });
     expect(await subscription.deadLetters()).toHaveLength(1);
   });

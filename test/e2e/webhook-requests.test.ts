@@ -251,9 +251,9 @@ describe('a webhook with batches', () => {
       nextAttemptAt: expect.any(String),
       error: { code: 'WEBHOOKS.BATCH_ANSWER_INVALID' },
     });
-    expect(await hook.operate('retry-now')).toMatchObject({ failed: 3 });
+    expect(await hook.operate('retry', { state: 'retrying' })).toMatchObject({ failed: 3 });
     hook.receiver.respond(() => ({ status: 200, body: ' '.repeat(65_536) }));
-    expect(await hook.operate('retry-now')).toMatchObject({ delivered: 3 });
+    expect(await hook.operate('retry', { state: 'retrying' })).toMatchObject({ delivered: 3 });
     const { requests } = hook.receiver;
     const sent = requests.map(({ headers, body }) => `${headers['webhook-id']} ${body}`);
     expect(sent).toEqual([expect.stringMatching(/^batch_/), sent[0], sent[0]]);
@@ -272,7 +272,7 @@ describe('a webhook with batches', () => {
     const [letter] = await hook.waitForDeadLetters(2);
     expect(letter).toMatchObject({ attempts: 1, error: { code: 'WEBHOOKS.BATCH_ITEM_FAILED' } });
     hook.receiver.respond(() => rejecting());
-    expect(await hook.operate('dead-letters/redrive')).toMatchObject({ delivered: 2 });
+    expect(await hook.operate('retry', { state: 'dead' })).toMatchObject({ delivered: 2 });
     expect(hook.receiver.requests.map(idsOf)).toEqual([
       ['b1', 'c1', 'd1'],
       ['b1', 'd1'],

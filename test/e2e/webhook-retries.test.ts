@@ -283,13 +283,13 @@ describe('the undelivered events of a webhook', () => {
       ]);
     const before = await plan();
     expect(before).toEqual([[1, expect.any(String)]]);
-    const failed = await subscription.operate('retry-now');
+    const failed = await subscription.operate('retry', { state: 'retrying' });
     expect(failed).toMatchObject({ type: 'retry', total: 3, delivered: 0, failed: 3 });
     expect(await plan()).toEqual(before);
     expect(subscription.attemptsOf('a1')).toHaveLength(2);
     subscription.respond(() => ({ status: 200 }));
     const messageIds = [published[1]!.messageId];
-    const some = await subscription.operate('retry-now', { messageIds });
+    const some = await subscription.operate('retry', { ids: messageIds });
     expect(some).toMatchObject({ total: 2, delivered: 2, failed: 0 });
     expect(await subscription.takes(4)).toEqual(['b1', 'a1', 'a2', 'a3']);
     expect(subscription.receiver.requests).toHaveLength(6);
@@ -302,7 +302,7 @@ describe('the undelivered events of a webhook', () => {
     await publishLabels(millrace(), topic, ...labels('a', 30));
     await subscription.shows(({ partitions }) => partitions[0]!.behind?.reason === 'breaker');
     subscription.respond(() => ({ status: 200 }));
-    await subscription.operate('retry-now');
+    await subscription.operate('retry', { state: 'retrying' });
     await subscription.takes(30);
     expect(new Set(subscription.taken).size).toBe(30);
   });

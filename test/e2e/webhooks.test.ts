@@ -410,7 +410,7 @@ describe('the secret of a webhook', () => {
 describe('a webhook whose receiver is gone', () => {
   const subscribe = webhooksOf(millrace);
 
-  it('is disabled, gets no more events, and continues with the waiting ones once enabled', async () => {
+  it('is disabled, gets no more events, and continues with the waiting ones once resumed', async () => {
     const topic = await millrace().createTopic({ partitions: 2 });
     const subscription = await subscribe(topic, { ordering: 'key' });
     const witness = await subscribe(topic);
@@ -430,7 +430,7 @@ describe('a webhook whose receiver is gone', () => {
     expect(partitions.find(({ behind }) => behind !== null)?.behind?.reason).toBe('halted');
     expect(pending.deadLetters).toBe(0);
     subscription.respond(() => ({ status: 200 }));
-    expect(await subscription.turn('enable')).toMatchObject({ status: 'active', reason: null });
+    expect(await subscription.turn('resume')).toMatchObject({ status: 'active', reason: null });
     await subscription.takes(8);
     expect(inOrderByKey(subscription.taken)).toBe(true);
     await publishLabels(millrace(), topic, 'a6');

@@ -204,7 +204,7 @@ export const routes: Readonly<Record<string, Route>> = {
   'POST /v1/portal/endpoints/{id}/secret/rotate': portal,
   'POST /v1/portal/endpoints/{id}/test': portal,
   'POST /v1/portal/endpoints/{id}/test/{type}': portal,
-  'POST /v1/portal/endpoints/{id}/recover': portal,
+  'POST /v1/portal/endpoints/{id}/retry': portal,
   'POST /v1/portal/endpoints/{id}/deliveries/{deliveryId}/resend': portal,
   'GET /v1/portal/endpoints/{id}/deliveries/{deliveryId}': portal,
 
@@ -243,7 +243,6 @@ export const routes: Readonly<Record<string, Route>> = {
   'DELETE /v1/subscriptions/{id}': { scope: manage, limit: 'subscription', request: stale },
   'POST /v1/subscriptions/{id}/pause': { scope: manage, limit: 'subscription' },
   'POST /v1/subscriptions/{id}/resume': { scope: manage, limit: 'subscription' },
-  'POST /v1/subscriptions/{id}/enable': { scope: manage, limit: 'subscription' },
   'POST /v1/subscriptions/{id}/seek': {
     scope: manage,
     limit: 'subscription',
@@ -263,7 +262,7 @@ export const routes: Readonly<Record<string, Route>> = {
   'GET /v1/subscriptions/{id}/waiting': { scope: manage, limit: 'subscription' },
   'GET /v1/subscriptions/{id}/secret': { scope: manage, limit: 'subscription' },
   'POST /v1/subscriptions/{id}/secret/rotate': { scope: manage, limit: 'subscription' },
-  'POST /v1/subscriptions/{id}/retry-now': { scope: manage, limit: 'subscription' },
+  'POST /v1/subscriptions/{id}/retry': { scope: manage, limit: 'subscription' },
   'POST /v1/subscriptions/{id}/test/{type}': { scope: manage, limit: 'subscription' },
   'POST /v1/subscriptions/{id}/test': { scope: manage, limit: 'subscription' },
   'POST /v1/subscriptions/{id}/resend': {
@@ -274,12 +273,11 @@ export const routes: Readonly<Record<string, Route>> = {
   'GET /v1/subscriptions/{id}/failure-groups': { scope: manage, limit: 'subscription' },
   'POST /v1/subscriptions/{id}/dead-letters/delete': { scope: manage, limit: 'subscription' },
   'GET /v1/subscriptions/{id}/dead-letters': { scope: manage, limit: 'subscription' },
-  'POST /v1/subscriptions/{id}/dead-letters/redrive': { scope: manage, limit: 'subscription' },
-  'GET /v1/subscriptions/{id}/dead-letters/{deadLetterId}': {
+  'GET /v1/subscriptions/{id}/dead-letters/{messageId}': {
     scope: manage,
     limit: 'subscription',
   },
-  'DELETE /v1/subscriptions/{id}/dead-letters/{deadLetterId}': {
+  'DELETE /v1/subscriptions/{id}/dead-letters/{messageId}': {
     scope: manage,
     limit: 'subscription',
   },

@@ -121,7 +121,7 @@ class Orders {
     this.receiving.every(5, async () => this.#takeFiles());
     for (const id of ['queue', 'webhook'])
       this.receiving.every(60, () =>
-        this.call('POST', `/v1/subscriptions/${id}/dead-letters/redrive`, {}),
+        this.call('POST', `/v1/subscriptions/${id}/retry`, { state: 'dead' }),
       );
   }
 

@@ -61,10 +61,8 @@ export const managementOf = (connection: Connection) => {
         route('POST', `${QUEUE}/purge`, NO_QUERY)(id, { retry: false, ...options }),
       /** Lists retries and dead letters by their cause, the largest group first. */
       failureGroups: list(`${SUBSCRIPTION}/failure-groups`),
-      /** Starts an operation that retries waiting events: `retryNow(id, { group })`. */
-      retryNow: withBody('POST', `${SUBSCRIPTION}/retry-now`, NO_QUERY),
-      /** Starts an operation that delivers dead letters again. */
-      redrive: withBody('POST', `${SUBSCRIPTION}/dead-letters/redrive`, NO_QUERY),
+      /** Starts an operation that retries `{ ids }`, or all in a state: `retry(id, { state: 'dead' })`. */
+      retry: withBody('POST', `${SUBSCRIPTION}/retry`, NO_QUERY),
       /** Starts an operation that deletes dead letters permanently. */
       deleteDeadLetters: withBody('POST', `${SUBSCRIPTION}/dead-letters/delete`, NO_QUERY),
       /** Returns the progress of an operation, by its id. */

@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: bdffe15cad987a56cf24aeabf5c8114c28c85fcc3109ed77d3458b86395e13a2
+ * Source: 30bacbe17afcdbe8d8c920518279db94582638493f657427516ca23e13658cb9
  */
 export interface paths {
     "/livez": {
@@ -925,30 +925,10 @@ export interface paths {
         get?: never;
         put?: never;
         /**
-         * Resume a paused subscription
+         * Resume a paused or disabled subscription
          * @description Delivery continues where it stopped.
          */
         post: operations["SubscriptionActionsController_resume"];
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/subscriptions/{id}/enable": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        get?: never;
-        put?: never;
-        /**
-         * Enable a disabled subscription
-         * @description Resumes a subscription that Millrace disabled, for example after a 410 of its endpoint.
-         */
-        post: operations["SubscriptionActionsController_enable"];
         delete?: never;
         options?: never;
         head?: never;
@@ -1247,7 +1227,7 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
-    "/v1/portal/endpoints/{id}/recover": {
+    "/v1/portal/endpoints/{id}/retry": {
         parameters: {
             query?: never;
             header?: never;
@@ -1257,10 +1237,10 @@ export interface paths {
         get?: never;
         put?: never;
         /**
-         * Recover failed deliveries
+         * Retry failed deliveries
          * @description Sends the events again that were given up since a time, and retries all that wait. It counts both.
          */
-        post: operations["PortalActionsController_recover"];
+        post: operations["PortalActionsController_retry"];
         delete?: never;
         options?: never;
         head?: never;
@@ -1327,7 +1307,7 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
-    "/v1/subscriptions/{id}/dead-letters/{deadLetterId}": {
+    "/v1/subscriptions/{id}/dead-letters/{messageId}": {
         parameters: {
             query?: never;
             header?: never;
@@ -1371,26 +1351,6 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
-    "/v1/subscriptions/{id}/dead-letters/redrive": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        get?: never;
-        put?: never;
-        /**
-         * Redrive dead letters
-         * @description Delivers dead letters again with all their attempts: those in `ids` or `group`, those that match `filter`, or all. `dryRun` only counts them, and returns a `confirmation` that redrives the counted ones and no others.
-         */
-        post: operations["SubscriptionDeadLettersController_redrive"];
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
     "/v1/subscriptions/{id}/waiting": {
         parameters: {
             query?: never;
@@ -1420,7 +1380,7 @@ export interface paths {
         };
         /**
          * List failure groups
-         * @description Groups retries and dead letters by event type and cause, the largest group first. A retry, a redrive and a deletion accept the id of a group.
+         * @description Groups retries and dead letters by event type and cause, the largest group first. A retry and a deletion accept the id of a group.
          */
         get: operations["DeliveriesController_failureGroups"];
         put?: never;
@@ -1431,7 +1391,7 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
-    "/v1/subscriptions/{id}/retry-now": {
+    "/v1/subscriptions/{id}/retry": {
         parameters: {
             query?: never;
             header?: never;
@@ -1441,10 +1401,10 @@ export interface paths {
         get?: never;
         put?: never;
         /**
-         * Retry waiting events now
-         * @description Ends the wait of the events in `messageIds` or `group`, or of all. In a queue, all means all that have failed: delays stay. Dead letters need a redrive.
+         * Retry jobs or deliveries
+         * @description Tries those in `ids` now, whether they are dead, retrying or delayed. Without `ids`, it takes all in `state`, or those of a `group` or `filter`. Dead ones get all their attempts again. `dryRun` only counts dead ones, and returns a `confirmation` that retries these and no others.
          */
-        post: operations["DeliveriesController_retryNow"];
+        post: operations["DeliveriesController_retry"];
         delete?: never;
         options?: never;
         head?: never;
@@ -1500,7 +1460,7 @@ export interface paths {
         };
         /**
          * Read an operation's progress
-         * @description Shows a redrive, resend, retry, seek, purge or flush. The `Location` of their 202 responses leads here.
+         * @description Shows a resend, retry, seek, purge or flush. The `Location` of their 202 responses leads here.
          */
         get: operations["OperationsController_get"];
         put?: never;
@@ -3608,7 +3568,7 @@ export interface components {
              */
             previousExpiresInSeconds?: number;
         };
-        RecoverBody: {
+        RetrySinceBody: {
             /** Format: date-time */
             since: string;
         };
@@ -3629,32 +3589,35 @@ export interface components {
             dryRun?: boolean | null;
             /** @description Carries out a dry run. Send it without other fields. */
             confirmation?: string;
-            /** @description Only these ids. */
+            /** @description Only those with these message ids. */
             ids?: string[];
             /** @description Only those of the failure group with this id. */
             group?: string;
             /** @description Deletes all dead letters. */
             all?: boolean;
         };
-        RedriveBody: {
+        RetryChoiceBody: {
             /** @description Change nothing. Return what would happen, and a `confirmation`. */
             dryRun?: boolean | null;
             /** @description Carries out a dry run. Send it without other fields. */
             confirmation?: string;
-            /** @description Only these ids. */
+            /** @description Message ids, or the publisher's own ids. */
             ids?: string[];
+            /** @description The source of own ids. Default: `/topics/{topic}`. */
+            source?: string;
+            /** @description The tenant of own ids. Default: the subscription's. */
+            tenant?: string;
+            /**
+             * @description Required without `ids`. `filter` and `dryRun` need `dead`.
+             * @enum {string}
+             */
+            state?: "retrying" | "dead";
             /** @description Only those of the failure group with this id. */
             group?: string;
-            /** @description Redrive only dead letters whose events pass this filter expression. */
+            /** @description Only dead letters whose events pass this filter expression. */
             filter?: {
                 [key: string]: unknown;
             };
-        };
-        RetryNowBody: {
-            /** @description Retry only events with these message ids. */
-            messageIds?: string[];
-            /** @description Only those of the failure group with this id. */
-            group?: string;
         };
         ChosenEventBody: {
             /** @description Required for a webhook with several topics. */
@@ -4854,7 +4817,7 @@ export interface components {
             id: string;
             subscriptionUid: string;
             /** @enum {string} */
-            type: "redrive" | "resend" | "retry" | "seek" | "purge" | "flush" | "delete";
+            type: "resend" | "retry" | "seek" | "purge" | "flush" | "delete";
             /** @enum {string} */
             status: "running" | "done";
             /** @description Number of its events; of a seek, purge or flush: its partitions. */
@@ -4885,7 +4848,7 @@ export interface components {
             id: string;
             subscriptionUid: string;
             /** @enum {string} */
-            type: "redrive" | "resend" | "retry" | "seek" | "purge" | "flush" | "delete";
+            type: "resend" | "retry" | "seek" | "purge" | "flush" | "delete";
             /** @enum {string} */
             status: "running" | "done";
             /** @description Number of its events; of a seek, purge or flush: its partitions. */
@@ -4975,6 +4938,7 @@ export interface components {
             offset: number;
             /** @description Only for a webhook with `topics`. */
             topic?: string;
+            /** @description The message id. */
             id: string;
             attempts: number;
             /** Format: date-time */
@@ -5019,6 +4983,7 @@ export interface components {
             offset: number;
             /** @description Only for a webhook with `topics`. */
             topic?: string;
+            /** @description The message id. */
             id: string;
             attempts: number;
             /** Format: date-time */
@@ -5036,7 +5001,7 @@ export interface components {
                 [key: string]: unknown;
             };
         };
-        RedriveCountView: {
+        DeadLetterCountView: {
             /** @description Send it to the same route to carry out this dry run. */
             confirmation: string;
             /**
@@ -5124,6 +5089,7 @@ export interface components {
             firstFailedAt: string;
             /** Format: date-time */
             lastFailedAt: string;
+            /** @description A dead letter, if the group has one. */
             example: {
                 /** @example msg_… */
                 messageId: string;
@@ -5143,7 +5109,6 @@ export interface components {
                 offset: number;
                 topic: string;
                 error: components["schemas"]["AttemptFaultView"];
-                deadLetterId: string | null;
             };
             /** @description Only for queues, and only for a key without a tenant. */
             debug?: components["schemas"]["DebugInfoView"];
@@ -5300,6 +5265,7 @@ export interface components {
                 dataDeleted?: boolean;
                 /** @description Of the operation that the action has started. */
                 operationId?: string;
+                /** @description Only in entries of 0.2.0 and older. */
                 deadLetterId?: string;
                 /** @description Of dead letters. */
                 count?: number;
@@ -10623,100 +10589,6 @@ export interface operations {
             };
         };
     };
-    SubscriptionActionsController_enable: {
-        parameters: {
-            query?: never;
-            header?: never;
-            path: {
-                /** @example mail */
-                id: string;
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            200: {
-                headers: {
-                    [name: string]: unknown;
-                };
-                content: {
-                    /**
-                     * @example {
-                     *       "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
-                     *       "id": "mail",
-                     *       "name": null,
-                     *       "topic": "orders",
-                     *       "kind": "webhook",
-                     *       "filter": {
-                     *         "exact": {
-                     *           "type": "order.created"
-                     *         }
-                     *       },
-                     *       "start": "earliest",
-                     *       "webhook": {
-                     *         "url": "https://mail.example/hooks/orders",
-                     *         "ordering": "key",
-                     *         "timeoutSeconds": 10,
-                     *         "retry": {
-                     *           "maxAttempts": 4,
-                     *           "backoffSeconds": [
-                     *             5,
-                     *             60,
-                     *             3600
-                     *           ],
-                     *           "jitter": 0.1
-                     *         },
-                     *         "concurrency": null,
-                     *         "maxPerSecond": null,
-                     *         "payload": "standard",
-                     *         "traceHeaders": null,
-                     *         "perTenant": null,
-                     *         "perKey": null,
-                     *         "debounce": null,
-                     *         "batch": null,
-                     *         "headers": {},
-                     *         "oauth2": null,
-                     *         "clientCertificate": null
-                     *       },
-                     *       "tenant": null,
-                     *       "allTenants": false,
-                     *       "raw": false,
-                     *       "transform": null,
-                     *       "deadLetterRetentionSeconds": null,
-                     *       "startOffsets": {
-                     *         "0": 0
-                     *       },
-                     *       "recordHeaders": [],
-                     *       "queue": null,
-                     *       "batch": null,
-                     *       "status": "active",
-                     *       "reason": null,
-                     *       "since": "2026-03-02T09:30:00.000Z",
-                     *       "createdAt": "2026-03-02T09:30:00.000Z",
-                     *       "health": {
-                     *         "state": "healthy",
-                     *         "reason": null,
-                     *         "message": null,
-                     *         "since": "2026-03-02T09:30:00.000Z",
-                     *         "losesAt": null,
-                     *         "lastGap": null
-                     *       }
-                     *     }
-                     */
-                    "application/json": components["schemas"]["SubscriptionView"];
-                };
-            };
-            /** @description An error; docs/errors.md explains the codes. */
-            default: {
-                headers: {
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/problem+json": components["schemas"]["Problem"];
-                };
-            };
-        };
-    };
     SubscriptionActionsController_seek: {
         parameters: {
             query?: never;
@@ -11805,7 +11677,7 @@ export interface operations {
             };
         };
     };
-    PortalActionsController_recover: {
+    PortalActionsController_retry: {
         parameters: {
             query?: never;
             header?: never;
@@ -11822,7 +11694,7 @@ export interface operations {
                  *       "since": "2026-03-02T09:30:00.000Z"
                  *     }
                  */
-                "application/json": components["schemas"]["RecoverBody"];
+                "application/json": components["schemas"]["RetrySinceBody"];
             };
         };
         responses: {
@@ -11972,7 +11844,7 @@ export interface operations {
                      * @example {
                      *       "data": [
                      *         {
-                     *           "id": "7",
+                     *           "id": "msg_4kq5vx2mt7bn6cr3slw3zpa2de",
                      *           "messageId": "msg_4kq5vx2mt7bn6cr3slw3zpa2de",
                      *           "partition": 0,
                      *           "offset": 41,
@@ -12012,8 +11884,8 @@ export interface operations {
             path: {
                 /** @example mail */
                 id: string;
-                /** @example 7 */
-                deadLetterId: string;
+                /** @example msg_4kq5vx2mt7bn6cr3slw3zpa2de */
+                messageId: string;
             };
             cookie?: never;
         };
@@ -12026,7 +11898,7 @@ export interface operations {
                 content: {
                     /**
                      * @example {
-                     *       "id": "7",
+                     *       "id": "msg_4kq5vx2mt7bn6cr3slw3zpa2de",
                      *       "messageId": "msg_4kq5vx2mt7bn6cr3slw3zpa2de",
                      *       "partition": 0,
                      *       "offset": 41,
@@ -12076,8 +11948,8 @@ export interface operations {
             path: {
                 /** @example mail */
                 id: string;
-                /** @example 7 */
-                deadLetterId: string;
+                /** @example msg_4kq5vx2mt7bn6cr3slw3zpa2de */
+                messageId: string;
             };
             cookie?: never;
         };
@@ -12115,7 +11987,7 @@ export interface operations {
                 /**
                  * @example {
                  *       "ids": [
-                 *         "7"
+                 *         "msg_4kq5vx2mt7bn6cr3slw3zpa2de"
                  *       ]
                  *     }
                  */
@@ -12136,7 +12008,7 @@ export interface operations {
                      *       "expiresAt": "2026-03-02T09:30:30.000Z"
                      *     }
                      */
-                    "application/json": components["schemas"]["RedriveCountView"];
+                    "application/json": components["schemas"]["DeadLetterCountView"];
                 };
             };
             202: {
@@ -12151,79 +12023,6 @@ export interface operations {
                      *       "id": "op-webhook-019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
                      *       "subscriptionUid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
                      *       "type": "delete",
-                     *       "status": "running",
-                     *       "total": 1,
-                     *       "delivered": 0,
-                     *       "failed": 0,
-                     *       "createdAt": "2026-03-02T09:30:00.000Z",
-                     *       "finishedAt": null
-                     *     }
-                     */
-                    "application/json": components["schemas"]["OperationView"];
-                };
-            };
-            /** @description An error; docs/errors.md explains the codes. */
-            default: {
-                headers: {
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/problem+json": components["schemas"]["Problem"];
-                };
-            };
-        };
-    };
-    SubscriptionDeadLettersController_redrive: {
-        parameters: {
-            query?: never;
-            header?: never;
-            path: {
-                /** @example mail */
-                id: string;
-            };
-            cookie?: never;
-        };
-        requestBody?: {
-            content: {
-                /**
-                 * @example {
-                 *       "ids": [
-                 *         "7"
-                 *       ]
-                 *     }
-                 */
-                "application/json": components["schemas"]["RedriveBody"];
-            };
-        };
-        responses: {
-            /** @description With `dryRun`. */
-            200: {
-                headers: {
-                    [name: string]: unknown;
-                };
-                content: {
-                    /**
-                     * @example {
-                     *       "total": 1,
-                     *       "confirmation": "v1.…",
-                     *       "expiresAt": "2026-03-02T09:30:30.000Z"
-                     *     }
-                     */
-                    "application/json": components["schemas"]["RedriveCountView"];
-                };
-            };
-            202: {
-                headers: {
-                    /** @description URL of the operation, relative to the request's URL. */
-                    location?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    /**
-                     * @example {
-                     *       "id": "op-webhook-019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
-                     *       "subscriptionUid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
-                     *       "type": "redrive",
                      *       "status": "running",
                      *       "total": 1,
                      *       "delivered": 0,
@@ -12360,8 +12159,7 @@ export interface operations {
                      *               "code": "WEBHOOKS.TIMEOUT_HEADERS",
                      *               "message": "The receiver did not answer within timeoutSeconds."
                      *             },
-                     *             "topic": "orders",
-                     *             "deadLetterId": "7"
+                     *             "topic": "orders"
                      *           }
                      *         }
                      *       ],
@@ -12382,7 +12180,7 @@ export interface operations {
             };
         };
     };
-    DeliveriesController_retryNow: {
+    DeliveriesController_retry: {
         parameters: {
             query?: never;
             header?: never;
@@ -12392,19 +12190,35 @@ export interface operations {
             };
             cookie?: never;
         };
-        requestBody?: {
+        requestBody: {
             content: {
                 /**
                  * @example {
-                 *       "messageIds": [
+                 *       "ids": [
                  *         "msg_4kq5vx2mt7bn6cr3slw3zpa2de"
                  *       ]
                  *     }
                  */
-                "application/json": components["schemas"]["RetryNowBody"];
+                "application/json": components["schemas"]["RetryChoiceBody"];
             };
         };
         responses: {
+            /** @description With `dryRun`. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "total": 1,
+                     *       "confirmation": "v1.…",
+                     *       "expiresAt": "2026-03-02T09:30:30.000Z"
+                     *     }
+                     */
+                    "application/json": components["schemas"]["DeadLetterCountView"];
+                };
+            };
             202: {
                 headers: {
                     /** @description URL of the operation, relative to the request's URL. */
@@ -12577,7 +12391,7 @@ export interface operations {
                      * @example {
                      *       "id": "op-webhook-019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
                      *       "subscriptionUid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
-                     *       "type": "redrive",
+                     *       "type": "retry",
                      *       "status": "done",
                      *       "total": 1,
                      *       "delivered": 1,
@@ -14351,7 +14165,7 @@ export interface operations {
                             /** @description Null: nothing more happens, or that is not known. */
                             next: {
                                 /** @enum {string} */
-                                step: "attempt" | "lease" | "read" | "file" | "lease-end" | "response" | "earlier-event" | "probe" | "resume" | "enable" | "retry";
+                                step: "attempt" | "lease" | "read" | "file" | "lease-end" | "response" | "earlier-event" | "probe" | "resume" | "retry";
                                 /**
                                  * Format: date-time
                                  * @description Null: it has no fixed time.
@@ -14514,7 +14328,7 @@ export interface operations {
                                 /** @description Null: nothing more happens, or that is not known. */
                                 next: {
                                     /** @enum {string} */
-                                    step: "attempt" | "lease" | "read" | "file" | "lease-end" | "response" | "earlier-event" | "probe" | "resume" | "enable" | "retry";
+                                    step: "attempt" | "lease" | "read" | "file" | "lease-end" | "response" | "earlier-event" | "probe" | "resume" | "retry";
                                     /**
                                      * Format: date-time
                                      * @description Null: it has no fixed time.
@@ -15351,7 +15165,7 @@ export interface operations {
                                 /** @description Null: nothing more happens, or that is not known. */
                                 next: {
                                     /** @enum {string} */
-                                    step: "attempt" | "lease" | "read" | "file" | "lease-end" | "response" | "earlier-event" | "probe" | "resume" | "enable" | "retry";
+                                    step: "attempt" | "lease" | "read" | "file" | "lease-end" | "response" | "earlier-event" | "probe" | "resume" | "retry";
                                     /**
                                      * Format: date-time
                                      * @description Null: it has no fixed time.

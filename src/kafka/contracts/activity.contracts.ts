@@ -17,7 +17,7 @@ export type AttemptStatus = (typeof attemptStatuses)[number];
 
 /**
  * Why an attempt started. `schedule`: it was the event's turn. `probe`: it tested a failing
- * receiver. `operation`: a user asked for a redrive, a resend or a retry.
+ * receiver. `operation`: a user asked for a retry or a resend.
  */
 export const attemptTriggers = ['schedule', 'probe', 'operation'] as const;
 export type AttemptTrigger = (typeof attemptTriggers)[number];

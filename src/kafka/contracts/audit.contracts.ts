@@ -68,7 +68,7 @@ const details = s.object({
   version: s.optional(s.integer("The schema's newest version; 0: the type has none.")),
   dataDeleted: s.optional(s.boolean('Whether the events of a topic were deleted with it.')),
   operationId: s.optional(s.string('Of the operation that the action has started.')),
-  deadLetterId: s.optional(s.string()),
+  deadLetterId: s.optional(s.string('Only in entries of 0.2.0 and older.')),
   count: s.optional(s.integer('Of dead letters.')),
   messageId: s.optional(s.string()),
   formerKeys: s.optional(s.array(s.string(), 'The encryption keys that a new one replaces.')),

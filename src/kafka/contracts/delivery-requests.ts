@@ -99,7 +99,7 @@ const group = s.optional(groupIdSchema);
 const letterChoice = s.closed({ ids: s.optional(s.array(s.string())), group });
 export type LetterChoice = s.Infer<typeof letterChoice>;
 
-/** The chosen letters as a count saw them. */
+/** The chosen letters as a count saw them. Here, `ids` are those of rows, not of messages. */
 const countedDeletion = s.closed({
   ...letterChoice.properties,
   deadBefore: s.time(),
@@ -142,6 +142,7 @@ const retryRequest = s.closed({
   ...operationRequest.properties,
   group,
   messageIds: s.nullable(s.array(s.string())),
+  withDead: s.optional(s.boolean('Also redrives the dead letters among `messageIds`.')),
 });
 export type RetryRequest = s.Infer<typeof retryRequest>;
 

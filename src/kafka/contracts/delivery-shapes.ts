@@ -108,7 +108,7 @@ export const deadLetterSchema = s.named('DeadLetterSummaryView', {
   ...eventSummaryFields,
   ...positionFields,
   topic: topicField,
-  id: s.string(),
+  id: s.string('The message id.'),
   attempts: s.integer(),
   deadAt: s.time(),
   error: { ...attemptFaultSchema, description: 'Error of the last attempt.' },
@@ -141,13 +141,15 @@ export const failureGroupSchema = s.named('FailureGroupView', {
   deadLetters: s.integer(),
   firstFailedAt: s.time('When the first of these events began to fail in this way.'),
   lastFailedAt: s.time(),
-  example: s.object({
-    ...eventSummaryFields,
-    ...positionFields,
-    topic: s.string(),
-    error: attemptFaultSchema,
-    deadLetterId: s.nullable(s.string()),
-  }),
+  example: s.object(
+    {
+      ...eventSummaryFields,
+      ...positionFields,
+      topic: s.string(),
+      error: attemptFaultSchema,
+    },
+    'A dead letter, if the group has one.',
+  ),
   debug: debugField,
 });
 export type FailureGroup = s.Infer<typeof failureGroupSchema>;
@@ -244,7 +246,7 @@ export type Undelivered = s.Infer<typeof undeliveredSchema>;
 export const operationSchema = s.named('OperationView', {
   id: s.string({ example: 'op-webhook-…' }),
   subscriptionUid: s.string(),
-  type: s.choice(['redrive', 'resend', 'retry', 'seek', 'purge', 'flush', 'delete']),
+  type: s.choice(['resend', 'retry', 'seek', 'purge', 'flush', 'delete']),
   status: s.choice(['running', 'done']),
   total: s.integer('Number of its events; of a seek, purge or flush: its partitions.'),
   delivered: s.integer('Delivered events, deleted dead letters, or finished partitions.'),

@@ -157,16 +157,20 @@ const transition = (verb: string, description: string, status: SubscriptionStatu
     description,
     schema: s.closed({ id }),
     replySchema: subscriptionReplySchema,
-    twin: [`POST /v1/subscriptions/{id}/${verb}`],
+    twin: [`POST /v1/subscriptions/{id}/${status === 'active' ? 'resume' : 'pause'}`],
     errors: [...subscriptionErrors, 'SUBSCRIPTIONS.TRANSITION_REFUSED'],
     example: { request: { id: 'mail' }, reply: { ...replyExample, status } },
   });
 
 export const pauseSubscription = transition('pause', 'Pauses a subscription.', 'paused');
-export const resumeSubscription = transition('resume', 'Resumes a paused subscription.', 'active');
+export const resumeSubscription = transition(
+  'resume',
+  'Resumes a paused or disabled subscription.',
+  'active',
+);
 export const enableSubscription = transition(
   'enable',
-  'Enables a disabled subscription.',
+  'Like `resume`, but refuses a paused subscription.',
   'active',
 );
 

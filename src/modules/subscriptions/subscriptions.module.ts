@@ -58,6 +58,7 @@ import { ManageSecrets } from './use-cases/manage-secrets.js';
 import { pauseAfterFailover } from './use-cases/pause-after-failover.js';
 import { ReadSubscriptions } from './use-cases/read-subscriptions.js';
 import { ReencryptSubscriptions } from './use-cases/reencrypt-subscriptions.js';
+import { RetryFailures } from './use-cases/retry-failures.js';
 import { SeekSubscription } from './use-cases/seek-subscription.js';
 import { ResendDeliveries } from './use-cases/resend-deliveries.js';
 import { SendAgain } from './use-cases/send-again.js';
@@ -78,6 +79,7 @@ const useCases = [
   ReencryptSubscriptions,
   SeekSubscription,
   ResendDeliveries,
+  RetryFailures,
   SendAgain,
 ];
 

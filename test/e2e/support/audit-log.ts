@@ -92,10 +92,10 @@ export function describeAuditLog(millrace: () => MillraceClient): void {
           `/v1/subscriptions/${id}/${verb}`,
           { json },
         );
-      const { confirmation } = await post('dead-letters/redrive', { dryRun: true });
-      for (const _ of [1, 2]) await post('dead-letters/redrive', { confirmation });
-      await post('dead-letters/redrive', {});
-      await post('retry-now', {});
+      const { confirmation } = await post('retry', { state: 'dead', dryRun: true });
+      for (const _ of [1, 2]) await post('retry', { confirmation });
+      await post('retry', { state: 'dead' });
+      await post('retry', { state: 'retrying' });
       const resend = await post('resend', { events: [{ partition: 0, offset: 0 }] });
       const found = await entries(4);
       expect(actionsOf(found)).toEqual(

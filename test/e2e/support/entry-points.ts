@@ -18,7 +18,6 @@ const EXAMPLES = {
   version: '1',
   partition: '0',
   offset: '0',
-  deadLetterId: '1',
   eventId: 'none',
   correlationId: 'none',
   deliveryId: 'none',

@@ -275,7 +275,7 @@ export function describePortal(millrace: () => MillraceClient): void {
       });
 
       hook.respond(failing());
-      expect((await call('POST', `${path}/recover`, { since })).body).toEqual({
+      expect((await call('POST', `${path}/retry`, { since })).body).toEqual({
         events: 1,
         isExact: true,
       });
@@ -377,9 +377,7 @@ export function describePortal(millrace: () => MillraceClient): void {
         expect(answers).toMatchObject(answers.map(() => missing));
       }
       const since = new Date().toISOString();
-      expect(await call('POST', `endpoints/${hidden[3]}/recover`, { since })).toMatchObject(
-        missing,
-      );
+      expect(await call('POST', `endpoints/${hidden[3]}/retry`, { since })).toMatchObject(missing);
       expect((await call('GET', 'endpoints')).body['data']).toEqual([]);
     });
 

@@ -48,7 +48,7 @@ export class WebhookSubscription extends LabelledReceiver {
   }
 
   /** Pauses, resumes or enables the subscription. */
-  async turn(verb: 'pause' | 'resume' | 'enable'): Promise<SubscriptionStatus> {
+  async turn(verb: 'pause' | 'resume'): Promise<SubscriptionStatus> {
     return this.millrace.must<SubscriptionStatus>('POST', `${this.path}/${verb}`);
   }
 
@@ -92,11 +92,8 @@ export class WebhookSubscription extends LabelledReceiver {
     );
   }
 
-  /** Starts a redrive or resend and waits until it is done. */
-  async operate(
-    what: 'dead-letters/redrive' | 'resend' | 'retry-now',
-    json: unknown = {},
-  ): Promise<OperationState> {
+  /** Starts a retry or resend and waits until it is done. */
+  async operate(what: 'retry' | 'resend', json: unknown = {}): Promise<OperationState> {
     const path = `${this.path}/${what}`;
     const { id } = await this.millrace.must<OperationState>('POST', path, { json });
     return eventually(

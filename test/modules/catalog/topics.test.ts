@@ -103,6 +103,19 @@ describe('topics', () => {
     await catalog.topicKnown(uid, (state) => state?.deduplicationSeconds === 0);
   });
 
+  it.each([{}, { maxEventBytes: 2_000_000 }])(
+    'keep their retention through a PUT of %j',
+    async (body) => {
+      const retention = { retentionSeconds: -1, retentionBytes: 1e12 };
+      const { name } = await make(retention);
+      expect((await call('PUT', name, body)).body).toMatchObject(retention);
+      expect(await catalog.log.admin.topicConfigs(name)).toMatchObject({
+        'retention.ms': '-1',
+        'retention.bytes': '1000000000000',
+      });
+    },
+  );
+
   it('have their retention and event size set in Kafka', async () => {
     const { name } = await make({ retentionSeconds: 3600 });
     const changed = await call('PUT', name, { retentionBytes: 1e6, maxEventBytes: 3_000_000 });

@@ -161,11 +161,6 @@ describe('subscriptions', () => {
     expect(paused.body).toMatchObject({ status: 'paused', reason: 'requested' });
     const again = await call('POST', `${id}/pause`);
     expect(again.body['since']).toBe(paused.body['since']);
-    const enabled = await call('POST', `${id}/enable`);
-    expect([enabled.status, enabled.body['code']]).toEqual([
-      409,
-      'SUBSCRIPTIONS.TRANSITION_REFUSED',
-    ]);
     expect((await call('POST', `${id}/resume`)).body['status']).toBe('active');
   });
 

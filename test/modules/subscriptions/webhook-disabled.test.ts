@@ -97,15 +97,14 @@ describe('a webhook whose endpoint says that it is gone', () => {
     const { id, uid } = await create();
     await app.webhooks.disable(uid);
     await disabled(id);
-    for (const verb of ['pause', 'resume']) {
-      const { status, body } = await act(id, verb);
-      expect([status, body['code']]).toEqual([409, 'SUBSCRIPTIONS.TRANSITION_REFUSED']);
-    }
+
+    const { status, body } = await act(id, 'pause');
+    expect([status, body['code']]).toEqual([409, 'SUBSCRIPTIONS.TRANSITION_REFUSED']);
     const changed = await app.client.must('PATCH', `/v1/subscriptions/${id}`, {
       json: { webhook: { url: 'https://elsewhere.example.invalid/in' } },
     });
     expect(changed).toMatchObject({ status: 'disabled' });
-    expect((await act(id, 'enable')).body).toMatchObject({ status: 'active', reason: null });
+    expect((await act(id, 'resume')).body).toMatchObject({ status: 'active', reason: null });
     await listener.event(subscriptionResumed, (event) => event.uid === uid);
     await app.webhooks.disable(uid);
     await disabled(id);

@@ -34,6 +34,7 @@ describe('the operations of a webhook subscription', () => {
     app.client.call<Record<string, unknown>>(method, `/v1/subscriptions/${webhook.id}/${path}`, {
       json,
     });
+  const named = `msg_${'a'.repeat(26)}`;
   const started = (type: OperationState['type'], id: string, subscriptionUid = webhook.uid) => ({
     id,
     subscriptionUid,
@@ -47,15 +48,14 @@ describe('the operations of a webhook subscription', () => {
   });
 
   it.each([
-    [undefined, null, null],
     [{}, null, null],
-    [{ ids: ['a', 'b'] }, ['a', 'b'], null],
+    [{ ids: [named] }, [named], null],
     [{ filter: { exact: { type: 't' } } }, null, { exact: { type: 't' } }],
-  ])('redrive the dead letters that %j selects, as an operation', async (body, ids, filter) => {
+  ])('retry the dead letters that %j selects, as an operation', async (body, ids, filter) => {
     app.webhooks.answers(webhookRequests.redrive, ({ operationId }) =>
-      started('redrive', operationId),
+      started('retry', operationId),
     );
-    const answer = await call('POST', 'dead-letters/redrive', body);
+    const answer = await call('POST', 'retry', { state: 'dead', ...body });
     const question = app.webhooks.asked(webhookRequests.redrive).at(-1)!;
     const { operationId } = question;
     expect(question).toEqual({
@@ -65,7 +65,7 @@ describe('the operations of a webhook subscription', () => {
       filter,
       audit: recorded('redriven'),
     });
-    expect([answer.status, answer.body]).toEqual([202, started('redrive', operationId)]);
+    expect([answer.status, answer.body]).toEqual([202, started('retry', operationId)]);
     expect(operationId).toMatch(/^op-webhook-/);
     expect(answer.location).toBe(`/v1/operations/${operationId}`);
   });
@@ -75,13 +75,17 @@ describe('the operations of a webhook subscription', () => {
     [{ confirmation: 'v1.a', dryRun: true }, 'REQUEST.INVALID'],
     [{ confirmation: null }, 'REQUEST.INVALID'],
     [{ ids: ['a'], filter: { exact: { type: 't' } } }, 'REQUEST.INVALID'],
-    [{ filter: { sql: 'a = 1' } }, 'FILTER.UNKNOWN_DIALECT'],
+    [{ state: 'dead', filter: { sql: 'a = 1' } }, 'FILTER.UNKNOWN_DIALECT'],
     [{ ids: [] }, 'REQUEST.INVALID'],
     [{ ids: Array.from({ length: 1_001 }, String) }, 'REQUEST.INVALID'],
     [{ ids: [1] }, 'REQUEST.INVALID'],
+    [{}, 'REQUEST.INVALID'],
+    [{ state: 'dead', tenant: 'acme' }, 'REQUEST.INVALID'],
+    [{ state: 'retrying', filter: {} }, 'REQUEST.INVALID'],
+    [{ ids: ['a'], dryRun: true }, 'REQUEST.INVALID'],
     [{ all: true }, 'REQUEST.UNKNOWN_FIELD'],
-  ])('reject a redrive of %#', async (body, code) => {
-    const answer = await call('POST', 'dead-letters/redrive', body);
+  ])('reject a retry of %#', async (body, code) => {
+    const answer = await call('POST', 'retry', body);
     expect([answer.status, answer.body['code']]).toEqual([400, code]);
   });
 
@@ -101,26 +105,22 @@ describe('the operations of a webhook subscription', () => {
   });
 
   it.each([
-    [undefined, null],
-    [{ messageIds: ['msg_1'] }, ['msg_1']],
+    [{ state: 'retrying' }, null],
+    [{ ids: [named] }, [named]],
   ])('retry the events that %j selects, as an operation', async (body, messageIds) => {
     app.webhooks.answers(webhookRequests.retry, ({ operationId }) => started('retry', operationId));
-    const answer = await call('POST', 'retry-now', body);
+    const answer = await call('POST', 'retry', body);
     const question = app.webhooks.asked(webhookRequests.retry).at(-1)!;
     const { operationId } = question;
     expect(question).toEqual({
       subscriptionUid: webhook.uid,
       operationId,
       messageIds,
+      withDead: messageIds !== null,
       audit: recorded('retried'),
     });
     expect([answer.status, answer.body]).toEqual([202, started('retry', operationId)]);
     expect(answer.location).toBe(`/v1/operations/${operationId}`);
-  });
-
-  it.each([[{ messageIds: [] }], [{ messageIds: [1] }]])('reject a retry of %j', async (body) => {
-    const answer = await call('POST', 'retry-now', body);
-    expect([answer.status, answer.body['code']]).toEqual([400, 'REQUEST.INVALID']);
   });
 
   it.each([
@@ -143,14 +143,14 @@ describe('the operations of a webhook subscription', () => {
       client.call<Record<string, unknown>>('GET', `/v1/operations/${operation}`);
 
     it('is returned by the module that its id names', async () => {
-      app.webhooks.answers(webhookRequests.operation, () => started('redrive', id));
-      expect((await get(id)).body).toEqual(started('redrive', id));
+      app.webhooks.answers(webhookRequests.operation, () => started('retry', id));
+      expect((await get(id)).body).toEqual(started('retry', id));
       expect(app.webhooks.asked(webhookRequests.operation).at(-1)).toEqual({ operationId: id });
     });
 
     it('causes the same error whether it is missing or hidden from the caller', async () => {
       const own = await create({ ...definition, tenant: 'blue' });
-      app.webhooks.answers(webhookRequests.operation, () => started('redrive', id, own.uid));
+      app.webhooks.answers(webhookRequests.operation, () => started('retry', id, own.uid));
       expect((await get(id, app.as({ tenant: 'blue' }))).status).toBe(200);
       const clients = [{ tenant: 'red' }, { subscriptions: ['x'] }, { topics: ['x'] }];
       const hidden = await Promise.all(clients.map((rights) => get(id, app.as(rights))));
@@ -164,7 +164,7 @@ describe('the operations of a webhook subscription', () => {
 
     it('of a deleted subscription is unknown', async () => {
       const gone = await create(definition);
-      app.webhooks.answers(webhookRequests.operation, () => started('redrive', id, gone.uid));
+      app.webhooks.answers(webhookRequests.operation, () => started('retry', id, gone.uid));
       expect((await get(id)).status).toBe(200);
       await app.client.must('DELETE', `/v1/subscriptions/${gone.id}`);
       expect((await get(id)).status).toBe(404);

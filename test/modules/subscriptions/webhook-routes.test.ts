@@ -178,9 +178,9 @@ describe('the routes under a webhook subscription', () => {
     ['GET', 'dead-letters', undefined],
     ['GET', 'dead-letters/dl-1', undefined],
     ['DELETE', 'dead-letters/dl-1', undefined],
-    ['POST', 'dead-letters/redrive', undefined],
+    ['POST', 'retry', { state: 'dead' }],
     ['POST', 'resend', { events: [{ partition: 0, offset: 0 }] }],
-    ['POST', 'retry-now', undefined],
+    ['POST', 'retry', { state: 'retrying' }],
     ['POST', 'test', undefined],
   ])('are rejected for a kind that does not support them: %s %s', async (method, path, json) => {
     const { status, body } = await app.client.call(
@@ -199,9 +199,9 @@ describe('the routes under a webhook subscription', () => {
     ['GET', 'dead-letters'],
     ['GET', 'dead-letters/dl-1'],
     ['DELETE', 'dead-letters/dl-1'],
-    ['POST', 'dead-letters/redrive'],
+    ['POST', 'retry', { state: 'dead' }],
     ['POST', 'resend', { events: [{ partition: 0, offset: 0 }] }],
-    ['POST', 'retry-now'],
+    ['POST', 'retry', { state: 'retrying' }],
     ['POST', 'test'],
   ] as const;
 

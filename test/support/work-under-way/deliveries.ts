@@ -101,7 +101,7 @@ const queue: Part<Record<'acked' | 'returned' | 'dead' | 'leased' | 'receipt', s
     await untilMatches(stats, { deadLetters: 1, ...(isFresh && { leased: 1, delayed: 2 }) });
     await site.call('POST', 'queues/work/ack', { receipts: [receipt] });
     const delayed = orders.find(({ event }) => event.id === 'delayed')!.messageId;
-    await site.call('POST', 'subscriptions/work/retry-now', { messageIds: [returned, delayed] });
+    await site.call('POST', 'subscriptions/work/retry', { ids: [returned, delayed] });
     const rest = await site.receive('work', orders.length - 3);
     expect(idsOf(rest.filter(({ deliveryCount }) => deliveryCount > 1))).toEqual([returned]);
     const groups = await site.call<{ data: FailureGroup[] }>(
@@ -109,7 +109,7 @@ const queue: Part<Record<'acked' | 'returned' | 'dead' | 'leased' | 'receipt', s
       'subscriptions/work/failure-groups',
     );
     const group = groups.data.find(({ example }) => example.messageId === dead)!.id;
-    await site.call('POST', 'subscriptions/work/dead-letters/redrive', { group });
+    await site.call('POST', 'subscriptions/work/retry', { state: 'dead', group });
     const redriven = await site.receive('work', 1);
     expect(idsOf(redriven)).toEqual([dead]);
     const all = [...rest, ...redriven];
@@ -175,7 +175,7 @@ function failedWebhook(list: 'waiting' | 'dead-letters', unsent: readonly string
         expect(idsOf(await site.list(`${path}/${list}`))).toEqual(idsOf(among(orders)));
         await site.call('PATCH', path, { webhook: { url: receiver.url } });
         await site.call('POST', `${path}/resume`);
-        await site.operate(`${id}/${waits ? 'retry-now' : 'dead-letters/redrive'}`, {});
+        await site.operate(`${id}/retry`, { state: waits ? 'retrying' : 'dead' });
         for (const { partition, offset } of orders) {
           const fate = `topics/orders/events/${partition}/${offset}/deliveries?subscription=${id}`;
           await untilMatches(() => site.list(fate), [{ state: 'completed' }]);

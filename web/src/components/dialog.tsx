@@ -92,7 +92,7 @@ export function SidePanel({ title, subtitle, badges, actions, onClose, children 
 
 /** The properties of `Confirm`. */
 export interface ConfirmProps extends DialogProps {
-  /** The button's text: "Redrive 12 events". */
+  /** The button's text: "Retry 12 events". */
   action: string;
   onConfirm: () => void;
   danger?: boolean;

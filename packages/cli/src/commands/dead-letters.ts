@@ -13,9 +13,9 @@ export function addDeadLetters(program: Command, session: () => Session): void {
     .command('dead-letters')
     .summary('list events that could not be delivered, and send them again')
     .description(
-      'An event of a queue or webhook becomes a dead letter when it has used up its attempts. Read its last error, fix the cause, and redrive it.',
+      'An event of a queue or webhook becomes a dead letter when it has used up its attempts. Read its last error, fix the cause, and retry it.',
     )
-    .addHelpText('after', examples('dead-letters list mail', 'dead-letters redrive mail --wait'));
+    .addHelpText('after', examples('dead-letters list mail', 'dead-letters retry mail --wait'));
   deadLetters
     .command('list <subscription>')
     .description('list them with their last errors')
@@ -23,14 +23,14 @@ export function addDeadLetters(program: Command, session: () => Session): void {
   deadLetters
     .command('show <subscription> <id>')
     .description("show one with its event, and a queue's worker and stack trace")
-    .action((id, deadLetterId) => show(session(), { id, deadLetterId }));
+    .action((id, messageId) => show(session(), { id, messageId }));
   deadLetters
-    .command('redrive <subscription> [ids...]')
+    .command('retry <subscription> [ids...]')
     .description('send all or the named ones again')
     .option('--wait', 'wait until each is delivered or is a dead letter again')
     .option('--dry-run', 'count them without sending')
     .option('--confirm <confirmation>', 'send those that a dry run has counted, and no others')
-    .action((id, ids, options) => redrive(session(), id, ids, options));
+    .action((id, ids, options) => retry(session(), id, ids, options));
 }
 
 const list = (session: Session, subscription: string) =>
@@ -46,25 +46,29 @@ const list = (session: Session, subscription: string) =>
     }),
   );
 
-async function show(session: Session, params: { id: string; deadLetterId: string }) {
-  const letter = await session.request('GET', `${PATH}/{deadLetterId}`, { params });
+async function show(session: Session, params: { id: string; messageId: string }) {
+  const letter = await session.request('GET', `${PATH}/{messageId}`, { params });
   const { deadAt, attempts, error, debug, event } = letter;
   const text = facts({ deadAt, attempts, error: error.message, worker: debug?.worker, event });
   await session.show(letter, debug?.stack ? `${text}\n\n${printableLines(debug.stack)}` : text);
 }
 
-interface RedriveOptions {
+interface RetryOptions {
   readonly wait?: boolean;
   readonly dryRun?: boolean;
   readonly confirm?: string;
 }
 
-async function redrive(session: Session, id: string, ids: string[], options: RedriveOptions) {
+async function retry(session: Session, id: string, ids: string[], options: RetryOptions) {
   const { wait, dryRun, confirm: confirmation } = options;
-  const body = { ids: ids.length === 0 ? undefined : ids, dryRun, confirmation };
-  const answer = await session.request('POST', `${PATH}/redrive`, { params: { id }, body });
+  const state = confirmation === undefined ? ('dead' as const) : undefined;
+  const body = { state, ids: ids.length === 0 ? undefined : ids, dryRun, confirmation };
+  const answer = await session.request('POST', '/v1/subscriptions/{id}/retry', {
+    params: { id },
+    body,
+  });
   if ('confirmation' in answer) {
-    const next = `millrace dead-letters redrive ${id} --confirm ${answer.confirmation}`;
+    const next = `millrace dead-letters retry ${id} --confirm ${answer.confirmation}`;
     await session.show(answer, `Dead letters: ${answer.total}. To send exactly these:\n${next}`);
   } else if (wait)
     await finish(session, answer, ({ delivered, total }) => `Delivered ${delivered} of ${total}.`);

@@ -56,10 +56,12 @@ export function addSubscriptions(program: Command, session: () => Session): void
     .description('send a test event to a webhook')
     .option('--type <type>', 'send the example of this event type')
     .action((id, { type }) => test(session(), id, type));
-  add('retry-now', 'try the failed events at once', retryNow);
+  subscriptions
+    .command('retry <id> [ids...]')
+    .description('try the named jobs or deliveries at once, or else all that are retrying')
+    .action((id, ids) => retry(session(), id, ids));
   add('pause', 'stop delivering; events wait in the topic', changeStatus('pause'));
-  add('resume', 'continue where it was paused', changeStatus('resume'));
-  add('enable', 'continue a webhook that Millrace has disabled', changeStatus('enable'));
+  add('resume', 'continue where it was paused or disabled', changeStatus('resume'));
   add('flush', 'write the open batches to files now', flush);
   add('delete', 'delete it, with its positions and dead letters', remove);
 }
@@ -182,16 +184,16 @@ async function test(session: Session, id: string, type: string | undefined) {
   if (!result.delivered) throw new Failure('failed', 'The receiver did not accept the test.');
 }
 
-async function retryNow(session: Session, id: string) {
-  const started = await session.request('POST', `${PATH}/retry-now`, { params: { id }, body: {} });
-  await session.show(started, `Waiting events that Millrace tries now: ${started.total}.`);
+async function retry(session: Session, id: string, ids: string[]) {
+  const body = ids.length > 0 ? { ids } : ({ state: 'retrying' } as const);
+  const started = await session.request('POST', `${PATH}/retry`, { params: { id }, body });
+  await session.show(started, `Events that Millrace tries now: ${started.total}.`);
 }
 
-const changeStatus =
-  (verb: 'pause' | 'resume' | 'enable') => async (session: Session, id: string) => {
-    const saved = await session.request('POST', `${PATH}/${verb}`, { params: { id }, retry: true });
-    await session.show(saved, `The subscription ${id} is ${saved.status}.`);
-  };
+const changeStatus = (verb: 'pause' | 'resume') => async (session: Session, id: string) => {
+  const saved = await session.request('POST', `${PATH}/${verb}`, { params: { id }, retry: true });
+  await session.show(saved, `The subscription ${id} is ${saved.status}.`);
+};
 
 async function flush(session: Session, id: string) {
   const started = await session.request('POST', `${PATH}/flush`, { params: { id } });

@@ -1363,7 +1363,7 @@ export interface components {
                 };
                 readonly reply: components["schemas"]["Commands"]["catalog.topic.delete.v1"]["reply"];
             };
-            /** @description Enables a disabled subscription. */
+            /** @description Like `resume`, but refuses a paused subscription. */
             readonly "subscriptions.subscription.enable.v1": {
                 readonly request: {
                     /** @description The subscription's id. */
@@ -2032,7 +2032,7 @@ export interface components {
                 };
                 readonly reply: components["schemas"]["Commands"]["subscriptions.subscription.create.v1"]["reply"];
             };
-            /** @description Resumes a paused subscription. */
+            /** @description Resumes a paused or disabled subscription. */
             readonly "subscriptions.subscription.resume.v1": {
                 readonly request: {
                     /** @description The subscription's id. */
@@ -2401,6 +2401,7 @@ export interface components {
                     readonly dataDeleted?: boolean;
                     /** @description Of the operation that the action has started. */
                     readonly operationId?: string;
+                    /** @description Only in entries of 0.2.0 and older. */
                     readonly deadLetterId?: string;
                     /** @description Of dead letters. */
                     readonly count?: number;

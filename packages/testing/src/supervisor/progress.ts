@@ -104,12 +104,15 @@ export class Progress {
     const { request } = this.session;
     const ids = timed.flatMap((each) => (each.subscription === id && each.messageId) || []);
     do {
-      const body = ids.length > 0 ? { messageIds: ids.splice(0, IDS_PER_RETRY) } : {};
-      let retry = await request('POST', '/v1/subscriptions/{id}/retry-now', {
+      const body = {
+        state: 'retrying',
+        ids: ids.length > 0 ? ids.splice(0, IDS_PER_RETRY) : undefined,
+      } as const;
+      let retry = await request('POST', '/v1/subscriptions/{id}/retry', {
         params: { id },
         body,
       });
-      while (retry.status !== 'done') {
+      while ('id' in retry && retry.status !== 'done') {
         await this.pause([{ text: `"${id}": events are due. Does a handler run, and return?` }]);
         retry = await request('GET', '/v1/operations/{id}', { params: { id: retry.id } });
       }

@@ -40,7 +40,7 @@ export class LeaseEnded extends errorClass('QUEUES.LEASE_ENDED', 'conflict') {
 export class LeasedAgain extends errorClass('QUEUES.LEASED_AGAIN', 'conflict') {
   constructor() {
     super(
-      'The lease has ended, and the message was leased again or redriven. For long work, raise leaseSeconds.',
+      'The lease has ended, and the message was leased again or retried. For long work, raise leaseSeconds.',
     );
   }
 }
@@ -76,7 +76,7 @@ export class DeadLetterTopicInvalid extends errorClass(
 export class DeadLetterLoop extends errorClass('QUEUES.DEAD_LETTER_LOOP', 'invalid') {
   constructor() {
     super(
-      'The event was moved before, and the dead-letter topic leads back to this queue. Redrive or delete it.',
+      'The event was moved before, and the dead-letter topic leads back to this queue. Retry or delete it.',
     );
   }
 }

@@ -48,15 +48,6 @@ export class ChoiceInvalid extends RequestInvalid {
   }
 }
 
-/** A redrive selects dead letters in two ways. */
-export class RedriveChoiceInvalid extends RequestInvalid {
-  constructor() {
-    super(
-      'A redrive accepts one of `ids`, `group` and `filter`. Omit them to redrive all dead letters.',
-    );
-  }
-}
-
 /** A request has a confirmation, and also a field that the dry run has already decided. */
 export class ConfirmationNotAlone extends FieldInvalid {
   constructor() {

@@ -67,10 +67,9 @@ describe('a subscription', () => {
       });
   });
 
-  it('that is disabled cannot be paused, resumed or disabled again', () => {
+  it('that is disabled cannot be paused or disabled again', () => {
     const disabled = disable(active, 'gone', at);
-    for (const change of [pause, resume])
-      expect(() => change(disabled, at)).toThrow('subscription that is disabled');
+    expect(() => pause(disabled, at)).toThrow('subscription that is disabled');
     expect(disable(disabled, 'gone', new Date())).toBe(disabled);
     const broken = breakOff(disabled, 'topic deleted', at);
     expect(disable(broken, 'gone', new Date())).toBe(broken);

@@ -190,12 +190,12 @@ export function pause(subscription: Subscription, at: Date, reason = 'requested'
 }
 
 /**
- * Resumes delivery where it paused. Resuming an active subscription changes nothing.
- * @throws TransitionRefused if it is disabled (enable it) or broken
+ * Resumes delivery where it was paused or disabled. Resuming an active one changes nothing.
+ * @throws TransitionRefused if it is broken
  */
 export function resume(subscription: Subscription, at: Date): Subscription {
   if (subscription.status === 'active') return subscription;
-  if (subscription.status !== 'paused') throw new TransitionRefused('resume', subscription.status);
+  if (subscription.status === 'broken') throw new TransitionRefused('resume', subscription.status);
   return moveTo(subscription, 'active', null, at);
 }
 
@@ -211,7 +211,7 @@ export function enable(subscription: Subscription, at: Date): Subscription {
 }
 
 /**
- * Stops an active or paused subscription until somebody enables it. A disabled or broken one stays
+ * Stops an active or paused subscription until somebody resumes it. A disabled or broken one stays
  * as it is.
  */
 export function disable(subscription: Subscription, reason: string, at: Date): Subscription {

@@ -1,9 +1,8 @@
 import { Body, Controller, Delete, Get, HttpCode, Param, Post, Query, Res } from '@nestjs/common';
-import { ApiBody, ApiResponse, ApiTags } from '@nestjs/swagger';
+import { ApiResponse, ApiTags } from '@nestjs/swagger';
 import type { FastifyReply } from 'fastify';
 
 import type { Page } from '#common/collections/paging.js';
-import { ExactNumbers } from '#common/http/body-parsers.js';
 import { PageQuery } from '#common/http/page-query.js';
 import * as s from '#common/json/schema.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
@@ -24,17 +23,16 @@ import {
   deadLetterWithEventSchema,
   DeleteLettersBody,
   failedExample,
-  RedriveBody,
-  redriveCountSchema,
+  deadLetterCountSchema,
   type DeadLetterWithEventView,
-  type RedriveCountView,
+  type DeadLetterCountView,
 } from './delivery.dto.js';
 
-const letter = { id: '7', ...failedExample, deadAt: sample.later };
+const letter = { id: sample.messageId, ...failedExample, deadAt: sample.later };
 
 /** A subscription's dead letters. */
 @ApiTags('subscriptions')
-@PathExamples({ id: 'mail', deadLetterId: '7' })
+@PathExamples({ id: 'mail', messageId: sample.messageId })
 @Controller('subscriptions/:id/dead-letters')
 export class SubscriptionDeadLettersController {
   constructor(
@@ -65,7 +63,7 @@ export class SubscriptionDeadLettersController {
     return { data: deadLetters, nextCursor: next };
   }
 
-  @Get(':deadLetterId')
+  @Get(':messageId')
   @RequireScope('manage')
   @Explain({
     summary: 'Read a dead letter',
@@ -76,13 +74,13 @@ export class SubscriptionDeadLettersController {
   async get(
     @CurrentPrincipal() principal: Principal,
     @Param('id') id: string,
-    @Param('deadLetterId') deadLetterId: string,
+    @Param('messageId') messageId: string,
   ): Promise<DeadLetterWithEventView> {
-    const { deadLetter, ...more } = await this.deadLetters.get(principal, id, deadLetterId);
+    const { deadLetter, ...more } = await this.deadLetters.get(principal, id, messageId);
     return { ...deadLetter, ...more };
   }
 
-  @Delete(':deadLetterId')
+  @Delete(':messageId')
   @HttpCode(204)
   @RequireScope('manage')
   @Explain({
@@ -92,9 +90,9 @@ export class SubscriptionDeadLettersController {
   async delete(
     @CurrentPrincipal() principal: Principal,
     @Param('id') id: string,
-    @Param('deadLetterId') deadLetterId: string,
+    @Param('messageId') messageId: string,
   ): Promise<void> {
-    await this.deadLetters.delete(principal, id, deadLetterId);
+    await this.deadLetters.delete(principal, id, messageId);
   }
 
   @Post('delete')
@@ -108,40 +106,15 @@ export class SubscriptionDeadLettersController {
     response: sample.operation('delete'),
     variants: { 200: { total: 1, ...sample.confirmable } },
   })
-  @ApiResponse({ status: 200, schema: redriveCountSchema, description: 'With `dryRun`.' })
+  @ApiResponse({ status: 200, schema: deadLetterCountSchema, description: 'With `dryRun`.' })
   @ApiResponse({ status: 202, schema: operationSchema, headers: acceptedHeaders })
   async deleteMany(
     @CurrentPrincipal() principal: Principal,
     @Param('id') id: string,
     @Body() body: DeleteLettersBody,
     @Res({ passthrough: true }) reply: FastifyReply,
-  ): Promise<OperationState | RedriveCountView> {
+  ): Promise<OperationState | DeadLetterCountView> {
     const deletion = await this.deadLetters.deleteMany(principal, id, body);
     return 'id' in deletion ? accepted(reply.code(202), deletion) : deletion;
-  }
-
-  @Post('redrive')
-  @ExactNumbers()
-  @HttpCode(200)
-  @RequireScope('manage')
-  @Explain({
-    summary: 'Redrive dead letters',
-    description:
-      'Delivers dead letters again with all their attempts: those in `ids` or `group`, those that match `filter`, or all. `dryRun` only counts them, and returns a `confirmation` that redrives the counted ones and no others.',
-    request: { ids: [letter.id] },
-    response: sample.operation('redrive'),
-    variants: { 200: { total: 1, ...sample.confirmable } },
-  })
-  @ApiBody({ type: RedriveBody, required: false })
-  @ApiResponse({ status: 200, schema: redriveCountSchema, description: 'With `dryRun`.' })
-  @ApiResponse({ status: 202, schema: operationSchema, headers: acceptedHeaders })
-  async redrive(
-    @CurrentPrincipal() principal: Principal,
-    @Param('id') id: string,
-    @Body() body: RedriveBody,
-    @Res({ passthrough: true }) reply: FastifyReply,
-  ): Promise<OperationState | RedriveCountView> {
-    const redrive = await this.deadLetters.redrive(principal, id, body);
-    return 'id' in redrive ? accepted(reply.code(202), redrive) : redrive;
   }
 }

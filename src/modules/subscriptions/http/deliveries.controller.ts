@@ -2,6 +2,7 @@ import { Body, Controller, Get, HttpCode, Param, Post, Query, Res } from '@nestj
 import { ApiBody, ApiResponse, ApiTags } from '@nestjs/swagger';
 import type { FastifyReply } from 'fastify';
 
+import { ExactNumbers } from '#common/http/body-parsers.js';
 import { PageQuery } from '#common/http/page-query.js';
 import * as s from '#common/json/schema.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
@@ -19,13 +20,15 @@ import { withVisibleDebugInfo } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { accepted, acceptedHeaders } from '#shared/subscriptions/http/operation.dto.js';
-import { ChoiceInvalid } from '../domain/subscription.errors.js';
 import { AskDelivery } from '../use-cases/ask-delivery.js';
+import { RetryFailures } from '../use-cases/retry-failures.js';
 import { ResendDeliveries } from '../use-cases/resend-deliveries.js';
 import {
   failedExample,
   ResendBody,
-  RetryNowBody,
+  RetryChoiceBody,
+  deadLetterCountSchema,
+  type DeadLetterCountView,
   TestBody,
   waitingPageSchema,
 } from './delivery.dto.js';
@@ -39,6 +42,7 @@ const { attempts: _, ...example } = failedExample;
 export class DeliveriesController {
   constructor(
     private readonly askDelivery: AskDelivery,
+    private readonly retryFailures: RetryFailures,
     private readonly resendDeliveries: ResendDeliveries,
   ) {}
 
@@ -76,7 +80,7 @@ export class DeliveriesController {
   @Explain({
     summary: 'List failure groups',
     description:
-      'Groups retries and dead letters by event type and cause, the largest group first. A retry, a redrive and a deletion accept the id of a group.',
+      'Groups retries and dead letters by event type and cause, the largest group first. A retry and a deletion accept the id of a group.',
     response: sample.page({
       id: '5f0c2a9be17d4c36',
       type: example.type,
@@ -87,7 +91,7 @@ export class DeliveriesController {
       deadLetters: 3,
       firstFailedAt: sample.at,
       lastFailedAt: sample.later,
-      example: { ...example, topic: 'orders', deadLetterId: '7' },
+      example: { ...example, topic: 'orders' },
     }),
   })
   @ApiResponse({ status: 200, schema: s.page(failureGroupSchema) })
@@ -101,28 +105,28 @@ export class DeliveriesController {
     return { ...reply, data: reply.data.map((group) => withVisibleDebugInfo(principal, group)) };
   }
 
-  @Post('retry-now')
-  @HttpCode(202)
+  @Post('retry')
+  @ExactNumbers()
+  @HttpCode(200)
   @RequireScope('manage')
   @Explain({
-    summary: 'Retry waiting events now',
+    summary: 'Retry jobs or deliveries',
     description:
-      'Ends the wait of the events in `messageIds` or `group`, or of all. In a queue, all means all that have failed: delays stay. Dead letters need a redrive.',
-    request: { messageIds: [sample.messageId] },
+      'Tries those in `ids` now, whether they are dead, retrying or delayed. Without `ids`, it takes all in `state`, or those of a `group` or `filter`. Dead ones get all their attempts again. `dryRun` only counts dead ones, and returns a `confirmation` that retries these and no others.',
+    request: { ids: [sample.messageId] },
     response: sample.operation('retry'),
+    variants: { 200: { total: 1, ...sample.confirmable } },
   })
-  @ApiBody({ type: RetryNowBody, required: false })
+  @ApiResponse({ status: 200, schema: deadLetterCountSchema, description: 'With `dryRun`.' })
   @ApiResponse({ status: 202, schema: operationSchema, headers: acceptedHeaders })
-  async retryNow(
+  async retry(
     @CurrentPrincipal() principal: Principal,
     @Param('id') id: string,
-    @Body() body: RetryNowBody,
+    @Body() body: RetryChoiceBody,
     @Res({ passthrough: true }) reply: FastifyReply,
-  ): Promise<OperationState> {
-    const { messageIds = null, group } = body;
-    if (messageIds && group) throw new ChoiceInvalid('`messageIds` or `group`');
-    const operation = await this.askDelivery.start(principal, id, 'retry', { messageIds, group });
-    return accepted(reply, operation);
+  ): Promise<OperationState | DeadLetterCountView> {
+    const retry = await this.retryFailures.execute(principal, id, body);
+    return 'id' in retry ? accepted(reply.code(202), retry) : retry;
   }
 
   @Post('resend')

@@ -25,11 +25,12 @@ import { startSchema } from '#kafka/contracts/event-shapes.js';
 import * as sample from '#kafka/contracts/samples.js';
 import { MAX_NAME } from '#kafka/contracts/subscription-shapes.js';
 import type { FilterExpression } from '#kafka/contracts/subscriptions.contracts.js';
+import { retryStates } from '../domain/retry-choice.js';
 
 /** The maximum number of dead letters or events in one request. */
 const MAX_NAMED = 1_000;
 
-const MAX_ID = 128;
+const MAX_ID = 1_024;
 
 /** Kafka uses 32 bits for partition numbers. */
 const MAX_PARTITION = 2_147_483_647;
@@ -45,37 +46,53 @@ class TwoStepBody extends bodyOf({
   dryRun: s.optional(
     s.nullable(s.boolean('Change nothing. Return what would happen, and a `confirmation`.')),
   ),
-  // Null is rejected: a script that has lost its confirmation must not redrive all dead letters.
+  // Null is rejected: a script that has lost its confirmation must not act on all dead letters.
   confirmation: s.optional(s.string('Carries out a dry run. Send it without other fields.')),
 }) {}
 
-class LettersBody extends TwoStepBody {
-  @ChosenIds('Only these ids.')
+/** Body of POST …/dead-letters/delete. */
+export class DeleteLettersBody extends TwoStepBody {
+  @ChosenIds('Only those with these message ids.')
   readonly ids?: string[];
 
   @OptionalField(groupIdSchema)
   readonly group?: string;
-}
 
-/** Body of POST …/dead-letters/delete. */
-export class DeleteLettersBody extends LettersBody {
   @OptionalField(s.boolean('Deletes all dead letters.'))
   readonly all?: boolean;
 }
 
-/** Body of POST …/dead-letters/redrive. An empty one selects all. */
-export class RedriveBody extends LettersBody {
-  @OptionalField(s.anyObject('Redrive only dead letters whose events pass this filter expression.'))
-  readonly filter?: FilterExpression;
-}
+/** Body of POST …/retry. It needs `ids`, `state` or `confirmation`. */
+export class RetryChoiceBody extends TwoStepBody {
+  @ChosenIds("Message ids, or the publisher's own ids.")
+  readonly ids?: string[];
 
-/** Body of POST …/retry-now. An empty one selects all. */
-export class RetryNowBody {
-  @ChosenIds('Retry only events with these message ids.')
-  readonly messageIds?: string[];
+  @OptionalField(
+    s.string({
+      maxLength: MAX_ID,
+      description: 'The source of own ids. Default: `/topics/{topic}`.',
+    }),
+  )
+  readonly source?: string;
+
+  @OptionalField(
+    s.string({
+      maxLength: MAX_ID,
+      description: "The tenant of own ids. Default: the subscription's.",
+    }),
+  )
+  readonly tenant?: string;
+
+  @OptionalField(
+    s.choice(retryStates, 'Required without `ids`. `filter` and `dryRun` need `dead`.'),
+  )
+  readonly state?: (typeof retryStates)[number];
 
   @OptionalField(groupIdSchema)
   readonly group?: string;
+
+  @OptionalField(s.anyObject('Only dead letters whose events pass this filter expression.'))
+  readonly filter?: FilterExpression;
 }
 
 const topicSchema = s.string({
@@ -169,12 +186,12 @@ const confirmableFields = {
   expiresAt: s.time('When the confirmation expires.'),
 };
 
-/** The dry run of a redrive or a deletion. */
-export const redriveCountSchema = s.named('RedriveCountView', {
+/** The dry run of a retry or a deletion. */
+export const deadLetterCountSchema = s.named('DeadLetterCountView', {
   ...confirmableFields,
   total: s.integer('Number of the selected dead letters.'),
 });
-export type RedriveCountView = s.Infer<typeof redriveCountSchema>;
+export type DeadLetterCountView = s.Infer<typeof deadLetterCountSchema>;
 
 /** The dry run of a seek. */
 export const seekPreviewSchema = s.named('SeekPreviewView', {

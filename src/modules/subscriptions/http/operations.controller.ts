@@ -11,7 +11,7 @@ import { AskDelivery } from '../use-cases/ask-delivery.js';
 
 /** Operations, which continue after their request was answered with 202. */
 @ApiTags('operations')
-@PathExamples({ id: sample.operation('redrive').id })
+@PathExamples({ id: sample.operation('retry').id })
 @Controller('operations')
 export class OperationsController {
   constructor(private readonly askDelivery: AskDelivery) {}
@@ -22,9 +22,9 @@ export class OperationsController {
   @Explain({
     summary: "Read an operation's progress",
     description:
-      'Shows a redrive, resend, retry, seek, purge or flush. The `Location` of their 202 responses leads here.',
+      'Shows a resend, retry, seek, purge or flush. The `Location` of their 202 responses leads here.',
     response: {
-      ...sample.operation('redrive'),
+      ...sample.operation('retry'),
       status: 'done',
       delivered: 1,
       finishedAt: sample.later,

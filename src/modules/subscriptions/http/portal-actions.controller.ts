@@ -19,7 +19,7 @@ import { ManageSecrets } from '../use-cases/manage-secrets.js';
 import { SendAgain } from '../use-cases/send-again.js';
 import {
   endpointExample,
-  RecoverBody,
+  RetrySinceBody,
   RotateEndpointSecretBody,
   sendingSchema,
   sinceOf,
@@ -131,21 +131,21 @@ export class PortalActionsController {
     return { events: await this.sendAgain.one(principal, id, this.ids.eventOf(id, deliveryId)) };
   }
 
-  @Post('recover')
+  @Post('retry')
   @HttpCode(202)
   @PortalRoute({ writes: 10 })
   @Explain({
-    summary: 'Recover failed deliveries',
+    summary: 'Retry failed deliveries',
     description:
       'Sends the events again that were given up since a time, and retries all that wait. It counts both.',
     request: { since: sample.at },
     response: { events: 12, isExact: true },
   })
   @ApiResponse({ status: 202, schema: undeliveredSchema })
-  recover(
+  retry(
     @CurrentPrincipal() principal: Principal,
     @Param('id') id: string,
-    @Body() body: RecoverBody,
+    @Body() body: RetrySinceBody,
   ): Promise<Undelivered> {
     return this.sendAgain.failedSince(principal, id, sinceOf(body));
   }

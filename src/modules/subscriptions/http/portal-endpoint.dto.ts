@@ -54,11 +54,11 @@ export class RotateEndpointSecretBody extends bodyOf({
   previousExpiresInSeconds: s.optional(overlapSchema),
 }) {}
 
-/** Body of POST …/recover. */
-export class RecoverBody extends bodyOf({ since: s.time() }) {}
+/** Body of POST …/retry. */
+export class RetrySinceBody extends bodyOf({ since: s.time() }) {}
 
 /** @throws RequestInvalid */
-export function sinceOf({ since }: RecoverBody): Date {
+export function sinceOf({ since }: RetrySinceBody): Date {
   const time = parseTimestamp(since);
   // Earlier times mean the same, and Postgres rejects some of them.
   if (time !== undefined) return new Date(Math.max(time, 0));

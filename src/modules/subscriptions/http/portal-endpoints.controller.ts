@@ -167,7 +167,7 @@ export class PortalEndpointsController {
     @CurrentPrincipal() principal: Principal,
     @Param('id') id: string,
   ): Promise<EndpointView> {
-    return this.show(principal, await this.changeStatus.activate(principal, id));
+    return this.show(principal, await this.changeStatus.resume(principal, id));
   }
 
   private show(principal: Principal, subscription: Subscription): EndpointView {

@@ -72,7 +72,7 @@ export class SubscriptionActionsController {
   @HttpCode(200)
   @RequireScope('manage')
   @Explain({
-    summary: 'Resume a paused subscription',
+    summary: 'Resume a paused or disabled subscription',
     description: 'Delivery continues where it stopped.',
     response: subscriptionExample,
   })
@@ -82,23 +82,6 @@ export class SubscriptionActionsController {
     @Param('id') id: string,
   ): Promise<SubscriptionView> {
     return this.views.show(await this.changeStatus.resume(principal, id));
-  }
-
-  @Post('enable')
-  @HttpCode(200)
-  @RequireScope('manage')
-  @Explain({
-    summary: 'Enable a disabled subscription',
-    description:
-      'Resumes a subscription that Millrace disabled, for example after a 410 of its endpoint.',
-    response: subscriptionExample,
-  })
-  @ApiResponse({ status: 200, schema: subscriptionSchema })
-  async enable(
-    @CurrentPrincipal() principal: Principal,
-    @Param('id') id: string,
-  ): Promise<SubscriptionView> {
-    return this.views.show(await this.changeStatus.enable(principal, id));
   }
 
   @Post('seek')

@@ -10,10 +10,17 @@ const VALID_MS = 15 * 60_000;
 
 /** The decisions of a dry run. They include the operation's id, so it starts only once. */
 interface Plans {
-  readonly redrive: { readonly operationId: string };
+  readonly retry: { readonly operationId: string };
   readonly deletion: Pick<DeletionRequest, 'operationId' | 'letters'>;
   readonly seek: SeekPositions &
     Pick<SeekRequest, 'operationId' | 'topic' | 'topicId' | 'leaderEpochs'>;
+}
+
+/** The fields of a request that a caller can preview, and confirm later. */
+export interface TwoSteps {
+  readonly dryRun?: boolean | null;
+  /** Carries out what a dry run has shown. */
+  readonly confirmation?: string;
 }
 
 /** The part of a dry run's response that lets the caller carry it out. */

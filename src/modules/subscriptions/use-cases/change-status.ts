@@ -34,21 +34,14 @@ export class ChangeStatus {
     return this.apply(principal, id, pause, subscriptionPaused);
   }
 
-  /** Resumes delivery where it paused. @throws SubscriptionNotFound, TransitionRefused */
+  /** Resumes delivery where it stopped. @throws SubscriptionNotFound, TransitionRefused */
   resume(principal: Principal, id: string): Promise<Subscription> {
     return this.apply(principal, id, resume, subscriptionResumed);
   }
 
-  /** Makes a disabled subscription active again. @throws SubscriptionNotFound, TransitionRefused */
+  /** Only for the Kafka command `enable`. @throws SubscriptionNotFound, TransitionRefused */
   enable(principal: Principal, id: string): Promise<Subscription> {
     return this.apply(principal, id, enable, subscriptionResumed);
-  }
-
-  /** Resumes or enables, whichever applies. @throws SubscriptionNotFound, TransitionRefused */
-  activate(principal: Principal, id: string): Promise<Subscription> {
-    const rule = (present: Subscription, at: Date) =>
-      (present.status === 'disabled' ? enable : resume)(present, at);
-    return this.apply(principal, id, rule, subscriptionResumed);
   }
 
   /**

@@ -2,6 +2,7 @@ import type { DataSource, EntityManager } from 'typeorm';
 
 import { columnsOf } from '#common/database/columns-of.js';
 import type { InTransaction } from '#common/database/in-transaction.js';
+import { isMessageId } from '#common/events/message-id.js';
 import type { RecordPosition } from '#kafka/client/read-record.js';
 import type {
   AttemptFault,
@@ -22,6 +23,7 @@ import { RECORD_COLUMNS, recordOf, type RecordColumns } from './kept-records.js'
 import { PASSED, WITH_POSITIONS } from './lane-positions.js';
 import { SETTLED } from './pending-records.js';
 import { writeResults } from './results.js';
+import { MESSAGE_ID } from './waiting.store.js';
 
 /** Whether a text from outside can be the id of a row. */
 export const isRowId = (text: string): boolean => /^[1-9]\d{0,17}$/.test(text);
@@ -48,8 +50,8 @@ export interface DeadLetterPosition {
 export const FIRST_DEAD: DeadLetterPosition = { deadAt: new Date(0), id: '0' };
 
 /**
- * The dead letters of subscriptions. Ids are decimal. An event gets its id at its first failure, so
- * lists are sorted by `dead_at`.
+ * The dead letters of subscriptions. Their ids here are those of rows, which callers never see. An
+ * event gets its row at its first failure, so lists are sorted by `dead_at`.
  */
 export class DeadLetterStore {
   constructor(private readonly dataSource: DataSource) {}
@@ -113,6 +115,17 @@ export class DeadLetterStore {
     return new Map(
       rows.map(({ ordinal, isDead }) => [names[Number(ordinal) - 1]!, isDead ? 'dead' : 'ended']),
     );
+  }
+
+  /** The rows of the dead letters with these message ids. Of duplicates, the newest event counts. */
+  async rowIds(subscriptionUid: string, messageIds: readonly string[]): Promise<readonly string[]> {
+    const rows = await this.dataSource.query<{ id: string }[]>(
+      `SELECT DISTINCT ON (${MESSAGE_ID}) id FROM pending_records
+       WHERE subscription_uid = $1 AND state = 'dead' AND ${MESSAGE_ID} = ANY ($2)
+       ORDER BY ${MESSAGE_ID}, record_timestamp DESC NULLS LAST, "offset" DESC`,
+      [subscriptionUid, messageIds.filter(isMessageId)],
+    );
+    return rows.map(({ id }) => id);
   }
 
   /** One of a subscription's dead letters. */

@@ -18,6 +18,7 @@ import { CreateFailureRates1798588800071 } from './migrations/1798588800071-crea
 import { StoreFailureCauses1798588800095 } from './migrations/1798588800095-store-failure-causes.js';
 import { ReportConditions1798588800099 } from './migrations/1798588800099-report-conditions.js';
 import { MarkSlowRequests1798588800110 } from './migrations/1798588800110-mark-slow-requests.js';
+import { IndexDeadLettersByMessage1798588800120 } from './migrations/1798588800120-index-dead-letters-by-message.js';
 
 /** The migrations of the engine's tables. */
 export const deliveryMigrations = [
@@ -39,4 +40,5 @@ export const deliveryMigrations = [
   StoreFailureCauses1798588800095,
   ReportConditions1798588800099,
   MarkSlowRequests1798588800110,
+  IndexDeadLettersByMessage1798588800120,
 ];

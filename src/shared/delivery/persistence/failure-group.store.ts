@@ -17,7 +17,7 @@ const LIST = `
   SELECT g.*, e.cause::json, e.summary,
     CASE WHEN e.cause IS NULL THEN failure_cause(e.summary, e.error) END AS former,
     json_build_object('topic', e.topic, 'partition', e.partition, 'offset', e."offset",
-      'error', e.error, 'deadLetterId', CASE WHEN e.state = 'dead' THEN e.id::text END) AS example
+      'error', e.error) AS example
   FROM (
     SELECT failure_group AS id, count(*)::int AS size, count(dead_at)::int AS "deadLetters",
       min(first_failed_at) AS first, max(last_failed_at) AS last

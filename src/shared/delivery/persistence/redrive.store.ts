@@ -237,6 +237,21 @@ const reviveDead: ApplyPart = async (manager, part) => {
   return revived;
 };
 
+/** Redrives some letters within the transaction that starts an operation. @returns how many */
+export async function reviveChosen(
+  manager: EntityManager,
+  { id, subscriptionUid }: NewOperation,
+  rowIds: readonly string[],
+): Promise<number> {
+  if (rowIds.length === 0) return 0;
+  const [{ ids, versions }] = await manager.query<[{ ids: string; versions: string }]>(
+    `SELECT array_agg(id)::text AS ids, array_agg(dead_at)::text AS versions
+     FROM pending_records WHERE id = ANY ($1::bigint[])`,
+    [rowIds],
+  );
+  return reviveDead(manager, [subscriptionUid, id, ids, versions]);
+}
+
 /**
  * The rows get no due time, so that their owner takes them before it reads their events.
  * @returns how many events were not already going to be sent

@@ -28,6 +28,7 @@ import {
   type PartOutcome,
 } from './operation-parts.js';
 import { firstOfKey } from './pending-records.js';
+import { reviveChosen } from './redrive.store.js';
 import { mayHaveRows } from '#common/database/row-probe.js';
 import { keepSubscriptions } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
 
@@ -178,6 +179,7 @@ export class RequestedRetryStore {
    * @param rowIds the chosen events; those that they wait for are added; null: all
    * @param onlyFailed whether an event that has never failed needs to be chosen: it has a delay
    * @param group only the retries of this failure group
+   * @param deadRowIds dead letters that the same operation redrives
    * @returns undefined if the subscription was deleted
    */
   async ask(
@@ -186,6 +188,7 @@ export class RequestedRetryStore {
     rowIds: readonly number[] | null,
     onlyFailed = false,
     group?: string,
+    deadRowIds: readonly string[] = [],
   ): Promise<OperationState | undefined> {
     const named = rowIds ?? (await this.listDelayed(operation, onlyFailed, group));
     const state = await runOnce(this.dataSource, operation, async (manager) => {
@@ -195,9 +198,11 @@ export class RequestedRetryStore {
       const { subscriptionUid, id } = operation;
       const parameters = [subscriptionUid, id, rowIds, onlyFailed, new Date(), group, named];
       const asked = await manager.query<unknown[]>(ASK_FOR_EVENTS, parameters);
-      return asked.length + (await startParts(manager, operation, askForPart));
+      const revived = await reviveChosen(manager, operation, deadRowIds);
+      return asked.length + revived + (await startParts(manager, operation, askForPart));
     });
-    return state?.total === 0 ? ((await this.running(operation)) ?? state) : state;
+    const joinsEarlier = state?.total === 0 && rowIds?.length !== 0;
+    return joinsEarlier ? ((await this.running(operation)) ?? state) : state;
   }
 
   /** Continues a request for many retries. */

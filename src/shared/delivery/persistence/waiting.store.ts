@@ -55,7 +55,7 @@ const PAUSE = `${postponed('waits_since')} AS waits_since, ${postponed('not_befo
 const UNBLOCKED = `pending_records WHERE subscription_uid = $1 AND state = 'delayed' AND NOT blocked`;
 
 /** It has an index. The operators of `json` would reject a summary that contains a NUL character. */
-const MESSAGE_ID = `split_part(split_part(summary::text, '"messageId":"', 2), '"', 1) COLLATE "C"`;
+export const MESSAGE_ID = `split_part(split_part(summary::text, '"messageId":"', 2), '"', 1) COLLATE "C"`;
 
 /** The events of subscriptions that wait for delivery. */
 export class WaitingStore {

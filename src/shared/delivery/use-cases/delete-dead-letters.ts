@@ -16,6 +16,7 @@ import { requestedOperation } from '#shared/subscriptions/persistence/operations
 import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
 import { SubscriptionNotFound } from '#shared/subscriptions/subscription.errors.js';
 import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
+import { DeadLetterStore } from '../persistence/dead-letter.store.js';
 import { DeletionStore } from '../persistence/deletion.store.js';
 
 const LOOK_EVERY_MS = 15_000;
@@ -30,6 +31,7 @@ export class DeleteDeadLetters {
 
   constructor(
     private readonly store: DeletionStore,
+    private readonly deadLetters: DeadLetterStore,
     private readonly directory: SubscriptionDirectory,
     private readonly unitOfWork: UnitOfWork,
     tasks: TaskRunner,
@@ -55,7 +57,8 @@ export class DeleteDeadLetters {
 
   /** Counts letters for `start`. @throws SubscriptionNotFound, TransportUnavailable, DatabaseUnavailable */
   async count(uid: string, choice: LetterChoice): Promise<CountedDeletion> {
-    return this.store.count(uid, topicsOf(await this.directory.require(uid)), choice);
+    const ids = choice.ids && (await this.deadLetters.rowIds(uid, choice.ids));
+    return this.store.count(uid, topicsOf(await this.directory.require(uid)), { ...choice, ids });
   }
 
   /** Deletes the counted letters that have stayed dead. @throws SubscriptionNotFound, DatabaseUnavailable */

@@ -54,6 +54,7 @@ function setUp() {
     {} as never,
     {} as never,
     {} as never,
+    {} as never,
     new TaskRunner(),
   );
   const execute = (offsets: readonly number[]) =>

@@ -36,6 +36,7 @@ import { DeliveryProcess } from '../delivery-process.js';
 import { ChosenEventsTooLarge } from '../delivery.errors.js';
 import { asDelivered } from '../engine/decoding.js';
 import { ReadEvent } from '../engine/read-event.js';
+import { DeadLetterStore } from '../persistence/dead-letter.store.js';
 import {
   RedriveStore,
   type DeadLetterSelection,
@@ -71,6 +72,7 @@ export class DeliverAgain {
     @Inject(DELIVERY_OPTIONS) private readonly options: DeliveryModuleOptions,
     private readonly waiting: WaitingStore,
     private readonly retries: RequestedRetryStore,
+    private readonly deadLetters: DeadLetterStore,
     tasks: TaskRunner,
   ) {
     let pauseMs = PAUSES_MS.none;
@@ -90,7 +92,7 @@ export class DeliverAgain {
    *   a filter RegistryUnavailable
    */
   async redrive(request: RedriveRequest): Promise<OperationState> {
-    const selection = this.selectionOf(request);
+    const selection = await this.selectionOf(request);
     const operation = await this.operationOf(request);
     const state = await this.redrives.redrive(operation, selection, request.deadSince);
     this.steps.wakeSoon();
@@ -99,7 +101,7 @@ export class DeliverAgain {
 
   /** Counts the dead letters for a later `confirm`. @throws the errors of `redrive` */
   async count(request: RedriveRequest): Promise<RedriveCount> {
-    const selection = this.selectionOf(request);
+    const selection = await this.selectionOf(request);
     return { total: await this.redrives.count(await this.operationOf(request), selection) };
   }
 
@@ -125,17 +127,33 @@ export class DeliverAgain {
   }
 
   /**
-   * Retries waiting events now. A delay ends only for a chosen message.
+   * Retries waiting events now, and with `withDead` also dead letters. A delay ends only for a
+   * chosen message.
    * @throws SubscriptionNotFound, LogUnavailable, DatabaseUnavailable
    */
   async retry(request: RetryRequest): Promise<OperationState> {
-    const { subscriptionUid, messageIds, group } = request;
+    const { subscriptionUid, messageIds, group, withDead } = request;
     const topics = topicViews(await this.directory.require(subscriptionUid)).map(
       ({ topic }) => topic,
     );
     const rowIds = messageIds && (await this.waiting.rowIds(subscriptionUid, new Set(messageIds)));
-    const operation = requestedOperation('retry', request, this.unitOfWork);
-    const state = await this.retries.ask(operation, topics, rowIds, this.options.hasDelays, group);
+    // Second, so that an event that dies meanwhile is in one of the two lists.
+    const dead =
+      withDead && messageIds ? await this.deadLetters.rowIds(subscriptionUid, messageIds) : [];
+    // A redrive can last for days, so later retries must not join it.
+    const operation = requestedOperation(
+      dead.length > 0 ? 'redrive' : 'retry',
+      request,
+      this.unitOfWork,
+    );
+    const state = await this.retries.ask(
+      operation,
+      topics,
+      rowIds,
+      this.options.hasDelays,
+      group,
+      dead,
+    );
     this.steps.wakeSoon();
     return this.delivery.carryOut(subscriptionUid, state);
   }
@@ -146,14 +164,15 @@ export class DeliverAgain {
   }
 
   /** The filter sees what the subscription's own filter sees. */
-  private selectionOf({
+  private async selectionOf({
     subscriptionUid,
     ids,
     filter,
     group,
-  }: RedriveRequest): DeadLetterSelection {
+  }: RedriveRequest): Promise<DeadLetterSelection> {
     if (group !== undefined) return { group };
-    if (ids !== null || filter === null) return ids;
+    if (ids !== null) return this.deadLetters.rowIds(subscriptionUid, ids);
+    if (filter === null) return null;
     const passes = compileFilter(filter);
     let found: Promise<SubscriptionState> | undefined;
     return async (record, position) => {

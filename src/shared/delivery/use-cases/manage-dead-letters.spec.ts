@@ -9,7 +9,10 @@ function findWith(json: string) {
     position: { topic: 'orders', topicId: 't', partition: 0, offset: 7 },
     record: { key: null, value: Buffer.from(json), headers: [], timestamp: 0 },
   };
-  const store = { find: async () => stored } as unknown as DeadLetterStore;
+  const store = {
+    rowIds: async () => ['1'],
+    find: async () => stored,
+  } as unknown as DeadLetterStore;
   const directory = { find: () => ({ topic: 'orders' }) };
   return new ManageDeadLetters(
     store,

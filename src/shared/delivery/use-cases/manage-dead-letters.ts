@@ -10,7 +10,7 @@ import type {
   DeadLetterRequest,
   DeadLetterDeletion,
 } from '#kafka/contracts/delivery-requests.js';
-import type { DeadLetterWithEvent } from '#kafka/contracts/delivery-shapes.js';
+import type { DeadLetterSummary, DeadLetterWithEvent } from '#kafka/contracts/delivery-shapes.js';
 import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
 import { shapeFor } from '#shared/subscriptions/domain/shape-for.js';
@@ -38,6 +38,9 @@ function fitsReply(value: object): boolean {
   }
 }
 
+/** Callers know a dead letter by its message id, not by its row. */
+const shown = (letter: DeadLetterSummary) => ({ ...letter, id: letter.messageId });
+
 /** Lists, shows and deletes a subscription's dead letters. */
 @Injectable()
 export class ManageDeadLetters {
@@ -56,7 +59,7 @@ export class ManageDeadLetters {
     const { data, nextCursor } = await readPage({ limit, cursor }, ORDER, (count, after) =>
       this.deadLetters.list(subscriptionUid, count, after, this.namesTopics(subscriptionUid)),
     );
-    return { deadLetters: data, next: nextCursor };
+    return { deadLetters: data.map(shown), next: nextCursor };
   }
 
   /**
@@ -65,7 +68,10 @@ export class ManageDeadLetters {
    *   DatabaseUnavailable
    */
   async find({ subscriptionUid, id }: DeadLetterRequest): Promise<DeadLetterWithEvent> {
-    const found = await this.deadLetters.find(subscriptionUid, id);
+    const found = await this.deadLetters.find(
+      subscriptionUid,
+      await this.rowId(subscriptionUid, id),
+    );
     if (found === undefined) throw new DeliveryDeadLetterNotFound(id);
     const { summary, position, record, debug } = found;
     const delivered = await this.asDelivered(subscriptionUid, ReadEvent.at(record, position));
@@ -73,7 +79,13 @@ export class ManageDeadLetters {
     const headers = showHeaders(applicationHeaders(record));
     if (!fitsReply({ event, headers })) throw new DeadLetterTooLarge(id, position);
     const topic = this.namesTopics(subscriptionUid) && { topic: position.topic };
-    return { deadLetter: { ...summary, ...topic }, event, headers, debug };
+    return { deadLetter: { ...shown(summary), ...topic }, event, headers, debug };
+  }
+
+  private async rowId(subscriptionUid: string, messageId: string): Promise<string> {
+    const [rowId] = await this.deadLetters.rowIds(subscriptionUid, [messageId]);
+    if (rowId === undefined) throw new DeliveryDeadLetterNotFound(messageId);
+    return rowId;
   }
 
   private namesTopics(subscriptionUid: string): boolean {
@@ -96,7 +108,8 @@ export class ManageDeadLetters {
    */
   async delete({ subscriptionUid, id, audit }: DeadLetterDeletion): Promise<void> {
     const onRemoved = audit && recording(this.unitOfWork, audit);
-    if (!(await this.deadLetters.remove(subscriptionUid, id, onRemoved)))
+    const rowId = await this.rowId(subscriptionUid, id);
+    if (!(await this.deadLetters.remove(subscriptionUid, rowId, onRemoved)))
       throw new DeliveryDeadLetterNotFound(id);
   }
 }

@@ -128,7 +128,7 @@ const STUCK = {
 const LIMITED = 'Events wait for the limits of their tenant or key. Its stats say whose.';
 
 const NO_ROOM =
-  'It has no room for more undelivered events. Retry its waiting events, or redrive or delete its dead letters.';
+  'It has no room for more undelivered events. Retry its waiting events, or retry or delete its dead letters.';
 
 const REPLACED =
   'Its topic was created again, or is on another Kafka. Events that waited in the former topic are lost, and their number is unknown.';

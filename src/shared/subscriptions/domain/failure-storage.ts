@@ -1,6 +1,6 @@
 const SHARE = 'share of MILLRACE_FAILURES_BYTES';
 const REMEDY =
-  'Redrive or delete dead letters, or retry waiting events. The operator can raise the setting.';
+  'Retry or delete dead letters, or retry waiting events. The operator can raise the setting.';
 
 /** The text for each level of a subscription's stored failures. None names a tenant. */
 export const storageMessages = {

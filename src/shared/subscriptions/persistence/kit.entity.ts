@@ -8,7 +8,8 @@ import type { GapReason, OperationState } from '#kafka/contracts/delivery-shapes
 export class OperationEntity {
   @PrimaryColumn('text') id!: string;
   @Column('uuid') subscriptionUid!: string;
-  @Column('text') type!: OperationState['type'];
+  /** `redrive`: a retry of dead letters. Callers see `retry`. */
+  @Column('text') type!: OperationState['type'] | 'redrive';
   @Column('int') total!: number;
   @Column('int') delivered!: number;
   @Column('int') failed!: number;

@@ -11,7 +11,7 @@ import { keepSubscriptions, OF_KNOWN_SUBSCRIPTION } from './deleted-subscription
 import { OperationEntity } from './kit.entity.js';
 
 /** An operation to start. The caller chooses its id. */
-export interface NewOperation extends Pick<OperationState, 'id' | 'subscriptionUid' | 'type'> {
+export interface NewOperation extends Pick<OperationEntity, 'id' | 'subscriptionUid' | 'type'> {
   /** Does not run for a repeated id. */
   readonly onStart?: InTransaction;
 }
@@ -52,7 +52,8 @@ export async function findOperation(
   if (row === null) return undefined;
   const finishedAt = row.finishedAt?.toISOString() ?? null;
   const status = finishedAt === null ? 'running' : 'done';
-  return { ...row, status, createdAt: row.createdAt.toISOString(), finishedAt };
+  const type = row.type === 'redrive' ? 'retry' : row.type;
+  return { ...row, type, status, createdAt: row.createdAt.toISOString(), finishedAt };
 }
 
 /**

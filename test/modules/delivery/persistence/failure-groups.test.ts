@@ -112,7 +112,7 @@ describe('a failure group', () => {
     const found = await groups();
     expect(found).toMatchObject([
       { retrying: 2, deadLetters: 1 },
-      { retrying: 2, example: { deadLetterId: null } },
+      { retrying: 2, deadLetters: 0 },
     ]);
     const retries = new RequestedRetryStore(schema.dataSource);
     expect(await retries.ask(operation('retry'), topics, null, true, found[0]!.id)).toMatchObject({
@@ -155,12 +155,14 @@ describe('a deletion of dead letters', () => {
       ...Array<Row>(total).fill(failed('a')),
     );
     const foreign = await stored(failed('a'));
-    const { id: group, example } = (await groups())[0]!;
+    const { id: group } = (await groups())[0]!;
+    const [{ id: first }] = await schema.dataSource.query<[{ id: string }]>(
+      `SELECT id FROM pending_records WHERE subscription_uid = $1 AND failure_group = $2 AND state = 'dead' LIMIT 1`,
+      [uid, group],
+    );
     const letters = await deletions.count(uid, topics, { group });
     await write(failed('a'));
-    await new RedriveStore(schema.dataSource).redrive(operation('redrive'), [
-      example.deadLetterId!,
-    ]);
+    await new RedriveStore(schema.dataSource).redrive(operation('redrive'), [first]);
     const deletion = operation('delete');
     const started = await deletions.start(deletion, letters);
     expect(started).toMatchObject({ status: 'running', total, delivered: DELETED_AT_ONCE });

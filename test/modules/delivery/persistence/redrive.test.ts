@@ -77,6 +77,7 @@ describe('an operation', () => {
     const state = await redrives.redrive(operation, null);
     expect(state).toEqual({
       ...operation,
+      type: 'retry',
       status: 'running',
       total: 2,
       delivered: 0,

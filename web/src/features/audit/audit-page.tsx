@@ -42,7 +42,7 @@ const ACTIONS: Record<Entry['action'], string> = {
   'subscription.resumed': 'Resumed a subscription',
   'subscription.sought': 'Replayed or skipped events',
   'subscription.purged': 'Purged a queue',
-  'subscription.redriven': 'Redrove dead letters',
+  'subscription.redriven': 'Retried dead letters',
   'subscription.resent': 'Resent events',
   'subscription.retried': 'Retried waiting events',
   'subscription.flushed': 'Flushed files',

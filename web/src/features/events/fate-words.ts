@@ -29,7 +29,6 @@ export const STEPS: Words<NonNullable<SubscriptionFate['next']>['step']> = {
   'earlier-event': 'Waits for an earlier event of its key',
   probe: 'Waits for a probe to succeed',
   resume: 'Waits until you resume the subscription',
-  enable: 'Waits until you enable the subscription',
   retry: 'Waits until you retry it',
 };
 

@@ -47,7 +47,7 @@ async function change(id: string, opened: Draft, draft: Draft): Promise<Endpoint
   const params = { id };
   const saved = await api('PATCH', '/v1/portal/endpoints/{id}', { params, body });
   if ('url' in body)
-    await api('POST', '/v1/portal/endpoints/{id}/recover', { params, body: ONLY_RETRIES });
+    await api('POST', '/v1/portal/endpoints/{id}/retry', { params, body: ONLY_RETRIES });
   return saved;
 }
 

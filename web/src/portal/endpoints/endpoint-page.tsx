@@ -20,7 +20,7 @@ import { api, useSession } from '../session';
 import { EndpointDialog } from './endpoint-dialog';
 import { Figures } from './figures';
 import { shortTitleOf, useEndpoints, useShowChange, type Endpoint } from './queries';
-import { RecoverDialog } from './recover-dialog';
+import { RetryDialog } from './retry-dialog';
 import { SecretPanel } from './secret-panel';
 import { eventsOf, isStopped, StatusChip } from './status';
 import { TestDialog } from './test-dialog';
@@ -115,9 +115,9 @@ function Found({ endpoint }: { endpoint: Endpoint }) {
         label="More actions"
         items={[
           {
-            label: 'Recover failed events',
+            label: 'Retry failed events',
             icon: 'replay',
-            dialog: (close) => <RecoverDialog endpoint={endpoint} onClose={close} />,
+            dialog: (close) => <RetryDialog endpoint={endpoint} onClose={close} />,
           },
           !isStopped(endpoint) && {
             label: 'Pause',

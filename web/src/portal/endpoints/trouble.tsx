@@ -54,7 +54,7 @@ function useRepair({ id, status }: Endpoint, onDone: () => Promise<unknown>) {
       const sending =
         status === 'paused'
           ? null
-          : await api('POST', '/v1/portal/endpoints/{id}/recover', {
+          : await api('POST', '/v1/portal/endpoints/{id}/retry', {
               params,
               body: { since: EVER },
             });

@@ -25,7 +25,6 @@ export const nextSteps = [
   'earlier-event',
   'probe',
   'resume',
-  'enable',
   'retry',
 ] as const;
 type NextStep = (typeof nextSteps)[number];
@@ -88,7 +87,7 @@ function nextOf(
   // A lease or a request goes on during a pause.
   if (state === 'leased')
     return { step: kind === 'queue' ? 'lease-end' : 'response', at: until ?? null };
-  if (status !== 'active') return { step: status === 'paused' ? 'resume' : 'enable', at: null };
+  if (status !== 'active') return { step: 'resume', at: null };
   if (state === 'parked') return { step: 'earlier-event', at: null };
   if (heldBy === 'breaker') return { step: 'probe', at: null };
   return { step: usualSteps[kind], at: until ?? null };

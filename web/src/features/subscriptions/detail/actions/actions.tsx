@@ -39,14 +39,17 @@ const DELETE: Action = {
 };
 
 /** The actions that the subscription's kind and status, and the key, allow. The first is the main one. */
-function useActions(change: (verb: 'pause' | 'resume' | 'enable') => void): Action[] {
+function useActions(change: (verb: 'pause' | 'resume') => void): Action[] {
   const { id, kind, status } = useSubscription();
   const { can } = useSession();
   const navigate = useNavigate();
   const edit = () => void navigate({ to: '/subscriptions/$id/edit', params: { id } });
   const actions: (Action | false)[] = [
-    status === 'paused' && { label: 'Resume', icon: 'play', onAction: () => change('resume') },
-    status === 'disabled' && { label: 'Enable', icon: 'play', onAction: () => change('enable') },
+    (status === 'paused' || status === 'disabled') && {
+      label: 'Resume',
+      icon: 'play',
+      onAction: () => change('resume'),
+    },
     kind === 'webhook' && TEST,
     kind === 'batch' && status === 'active' && FLUSH,
     REPLAY,
@@ -63,7 +66,7 @@ export function Actions() {
   const { id, status } = useSubscription();
   const client = useQueryClient();
   const change = useMutation({
-    mutationFn: (verb: 'pause' | 'resume' | 'enable') =>
+    mutationFn: (verb: 'pause' | 'resume') =>
       api('POST', `/v1/subscriptions/{id}/${verb}`, { params: { id } }),
     onSettled: () => client.invalidateQueries(subscriptionQuery(id)),
   });

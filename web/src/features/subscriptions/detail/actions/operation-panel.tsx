@@ -11,7 +11,6 @@ type Operation = Schemas['OperationView'];
 const FIRST_POLL_MS = 200;
 const EVENTS = { unit: 'event', done: 'delivered' };
 const WORDS: Record<Operation['type'], typeof EVENTS> = {
-  redrive: EVENTS,
   resend: EVENTS,
   retry: EVENTS,
   delete: { unit: 'dead letter', done: 'deleted' },
@@ -58,7 +57,7 @@ function Outcome({ operation }: { operation: Operation }) {
   );
 }
 
-/** The progress of a redrive, retry, deletion, seek, purge or flush. */
+/** The progress of a retry, deletion, seek, purge or flush. */
 export function OperationPanel({ id }: { id: string }) {
   const { uid } = useSubscription();
   const refresh = useRefresh();
@@ -69,7 +68,7 @@ export function OperationPanel({ id }: { id: string }) {
       if (operation.status === 'done') refresh();
       return operation;
     },
-    // Most operations end within a second, but a redrive can take days.
+    // Most operations end within a second, but a retry can take days.
     refetchInterval: ({ state }) =>
       state.data?.status === 'running' &&
       Math.min(REFRESH_MS, FIRST_POLL_MS * state.dataUpdateCount),

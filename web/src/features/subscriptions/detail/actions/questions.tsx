@@ -70,7 +70,7 @@ export function PurgeDialog({ onClose }: Closable) {
         </p>
       )}
       <p>
-        A purge drops all messages: also leased, delayed and redriven ones, and those that arrive
+        A purge drops all messages: also leased, delayed and retried ones, and those that arrive
         until you confirm. Dead letters stay. To skip a fixed range, use Replay.
       </p>
     </Confirm>

@@ -1,5 +1,5 @@
 import { useMutation } from '@tanstack/react-query';
-import { MillraceError } from '../../../../api/client';
+import { api, MillraceError, type Schemas } from '../../../../api/client';
 import { useParam, useSetParams } from '../../../../hooks/use-param';
 
 /** Starts an operation, and puts its id into the URL, so that the page shows its progress. */
@@ -22,3 +22,10 @@ export function useOperation<Input = void>(
 /** Whether a confirmation failed because its dry run no longer applies. */
 export const isOutdated = (error: unknown): boolean =>
   error instanceof MillraceError && error.code === 'SUBSCRIPTIONS.CONFIRMATION_OUTDATED';
+
+/** Ends the pauses of the chosen retries, or of all. Without `dryRun`, the response is an operation. */
+export const retryNow = (id: string, choice: { ids?: string[]; group?: string }) =>
+  api('POST', '/v1/subscriptions/{id}/retry', {
+    params: { id },
+    body: { state: 'retrying', ...choice },
+  }) as Promise<Schemas['OperationView']>;

@@ -19,7 +19,7 @@ export function DeleteLettersDialog({
     api('POST', '/v1/subscriptions/{id}/dead-letters/delete', { params: { id }, body });
   const { data: counted, ...count } = useQuery({
     queryKey: ['deletion-count', useId()],
-    queryFn: () => post({ ...choice, dryRun: true }) as Promise<Schemas['RedriveCountView']>,
+    queryFn: () => post({ ...choice, dryRun: true }) as Promise<Schemas['DeadLetterCountView']>,
     staleTime: Infinity,
     gcTime: 0,
   });
@@ -41,7 +41,7 @@ export function DeleteLettersDialog({
     >
       {count.isFetching && <Loading what="the count" />}
       {cause && <p className="failure-message">{cause}</p>}
-      <p>You cannot redrive a deleted dead letter. The topic does not change.</p>
+      <p>You cannot retry a deleted dead letter. The topic does not change.</p>
     </Confirm>
   );
 }

@@ -19,7 +19,7 @@ import { OpenEventButton } from '../../../events/event-panel';
 import { FaultView } from '../fault';
 import { useSubscription } from '../use-subscription';
 import { DeleteLettersDialog } from './delete-letters-dialog';
-import { RedriveDialog } from './redrive-dialog';
+import { RetryDialog } from './retry-dialog';
 
 type Letter = Schemas['DeadLetterWithEventView'];
 
@@ -62,9 +62,9 @@ function LetterActions({ letter }: { letter: Letter }) {
       <DialogButton
         small
         variant="primary"
-        dialog={(close) => <RedriveDialog ids={ids} onClose={close} />}
+        dialog={(close) => <RetryDialog ids={ids} onClose={close} />}
       >
-        Redrive
+        Retry
       </DialogButton>
       <Menu
         label="Actions of the dead letter"
@@ -77,12 +77,12 @@ function LetterActions({ letter }: { letter: Letter }) {
 /** One dead letter with its event and its error. */
 export function LetterPanel(props: Closable & { id: string }) {
   const { id, uid } = useSubscription();
-  const { id: deadLetterId, onClose } = props;
+  const { id: messageId, onClose } = props;
   const query = useQuery({
-    queryKey: ['dead-letter', uid, deadLetterId],
+    queryKey: ['dead-letter', uid, messageId],
     queryFn: ({ signal }) =>
-      api('GET', '/v1/subscriptions/{id}/dead-letters/{deadLetterId}', {
-        params: { id, deadLetterId },
+      api('GET', '/v1/subscriptions/{id}/dead-letters/{messageId}', {
+        params: { id, messageId },
         signal,
       }),
     gcTime: 0,
@@ -97,7 +97,7 @@ export function LetterPanel(props: Closable & { id: string }) {
       onClose={onClose}
     >
       {hasStatus(query.error, 404) ? (
-        <Empty title="There is no such dead letter.">It may have been redriven or deleted.</Empty>
+        <Empty title="There is no such dead letter.">It may have been retried or deleted.</Empty>
       ) : (
         <Loaded query={query} what="the dead letter">
           {(found) => <Contents letter={found} />}

@@ -14,12 +14,12 @@ import { FaultCell } from '../fault';
 import { List, useList } from '../lists/list';
 import { DeleteLettersDialog } from './delete-letters-dialog';
 import { LetterPanel } from './letter-panel';
-import { RedriveDialog } from './redrive-dialog';
+import { RetryDialog } from './retry-dialog';
 
 type Letter = Schemas['DeadLetterSummaryView'];
 
 /** An event keeps its id when it is dead-lettered again, but must not stay selected. */
-const keyOf = ({ id, deadAt }: Letter) => `${id} ${deadAt}`;
+const keyOf = ({ id, partition, offset, deadAt }: Letter) => [id, partition, offset, deadAt].join();
 
 const facts: Column<Letter>[] = [
   {
@@ -35,7 +35,7 @@ const facts: Column<Letter>[] = [
   { header: 'Attempts', numeric: true, secondary: true, cell: ({ attempts }) => attempts },
 ];
 
-/** The subscription's dead letters, to redrive or delete. */
+/** The subscription's dead letters, to retry or delete. */
 export function LettersTab() {
   const [opened, closePanel] = usePanel('letter');
   const list = useList(
@@ -72,11 +72,11 @@ export function LettersTab() {
   ];
   const actions = list.rows.length > 0 && (
     <>
-      <DialogButton small dialog={(close) => <RedriveDialog byFilter onClose={close} />}>
-        Redrive by filter
+      <DialogButton small dialog={(close) => <RetryDialog byFilter onClose={close} />}>
+        Retry by filter
       </DialogButton>
-      <DialogButton small dialog={(close) => <RedriveDialog onClose={close} />}>
-        Redrive all
+      <DialogButton small dialog={(close) => <RetryDialog onClose={close} />}>
+        Retry all
       </DialogButton>
       <DialogButton small dialog={(close) => <DeleteLettersDialog all onClose={close} />}>
         Delete all
@@ -100,9 +100,9 @@ export function LettersTab() {
             <DialogButton
               small
               disabled={ids.length === 0}
-              dialog={(close) => <RedriveDialog ids={ids} onClose={close} />}
+              dialog={(close) => <RetryDialog ids={ids} onClose={close} />}
             >
-              Redrive selected
+              Retry selected
             </DialogButton>
             <DialogButton
               small

@@ -24,7 +24,7 @@ import {
 } from '../../../events/event-name';
 import { EventPanel } from '../../../events/event-panel';
 import { isNone, waitingText } from '../../undelivered';
-import { useOperation } from '../actions/use-operation';
+import { retryNow, useOperation } from '../actions/use-operation';
 import { FaultCell, FaultView } from '../fault';
 import { useStats, useSubscription } from '../use-subscription';
 import { List, useList } from './list';
@@ -96,9 +96,7 @@ function WaitingEvents() {
       }),
     keyOf,
   );
-  const retry = useOperation((messageIds?: string[]) =>
-    api('POST', '/v1/subscriptions/{id}/retry-now', { params: { id }, body: { messageIds } }),
-  );
+  const retry = useOperation((messageIds?: string[]) => retryNow(id, { ids: messageIds }));
   const retryButton = (label: string, disabled: boolean, messageIds?: string[]) =>
     status === 'active' && (
       <Button small disabled={disabled} busy={retry.busy} onClick={() => retry.start(messageIds)}>

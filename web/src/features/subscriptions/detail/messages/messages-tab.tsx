@@ -18,10 +18,10 @@ import { EventPanel } from '../../../events/event-panel';
 import { useSession } from '../../../session/session';
 import { ScheduledEvents } from '../../../topics/scheduled-view';
 import { formatUndelivered } from '../../undelivered';
-import { useOperation } from '../actions/use-operation';
+import { retryNow, useOperation } from '../actions/use-operation';
 import { DeleteLettersDialog } from '../dead-letters/delete-letters-dialog';
 import { LetterPanel } from '../dead-letters/letter-panel';
-import { RedriveDialog } from '../dead-letters/redrive-dialog';
+import { RetryDialog } from '../dead-letters/retry-dialog';
 import { List, useList } from '../lists/list';
 import { useStats, useSubscription, type SubscriptionStats } from '../use-subscription';
 import { columnsFor, RunAgain, type Message } from './message-columns';
@@ -93,9 +93,7 @@ function Messages({ state }: { state: State }) {
   );
   // Running messages change too quickly to be held.
   if (state === 'running' && list.changed) list.update();
-  const retry = useOperation((messageIds?: string[]) =>
-    api('POST', '/v1/subscriptions/{id}/retry-now', { params: { id }, body: { messageIds } }),
-  );
+  const retry = useOperation((messageIds?: string[]) => retryNow(id, { ids: messageIds }));
   const runNow = (label: string, messageIds?: string[]) =>
     status === 'active' && (
       <Button small busy={retry.busy} onClick={() => retry.start(messageIds)}>
@@ -104,7 +102,7 @@ function Messages({ state }: { state: State }) {
     );
   const letterActions = (ids?: string[]) => (
     <>
-      <DialogButton small dialog={(close) => <RedriveDialog ids={ids} onClose={close} />}>
+      <DialogButton small dialog={(close) => <RetryDialog ids={ids} onClose={close} />}>
         {ids ? 'Retry' : 'Retry all'}
       </DialogButton>
       <DialogButton

@@ -14,9 +14,9 @@ import {
 import { useParam } from '../../../../hooks/use-param';
 import { formatCount } from '../../../../lib/format';
 import { placeText, withTopic } from '../../../events/event-name';
-import { useOperation } from '../actions/use-operation';
+import { retryNow, useOperation } from '../actions/use-operation';
 import { DeleteLettersDialog } from '../dead-letters/delete-letters-dialog';
-import { RedriveDialog } from '../dead-letters/redrive-dialog';
+import { RetryDialog } from '../dead-letters/retry-dialog';
 import { useSubscription } from '../use-subscription';
 
 type Group = Schemas['FailureGroupView'];
@@ -31,7 +31,8 @@ const titleOf = ({ pattern, status }: Group): string =>
 function Cause(group: Group) {
   const { type, example, debug } = group;
   const { id } = useSubscription();
-  const { deadLetterId: letter, topic } = example;
+  const { messageId, topic } = example;
+  const letter = group.deadLetters > 0 && messageId;
   return (
     <>
       <Link
@@ -50,9 +51,7 @@ function Cause(group: Group) {
 function Actions(row: Group) {
   const { id: group, type, retrying, deadLetters } = row;
   const { id, status } = useSubscription();
-  const retry = useOperation(() =>
-    api('POST', '/v1/subscriptions/{id}/retry-now', { params: { id }, body: { group } }),
-  );
+  const retry = useOperation(() => retryNow(id, { group }));
   const letters = { small: true, disabled: deadLetters === 0 };
   return (
     <div className="failure-actions">
@@ -64,11 +63,8 @@ function Actions(row: Group) {
       >
         Retry now
       </Button>
-      <DialogButton
-        {...letters}
-        dialog={(close) => <RedriveDialog group={group} onClose={close} />}
-      >
-        Redrive
+      <DialogButton {...letters} dialog={(close) => <RetryDialog group={group} onClose={close} />}>
+        Retry dead
       </DialogButton>
       <DialogButton
         {...letters}

@@ -281,7 +281,7 @@ export function findingsOf(subscription: Subscription, stats: SubscriptionStats)
         `It has ${plural(dead, 'dead letter')}.`,
         retention
           ? `Millrace deletes each after ${formatSeconds(retention)}.`
-          : 'Millrace keeps them until you redrive or delete them.',
+          : 'Millrace keeps them until you retry or delete them.',
         'dead-letters',
       ),
     );

@@ -6,11 +6,11 @@ import { HEALTH, LosesAt, lossText } from '../../health';
 import { useStats, useSubscription, type SubscriptionStats } from '../use-subscription';
 import { findingsOf, type Finding } from './findings';
 
-const FIX_AND_ENABLE = 'Fix the receiver or change the URL, then enable it.';
+const FIX_AND_RESUME = 'Fix the receiver or change the URL, then resume it.';
 const ADVICE: Record<string, string> = {
   requested: 'Resume it to continue.',
-  gone: FIX_AND_ENABLE,
-  failing: FIX_AND_ENABLE,
+  gone: FIX_AND_RESUME,
+  failing: FIX_AND_RESUME,
   'topic-deleted': 'It cannot get events again. Delete it, and create another subscription.',
 };
 

@@ -16,10 +16,10 @@ import { readJson } from '../../../../lib/json';
 import { isOutdated } from '../actions/use-operation';
 import { useRefresh, useSubscription } from '../use-subscription';
 
-type Body = Schemas['RedriveBody'];
+type Body = Schemas['RetryChoiceBody'];
 
 const post = (id: string, body: Body) =>
-  api('POST', '/v1/subscriptions/{id}/dead-letters/redrive', { params: { id }, body });
+  api('POST', '/v1/subscriptions/{id}/retry', { params: { id }, body });
 
 function Counted({ total }: { total: number }) {
   const { status } = useSubscription();
@@ -27,15 +27,14 @@ function Counted({ total }: { total: number }) {
   if (total === 0) return <Notice title="No dead letter matches." />;
   return (
     <Notice title={`Millrace counted ${plural(total, 'dead letter')}.`}>
-      It redrives only these, with all their attempts. Dead letters that appear after the count
-      stay.
+      It retries only these, with all their attempts. Dead letters that appear after the count stay.
       {status !== 'active' && ` The events wait while the subscription is ${status}.`}
     </Notice>
   );
 }
 
-/** Counts dead letters: those in `ids` or `group`, those of a filter, or all. Then it redrives the counted ones. */
-export function RedriveDialog({
+/** Counts dead letters: those in `ids` or `group`, those of a filter, or all. Then it retries the counted ones. */
+export function RetryDialog({
   ids,
   group,
   byFilter,
@@ -49,25 +48,29 @@ export function RedriveDialog({
   const [text, setText] = useState('');
   const filter = readJson(text);
   const count = useQuery({
-    queryKey: ['redrive-count', useId(), text],
+    queryKey: ['retry-count', useId(), text],
     queryFn: () =>
-      post(id, { ids, group, filter: filter.value as Body['filter'], dryRun: true }) as Promise<
-        Schemas['RedriveCountView']
-      >,
+      post(id, {
+        state: 'dead',
+        ids,
+        group,
+        filter: filter.value as Body['filter'],
+        dryRun: true,
+      }) as Promise<Schemas['DeadLetterCountView']>,
     enabled: !byFilter,
     // The number must not change unless the user asks.
     staleTime: Infinity,
     gcTime: 0,
   });
-  const redrive = useMutation({
+  const retry = useMutation({
     onSuccess: useRefresh(),
     mutationFn: (confirmation: string) =>
       post(id, { confirmation }) as Promise<Schemas['OperationView']>,
   });
   const counted =
-    count.isFetching || count.error || isOutdated(redrive.error) ? undefined : count.data;
+    count.isFetching || count.error || isOutdated(retry.error) ? undefined : count.data;
   function recount() {
-    redrive.reset();
+    retry.reset();
     void count.refetch();
   }
   function onSuccess({ id: operation }: { id: string }) {
@@ -82,20 +85,20 @@ export function RedriveDialog({
   }
   return (
     <Confirm
-      title="Redrive dead letters"
-      action={counted ? `Redrive ${plural(counted.total, 'dead letter')}` : 'Redrive'}
+      title="Retry dead letters"
+      action={counted ? `Retry ${plural(counted.total, 'dead letter')}` : 'Retry'}
       disabled={!counted?.total || status === 'broken'}
-      busy={redrive.isPending}
-      error={count.error ?? redrive.error}
-      onConfirm={() => counted && redrive.mutate(counted.confirmation, { onSuccess })}
+      busy={retry.isPending}
+      error={count.error ?? retry.error}
+      onConfirm={() => counted && retry.mutate(counted.confirmation, { onSuccess })}
       onClose={onClose}
     >
       {byFilter && <FilterEditor value={text} onChange={setText} />}
-      {(byFilter || count.error || isOutdated(redrive.error)) && (
+      {(byFilter || count.error || isOutdated(retry.error)) && (
         <div>
           <Button
             disabled={filter.error !== undefined}
-            busy={count.isFetching || redrive.isPending}
+            busy={count.isFetching || retry.isPending}
             onClick={recount}
           >
             {count.isFetched ? 'Count again' : 'Count'}

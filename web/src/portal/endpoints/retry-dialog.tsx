@@ -26,7 +26,7 @@ const PERIODS = {
 };
 
 /** Sends all events again that have failed since a time. */
-export function RecoverDialog({ endpoint, onClose }: Closable & { endpoint: Endpoint }) {
+export function RetryDialog({ endpoint, onClose }: Closable & { endpoint: Endpoint }) {
   const [period, setPeriod] = useState('24');
   const [time, setTime] = useState('');
   const recover = useMutation({
@@ -36,7 +36,7 @@ export function RecoverDialog({ endpoint, onClose }: Closable & { endpoint: Endp
           ? (fromLocalInput(time) ?? time)
           : new Date(Date.now() - Number(period) * HOUR_MS).toISOString();
       const params = { id: endpoint.id };
-      return api('POST', '/v1/portal/endpoints/{id}/recover', { params, body: { since } });
+      return api('POST', '/v1/portal/endpoints/{id}/retry', { params, body: { since } });
     },
     onSuccess: expectAttempts,
   });
@@ -47,7 +47,7 @@ export function RecoverDialog({ endpoint, onClose }: Closable & { endpoint: Endp
   const sending = recover.data;
   if (sending && (sending.events > 0 || !sending.isExact))
     return (
-      <Dialog title="Recovery has started" onClose={onClose}>
+      <Dialog title="The retry has started" onClose={onClose}>
         <p>
           {countOfEvents(sending, 'event')} will be sent
           {isStopped(endpoint) && ' when the endpoint is active'}.
@@ -61,8 +61,8 @@ export function RecoverDialog({ endpoint, onClose }: Closable & { endpoint: Endp
     );
   return (
     <Confirm
-      title="Recover failed events"
-      action="Recover"
+      title="Retry failed events"
+      action="Retry"
       busy={recover.isPending}
       error={recover.error}
       onConfirm={() => recover.mutate()}

@@ -1,0 +1,45 @@
+import { isMessageId, messageId } from '#common/events/message-id.js';
+import { RequestInvalid } from '#common/http/request-errors.js';
+import type { FilterExpression } from '#kafka/contracts/subscriptions.contracts.js';
+import { ChoiceInvalid } from './subscription.errors.js';
+
+/** The states of which a retry can take all. */
+export const retryStates = ['retrying', 'dead'] as const;
+
+/** Selects the jobs or deliveries of a retry. */
+export interface RetryChoice {
+  /** Message ids, or publishers' own ids with `source` and `tenant`. */
+  readonly ids?: readonly string[];
+  readonly source?: string;
+  readonly tenant?: string;
+  readonly state?: (typeof retryStates)[number];
+  readonly group?: string;
+  readonly filter?: FilterExpression;
+  readonly dryRun?: boolean | null;
+}
+
+/** Refuses a choice that could retry more than its caller means. @throws RequestInvalid */
+export function requireClearChoice(choice: RetryChoice): void {
+  const { ids, source, tenant, state, group, filter, dryRun } = choice;
+  if ([ids, group, filter].filter((each) => each !== undefined).length > 1)
+    throw new ChoiceInvalid('`ids`, `group` or `filter`');
+  if (!ids && !state)
+    throw new RequestInvalid('Give `ids`, or set `state` to "retrying" or "dead".');
+  if (!ids && (source ?? tenant) !== undefined)
+    throw new RequestInvalid('`source` and `tenant` need `ids`. To select by them, use `filter`.');
+  if ((filter || dryRun) && state !== 'dead')
+    throw new RequestInvalid('`filter` and `dryRun` are for dead letters. Set `state` to "dead".');
+}
+
+/** The message ids that a choice names; null: it has no `ids`. An own id has one in each topic. */
+export const messageIdsOf = (
+  { ids, source, tenant }: RetryChoice,
+  topics: readonly string[],
+): string[] | null =>
+  ids?.flatMap((id) =>
+    isMessageId(id)
+      ? id
+      : topics.map((topic) =>
+          messageId(topic, { id, source: source ?? `/topics/${topic}`, tenant }),
+        ),
+  ) ?? null;

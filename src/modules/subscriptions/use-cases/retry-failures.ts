@@ -1,0 +1,87 @@
+import { Injectable } from '@nestjs/common';
+
+import { compileFilter } from '#common/events/filter/compile-filter.js';
+import type { RedriveRequest } from '#kafka/contracts/delivery-requests.js';
+import type { OperationState, RedriveCount } from '#kafka/contracts/delivery-shapes.js';
+import { readTopics } from '#kafka/contracts/subscription-topics.js';
+import { tenantFor } from '#shared/auth/permissions.js';
+import type { Principal } from '#shared/auth/principal.js';
+import { newOperationId } from '#shared/subscriptions/domain/operation.js';
+import { operationEntry } from '#shared/telemetry/audit/audit-entry.js';
+import { messageIdsOf, requireClearChoice, type RetryChoice } from '../domain/retry-choice.js';
+import { ConfirmationOutdated } from '../domain/subscription.errors.js';
+import type { Subscription } from '../domain/subscription.js';
+import {
+  Confirmations,
+  requireAlone,
+  type Confirmable,
+  type TwoSteps,
+} from '../kinds/confirmations.js';
+import { DeliveryKinds } from '../kinds/delivery-kinds.js';
+import { AskDelivery } from './ask-delivery.js';
+import { ReadSubscriptions } from './read-subscriptions.js';
+
+/** Ends the pauses of retries, and gives dead letters their attempts again (the engine's redrive). */
+@Injectable()
+export class RetryFailures {
+  constructor(
+    private readonly askDelivery: AskDelivery,
+    private readonly subscriptions: ReadSubscriptions,
+    private readonly kinds: DeliveryKinds,
+    private readonly confirmations: Confirmations,
+  ) {}
+
+  /**
+   * Starts an operation, or counts dead letters for a later confirmation.
+   * @throws RequestInvalid, FilterInvalid, TenantForbidden, ConfirmationNotAlone,
+   *   ConfirmationOutdated, and the errors of AskDelivery
+   */
+  async execute(
+    principal: Principal,
+    id: string,
+    { confirmation, ...choice }: RetryChoice & TwoSteps,
+  ): Promise<OperationState | (RedriveCount & Confirmable)> {
+    const subscription = await this.subscriptions.get(principal, id);
+    if (confirmation !== undefined) {
+      requireAlone(choice);
+      return this.confirm(principal, subscription, confirmation);
+    }
+    requireClearChoice(choice);
+    const { state, group, filter = null, dryRun } = choice;
+    const tenant = tenantFor(principal, choice.tenant) ?? subscription.tenant ?? undefined;
+    const ids = messageIdsOf({ ...choice, tenant }, readTopics(subscription));
+    if (state !== 'dead') {
+      const request = { messageIds: ids, group, withDead: state === undefined };
+      return this.askDelivery.start(principal, id, 'retry', request);
+    }
+    compileFilter(filter);
+    return dryRun
+      ? this.count(subscription, { ids, filter, group })
+      : this.askDelivery.start(principal, id, 'redrive', { ids, filter, group });
+  }
+
+  private async count(
+    { uid, kind }: Subscription,
+    letters: Pick<RedriveRequest, 'ids' | 'filter' | 'group'>,
+  ) {
+    const plan = { operationId: newOperationId(kind) };
+    const request = { subscriptionUid: uid, ...plan, ...letters };
+    const { total } = await this.kinds.ask(kind, 'countRedrive', request);
+    return { total, ...this.confirmations.issue('retry', uid, plan) };
+  }
+
+  private async confirm(principal: Principal, subscription: Subscription, confirmation: string) {
+    const { uid, kind } = subscription;
+    const plan = this.confirmations.open('retry', uid, confirmation);
+    const audit = operationEntry(
+      principal,
+      'subscription.redriven',
+      subscription,
+      plan.operationId,
+    );
+    const request = { subscriptionUid: uid, ...plan, audit };
+    const { operation } = await this.kinds.ask(kind, 'confirmRedrive', request);
+    if (operation === null) throw new ConfirmationOutdated('newer dry runs have replaced it');
+    return operation;
+  }
+}
