@@ -83,12 +83,12 @@ const untilMissing = (count: number) => eventually(missing, (now) => now === cou
 async function expectFigures(dead: number): Promise<void> {
   const waiting = missing() - dead;
   await expectFigure(stat(portal, 'Waiting'), waiting);
-  await expectFigure(stat(portal, 'Given up'), dead);
+  await expectFigure(stat(portal, 'Dead'), dead);
   if (waiting > 0) await expectText(portal, new RegExp(`^${waiting} events wait`));
-  if (dead > 0) await expectText(portal, new RegExp(`\\b${dead} events were given up`));
+  if (dead > 0) await expectText(portal, new RegExp(`\\b${dead} deliveries are dead`));
   await follow('Endpoints');
   await expectFigure(cell(portal, 'Waiting'), waiting);
-  if (dead > 0) await expectText(portal, new RegExp(`^${dead} given up`));
+  if (dead > 0) await expectText(portal, new RegExp(`^${dead} dead`));
   await follow('Shop');
 
   await operator.goto('/console/subscriptions');
@@ -108,7 +108,7 @@ async function expectList(dead: number): Promise<void> {
     await more.evaluateAll((buttons) => buttons.forEach((button) => button.click()));
     const statuses = await cell(portal, 'Status').allTextContents();
     const count = (word: RegExp) => statuses.filter((status) => word.test(status)).length;
-    expect([/Delivered/, /Waiting|Retrying/, /Given up/, /Unknown/].map(count)).toEqual([
+    expect([/Completed/, /Waiting|Retrying/, /Dead/, /Unknown/].map(count)).toEqual([
       accepted.length,
       missing() - dead,
       dead,
@@ -157,7 +157,7 @@ it("shows the receiver's counts on every page during an outage", async () => {
   respond(() => ({ status: 500 }));
   await publish(2);
   await follow('Shop');
-  await expectFigure(stat(portal, 'Given up'), 2);
+  await expectFigure(stat(portal, 'Dead'), 2);
   await retryAfter(3_600);
   respond(() => ({ status: 200 }));
   await publish(6);
@@ -183,8 +183,8 @@ it("shows the receiver's counts on every page during an outage", async () => {
   for (const page of [portal, operator]) await expectNextAttempt(page, nextAttempt);
   await expectGoodLooks(portal, 'outage-portal');
   await expectList(2);
-  await choose(portal, 'Status', 'Given up');
-  await untilMatches(() => cell(portal, 'Status').allTextContents(), ['Given up', 'Given up']);
+  await choose(portal, 'Status', 'Dead');
+  await untilMatches(() => cell(portal, 'Status').allTextContents(), ['Dead', 'Dead']);
 
   // This event has had no attempt, and four other tenants have one with its id.
   await follow('Deliveries');

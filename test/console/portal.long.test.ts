@@ -226,7 +226,7 @@ describe('the portal, in a frame of another site', () => {
     await expectText(portal, 'This endpoint has been paused since');
     await page.getByRole('button', { name: 'Ship a parcel' }).click();
     await press(portal, 'Resume');
-    await expectRows(portal, 'Delivered', 1);
+    await expectRows(portal, 'Completed', 1);
     await expectRows(portal, 'parcel.delivered', 0);
     await inspect(portal, 'endpoint');
 
@@ -263,7 +263,7 @@ describe('the portal, in a frame of another site', () => {
     await inspect(portal, 'endpoints');
 
     await follow(portal, 'Deliveries');
-    await expectRows(portal, 'Given up', 3);
+    await expectRows(portal, 'Dead', 3);
     await expectRows(portal, 'parcel.', 3);
     await expectText(portal, 'Times in ');
     await inspect(portal, 'deliveries');
@@ -277,10 +277,10 @@ describe('the portal, in a frame of another site', () => {
     await inspect(portal, 'delivery');
     receiver.respond(() => ({ status: 200 }));
     await press(portal, 'Resend');
-    await expectText(portal.getByRole('dialog'), '200 Delivered');
+    await expectText(portal.getByRole('dialog'), '200 Completed');
     expect(await portal.getByText('is being sent again').count()).toBe(0);
     // The list follows, although it is a search and its row is open.
-    await expectRows(portal, 'Delivered', 1);
+    await expectRows(portal, 'Completed', 1);
     await eventually(
       () => millrace.must<{ data: unknown[] }>('GET', `${path}/dead-letters`),
       (letters) => letters.data.length === 2,
@@ -297,11 +297,11 @@ describe('the portal, in a frame of another site', () => {
     await press(portal, 'Retry');
     await expectText(portal, '2 events will be sent');
     await close(portal, 'Done');
-    await expectRows(portal, 'Delivered', 3);
+    await expectRows(portal, 'Completed', 3);
     await inspect(portal, 'recovered');
-    await choose(portal, 'Status', 'Delivered');
-    await expectRows(portal, 'Delivered', 3);
-    await expectRows(portal, 'Given up', 0);
+    await choose(portal, 'Status', 'Completed');
+    await expectRows(portal, 'Completed', 3);
+    await expectRows(portal, 'Dead', 0);
 
     receiver.respond(() => ({ status: 410 }));
     await publish({});
@@ -309,7 +309,7 @@ describe('the portal, in a frame of another site', () => {
     await inspect(portal, 'disabled');
     receiver.respond(() => ({ status: 200 }));
     await press(portal, 'Enable and send all');
-    await expectRows(portal, 'Delivered', 4);
+    await expectRows(portal, 'Completed', 4);
   });
 
   it('needs no storage, and gets a new link from its host when the session ends', async () => {
@@ -354,7 +354,7 @@ describe('the portal, on its own', () => {
     await publishAll(millrace, TOPIC, [{ type: 'parcel.sent', tenant, data: { parcel: 1 } }]);
     const portal = (await harness.visit(await linkFor(tenant), { allowErrors: BUSY })).mainFrame();
     await follow(portal, 'Quiet');
-    await expectText(portal, '1 event was given up');
+    await expectText(portal, '1 delivery is dead');
     return portal;
   }
 
@@ -381,9 +381,9 @@ describe('the portal, on its own', () => {
     const portal = await openWithDeadLetter();
     await portal.page().route('**/progress', (route) => route.fulfill({ status: 503, json: {} }));
     await expectText(portal, 'The number of outstanding events is not available');
-    expect(await portal.getByText(/1 (event was )?given up/).count()).toBe(0);
+    expect(await portal.getByText(/1 (delivery is )?dead/).count()).toBe(0);
     await portal.page().unrouteAll();
-    await expectText(portal, '1 event was given up');
+    await expectText(portal, '1 delivery is dead');
   });
 
   it("shows a quiet customer's events, and goes to the last attempt", async () => {
@@ -397,13 +397,13 @@ describe('the portal, on its own', () => {
     );
     await follow(portal, 'Deliveries');
     await expectText(portal, 'These are the events up to the last attempt.');
-    await expectRows(portal, 'Given up', 1);
+    await expectRows(portal, 'Dead', 1);
     await inspect(portal, 'quiet');
 
     await follow(portal, 'Go to the last attempt');
     await expectText(portal.getByRole('figure', { name: 'Payload' }), 'parcel');
     await portal.getByText('have not been searched yet').waitFor({ state: 'detached' });
-    await expectRows(portal, 'Given up', 1);
+    await expectRows(portal, 'Dead', 1);
   });
 
   it('can be read-only, stays readable in any colour, and refuses a used link', async () => {

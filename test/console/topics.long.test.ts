@@ -203,7 +203,7 @@ describe('topics', () => {
     await field(page, 'Payload').fill('{"id":12345678901234567891}');
     await expectText(page, 'The payload matches the schema.');
     await press(page, 'Publish the event');
-    await link(page, 'See its fate').click();
+    await link(page, 'See its deliveries').click();
     await expectText(page.getByRole('figure'), '12345678901234567891');
   });
 
@@ -259,7 +259,7 @@ describe('an event', () => {
     topic = await harness.millrace.createTopic({ partitions: 1 });
   });
 
-  it('shows its fate, leads to the causes, and can be resent', async () => {
+  it('shows its deliveries, leads to the causes, and can be resent', async () => {
     const { millrace } = harness;
     const good = await subscribe(topic, {}, { filter: { prefix: { type: 'issues.' } } });
     const failing = await subscribe(topic, {

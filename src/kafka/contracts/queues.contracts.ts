@@ -263,7 +263,7 @@ export const settleFields = {
     s.string({
       maxLength: queueLimits.reasonLength,
       description:
-        'For `nack`, `reject` and `unhandledSeconds`: why the messages failed. Attempts, fate and dead letters show it.',
+        'For `nack`, `reject` and `unhandledSeconds`: why the messages failed. Attempts, jobs and dead letters show it.',
     }),
   ),
   stack: s.optional(

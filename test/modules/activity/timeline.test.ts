@@ -150,7 +150,7 @@ describe('a timeline', () => {
     const requests = reply(undefined, ({ offset }) => offset === 1_500);
     expect((await timeline()).events.at(-1)).toMatchObject({
       eventId: '1500',
-      state: 'failed',
+      state: 'dead',
       foldedAfter: 500,
     });
     expect(requests.mock.calls.length).toBeLessThan(50);

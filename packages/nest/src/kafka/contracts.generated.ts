@@ -529,7 +529,7 @@ export interface components {
                     readonly leaseSeconds?: number;
                     /** @description For `release`: the worker has no handler for the messages. They return after a pause. If their first such release is this long ago, they become dead letters with `reason`. */
                     readonly unhandledSeconds?: number;
-                    /** @description For `nack`, `reject` and `unhandledSeconds`: why the messages failed. Attempts, fate and dead letters show it. */
+                    /** @description For `nack`, `reject` and `unhandledSeconds`: why the messages failed. Attempts, jobs and dead letters show it. */
                     readonly reason?: string;
                     /** @description For `nack` and `reject`: the error's stack trace. Attempts and dead letters show its first 4000 characters to the operator. */
                     readonly stack?: string;

@@ -209,6 +209,8 @@ describe('the pending records of a subscription', () => {
     });
     const [first, second, third] = await waiting.list(uid, 3);
     expect(first).toEqual({
+      tenant: null,
+      deadAt: null,
       burst: null,
       rowId: expect.any(Number),
       subscriptionUid: uid,
