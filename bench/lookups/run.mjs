@@ -110,8 +110,8 @@ async function findTimeline(number) {
 
 /** Each returns whether the answer was right. */
 const lookups = {
-  'old job': (number) => get(`queues/orders/messages/job-${number}`),
-  'unknown job': async (number) => !(await get(`queues/orders/messages/none-${number}`)),
+  'old job': (number) => get(`queues/orders/jobs/job-${number}`),
+  'unknown job': async (number) => !(await get(`queues/orders/jobs/none-${number}`)),
   key: findKey,
   timeline: findTimeline,
 };

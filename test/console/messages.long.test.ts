@@ -47,7 +47,7 @@ describe("a queue's messages", () => {
       'Delayed 1': 'job-300',
       'Retrying 1': 'The server is busy.',
       'Dead 1': 'No address.',
-      Finished: '{"sent":true}',
+      Completed: '{"sent":true}',
       Scheduled: 'job-301',
       'Waiting 272': 'user4@example.com',
     })) {
@@ -60,7 +60,7 @@ describe("a queue's messages", () => {
     await page.getByPlaceholder('Exact type').fill('goodbye');
     await expectRows(page, 'Messages', 1);
     await page.getByPlaceholder('Exact type').fill('');
-    await show(page, 'Finished');
+    await show(page, 'Completed');
     await first(page).getByRole('link', { name: 'job-0' }).click();
     await expectText(page.getByRole('dialog'), /sent/);
   });
@@ -85,7 +85,7 @@ describe("a queue's messages", () => {
       press(page, 'Run this page now'),
     ]);
     expect(request.postDataJSON().messageIds).toHaveLength(1);
-    await show(page, 'Finished');
+    await show(page, 'Skipped');
     await expectText(first(page), /superseded/i);
     expect(await first(page).getByRole('button', { name: 'Run again' }).count()).toBe(0);
   });
@@ -109,7 +109,7 @@ describe("a queue's messages", () => {
       .click();
     await show(page, 'Waiting 274');
     await expectText(first(page), 'job-1');
-    await show(page, 'Finished');
+    await show(page, 'Completed');
     await press(first(page), 'Run again');
     await press(page, 'Run');
     await show(page, 'Waiting 275');

@@ -34,7 +34,7 @@ const clientPage = (url: string, stream: string) => `<script type="module">
 const jobPage = (url: string) => `<body><script type="module">
   import { Millrace } from './client/index.js';
   const token = async () => (await fetch('/job-token')).text();
-  for await (const { version, ...job } of new Millrace({ url: '${url}' }).followJob('pdf', 'pdf-7', { token }))
+  for await (const { version, reason, resultKept, ...job } of new Millrace({ url: '${url}' }).followJob('pdf', 'pdf-7', { token }))
     document.body.textContent = JSON.stringify(job);
 </script>`;
 
@@ -125,21 +125,19 @@ describe('pages in Chromium', () => {
         (body) => body === JSON.stringify(job),
       );
     await page.goto(`${origin}/job-page`, { waitUntil: 'commit' });
-    await shows({ state: 'pending', finished: false });
+    await shows({ state: 'waiting' });
     await eventually(() => jobTokens > 1, Boolean);
     const stop = new AbortController();
     const working = client.work(
       'pdf',
       async (_, { progress }) => {
         progress(50);
-        await shows({ state: 'leased', finished: false, progress: 50 });
+        await shows({ state: 'running', progress: 50 });
         return 'may.pdf';
       },
       { signal: stop.signal },
     );
-    await shows({ state: 'delivered', finished: true, result: 'may.pdf' }).finally(() =>
-      stop.abort(),
-    );
+    await shows({ state: 'completed', result: 'may.pdf' }).finally(() => stop.abort());
     await working;
   });
 });

@@ -249,7 +249,7 @@ describe("a topic's hidden fields", () => {
         'GET /v1/subscriptions/{id}/deliveries/{deliveryId}',
         'GET /v1/subscriptions/{id}/dead-letters/{messageId}',
         'GET /v1/queues/{id}/peek',
-        'GET /v1/queues/{id}/messages',
+        'GET /v1/queues/{id}/jobs',
       ]),
     );
   });

@@ -43,9 +43,9 @@ describe('block filters', () => {
       ),
     );
     const statusOf = async (id: string) =>
-      (await millrace().call('GET', `/v1/queues/${queue}/messages/${id}`)).status;
-    // Only the request from `queues` to `activity` can start this build.
-    expect(await statusOf(`job-${EVENTS - 1}`)).toBe(200);
+      (await millrace().call('GET', `/v1/queues/${queue}/jobs/${id}`)).status;
+    // Only the request from `queues` to `activity` can start this build at once.
+    expect(await statusOf('job-0')).toBe(200);
     await filtersAreBuilt(topic);
 
     expect([await statusOf('job-3'), await statusOf('absent')]).toEqual([200, 404]);

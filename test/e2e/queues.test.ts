@@ -150,8 +150,8 @@ describe('a queue', () => {
     await finished(millrace(), await manage(worker, 'seek', { to: 'earliest' }));
     await finished(millrace(), await worker.post('purge'));
     const redrive = await manage(worker, 'retry', { state: 'dead' });
-    const { body } = await worker.post('messages/k1/cancel?partition=0&offset=0');
-    expect(body).toEqual({ state: 'cancelled' });
+    const { body } = await worker.post('jobs/k1/cancel?partition=0&offset=0');
+    expect(body).toMatchObject({ state: 'cancelled' });
     expect(await finished(millrace(), redrive)).toMatchObject({ total: 1, delivered: 0 });
     expect((await worker.receive()).messages).toEqual([]);
   });
@@ -159,7 +159,7 @@ describe('a queue', () => {
   it('keeps a cancellation through a seek, until a resend', async () => {
     const { topic, worker } = await leasedQueue(1);
     await publishLabels(millrace(), topic, 'k2', 'k3', 'k4');
-    await worker.post('messages/k3/cancel?partition=0&offset=2');
+    await worker.post('jobs/k3/cancel?partition=0&offset=2');
     await finished(millrace(), await manage(worker, 'seek', { to: { offsets: { 0: 1 } } }));
     expect(labelsOf(await worker.lease(2))).toEqual(['k2', 'k4']);
     await manage(worker, 'resend', { events: [{ partition: 0, offset: 2 }] });
@@ -192,7 +192,7 @@ describe('a queue', () => {
       const body = `{"receipts":["${leased[0]!.receipt}"],${member}}`;
       await millrace().must('POST', `/v1/queues/${worker.id}/${verb}`, { headers, body });
       for (const path of [
-        `/v1/queues/${worker.id}/messages/k1?partition=0&offset=0`,
+        `/v1/queues/${worker.id}/jobs/k1?partition=0&offset=0`,
         `/v1/topics/${topic}/events/0/0/deliveries`,
       ])
         expect(await millrace().text(path)).toContain(member);

@@ -149,7 +149,7 @@ describe('a transform', () => {
       expectShaped(await get(`/v1/streams/${stream}/events?waitSeconds=20`), { events: SHAPED });
 
       await untilShaped(`/v1/queues/${queue}/peek`, { messages: SHAPED });
-      await untilShaped(`/v1/queues/${queue}/messages`, { data: SHAPED });
+      await untilShaped(`/v1/queues/${queue}/jobs?state=waiting`, { data: [SHAPED[0]!.event, {}] });
       const worker = new QueueWorker(millrace(), queue);
       const messages = await worker.lease(1);
       expectShaped(messages, [SHAPED[0]]);

@@ -8,7 +8,7 @@ const PAGES = [
   ['/v1/activity/attempts?limit=50&tenant=north'],
   [
     '/v1/queues/jobs/stats',
-    '/v1/queues/jobs/messages?state=waiting',
+    '/v1/queues/jobs/jobs?state=waiting',
     '/v1/subscriptions/jobs/dead-letters',
   ],
   ['/v1/cluster'],

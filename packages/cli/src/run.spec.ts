@@ -42,14 +42,14 @@ describe('millrace jobs list', () => {
   it('passes empty pages, and stops at its limit', async () => {
     const pages = [[], [{ id: 'job-1', key: null }], [{ id: 'job-2', key: null, result: 77 }]];
     const urls: string[] = [];
-    const { stdout, stderr } = await millrace('jobs list q --state finished --limit 2', {
+    const { stdout, stderr } = await millrace('jobs list q --state completed --limit 2', {
       fetch: async (url) =>
         Response.json({ data: pages.shift(), nextCursor: `c${urls.push(url)}` }),
     });
     expect(stdout).toMatch(/job-1.*\njob-2.*77/);
     expect(stderr).toContain('--limit');
     expect(Object.fromEntries(new URL(urls[2]!).searchParams)).toEqual({
-      state: 'finished',
+      state: 'completed',
       cursor: 'c2',
       limit: '1',
     });

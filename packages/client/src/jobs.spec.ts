@@ -1,7 +1,7 @@
 import { Millrace, type FollowOptions } from './index.js';
 
 const state = (version: string, more = {}) =>
-  Response.json({ version, finished: version === 'end', ...more });
+  Response.json({ version, state: version === 'end' ? 'completed' : 'running', ...more });
 const expired = () => Response.json({ code: 'AUTH.TOKEN_INVALID' }, { status: 401 });
 
 async function follow(responses: Response[], options?: FollowOptions) {
@@ -12,7 +12,7 @@ async function follow(responses: Response[], options?: FollowOptions) {
   };
   const millrace = new Millrace({ apiKey: 'key', fetch, onRetry() {} });
   const versions: string[] = [];
-  for await (const { version } of millrace.followJob('q', 'id', options)) versions.push(version);
+  for await (const { version } of millrace.followJob('q', 'id', options)) versions.push(version!);
   return { versions, queries };
 }
 

@@ -5,7 +5,7 @@ import type { ResponseOf } from './request.js';
 import { sleep } from './signals.js';
 import { tokenOf } from './watch.js';
 
-export const JOB = `${QUEUE}/messages/{eventId}` as const;
+export const JOB = `${QUEUE}/jobs/{jobId}` as const;
 
 /**
  * Names a job: the result of `publish` or `schedule`, or the event's id. If you published the event
@@ -23,18 +23,18 @@ export type JobRef =
     }>;
 
 /** The state of a job in a queue. */
-export type JobState = ResponseOf<'GET', typeof JOB>;
+export type JobState = ListedJob;
 
 /** A page of `listJobs`. */
-export type JobPage = ResponseOf<'GET', '/v1/queues/{id}/messages'>;
+export type JobPage = ResponseOf<'GET', '/v1/queues/{id}/jobs'>;
 
 /** A job in a list. It is a `JobRef` too. */
 export type ListedJob = JobPage['data'][number];
 
 /** Options of `listJobs` and `jobPage`. `type`, `tenant` and `key` must match exactly. */
 export interface ListJobsOptions {
-  /** Default: `waiting`. */
-  readonly state?: ListedJob['state'];
+  /** Default: all states. */
+  readonly state?: Exclude<ListedJob['state'], 'unknown'>;
   readonly type?: string;
   readonly tenant?: string;
   readonly key?: string;
@@ -57,8 +57,10 @@ export const addressOf = (queue: string, job: JobRef) => {
   const named: Exclude<JobRef, string> = typeof job === 'object' ? job : { id: job };
   const { id, eventId = id, source, partition, offset } = named;
   const tenant = named.tenant ?? undefined;
-  return { params: { id: queue, eventId }, query: { source, tenant, partition, offset } };
+  return { params: { id: queue, jobId: eventId }, query: { source, tenant, partition, offset } };
 };
+
+const hasEnded = (job?: JobState) => job && !/^(waiting|delayed|running|retrying)$/.test(job.state);
 
 /** See `Millrace.followJob`. */
 export async function* followJob(
@@ -68,7 +70,7 @@ export async function* followJob(
 ): AsyncGenerator<JobState, void> {
   let token: string | undefined;
   let last: JobState | undefined;
-  for (let failures = 0; !last?.finished && !signal?.aborted;) {
+  for (let failures = 0; !hasEnded(last) && !signal?.aborted;) {
     const mayRenew = token !== undefined;
     const { partition, offset, version: after } = last ?? {};
     // A new token gets its response at once, so its rejection is never an expiry during the wait.
@@ -89,6 +91,6 @@ export async function* followJob(
     }
     if (last.version !== after) yield last;
     // This limits the requests for a job that changes all the time.
-    if (!last.finished) await sleep(100, signal);
+    if (!hasEnded(last)) await sleep(100, signal);
   }
 }

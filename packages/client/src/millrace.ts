@@ -244,7 +244,10 @@ export class Millrace<Events = AnyEvents> {
    * @throws MillraceError JOBS.NOT_FOUND, or the signal's reason
    */
   job(queue: string, job: JobRef, options: Pick<FollowOptions, 'signal'> = {}): Promise<JobState> {
-    return this.request('GET', JOB, { ...addressOf(queue, job), ...known(options, 'signal') });
+    return this.request('GET', JOB, {
+      ...addressOf(queue, job),
+      ...known(options, 'signal'),
+    }) as Promise<JobState>;
   }
 
   /**
@@ -266,9 +269,9 @@ export class Millrace<Events = AnyEvents> {
   async *listJobs<Data = unknown>(
     queues: string | readonly string[],
     options: Omit<ListJobsOptions, 'cursor' | 'limit'> = {},
-  ): AsyncGenerator<ListedJob & { queue: string; event?: { data: Data } }, void> {
+  ): AsyncGenerator<ListedJob & { queue: string; data?: Data }, void> {
     known(options, 'state', 'type', 'tenant', 'key', 'signal');
-    const list = routesOf(this.connection).list(`${QUEUE}/messages`);
+    const list = routesOf(this.connection).list(`${QUEUE}/jobs`);
     for (const queue of [queues].flat())
       for await (const job of list(queue, options)) yield { ...job, queue } as never;
   }
@@ -281,7 +284,7 @@ export class Millrace<Events = AnyEvents> {
   async jobPage(queue: string, { signal, ...query }: ListJobsOptions = {}): Promise<JobPage> {
     for (;;) {
       const call = { params: { id: queue }, query, signal };
-      const page = await this.request('GET', `${QUEUE}/messages`, call);
+      const page = await this.request('GET', `${QUEUE}/jobs`, call);
       if (page.data.length > 0 || !page.nextCursor) return page;
       query.cursor = page.nextCursor;
     }
@@ -295,7 +298,7 @@ export class Millrace<Events = AnyEvents> {
     queue: string,
     job: JobRef,
     options: Pick<FollowOptions, 'signal'> = {},
-  ): Promise<{ state: 'cancelled' | 'cancelling' }> {
+  ): Promise<JobState> {
     const call = { ...addressOf(queue, job), ...known(options, 'signal'), retry: true };
     return this.request('POST', `${JOB}/cancel`, call);
   }

@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: 30bacbe17afcdbe8d8c920518279db94582638493f657427516ca23e13658cb9
+ * Source: a60a141b2f67e4a85b3628f7598827f6b34f64e7aa6ad7c94220e80ab5dc2d00
  */
 export interface paths {
     "/livez": {
@@ -2295,26 +2295,6 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
-    "/v1/queues/{id}/messages": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        /**
-         * List a queue's messages
-         * @description Returns the messages in one state, without leasing them. A page can be short or empty: only a `nextCursor` of null ends the list.
-         */
-        get: operations["QueuesController_list"];
-        put?: never;
-        post?: never;
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
     "/v1/queues/{id}/stats": {
         parameters: {
             query?: never;
@@ -2335,7 +2315,7 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
-    "/v1/queues/{id}/messages/{eventId}": {
+    "/v1/queues/{id}/jobs": {
         parameters: {
             query?: never;
             header?: never;
@@ -2343,10 +2323,10 @@ export interface paths {
             cookie?: never;
         };
         /**
-         * Show a message's state
-         * @description Finds the newest event with this id, and can wait for a change. A token sees neither the last error nor the position.
+         * List a queue's jobs
+         * @description Returns jobs without leasing them. A page can be short or empty: only a `nextCursor` of null ends the list.
          */
-        get: operations["MessagesController_state"];
+        get: operations["QueueJobsController_list"];
         put?: never;
         post?: never;
         delete?: never;
@@ -2355,27 +2335,27 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
-    "/v1/queues/{id}/messages/{eventId}/cancel": {
+    "/v1/queues/{id}/jobs/{jobId}": {
         parameters: {
             query?: never;
             header?: never;
             path?: never;
             cookie?: never;
         };
-        get?: never;
-        put?: never;
         /**
-         * Cancel a message
-         * @description No worker gets the message from now on. A worker that has it learns of that when it extends its lease. For a finished message, the response is 409.
+         * Show a job
+         * @description Finds the newest job with this message id, or with this id of its publisher. It can wait for a change. A token sees only the state, the progress and the result.
          */
-        post: operations["MessagesController_cancel"];
+        get: operations["QueueJobsController_get"];
+        put?: never;
+        post?: never;
         delete?: never;
         options?: never;
         head?: never;
         patch?: never;
         trace?: never;
     };
-    "/v1/queues/{id}/messages/{eventId}/tokens": {
+    "/v1/queues/{id}/jobs/{jobId}/cancel": {
         parameters: {
             query?: never;
             header?: never;
@@ -2385,10 +2365,30 @@ export interface paths {
         get?: never;
         put?: never;
         /**
-         * Create a token for one message
-         * @description The token lets a browser read this message's state, progress and result with `?access_token=` until it expires.
+         * Cancel a job
+         * @description No worker gets the job from now on. A worker that has it learns of that when it extends its lease. For a finished job, the response is 409.
          */
-        post: operations["MessagesController_token"];
+        post: operations["QueueJobsController_cancel"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/queues/{id}/jobs/{jobId}/tokens": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Create a token for one job
+         * @description The token lets a browser read this job's state, progress and result with `?access_token=` until it expires.
+         */
+        post: operations["QueueJobsController_token"];
         delete?: never;
         options?: never;
         head?: never;
@@ -5693,11 +5693,9 @@ export interface components {
             data: components["schemas"]["DeadLetterView"][];
             nextCursor: string | null;
         };
-        ListedMessageView: {
-            /** @description The event's id. */
+        JobView: {
+            /** @description The message id. */
             id: string;
-            /** @example msg_… */
-            messageId: string;
             /** @description The event's key. Null: it has none, or `keyBase64`. */
             key: string | null;
             /** @description Replaces `key` if the key is not text, or is empty. */
@@ -5707,87 +5705,92 @@ export interface components {
              * @enum {boolean}
              */
             tombstone?: true;
+            eventId: string;
             source: string;
+            /** @description Empty if the job has expired, because its event is gone. */
             type: string;
+            tenant: string | null;
+            /**
+             * Format: date-time
+             * @description When it was published.
+             */
+            createdAt: string | null;
+            topic: string;
             partition: number;
             offset: number;
-            tenant: string | null;
-            /** @enum {string} */
-            state: "waiting" | "delayed" | "running" | "retrying" | "dead" | "finished";
+            /** @description As a worker gets it. It needs the scope `consume`. */
+            data?: unknown;
+            /** @description Replaces `data` if that is neither JSON nor text. */
+            data_base64?: string;
             /**
-             * @description For `finished`: its fate. `delivered` is a success.
+             * @description `unknown`: Millrace cannot tell. See `reason`.
              * @enum {string}
              */
-            outcome?: "pending" | "delivered" | "committed" | "written" | "skipped" | "superseded" | "cancelled" | "dead-letter-removed" | "gap" | "passed";
-            /** Format: date-time */
-            publishedAt?: string;
+            state: "waiting" | "delayed" | "running" | "retrying" | "completed" | "dead" | "cancelled" | "skipped" | "expired" | "unknown";
             /**
-             * Format: date-time
-             * @description For `running`: when its first delivery began.
+             * @description Why it is in this state. Null: there is nothing to add.
+             * @enum {string|null}
              */
-            startedAt?: string;
-            /** @description Failed deliveries. A finished message has no count. */
-            attempts?: number;
-            /**
-             * Format: date-time
-             * @description When its delay, its pause or its lease ends.
-             */
-            until?: string;
-            /**
-             * @description `key`: an earlier message of its key.
-             * @enum {string}
-             */
-            heldBy?: "breaker" | "backlog" | "no-reader" | "destination" | "perTenant.concurrency" | "perTenant.maxPerSecond" | "perKey.concurrency" | "perKey.maxPerSecond" | "key";
-            /** @description It is cancelled, and its worker has not stopped yet. */
-            cancelling?: boolean;
-            /** @description The newest progress. */
+            reason: "breaker" | "backlog" | "no-reader" | "destination" | "perTenant.concurrency" | "perTenant.maxPerSecond" | "perKey.concurrency" | "perKey.maxPerSecond" | "paused" | "disabled" | "broken" | "ordering" | "cancelling" | "removed" | "superseded" | "not-matched" | "unreadable" | "not-recorded" | "unavailable" | null;
+            /** @description The newest progress of an unfinished or dead job. */
             progress?: unknown;
-            /** @description The result of its ack, for the queue's `resultSeconds`. */
+            /** @description The handler's value, for the queue's `resultSeconds`. */
             result?: unknown;
-            /** @description Why the result of a success is missing. */
-            resultError?: string;
-            error?: {
+            /** @description True without a `result`: the handler has returned no value. */
+            resultKept: boolean;
+            /** @description Not in lists. Send it as `after` to wait for a change. */
+            version?: string;
+            /** @description The attempts that have begun. Null: unknown. */
+            attempts: number | null;
+            /**
+             * Format: date-time
+             * @description When its first attempt began.
+             */
+            startedAt: string | null;
+            /** Format: date-time */
+            finishedAt: string | null;
+            /**
+             * Format: date-time
+             * @description When its delay or its backoff ends.
+             */
+            nextAttemptAt: string | null;
+            error: {
                 code: string;
                 message: string;
-            };
+            } | null;
+            /** @description Why the result of a completed job is missing. */
+            resultError?: string;
+            /** @description The later job of the same key and partition. */
+            supersededByOffset?: number;
             deadLetterId?: string;
             /** @description Only for queues, and only for a key without a tenant. */
             debug?: components["schemas"]["DebugInfoView"];
-            /** @description As a worker gets it. It needs the scope `consume`. */
-            event?: {
-                [key: string]: unknown;
-            };
         };
-        ListedMessagePageView: {
-            data: components["schemas"]["ListedMessageView"][];
+        JobPageView: {
+            data: components["schemas"]["JobView"][];
             nextCursor: string | null;
         };
-        MessageState: {
+        JobProgressView: {
             /**
-             * @description As in an event's fate. `leased`: it runs. `delivered`: it has succeeded. `dead-letter`: it has failed for good.
+             * @description `unknown`: Millrace cannot tell. See `reason`.
              * @enum {string}
              */
-            state: "due" | "retrying" | "delayed" | "parked" | "leased" | "dead-letter" | "pending" | "delivered" | "committed" | "written" | "skipped" | "superseded" | "cancelled" | "dead-letter-removed" | "gap" | "passed";
-            /** @description Nothing more happens to the message unless a user asks for it. */
-            finished: boolean;
-            /** @description The newest progress of an unfinished message or a dead letter. */
+            state: "waiting" | "delayed" | "running" | "retrying" | "completed" | "dead" | "cancelled" | "skipped" | "expired" | "unknown";
+            /**
+             * @description Why it is in this state. Null: there is nothing to add.
+             * @enum {string|null}
+             */
+            reason: "breaker" | "backlog" | "no-reader" | "destination" | "perTenant.concurrency" | "perTenant.maxPerSecond" | "perKey.concurrency" | "perKey.maxPerSecond" | "paused" | "disabled" | "broken" | "ordering" | "cancelling" | "removed" | "superseded" | "not-matched" | "unreadable" | "not-recorded" | "unavailable" | null;
+            /** @description The newest progress of an unfinished or dead job. */
             progress?: unknown;
-            /** @description The result of its ack, for the queue's `resultSeconds`. */
+            /** @description The handler's value, for the queue's `resultSeconds`. */
             result?: unknown;
-            /** @description Why the result of a success is missing. */
-            resultError?: string;
-            /** @description The later event of the same key and partition. */
-            supersededByOffset?: number;
-            error?: {
-                code: string;
-                message: string;
-            };
-            partition?: number;
-            offset?: number;
-            /** @description Changes with the other fields. Send it as `after` to wait for a change. */
-            version: string;
+            /** @description True without a `result`: the handler has returned no value. */
+            resultKept: boolean;
+            /** @description Not in lists. Send it as `after` to wait for a change. */
+            version?: string;
         };
-        JobView: {
+        BatchJobView: {
             id: string;
             uid: string;
             name: string | null;
@@ -5894,8 +5897,8 @@ export interface components {
              */
             endedAt: string | null;
         };
-        JobPageView: {
-            data: components["schemas"]["JobView"][];
+        BatchJobPageView: {
+            data: components["schemas"]["BatchJobView"][];
             nextCursor: string | null;
         };
         SliceView: {
@@ -16809,54 +16812,6 @@ export interface operations {
             };
         };
     };
-    QueuesController_list: {
-        parameters: {
-            query?: {
-                state?: "waiting" | "delayed" | "running" | "retrying" | "dead" | "finished";
-                /** @description Only events of this type. */
-                type?: string;
-                /** @description Only events of this tenant. */
-                tenant?: string;
-                /** @description Only events with this key. */
-                key?: string;
-                limit?: number;
-                /** @description `nextCursor` of the previous page. */
-                cursor?: string;
-            };
-            header?: never;
-            path: {
-                /** @example payments */
-                id: string;
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            200: {
-                headers: {
-                    [name: string]: unknown;
-                };
-                content: {
-                    /**
-                     * @example {
-                     *       "data": [],
-                     *       "nextCursor": null
-                     *     }
-                     */
-                    "application/json": components["schemas"]["ListedMessagePageView"];
-                };
-            };
-            /** @description An error; docs/errors.md explains the codes. */
-            default: {
-                headers: {
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/problem+json": components["schemas"]["Problem"];
-                };
-            };
-        };
-    };
     QueuesController_stats: {
         parameters: {
             query?: never;
@@ -16965,7 +16920,83 @@ export interface operations {
             };
         };
     };
-    MessagesController_state: {
+    QueueJobsController_list: {
+        parameters: {
+            query?: {
+                /** @description Default: all states, newest first. */
+                state?: "waiting" | "delayed" | "running" | "retrying" | "completed" | "dead" | "cancelled" | "skipped" | "expired";
+                /** @description Only those of the failure group with this id. */
+                group?: string;
+                /** @description Only jobs of this type. */
+                type?: string;
+                /** @description Only jobs of this tenant. */
+                tenant?: string;
+                /** @description Only jobs with this key. */
+                key?: string;
+                limit?: number;
+                /** @description `nextCursor` of the previous page. */
+                cursor?: string;
+            };
+            header?: never;
+            path: {
+                /** @example payments */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "data": [
+                     *         {
+                     *           "id": "msg_4kq5vx2mt7bn6cr3slw3zpa2de",
+                     *           "eventId": "order-1042",
+                     *           "source": "/topics/orders",
+                     *           "tenant": null,
+                     *           "type": "order.created",
+                     *           "key": null,
+                     *           "topic": "orders",
+                     *           "partition": 0,
+                     *           "offset": 41,
+                     *           "data": {
+                     *             "orderId": "1042",
+                     *             "total": 59.9
+                     *           },
+                     *           "state": "running",
+                     *           "reason": null,
+                     *           "attempts": 1,
+                     *           "createdAt": "2026-03-02T09:30:00.000Z",
+                     *           "startedAt": "2026-03-02T09:30:30.000Z",
+                     *           "finishedAt": null,
+                     *           "nextAttemptAt": null,
+                     *           "error": null,
+                     *           "resultKept": false
+                     *         }
+                     *       ],
+                     *       "nextCursor": null
+                     *     }
+                     */
+                    "application/json": components["schemas"]["JobPageView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    QueueJobsController_get: {
         parameters: {
             query?: {
                 /** @description The event's source. Default: /topics/{topic}. */
@@ -16985,8 +17016,8 @@ export interface operations {
             path: {
                 /** @example payments */
                 id: string;
-                /** @example order-1042 */
-                eventId: string;
+                /** @example msg_4kq5vx2mt7bn6cr3slw3zpa2de */
+                jobId: string;
             };
             cookie?: never;
         };
@@ -16999,14 +17030,32 @@ export interface operations {
                 content: {
                     /**
                      * @example {
-                     *       "state": "leased",
-                     *       "finished": false,
+                     *       "id": "msg_4kq5vx2mt7bn6cr3slw3zpa2de",
+                     *       "eventId": "order-1042",
+                     *       "source": "/topics/orders",
+                     *       "tenant": null,
+                     *       "type": "order.created",
+                     *       "key": null,
+                     *       "topic": "orders",
                      *       "partition": 0,
                      *       "offset": 41,
+                     *       "data": {
+                     *         "orderId": "1042",
+                     *         "total": 59.9
+                     *       },
+                     *       "state": "running",
+                     *       "reason": null,
+                     *       "attempts": 1,
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "startedAt": "2026-03-02T09:30:30.000Z",
+                     *       "finishedAt": null,
+                     *       "nextAttemptAt": null,
+                     *       "error": null,
+                     *       "resultKept": false,
                      *       "version": "5d41402abc4b2a76"
                      *     }
                      */
-                    "application/json": components["schemas"]["MessageState"];
+                    "application/json": components["schemas"]["JobView"] | components["schemas"]["JobProgressView"];
                 };
             };
             /** @description An error; docs/errors.md explains the codes. */
@@ -17020,7 +17069,7 @@ export interface operations {
             };
         };
     };
-    MessagesController_cancel: {
+    QueueJobsController_cancel: {
         parameters: {
             query?: {
                 /** @description The event's source. Default: /topics/{topic}. */
@@ -17036,8 +17085,8 @@ export interface operations {
             path: {
                 /** @example payments */
                 id: string;
-                /** @example order-1042 */
-                eventId: string;
+                /** @example msg_4kq5vx2mt7bn6cr3slw3zpa2de */
+                jobId: string;
             };
             cookie?: never;
         };
@@ -17050,16 +17099,31 @@ export interface operations {
                 content: {
                     /**
                      * @example {
-                     *       "state": "cancelled"
+                     *       "id": "msg_4kq5vx2mt7bn6cr3slw3zpa2de",
+                     *       "eventId": "order-1042",
+                     *       "source": "/topics/orders",
+                     *       "tenant": null,
+                     *       "type": "order.created",
+                     *       "key": null,
+                     *       "topic": "orders",
+                     *       "partition": 0,
+                     *       "offset": 41,
+                     *       "data": {
+                     *         "orderId": "1042",
+                     *         "total": 59.9
+                     *       },
+                     *       "state": "running",
+                     *       "reason": "cancelling",
+                     *       "attempts": 1,
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "startedAt": "2026-03-02T09:30:30.000Z",
+                     *       "finishedAt": null,
+                     *       "nextAttemptAt": null,
+                     *       "error": null,
+                     *       "resultKept": false
                      *     }
                      */
-                    "application/json": {
-                        /**
-                         * @description `cancelling`: a worker still has the message. It ends with that lease.
-                         * @enum {string}
-                         */
-                        state: "cancelled" | "cancelling";
-                    };
+                    "application/json": components["schemas"]["JobView"];
                 };
             };
             /** @description An error; docs/errors.md explains the codes. */
@@ -17073,7 +17137,7 @@ export interface operations {
             };
         };
     };
-    MessagesController_token: {
+    QueueJobsController_token: {
         parameters: {
             query?: {
                 /** @description The event's source. Default: /topics/{topic}. */
@@ -17089,8 +17153,8 @@ export interface operations {
             path: {
                 /** @example payments */
                 id: string;
-                /** @example order-1042 */
-                eventId: string;
+                /** @example msg_4kq5vx2mt7bn6cr3slw3zpa2de */
+                jobId: string;
             };
             cookie?: never;
         };
@@ -17243,7 +17307,7 @@ export interface operations {
                      *       "nextCursor": null
                      *     }
                      */
-                    "application/json": components["schemas"]["JobPageView"];
+                    "application/json": components["schemas"]["BatchJobPageView"];
                 };
             };
             /** @description An error; docs/errors.md explains the codes. */
@@ -17318,7 +17382,7 @@ export interface operations {
                      *       "endedAt": null
                      *     }
                      */
-                    "application/json": components["schemas"]["JobView"];
+                    "application/json": components["schemas"]["BatchJobView"];
                 };
             };
             /** @description The offsets and slices are fixed. */
@@ -17361,7 +17425,7 @@ export interface operations {
                      *       "endedAt": null
                      *     }
                      */
-                    "application/json": components["schemas"]["JobView"];
+                    "application/json": components["schemas"]["BatchJobView"];
                 };
             };
             /** @description An error; docs/errors.md explains the codes. */
@@ -17427,7 +17491,7 @@ export interface operations {
                      *       "endedAt": null
                      *     }
                      */
-                    "application/json": components["schemas"]["JobView"];
+                    "application/json": components["schemas"]["BatchJobView"];
                 };
             };
             /** @description An error; docs/errors.md explains the codes. */
@@ -17633,7 +17697,7 @@ export interface operations {
                      *       "endedAt": null
                      *     }
                      */
-                    "application/json": components["schemas"]["JobView"];
+                    "application/json": components["schemas"]["BatchJobView"];
                 };
             };
             /** @description An error; docs/errors.md explains the codes. */
@@ -17699,7 +17763,7 @@ export interface operations {
                      *       "endedAt": "2026-03-02T09:30:30.000Z"
                      *     }
                      */
-                    "application/json": components["schemas"]["JobView"];
+                    "application/json": components["schemas"]["BatchJobView"];
                 };
             };
             /** @description An error; docs/errors.md explains the codes. */

@@ -145,5 +145,37 @@ export const locateDeliveries = defineRequest({
   concurrency: 1_000,
 });
 
+/** Times are Unix milliseconds, and `status` is the last attempt's. Null: the log has no attempt. */
+export const summarizeAttempts = defineRequest({
+  name: 'activity.attempts.summarize.v1',
+  owner: 'activity',
+  access: 'internal',
+  description: 'Returns the start, the end and the number of attempts of some jobs of a queue.',
+  schema: s.closed({
+    subscriptionUid: s.string(),
+    events: s.array(
+      s.object({
+        topicId: s.string(),
+        partition: count(),
+        offset: count(),
+        since: s.optional(s.string('Attempts before this time had another event.')),
+      }),
+    ),
+  }),
+  replySchema: s.object({
+    runs: s.array(
+      s.nullable(
+        s.object({
+          status: s.choice(['completed', 'failed', 'dead', 'released']),
+          attempts: count(),
+          startedAt: s.nullable(count()),
+          finishedAt: count(),
+        }),
+      ),
+    ),
+  }),
+  timeoutMs: 1_000,
+});
+
 /** Ends the waits for events. */
 export const noteFateStatuses = statusNoteRequest('activity');

@@ -1,5 +1,6 @@
 /** Data types about leases, which the processes of a module send each other. These are no contracts. */
 
+import type { PublicState } from './public-state.js';
 import type { StallReason } from './stall.js';
 
 /** Names the lease of a run: events of one partition that a worker got together. */
@@ -83,16 +84,13 @@ export interface QueueCounts extends MessageCounts {
   readonly oldestAt: number | null;
 }
 
-/** The lists of a queue's messages. Each message is in one of them. */
-export const listStates = [
-  'waiting',
-  'delayed',
-  'running',
-  'retrying',
-  'dead',
-  'finished',
-] as const;
-export type ListState = (typeof listStates)[number];
+/** Names a list of a queue's jobs. */
+export type ListState = PublicState | 'all';
+
+/** Where a job's event is in the queue's topic. */
+export interface JobPosition extends Pick<LeaseName, 'topicId' | 'partition'> {
+  readonly offset: number;
+}
 
 /** Asks for the next messages of a list. */
 export interface ListQuestion {
@@ -193,8 +191,7 @@ export type SettleResult =
   | 'not-saved';
 
 /** An event to cancel. */
-export interface Cancellation extends Pick<LeaseName, 'topicId' | 'partition'> {
-  readonly offset: number;
+export interface Cancellation extends JobPosition {
   /** The number of the newest filter with which the event was found to match. */
   readonly filterRevision: number;
 }

@@ -12,6 +12,7 @@ import { envelopeFields } from './event-shapes.js';
 import type {
   Cancellation,
   Demand,
+  JobPosition,
   LeasedOffsets,
   ListQuestion,
   OwnerStatus,
@@ -353,6 +354,7 @@ export type OwnerCall =
       readonly settlement: Settlement;
     }
   | { readonly name: 'list'; readonly question: ListQuestion }
+  | { readonly name: 'locate'; readonly jobs: readonly JobPosition[] }
   | { readonly name: 'peek'; readonly limit: number }
   | { readonly name: 'cancel'; readonly message: Cancellation }
   // For another module, which has checked its caller's rights.

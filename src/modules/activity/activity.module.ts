@@ -22,7 +22,7 @@ import { ListsController } from './http/lists.controller.js';
 import { PortalDeliveriesController } from './http/portal.controller.js';
 import { TimelinesController } from './http/timelines.controller.js';
 import { AuditHandlers } from './kafka/audit.handlers.js';
-import { BlockFiltersHandlers } from './kafka/block-filters.handlers.js';
+import { LookupsHandlers } from './kafka/lookups.handlers.js';
 import { IncidentsHandlers } from './kafka/incidents.handlers.js';
 import { ReportReader } from './kafka/report-reader.js';
 import { DeliveriesHandlers } from './kafka/deliveries.handlers.js';
@@ -60,6 +60,7 @@ import { ListDeliveries } from './use-cases/attempts/list-deliveries.js';
 import { StoreReports } from './use-cases/attempts/store-reports.js';
 import { ExpireAuditEntries } from './use-cases/audit/expire-audit-entries.js';
 import { ListAuditEntries } from './use-cases/audit/list-audit-entries.js';
+import { SummarizeAttempts } from './use-cases/attempts/summarize-attempts.js';
 import { BuildFilters } from './use-cases/blocks/build-filters.js';
 import { ExcludeBlocks } from './use-cases/blocks/exclude-blocks.js';
 import { FilterPartition } from './use-cases/blocks/filter-partition.js';
@@ -106,7 +107,7 @@ import { SurveyChains } from './use-cases/timeline/survey-chains.js';
     AttemptsController,
     AuditHandlers,
     AuditLogController,
-    BlockFiltersHandlers,
+    LookupsHandlers,
     CountersController,
     EventDeliveriesController,
     PortalDeliveriesController,
@@ -144,7 +145,8 @@ import { SurveyChains } from './use-cases/timeline/survey-chains.js';
     AuditStore,
     ExpireAuditEntries,
     ListAuditEntries,
-    // Block filters
+    // Lookups
+    SummarizeAttempts,
     BlockFilters,
     BlockStore,
     BuildFilters,

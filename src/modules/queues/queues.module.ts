@@ -18,12 +18,13 @@ import type { DeliveryPolicies } from '#shared/delivery/engine/ports.js';
 import { IndexMessageLists1798588800046 } from '#shared/delivery/persistence/migrations/1798588800046-index-message-lists.js';
 import { ingestClientFor } from '#shared/publishing/ingest-client.js';
 import { WritingModule } from '#shared/publishing/writing/writing.module.js';
+import { LiveStatuses } from '#shared/subscriptions/kind-adapter.js';
 import { storeOf } from '#shared/subscriptions/persistence/kind.store.js';
 import { statusNoteHandlers } from '#shared/subscriptions/kafka/status-note.handlers.js';
 import { statusWaiterFor } from '#shared/subscriptions/waits/status-waiter.js';
 import { queuePolicy, type PullPolicy } from './domain/queue-policy.js';
 import { Receipts } from './domain/receipt.js';
-import { MessagesController } from './http/messages.controller.js';
+import { QueueJobsController } from './http/jobs.controller.js';
 import { PurgeController } from './http/purge.controller.js';
 import { QueuesController } from './http/queues.controller.js';
 import { OwnerHandlers } from './kafka/owner.handlers.js';
@@ -36,19 +37,21 @@ import { OutcomeStore } from './persistence/outcome.store.js';
 import { ResultStore } from './persistence/result.store.js';
 import { StallStore } from './persistence/stall.store.js';
 import { AskBlockFilters } from './use-cases/ask-block-filters.js';
-import { CancelMessage } from './use-cases/cancel-message.js';
+import { AskOwners } from './use-cases/ask-owners.js';
+import { CancelJob } from './use-cases/cancel-job.js';
 import { CountMessages } from './use-cases/count-messages.js';
-import { FindMessage } from './use-cases/find-message.js';
-import { FollowMessage } from './use-cases/follow-message.js';
-import { IssueMessageToken } from './use-cases/issue-message-token.js';
+import { FindJob } from './use-cases/find-job.js';
+import { FollowJob } from './use-cases/follow-job.js';
+import { IssueJobToken } from './use-cases/issue-job-token.js';
 import { LeaseForModule } from './use-cases/lease-for-module.js';
-import { ListMessages } from './use-cases/list-messages.js';
+import { ListJobs } from './use-cases/list-jobs.js';
 import { MoveDeadLetters } from './use-cases/move-dead-letters.js';
 import { PublishOutcomes } from './use-cases/publish-outcomes.js';
 import { PurgeQueue } from './use-cases/purge-queue.js';
 import { ReceiveMessages } from './use-cases/receive-messages.js';
 import { SendOutcomes } from './use-cases/send-outcomes.js';
 import { SettleMessages } from './use-cases/settle-messages.js';
+import { ShowJobs } from './use-cases/show-jobs.js';
 import { SweepResults } from './use-cases/sweep-results.js';
 
 /** Gives the delivery engine the policy of each queue. */
@@ -90,7 +93,7 @@ class QueuePolicies implements DeliveryPolicies<PullPolicy> {
       imports: [WritingModule],
       controllers: [
         QueuesController,
-        MessagesController,
+        QueueJobsController,
         PurgeController,
         QueuesHandlers,
         OwnerHandlers,
@@ -109,13 +112,15 @@ class QueuePolicies implements DeliveryPolicies<PullPolicy> {
         storeOf(ResultStore, 'queues'),
         storeOf(StallStore, 'queues'),
         statusWaiterFor('queues'),
+        { provide: LiveStatuses, useExisting: AskOwners },
         AskBlockFilters,
-        FindMessage,
-        CancelMessage,
-        FollowMessage,
-        IssueMessageToken,
+        AskOwners,
+        FindJob,
+        CancelJob,
+        FollowJob,
+        IssueJobToken,
         LeaseForModule,
-        ListMessages,
+        ListJobs,
         MoveDeadLetters,
         PublishOutcomes,
         PullDelivery,
@@ -126,6 +131,7 @@ class QueuePolicies implements DeliveryPolicies<PullPolicy> {
         ReceiveMessages,
         SendOutcomes,
         SettleMessages,
+        ShowJobs,
         SweepResults,
       ],
     }),

@@ -80,3 +80,17 @@ export interface KindAdapter<Row extends StatusRow = StatusRow> {
 
 /** Nest injection token of a module's KindAdapter. */
 export const KIND_ADAPTER = Symbol('KindAdapter');
+
+/** Reads the stored status at each address; undefined: its subscription does not exist. */
+export type ReadStatuses<Address> = (
+  addresses: readonly Address[],
+) => Promise<(DeliveryStatus | undefined)[]>;
+
+/** A kind provides this if its owners know more than they have stored. The class is the token. */
+export abstract class LiveStatuses {
+  /** Like `read`, with the owners' knowledge if they answer in time. @throws the errors of `read` */
+  abstract execute<Address extends StatusAddress>(
+    addresses: readonly Address[],
+    read: ReadStatuses<Address>,
+  ): Promise<(DeliveryStatus | undefined)[]>;
+}

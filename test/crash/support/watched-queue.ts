@@ -160,7 +160,7 @@ export class WatchedQueue {
   /** Sends one request. To the checker, it is an ack: the message must not come again. */
   async cancel(target: Target, message: Leased): Promise<number> {
     const { eventId = '', partition, offset } = message;
-    const route = `messages/${encodeURIComponent(eventId)}/cancel?partition=${partition}&offset=${offset}`;
+    const route = `jobs/${encodeURIComponent(eventId)}/cancel?partition=${partition}&offset=${offset}`;
     const sentAt = this.tick();
     const answer = await this.post(target, route, {});
     const isOk = answer.status === 200;

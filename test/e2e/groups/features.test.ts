@@ -14,5 +14,5 @@ import '../outcomes.test.js';
 import '../progress.test.js';
 import '../unique-jobs.test.js';
 import '../waits.test.js';
-import '../message-list.test.js';
+import '../job-list.test.js';
 import '../timelines.test.js';

@@ -18,7 +18,7 @@ const EXAMPLES = {
   version: '1',
   partition: '0',
   offset: '0',
-  eventId: 'none',
+  jobId: 'none',
   correlationId: 'none',
   deliveryId: 'none',
   messageId: `msg_${'a'.repeat(26)}`,

@@ -368,14 +368,13 @@ describe('the builder', () => {
 
 describe('the search for a job', () => {
   async function jobs() {
-    const queue = await app.createQueue(topic.name);
+    const queue = app.know({ ...(await app.createQueue(topic.name)), topicUid: topic.uid });
     await store(...many('a', 6_000));
-    return async (id: string) => (await app.ask(queue, `messages/${id}`)).status;
+    return async (id: string) => (await app.ask(queue, `jobs/${id}`)).status;
   }
 
-  it('has filters built by a recent job, and then skips their blocks', async () => {
+  it('has filters built before the first search, and then skips their blocks', async () => {
     const statusOf = await jobs();
-    expect(await statusOf('a-5999')).toBe(200);
     await eventually(() => runBuilder().then(blocks), Boolean);
     const ask = jest.spyOn(get(AskBlockFilters), 'execute');
     expect([await statusOf('a-5998'), ask.mock.calls]).toEqual([200, []]);
@@ -391,6 +390,15 @@ describe('the search for a job', () => {
       return peek.call(this, signal);
     });
     expect([await statusOf('a-3'), await statusOf('absent')]).toEqual([200, 404]);
+    expect(read).toBeLessThan(4_000);
+    const [{ messageId: id }] = (
+      await app.client.must<{ data: [{ messageId: string }] }>(
+        'GET',
+        `/v1/events?topic=${topic.name}&exact=a-4`,
+      )
+    ).data;
+    read = 0;
+    expect(await statusOf(id)).toBe(200);
     expect(read).toBeLessThan(4_000);
   });
 

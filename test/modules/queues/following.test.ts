@@ -5,7 +5,8 @@ import { NewestRecordSearch } from '#kafka/client/newest-record-search.js';
 import { actionRecorded } from '#kafka/contracts/audit.contracts.js';
 import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import { TransportRegistry } from '#kafka/transport/transport-registry.js';
-import type { MessageState } from '#modules/queues/domain/message-state.js';
+import type { JobView } from '#modules/queues/domain/job-view.js';
+import { LocalOwner } from '#modules/queues/leasing/owners/local-owner.js';
 import { ResultStore } from '#modules/queues/persistence/result.store.js';
 import { ReadTokens } from '#shared/auth/read-tokens.js';
 import { IngestClient } from '#shared/publishing/ingest-client.js';
@@ -29,14 +30,14 @@ const publish: (ids: Iterable<string>, more?: object) => Promise<void> = (ids, m
   owner.publish(queue, ids, { source: `/topics/${queue.topic}`, ...more });
 const get = async (path: string, key?: string | null) =>
   (
-    await other.client.call<MessageState & { code?: string }>(
+    await other.client.call<JobView & { code?: string }>(
       'GET',
-      `/v1/queues/${queue.id}/messages/${path}`,
+      `/v1/queues/${queue.id}/jobs/${path}`,
       { key },
     )
   ).body;
 const tokenFor = async (id: string, key?: string) =>
-  (await other.ask<{ token: string }>(queue, `messages/${id}/tokens`, {}, key)).body.token;
+  (await other.ask<{ token: string }>(queue, `jobs/${id}/tokens`, {}, key)).body.token;
 
 /** Makes a change after both processes have read for a wait. Without the slow check, it needs a hint. */
 async function during(change: () => unknown, path: string, key?: null) {
@@ -91,11 +92,11 @@ afterAll(async () => {
   await bed.database.drop();
 });
 
-describe("a message's state, in a queue with two owners", () => {
+describe('a job, in a queue with two owners', () => {
   it('is there at once after publishing, and follows the message to its end', async () => {
     expect(await get('a%2F1')).toMatchObject(NOT_FOUND);
     await publish(['a/1']);
-    expect(await get('a%2F1')).toMatchObject({ state: 'pending', finished: false });
+    expect(await get('a%2F1')).toMatchObject({ state: 'waiting' });
     const read = searchedRecords();
     const leased = await owner.receive(queue, 1);
     const report = (progress: number) => owner.settle(queue, 'extend', leased, { progress });
@@ -103,12 +104,49 @@ describe("a message's state, in a queue with two owners", () => {
     const { version, progress } = await get('a%2F1');
     const notes = jest.spyOn(StatusWaiter.prototype, 'receive');
     const next = await during(() => report(50), `a%2F1?after=${version}`);
-    expect([progress, next.progress, next.state]).toEqual([0, 50, 'leased']);
+    expect([progress, next.progress, next.state]).toEqual([0, 50, 'running']);
     const end = await during(() => owner.settle(queue, 'ack', leased, { result: 7 }), 'a%2F1?');
-    expect(end).toMatchObject({ state: 'delivered', finished: true, result: 7 });
+    expect(end).toMatchObject({ state: 'completed', result: 7 });
     expect(read).toEqual([]);
     const noted = notes.mock.calls.flatMap(([{ items }]) => items.map(({ json }) => json)).join();
     expect(noted).toMatch(/"progress":50.*"result":7/);
+  });
+
+  it('is delayed or running at once, and keeps the times of an ack without a value', async () => {
+    for (const id of 'uvwx') {
+      await publish([`later-${id}`], {
+        partitionkey: `later-${id}`,
+        extensions: { delayseconds: 600 },
+      });
+      expect(await get(`later-${id}`)).toMatchObject({ state: 'delayed', attempts: 0 });
+      await publish(id, { partitionkey: id, tenant: 'acme' });
+      const leased = await owner.receive(queue, 1);
+      const read = () => get(leased[0]!.messageId);
+      const { state, attempts, startedAt } = await read();
+      expect([state, attempts, startedAt]).toEqual(['running', 1, expect.any(String)]);
+      await owner.settle(queue, 'ack', leased);
+      expect(await read()).toMatchObject({
+        attempts,
+        startedAt,
+        finishedAt: expect.any(String),
+        resultKept: true,
+      });
+    }
+    const usage = await owner.app.get(ResultStore, { strict: false }).usage();
+    expect(usage).toContainEqual({ tenant: 'acme', queueUid: null, bytes: 1_000 });
+  });
+
+  it('has its stored state while its owner does not answer', async () => {
+    await publish('s');
+    jest.spyOn(LocalOwner.prototype, 'locate').mockReturnValue(new Promise(() => undefined));
+    expect(await get('s')).toMatchObject({ state: 'waiting' });
+  });
+
+  it('is not captured by a publisher who uses its message id', async () => {
+    await publish('t');
+    const { id } = await get('t');
+    await publish([id]);
+    expect(await get(id)).toMatchObject({ id, eventId: 't' });
   });
 
   it('keeps the last error of a moved dead letter, until its tenant goes', async () => {
@@ -118,16 +156,16 @@ describe("a message's state, in a queue with two owners", () => {
     await publish('z', { tenant: 'acme' });
     await owner.settle(queue, 'reject', await owner.receive(queue, 1), { reason: 'It is bad.' });
     const read = () => get('z?tenant=acme');
-    const { error, result } = await eventually(read, ({ state }) => state.endsWith('removed'));
+    const { error, result } = await eventually(read, ({ reason }) => reason === 'removed');
     expect([error?.message, result]).toEqual(['It is bad.', undefined]);
     await owner.app.get(ResultStore, { strict: false }).removeOfTenant('acme');
-    expect(await read()).not.toHaveProperty('error');
+    expect(await read()).toHaveProperty('error', null);
   });
 
   it('tells sources and tenants apart, and takes the newest copy of any partition', async () => {
     const offsetOf = async (path: string) => (await get(path)).offset;
     for (const more of [{}, { source: 'shop' }, { tenant: 'acme' }]) await publish('b', more);
-    const { offset = 0, partition } = await get('b');
+    const { offset, partition } = await get('b');
     expect(await offsetOf('b?source=shop')).toBe(offset + 1);
     expect(await offsetOf('b?tenant=acme')).toBe(offset + 2);
     expect(await offsetOf(`b?partition=${partition}&offset=${offset + 2}`)).toBe(offset + 2);
@@ -146,19 +184,25 @@ describe("a message's state, in a queue with two owners", () => {
     await publish(['cart~3']);
     const { partition, offset } = await get('cart~2');
     for (const path of ['cart', `cart?partition=${partition}&offset=${offset}`])
-      expect(await get(path)).toMatchObject({ state: 'pending', offset });
+      expect(await get(path)).toMatchObject({ state: 'waiting', offset });
   });
 
   it("hides events that the queue's tenant or filter excludes", async () => {
     await publish('c', { tenant: 'rival' });
     await publish('d', { tenant: 'acme', type: 'other' });
     await publish('e', { tenant: 'acme' });
-    const { partition, offset } = await get('c?tenant=rival');
+    const { id, partition, offset } = await get('c?tenant=rival');
     const filters = [{ number: 1, from: {}, filter: { exact: { type: 'test' } } }];
     know({ ...queue, tenant: 'acme', filters });
     const { key } = other.createKey({ scopes: ['consume'], tenant: 'acme', topics: [queue.topic] });
-    expect(await get('e', key)).toMatchObject({ state: 'pending' });
-    for (const path of ['c', 'd', `c?partition=${partition}&offset=${offset}`])
+    expect(await get('e', key)).toMatchObject({ state: 'waiting' });
+    for (const path of [
+      id,
+      `${id}?partition=${partition}&offset=${offset}`,
+      'c',
+      'd',
+      `c?partition=${partition}&offset=${offset}`,
+    ])
       expect(await get(path, key)).toMatchObject(NOT_FOUND);
     expect(await get('c?tenant=rival')).toMatchObject(NOT_FOUND);
   });
@@ -172,10 +216,10 @@ describe("a message's state, in a queue with two owners", () => {
     expect(responses.map(({ code, state }) => code ?? state)).toEqual([
       UNFINISHED,
       UNFINISHED,
-      'pending',
+      'waiting',
     ]);
     expect(new Set(read).size).toBe(read.splice(0).length);
-    expect(await get('n4999')).toMatchObject({ state: 'pending' });
+    expect(await get('n4999')).toMatchObject({ state: 'waiting' });
     expect(read.length).toBeLessThanOrEqual(3 * 128);
   });
 
@@ -187,7 +231,7 @@ describe("a message's state, in a queue with two owners", () => {
     const { code } = await get('g');
     jest.restoreAllMocks();
     await transaction.commit();
-    expect([code, (await get('g')).state]).toEqual([UNFINISHED, 'pending']);
+    expect([code, (await get('g')).state]).toEqual([UNFINISHED, 'waiting']);
   });
 });
 
@@ -200,8 +244,9 @@ describe('the token of a message', () => {
     expect(error).toEqual({ code: 'QUEUES.REJECTED', message: 'secret' });
     await publish('h');
     expect(await get(`h${query}&tenant=guess`, null)).toEqual({
-      state: 'dead-letter',
-      finished: true,
+      state: 'dead',
+      reason: null,
+      resultKept: false,
       version: expect.any(String),
     });
     expect(await get(`i${query}&partition=${partition}&offset=${offset}`, null)).toMatchObject(
@@ -222,8 +267,9 @@ describe('the token of a message', () => {
     await owner.settle(queue, 'ack', leased, { result: 7 });
     expect((await get('l?waitSeconds=30')).supersededByOffset).toBe(leased[0]!.offset);
     expect(await get(`l?access_token=${await tokenFor('l')}`, null)).toEqual({
-      state: 'superseded',
-      finished: true,
+      state: 'skipped',
+      reason: 'superseded',
+      resultKept: false,
       version: expect.any(String),
     });
   });
@@ -247,7 +293,7 @@ describe('the token of a message', () => {
 });
 
 describe('cancelling, through a process that does not own the queue', () => {
-  const cancel = async (id: string) => (await other.ask(queue, `messages/${id}/cancel`, {})).body;
+  const cancel = async (id: string) => (await other.ask(queue, `jobs/${id}/cancel`, {})).body;
   const CANCELLED = { state: 'cancelled' };
 
   it('ends ready, returned and delayed messages, and a repeat gets the same answer', async () => {
@@ -261,8 +307,8 @@ describe('cancelling, through a process that does not own the queue', () => {
     const { unitOfWork } = other.app.get(TransportRegistry, { strict: false }).find('queues')!;
     const written = jest.spyOn(unitOfWork['messages'], 'event');
     for (const id of 'abcabc') {
-      expect(await cancel(id)).toEqual(CANCELLED);
-      expect(await get(id)).toMatchObject({ ...CANCELLED, finished: true });
+      expect(await cancel(id)).toMatchObject(CANCELLED);
+      expect(await get(id)).toMatchObject(CANCELLED);
     }
     const entries = written.mock.calls.filter(([contract]) => contract === actionRecorded);
     const entry = { action: 'message.cancelled', subject: { id: queue.id } };
@@ -277,7 +323,7 @@ describe('cancelling, through a process that does not own the queue', () => {
       know(await owner.createQueue(queue.topic, { ordering: 'key' }));
       await publish('ab');
       const running = await other.receive(queue, 1);
-      expect(await cancel('a')).toEqual({ state: 'cancelling' });
+      expect(await cancel('a')).toMatchObject({ state: 'running', reason: 'cancelling' });
       const { body } = await other.ask(queue, 'extend', { receipts: [running[0]!.receipt] });
       expect(body).toEqual({ results: [{ index: 0, ok: true, cancelled: true }] });
       expect(await other.poll(queue)).toEqual([]);
@@ -288,8 +334,8 @@ describe('cancelling, through a process that does not own the queue', () => {
   );
 
   it.each([
-    ['ack', 'delivered'],
-    ['reject', 'dead-letter'],
+    ['ack', 'completed'],
+    ['reject', 'dead'],
   ])('is too late after %s', async (verb, state) => {
     await publish('a');
     await other.settle(queue, verb, await other.receive(queue, 1));

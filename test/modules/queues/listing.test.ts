@@ -2,16 +2,16 @@ import { jest } from '@jest/globals';
 
 import type { Page } from '#common/collections/paging.js';
 import { ReverseScan } from '#kafka/client/reverse-scan.js';
-import { listStates } from '#kafka/contracts/lease-shapes.js';
-import type { ListedMessage } from '#modules/queues/domain/listed-message.js';
+import type { JobView } from '#modules/queues/domain/job-view.js';
 import { PartitionWalk } from '#modules/queues/leasing/engine/partition-walk.js';
 import { ListingStore } from '#modules/queues/persistence/listing.store.js';
 import { KindStore } from '#shared/subscriptions/persistence/kind.store.js';
 import { eventually } from '../../support/eventually.js';
+import { expire } from '../../support/expire.js';
 import { testBed, type TestBed } from '../../support/module-app.js';
 import { idsOf, QueuesApp, type Queue } from './queues-app.js';
 
-describe("the list of a queue's messages", () => {
+describe("the list of a queue's jobs", () => {
   let bed: TestBed;
   let app: QueuesApp;
   const names = (prefix: string, length: number) => Array.from({ length }, (_, at) => prefix + at);
@@ -21,7 +21,7 @@ describe("the list of a queue's messages", () => {
       ...settings,
     });
   async function page(queue: Queue, query: string) {
-    const { body } = await app.ask<Page<ListedMessage>>(queue, `messages?${query}`);
+    const { body } = await app.ask<Page<JobView>>(queue, `jobs?${query}`);
     expect(body).toHaveProperty('data');
     return body;
   }
@@ -29,7 +29,7 @@ describe("the list of a queue's messages", () => {
     const ids: string[] = [];
     for (let more: string | null = ''; more !== null;) {
       const { data, nextCursor } = await page(queue, query + more);
-      ids.push(...data.map(({ id }) => id));
+      ids.push(...data.map(({ eventId }) => eventId));
       more = nextCursor && `&cursor=${nextCursor}`;
     }
     return ids;
@@ -67,8 +67,10 @@ describe("the list of a queue's messages", () => {
       await app.publish(queue, names('m', 2 * count));
       await finish(queue, count);
       expect(await costOf(queue, 'waiting')).toEqual(ONE_PAGE);
-      expect(await costOf(queue, 'finished')).toEqual(ONE_PAGE);
-      expect(await all(queue, 'limit=500')).toEqual(names('m', 2 * count).slice(count));
+      expect(await costOf(queue, 'completed')).toEqual(ONE_PAGE);
+      expect(await all(queue, 'state=waiting&limit=500')).toEqual(
+        names('m', 2 * count).slice(count),
+      );
     },
   );
 
@@ -76,10 +78,11 @@ describe("the list of a queue's messages", () => {
     const queue = await create();
     await app.publish(queue, names('m', 15_000));
     await app.publish(queue, 'ab', { type: 'rare' });
-    await app.ask(queue, 'messages/a/cancel?source=/test', {});
+    await app.ask(queue, 'jobs/a/cancel?source=/test', {});
     expect((await app.counts(queue, {})).unread).toBeGreaterThan(2);
-    expect(await all(queue, 'type=rare')).toEqual(['b']);
-    expect(await all(queue, 'state=finished')).toEqual(['a']);
+    expect(await all(queue, 'state=waiting&type=rare')).toEqual(['b']);
+    expect(await all(queue, 'state=cancelled')).toEqual(['a']);
+    expect(await costOf(queue, 'cancelled')).toEqual({ listed: 1, steps: 2, statements: 1 });
   });
 
   it('ends a search at the first rejected message after its time', async () => {
@@ -91,7 +94,10 @@ describe("the list of a queue's messages", () => {
     jest
       .spyOn(performance, 'now')
       .mockImplementation(() => now() + (steps.mock.calls.length > 1 ? 1_001 : 0));
-    expect(await page(queue, 'type=rare')).toEqual({ data: [], nextCursor: expect.any(String) });
+    expect(await page(queue, 'state=waiting&type=rare')).toEqual({
+      data: [],
+      nextCursor: expect.any(String),
+    });
     expect(steps).toHaveBeenCalledTimes(2);
   });
 
@@ -107,12 +113,36 @@ describe("the list of a queue's messages", () => {
       jest.spyOn(timeUp.signal, 'aborted', 'get').mockReturnValue(true);
       jest.spyOn(ReverseScan.prototype, 'peek').mockRejectedValue(new Error('Aborted.'));
     });
-    const { nextCursor } = await page(queue, 'state=finished');
+    const { nextCursor } = await page(queue, 'state=completed');
     jest.restoreAllMocks();
-    expect((await page(queue, `state=finished&cursor=${nextCursor}`)).data).toMatchObject([
-      { id: 'b' },
-      { id: 'a' },
+    expect((await page(queue, `state=completed&cursor=${nextCursor}`)).data).toMatchObject([
+      { eventId: 'b' },
+      { eventId: 'a' },
     ]);
+  });
+
+  it('has a dead job whose event has left the topic, and knows an expired one by its position', async () => {
+    const queue = await create();
+    const get = async (path: string) => (await app.ask<JobView>(queue, `jobs/${path}`)).body;
+    await app.publish(queue, 'a', { tenant: 'acme' });
+    await app.settle(queue, 'reject', await app.receive(queue, 1));
+    const dead = await get('a?source=/test&tenant=acme');
+    expect(dead).toMatchObject({ state: 'dead', attempts: 1 });
+    await app.publish(queue, names('m', 15_000));
+    await expire(queue.topic, 15_000);
+    for (const path of [dead.id, 'a?source=/test&tenant=acme', 'a?partition=0&offset=0'])
+      expect(await get(path)).toEqual(dead);
+    for (const path of [`${dead.id}?tenant=rival`, 'b?partition=0&offset=0'])
+      expect(await get(path)).toMatchObject({ status: 404 });
+    expect(await all(queue, 'limit=1')).toEqual(['m14999', 'a']);
+    await eventually(
+      async () => {
+        const leased = await app.poll(queue);
+        if (leased.length > 0) await app.settle(queue, 'ack', leased);
+        return get('m14998?partition=0&offset=14999');
+      },
+      ({ state }) => state === 'expired',
+    );
   });
 
   it('loads few dead letters at once, however many partitions have some', async () => {
@@ -140,24 +170,29 @@ describe("the list of a queue's messages", () => {
     await finish(queue, 100);
     await app.receive(queue, 100);
     await app.counts(queue, { unread: 0 });
-    expect(await costOf(queue, 'finished')).toEqual(ONE_PAGE);
+    expect(await costOf(queue, 'completed')).toEqual(ONE_PAGE);
     await app.publish(queue, 'a', { tenant: 'small' });
     await app.publish(queue, 'z', { tenant: 'big' });
     await finish(queue, 1);
-    expect(await all(queue, 'limit=500')).toEqual([...names('m', 5_000).slice(200), 'z']);
-    expect(await all(queue, 'state=finished')).toEqual(['a', ...names('m', 100).toReversed()]);
+    expect(await all(queue, 'state=waiting&limit=500')).toEqual([
+      ...names('m', 5_000).slice(200),
+      'z',
+    ]);
+    expect(await all(queue, 'state=completed')).toEqual(['a', ...names('m', 100).toReversed()]);
   });
 
   it('has the messages behind a retry, and those of a paused queue', async () => {
     const queue = await create({ ordering: 'key' });
     await app.publish(queue, 'ab');
     await app.settle(queue, 'nack', await app.receive(queue, 1), { delaySeconds: 600 });
-    expect((await page(queue, '')).data).toMatchObject([{ id: 'b', heldBy: 'key' }]);
+    expect((await page(queue, 'state=waiting')).data).toMatchObject([
+      { eventId: 'b', reason: 'ordering' },
+    ]);
     app.know({ ...queue, status: 'paused' });
     await app.publish(queue, 'c', { partitionkey: 'other' });
-    expect(await all(queue, 'limit=1')).toEqual(['b', 'c']);
+    expect(await all(queue, 'state=waiting&limit=1')).toEqual(['b', 'c']);
     expect(await all(queue, 'state=retrying')).toEqual(['a']);
-    expect(await all(queue, 'state=finished')).toEqual([]);
+    expect(await all(queue, 'state=completed')).toEqual([]);
   });
 
   it('has each message once, as the stats count it, with two owners', async () => {
@@ -179,17 +214,16 @@ describe("the list of a queue's messages", () => {
       await publish(names('m', 1_090));
       const expected = {
         delayed: await publish(names('d', 30), { delayseconds: 600 }),
-        finished: await take(30, 'ack'),
+        completed: await take(30, 'ack'),
         dead: await take(30, 'reject'),
         running: await take(30),
         retrying: await take(1_000, 'nack', { delaySeconds: 600 }),
         waiting: await publish(names('w', 30)),
       };
       await app.counts(queue, { ready: 30, leased: 30, delayed: 1_030, retrying: 1_000 });
-      for (const state of listStates)
-        expect((await all(queue, `state=${state}&limit=13`)).sort()).toEqual(
-          expected[state].sort(),
-        );
+      expect((await all(queue, 'limit=130')).sort()).toEqual(Object.values(expected).flat().sort());
+      for (const [state, ids] of Object.entries({ ...expected, expired: [] }))
+        expect((await all(queue, `state=${state}&limit=13`)).sort()).toEqual(ids.sort());
     } finally {
       await other.stop();
     }

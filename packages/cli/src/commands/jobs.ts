@@ -1,4 +1,4 @@
-import { MillraceError, type ListJobsOptions } from '@millrace/client';
+import { MillraceError } from '@millrace/client';
 import type { Command } from 'commander';
 
 import { atLeast } from '../values.js';
@@ -6,19 +6,23 @@ import { keyCellOf } from '../payload.js';
 import type { Session } from '../session.js';
 import { examples, facts, printableLines } from '../text.js';
 
-const PATH = '/v1/queues/{id}/messages/{eventId}';
+const LIST = '/v1/queues/{id}/jobs';
+const PATH = `${LIST}/{jobId}` as const;
+const STATES =
+  'waiting, delayed, running, retrying, completed, dead, cancelled, skipped or expired';
 
 /** Adds `millrace jobs`. */
 export function addJobs(program: Command, session: () => Session): void {
   const jobs = program
     .command('jobs')
     .summary('list the jobs of a queue, or find or cancel one')
-    .description('A job is a message of a queue. It has the id that its event was published with.')
+    .description('Name a job by its message id, or by the id that its event was published with.')
     .addHelpText('after', examples('jobs show exports export-7 --tenant acme'));
   jobs
     .command('list <queue>')
-    .description('list the jobs in one state, without leasing them')
-    .option('--state <state>', 'waiting, delayed, running, retrying, dead or finished', 'waiting')
+    .description('list the jobs, without leasing them')
+    .option('--state <state>', `only ${STATES}`)
+    .option('--group <id>', 'only this failure group')
     .option('--type <type>', 'only this event type')
     .option('--tenant <tenant>', 'only this tenant')
     .option('--key <key>', 'only this key')
@@ -30,38 +34,45 @@ export function addJobs(program: Command, session: () => Session): void {
       .description(description)
       .option('--tenant <tenant>', "the event's tenant, if it has one")
       .option('--source <uri>', "the event's source, if you gave it one")
-      .action((id, eventId, query) => run(session(), { id, eventId }, query));
-  add('show', 'show its state, progress, and result or last error', show);
+      .action((id, jobId, query) => run(session(), { id, jobId }, query));
+  add('show', 'show its state, data, attempts, times, and result or last error', show);
   add('cancel', 'end it if it waits, or tell its worker to stop', cancel);
 }
 
-function list(session: Session, queue: string, options: ListJobsOptions & { limit: number }) {
+function list(session: Session, queue: string, options: { limit: number }) {
   let left = options.limit;
   return session.list(
     async ({ cursor, limit }) => {
-      const asked = { ...options, cursor, limit: Math.min(limit, left), signal: session.signal };
-      const { data, nextCursor } = await session.client.jobPage(queue, asked);
+      const query = { ...options, cursor, limit: Math.min(limit, left) };
+      const { data, nextCursor } = await session.request('GET', LIST, {
+        params: { id: queue },
+        query,
+      });
       left -= data.length;
       if (left <= 0 && nextCursor) session.note('There may be more. Raise --limit to see them.');
       return { data, nextCursor: left > 0 ? nextCursor : null };
     },
-    ({ id, type, tenant, until, ...job }) => ({
+    ({ id, type, tenant, state, reason, attempts, ...job }) => ({
       id,
+      event: job.eventId,
       type,
       tenant,
       key: keyCellOf(job),
-      state: job.outcome ?? job.state,
-      until,
+      state: reason ? `${state} (${reason})` : state,
+      attempts,
+      next: job.nextAttemptAt,
       worker: job.debug?.worker,
       detail: job.error?.message ?? JSON.stringify(job.result ?? job.progress)?.slice(0, 80),
     }),
   );
 }
 
-async function show(session: Session, params: { id: string; eventId: string }, query: object) {
-  const job = await session.request('GET', PATH, { params, query });
+async function show(session: Session, params: { id: string; jobId: string }, query: object) {
+  const found = await session.request('GET', PATH, { params, query });
+  // Only a token gets a job without its id.
+  const job = found as Extract<typeof found, { id: string }>;
   const { error, partition, offset } = job;
-  const debug = error && (await lastFailureOf(session, params.id, { partition, offset }))?.debug;
+  const debug = (error && (await lastFailureOf(session, params.id, { partition, offset })))?.debug;
   const text = facts({ ...job, error: error?.message, worker: debug?.worker, version: null });
   const stack = debug?.stack ? `\n\n${printableLines(debug.stack)}` : '';
   await session.show({ ...job, debug }, text + stack);
@@ -80,8 +91,8 @@ async function lastFailureOf(session: Session, id: string, query: object) {
   }
 }
 
-async function cancel(session: Session, params: { id: string; eventId: string }, query: object) {
+async function cancel(session: Session, params: { id: string; jobId: string }, query: object) {
   const job = await session.request('POST', `${PATH}/cancel`, { params, query });
-  const rest = job.state === 'cancelling' ? ' Its worker has not stopped yet.' : '';
+  const rest = job.reason === 'cancelling' ? ' Its worker has not stopped yet.' : '';
   await session.show(job, `The job is cancelled.${rest}`);
 }

@@ -85,7 +85,7 @@ const counts = <Name extends string>(names: readonly Name[], description: string
   >;
 
 /** A job in a response. */
-export const jobSchema = s.named('JobView', {
+export const jobSchema = s.named('BatchJobView', {
   id: s.string(),
   uid: s.string(),
   name: s.nullable(s.string()),

@@ -8,13 +8,13 @@ export class ReceiptInvalid extends errorClass('QUEUES.RECEIPT_INVALID', 'invali
 }
 
 /** The queue's topic has no such event, or the queue does not get it. */
-export class MessageNotFound extends errorClass('JOBS.NOT_FOUND', 'not-found') {
+export class JobNotFound extends errorClass('JOBS.NOT_FOUND', 'not-found') {
   constructor(searched?: { readonly source?: string; readonly tenant?: string }) {
     const tenant = searched?.tenant ? `the tenant ${searched.tenant}` : 'no tenant';
     super(
       searched
-        ? `The queue has no event with this id, the source ${searched.source} and ${tenant}. Give the source and tenant that you published it with. A scheduled event is in no queue before its time.`
-        : 'The queue has no such event at this position. It may have expired.',
+        ? `The queue has no job with this id, the source ${searched.source} and ${tenant}. Give the source and tenant that you published it with. A scheduled event is in no queue before its time.`
+        : 'The queue has no such job. Its event may have left the topic. A scheduled event is in no queue before its time.',
     );
   }
 }
@@ -84,9 +84,9 @@ export class DeadLetterLoop extends errorClass('QUEUES.DEAD_LETTER_LOOP', 'inval
 /** The outcome topic is missing, would disclose an outcome, or leads back to the queue. */
 export class OutcomeTopicInvalid extends errorClass('QUEUES.OUTCOME_TOPIC_INVALID', 'invalid') {}
 
-/** A message has ended before the request to cancel it. */
-export class MessageFinished extends errorClass('JOBS.FINISHED', 'conflict') {
+/** A job has ended before the request to cancel it. */
+export class JobFinished extends errorClass('JOBS.FINISHED', 'conflict') {
   constructor(state: string) {
-    super(`It is too late to cancel the message. Its state is "${state}".`, { state });
+    super(`It is too late to cancel the job. Its state is "${state}".`, { state });
   }
 }

@@ -4,8 +4,6 @@ import type { FastifyReply } from 'fastify';
 
 import { KeepDigits } from '#common/http/body-parsers.js';
 import { PROBLEM_JSON, problemOf } from '#common/http/problem.js';
-import { ClientGone } from '#common/http/client-gone.decorator.js';
-import { page } from '#common/json/schema.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
 import { shownStats } from '#kafka/contracts/delivery-requests.js';
 import {
@@ -22,11 +20,8 @@ import { InspectSubscriptions } from '#shared/subscriptions/use-cases/inspect-su
 import { visibleStats } from '#shared/subscriptions/visible-stats.js';
 import { MAX_RESPONSE_BYTES } from '../domain/message-list.js';
 import { QueueAccess } from '../leasing/owners/queue-access.js';
-import { listedMessageSchema } from '../domain/listed-message.js';
-import { ListMessages } from '../use-cases/list-messages.js';
 import { ReceiveMessages, type Received } from '../use-cases/receive-messages.js';
 import { SettleMessages, settleReply, type Settled } from '../use-cases/settle-messages.js';
-import { ListQuery } from './messages.dto.js';
 import {
   AckBody,
   ExtendBody,
@@ -56,7 +51,6 @@ export class QueuesController {
     private readonly access: QueueAccess,
     private readonly inspect: InspectSubscriptions,
     private readonly receiveMessages: ReceiveMessages,
-    private readonly listMessages: ListMessages,
     private readonly settleMessages: SettleMessages,
   ) {}
 
@@ -205,26 +199,6 @@ export class QueuesController {
     @Res() reply: FastifyReply,
   ): Promise<void> {
     const text = await this.receiveMessages.peek(principal, id, limit);
-    void reply.type(JSON_TYPE).send(text);
-  }
-
-  @Get('messages')
-  @RequireScope('consume', 'manage')
-  @Explain({
-    summary: "List a queue's messages",
-    description:
-      'Returns the messages in one state, without leasing them. A page can be short or empty: only a `nextCursor` of null ends the list.',
-    response: { data: [], nextCursor: null },
-  })
-  @ApiResponse({ status: 200, schema: page(listedMessageSchema) })
-  async list(
-    @CurrentPrincipal() principal: Principal,
-    @ClientGone() gone: AbortSignal,
-    @Param('id') id: string,
-    @Query() query: ListQuery,
-    @Res() reply: FastifyReply,
-  ): Promise<void> {
-    const text = await this.listMessages.execute(principal, id, query, gone);
     void reply.type(JSON_TYPE).send(text);
   }
 

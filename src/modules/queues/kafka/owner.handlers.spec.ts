@@ -20,7 +20,7 @@ describe('messages for another process', () => {
     const release = async (...call: unknown[]) => released.push(call);
     const owners = { processId: 'here', local: () => owner, release };
     const unused = undefined as never;
-    await new OwnerHandlers(owners as never, unused, unused, unused).call(
+    await new OwnerHandlers(owners as never, unused, unused, unused, unused).call(
       { subscriptionUid: 'queue', processId: 'here', call: { name: 'receive', demand: unused } },
       { replied: Promise.resolve(isSent) } as never,
     );

@@ -14,6 +14,7 @@ import { toErrorOnWire } from '#kafka/transport/wire/wire-error.js';
 import { OwnerUnavailable } from '#shared/subscriptions/queue-owners/owner.js';
 import type { LocalOwner } from '../leasing/owners/local-owner.js';
 import { QueueOwners, type SentMessages } from '../leasing/owners/queue-owners.js';
+import { AskOwners } from '../use-cases/ask-owners.js';
 import { LeaseForModule } from '../use-cases/lease-for-module.js';
 import { PurgeQueue } from '../use-cases/purge-queue.js';
 import { SettleMessages } from '../use-cases/settle-messages.js';
@@ -26,6 +27,7 @@ export class OwnerHandlers {
     private readonly leasing: LeaseForModule,
     private readonly settling: SettleMessages,
     private readonly purging: PurgeQueue,
+    private readonly asking: AskOwners,
   ) {}
 
   @HandlesRequest(callOwner)
@@ -71,6 +73,8 @@ export class OwnerHandlers {
         return owner.peek(call.limit);
       case 'list':
         return owner.list(call.question);
+      case 'locate':
+        return this.asking.answer(owner, call.jobs);
       case 'counts':
         return owner.counts();
       case 'lease':

@@ -1,11 +1,13 @@
 import type { DataSource } from 'typeorm';
 
+import type { ChosenEvent } from '#kafka/contracts/delivery-shapes.js';
 import type { ListQuestion, ListState } from '#kafka/contracts/lease-shapes.js';
 import { FAILED } from '#shared/delivery/persistence/delayed.store.js';
+import { BLOCK } from '#shared/delivery/persistence/early-ends.js';
+import { findKeptEvent } from '#shared/delivery/persistence/find-kept-event.js';
 import { keptRecords } from '#shared/delivery/persistence/kept-records.js';
-import { postponed } from '#shared/delivery/persistence/pending-records.js';
 import { FOLLOW_INDEXES } from '#shared/delivery/persistence/plans.js';
-import { isNewestFirst } from '../domain/listed-message.js';
+import { isNewestFirst } from '../domain/job-list.js';
 import type { KnownMessage } from '../leasing/core/lane-listing.js';
 
 /** A list sorts fewer `delayed` rows than this by itself. */
@@ -48,7 +50,7 @@ const loaded = (condition: string): Source[] =>
   );
 
 /** The rows of each list. An index has those of each stored source in the order of their offsets. */
-const SOURCES: Record<Exclude<ListState, 'running'>, readonly Source[]> = {
+const SOURCES: Partial<Record<ListState, readonly Source[]>> = {
   waiting: [
     ...deferred(false, '<='),
     ...deferred(true, '<='),
@@ -58,32 +60,94 @@ const SOURCES: Record<Exclude<ListState, 'running'>, readonly Source[]> = {
   delayed: [...deferred(false, '>'), ...loaded(`due > $2 AND NOT ${FAILED}`)],
   retrying: [...deferred(true, '>'), ...loaded(`due > $2 AND ${FAILED}`)],
   dead: [stored(`state = 'dead'`)],
-  finished: [stored(`state = 'done'`)],
+  completed: [stored(`state = 'done'`)],
+  all: ['dead', 'redrive', 'retry', 'parked', 'delayed'].map((state) =>
+    stored(`state = '${state}' AND record_headers IS NOT NULL`),
+  ),
 };
 
-/** Reads the pending records for the lists of a queue's messages. */
+/** The states of the rows that can be in a list of a failure group. */
+function failedStates(list: ListState): string[] {
+  if (list === 'all') return ['retry', 'delayed', 'dead'];
+  if (list === 'dead') return ['dead'];
+  return isNewestFirst(list) ? [] : ['retry', 'delayed'];
+}
+
+/**
+ * The first rows of the failure group $5. As in `deferred`, a few may lie behind a million.
+ * Postgres needs a type for $2, which only other lists use.
+ */
+const GROUP = `SELECT * FROM pending_records WHERE subscription_uid = $1 AND failure_group = $5
+  AND $2::timestamptz IS NOT NULL ORDER BY dead_at LIMIT ${FEW}`;
+
+const grouped = (state: string): Source[] => [
+  { rows: `side WHERE state = '${state}' AND (SELECT count(*) FROM side) < ${FEW}` },
+  stored(`state = '${state}' AND failure_group = $5 AND (SELECT count(*) FROM side) = ${FEW}`),
+];
+
+/** The newest jobs that were cancelled, or with $5 false superseded. */
+const EARLY_ENDS = `
+  SELECT e.*, false AS "rowHasRecord"
+  FROM unnest($3::bigint[]) WITH ORDINALITY AS asked (last, place), LATERAL (
+    SELECT partition, topic_id AS "topicId", key::float8 AS "offset"
+    FROM early_ends x, jsonb_each_text(causes)
+    WHERE subscription_uid = $1 AND topic_id = $2 AND partition = place::int - 1
+      AND block <= last / ${BLOCK} AND key::bigint < last AND (value = 'cancelled') = $5
+      AND NOT EXISTS (SELECT FROM early_ends y
+        WHERE (y.subscription_uid, y.topic_id, y.partition, y.block) = ($1, $2, x.partition, x.block)
+          AND y.seek > x.seek AND y.causes ? key)
+    ORDER BY block DESC FETCH FIRST $4 ROWS WITH TIES) AS e`;
+
+type Row = KnownMessage & { readonly partition: number };
+
+/** Reads the rows that lists and lookups of a queue's jobs need. */
 export class ListingStore {
   constructor(private readonly dataSource: DataSource) {}
 
   /** At least the first `count` rows of each partition, in no order. Owners know all leases. */
-  async rows(uid: string, { state, after, count }: ListQuestion, now: Date) {
-    if (state === 'running') return [];
+  async rows(
+    uid: string,
+    { state, after, count }: ListQuestion,
+    { now, topicId, group }: { now: Date; topicId: string; group?: string },
+  ): Promise<Row[]> {
+    if (!group && (state === 'cancelled' || state === 'skipped'))
+      return this.byIndexes(EARLY_ENDS, [uid, topicId, after, count, state === 'cancelled']);
+    const sources = group ? failedStates(state).flatMap(grouped) : (SOURCES[state] ?? []);
+    if (sources.length === 0) return [];
     const [beyond, direction] = isNewestFirst(state) ? ['<', 'DESC'] : ['>', 'ASC'];
-    const parts = SOURCES[state].map(
+    const parts = sources.map(
       ({ rows, order }) => `(SELECT * FROM ${rows}
         AND partition = place::int - 1 AND "offset" ${beyond} last
         ORDER BY ${order ? `${order}, ` : ''}"offset" ${direction} FETCH FIRST $4 ROWS WITH TIES)`,
     );
-    return this.byIndexes<KnownMessage & { partition: number }>(
-      `WITH side AS MATERIALIZED (${side(state === 'waiting' ? '<=' : '>')})
-       SELECT partition, topic_id AS "topicId", "offset"::float8, id::text AS "rowId", attempts, error,
-         record_headers IS NOT NULL AS "rowHasRecord", blocked AS "isBlocked",
-         round(extract(epoch FROM coalesce(${postponed('due')}, $2)) * 1000)::float8 AS due,
-         CASE WHEN state = 'dead' THEN debug ELSE ended_lease -> 'id' END AS debug
+    return this.byIndexes(
+      `WITH side AS MATERIALIZED (${group ? GROUP : side(state === 'waiting' ? '<=' : '>')})
+       SELECT partition, topic_id AS "topicId", "offset"::float8,
+         record_headers IS NOT NULL AS "rowHasRecord",
+         CASE WHEN state = 'dead' THEN debug ELSE ended_lease -> 'id' END AS debug,
+         CASE WHEN state = 'dead' THEN json_build_object('deadLetterId', id::text, 'error', error,
+           'run', json_build_object('attempts', attempts,
+             'startedAt', round(extract(epoch FROM first_delivered_at) * 1000),
+             'finishedAt', round(extract(epoch FROM dead_at) * 1000))) END AS letter
        FROM unnest($3::bigint[]) WITH ORDINALITY AS asked (last, place),
          LATERAL (${parts.join(' UNION ALL ')}) AS e`,
-      [uid, now, after, count],
+      [uid, now, after, count, ...(group ? [group] : [])],
     );
+  }
+
+  /** See `findKeptEvent`. */
+  keptJob(uid: string, by: string | ChosenEvent) {
+    return findKeptEvent(this.dataSource.manager, uid, by);
+  }
+
+  /** By partition: the end of the last gap. */
+  async gapEnds(uid: string, topicId: string): Promise<ReadonlyMap<number, number>> {
+    const rows = await this.dataSource.query<{ partition: number; last: number }[]>(
+      `SELECT partition, max(to_offset)::float8 AS last FROM gaps
+       WHERE subscription_uid = $1 AND topic_id = $2 GROUP BY 1`,
+      [uid, topicId],
+    );
+    return new Map(rows.map(({ partition, last }) => [partition, last]));
   }
 
   /** See `keptRecords`. */
@@ -102,7 +166,7 @@ export class ListingStore {
     return new Map(rows.map(({ partition, sought }) => [partition, sought]));
   }
 
-  private byIndexes<Row>(sql: string, parameters: unknown[]): Promise<Row[]> {
+  private byIndexes(sql: string, parameters: unknown[]): Promise<Row[]> {
     return this.dataSource.transaction(async (manager) => {
       await manager.query(FOLLOW_INDEXES);
       return manager.query(sql, parameters);

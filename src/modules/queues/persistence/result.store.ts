@@ -6,8 +6,7 @@ import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.
 import { removeResults, RESULTS_AT_ONCE } from '#shared/delivery/persistence/results.js';
 import { RESULT_ROW_BYTES } from '../domain/results.js';
 
-const BYTES = `${RESULT_ROW_BYTES} + coalesce(octet_length(value), octet_length(error))`;
-const OF_HOLDER = `(tenant = $1 OR (tenant IS NULL AND subscription_uid = $2))`;
+const BYTES = `${RESULT_ROW_BYTES} + coalesce(octet_length(value), octet_length(error), 0)`;
 
 /** Whose space a result uses: that of its event's tenant, or else that of its queue. */
 export interface ResultHolder {
@@ -60,14 +59,16 @@ export class ResultStore {
 
   /** Deletes a holder's oldest results until the others fit. @returns how many */
   async trim({ tenant, queueUid }: ResultHolder, maxBytes: number): Promise<number> {
+    // With OR, each part of the deletion would first collect all old rows from the index.
+    const ofHolder = tenant === null ? 'tenant IS NULL AND subscription_uid = $1' : 'tenant = $1';
     const [{ until }] = await this.dataSource.query<[{ until: string | null }]>(
       `SELECT max(stored_at)::text AS until FROM (
          SELECT stored_at, sum(${BYTES}) OVER (ORDER BY stored_at DESC) AS bytes
-         FROM results WHERE ${OF_HOLDER}) AS newest
-       WHERE bytes > $3`,
-      [tenant, queueUid, maxBytes],
+         FROM results WHERE ${ofHolder}) AS newest
+       WHERE bytes > $2`,
+      [tenant ?? queueUid, maxBytes],
     );
-    return this.remove(`${OF_HOLDER} AND stored_at <= $3`, [tenant, queueUid, until]);
+    return this.remove(`${ofHolder} AND stored_at <= $2`, [tenant ?? queueUid, until]);
   }
 
   private async remove(condition: string, parameters?: unknown[]): Promise<number> {

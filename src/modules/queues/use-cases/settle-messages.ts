@@ -105,8 +105,8 @@ export class SettleMessages {
     });
     const valid = checked.filter((each): each is DetailedReceipt => !(each instanceof Error));
     const results = await this.settle(uid, valid, settlementOf(request));
-    if (kept && results.includes('done'))
-      this.sweep.added(valid.reduce((sum, { result = null }) => sum + bytesOf(result), 0));
+    if (request.verb === 'ack' && keepsResults(queue) && results.includes('done'))
+      this.sweep.added(valid.reduce((sum, { result = null }) => sum + bytesOf(result ?? {}), 0));
     let next = 0;
     const cancelled = new Set<number>();
     const errors = checked.map((each, index) => {

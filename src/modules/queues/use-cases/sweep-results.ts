@@ -1,5 +1,6 @@
 import { Inject, Injectable, Logger } from '@nestjs/common';
 import type { ConfigType } from '@nestjs/config';
+import { LRUCache } from 'lru-cache';
 import { Counter } from 'prom-client';
 
 import type { PeriodicTask } from '#common/async/periodic-task.js';
@@ -22,6 +23,8 @@ export class SweepResults {
   private readonly task: PeriodicTask;
   private readonly evicted: Counter;
   private readonly maxBytes: number;
+  /** A busy queue stays at the limit, so the log names each holder only once a day. */
+  private readonly warned = new LRUCache<string, true>({ max: 10_000, ttl: 86_400_000 });
   private addedBytes = 0;
 
   constructor(
@@ -73,6 +76,8 @@ export class SweepResults {
     const count = await this.store.trim(holder, this.maxBytes);
     this.evicted.inc(count);
     const name = holder.tenant === null ? `queue ${holder.queueUid}` : `tenant ${holder.tenant}`;
+    if (this.warned.has(name)) return;
+    this.warned.set(name, true);
     this.logger.warn(
       `The ${count} oldest results of the ${name} were deleted early. Lower resultSeconds, or raise MILLRACE_RESULTS_BYTES.`,
     );

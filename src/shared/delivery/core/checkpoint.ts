@@ -8,6 +8,7 @@ import type {
   EventNames,
   EventSummary,
 } from '#kafka/contracts/delivery-shapes.js';
+import type { JobRun } from '#kafka/contracts/delivery-status.js';
 import type { AckResult } from '#kafka/contracts/lease-shapes.js';
 import type { PassedOffsets } from '#shared/subscriptions/domain/delivery-status.js';
 import type { OperationStep } from '#shared/subscriptions/domain/operation.js';
@@ -158,7 +159,7 @@ export interface PendingWrite extends PendingFields {
 }
 
 /** Replaces an event's stored result. Without `json` and `error`, the old one is only removed. */
-export interface ResultWrite extends PendingName, AckResult {
+export interface ResultWrite extends PendingName, AckResult, Partial<JobRun> {
   /** How long the result is kept. */
   readonly seconds: number;
 }

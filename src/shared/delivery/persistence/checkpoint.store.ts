@@ -200,9 +200,15 @@ const onlyUpserts = (checkpoint: PartitionCheckpoint): boolean =>
 function allWithFloors(checkpoints: readonly PartitionCheckpoint[]): Statement[] | undefined {
   if (!checkpoints.every(onlyUpserts)) return undefined;
   const pending = pendingWithFloors(checkpoints);
-  const results = pending && resultsWithFloors(checkpoints);
-  const lanes = results && lanesWithFloors(checkpoints);
-  return lanes && [...lanes, ...results, ...pending, ...outcomesWithFloors(checkpoints)];
+  const lanes = pending && lanesWithFloors(checkpoints);
+  return (
+    lanes && [
+      ...lanes,
+      ...resultsWithFloors(checkpoints),
+      ...pending,
+      ...outcomesWithFloors(checkpoints),
+    ]
+  );
 }
 
 async function writeAll(

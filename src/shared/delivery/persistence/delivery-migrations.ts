@@ -17,6 +17,7 @@ import { NoteStartsOfWaits1798588800070 } from './migrations/1798588800070-note-
 import { CreateFailureRates1798588800071 } from './migrations/1798588800071-create-failure-rates.js';
 import { StoreFailureCauses1798588800095 } from './migrations/1798588800095-store-failure-causes.js';
 import { ReportConditions1798588800099 } from './migrations/1798588800099-report-conditions.js';
+import { StoreTimesWithResults1798588800100 } from './migrations/1798588800100-store-times-with-results.js';
 import { MarkSlowRequests1798588800110 } from './migrations/1798588800110-mark-slow-requests.js';
 import { IndexDeadLettersByMessage1798588800120 } from './migrations/1798588800120-index-dead-letters-by-message.js';
 
@@ -39,6 +40,7 @@ export const deliveryMigrations = [
   CreateFailureRates1798588800071,
   StoreFailureCauses1798588800095,
   ReportConditions1798588800099,
+  StoreTimesWithResults1798588800100,
   MarkSlowRequests1798588800110,
   IndexDeadLettersByMessage1798588800120,
 ];

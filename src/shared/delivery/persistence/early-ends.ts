@@ -19,7 +19,7 @@ import { columnWithoutSeek, stateIn } from '../core/stored-states.js';
 import { lanesAt, pendingAt } from './plans.js';
 
 /** Offsets per row. A change needs a migration. */
-const BLOCK = 64;
+export const BLOCK = 64;
 const REMOVED_AT_ONCE = 5_000;
 const BLOCKS_AT_ONCE = 1_000;
 const SUCCESSORS_AT_ONCE = 200;

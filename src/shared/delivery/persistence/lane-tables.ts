@@ -67,6 +67,7 @@ const PENDING = `(
   SELECT coalesce(json_agg(json_build_object(
     'id', e.id::text, 'state', ${SHOWN_STATE}, 'attempts', e.attempts, 'error', e.error,
     'burst', e.burst, 'progress', e.progress,
+    'startedAt', ${milliseconds('e.first_delivered_at')}, 'finishedAt', ${milliseconds('e.dead_at')},
     'isSetAside', e.topic_id <> asked.topic_id, 'isLeased', e.lease IS NOT NULL,
     'lease', e.lease, 'due', ${milliseconds(postponed('due'))}, 'heldUntil', ${heldUntilOf('asked.uid')},
     'sentAt', CASE WHEN ${IS_SENDING} THEN ${milliseconds('e.sent_at')} END,
@@ -83,7 +84,10 @@ const PENDING = `(
     AND ${columnWithoutSeek('e.topic_id')} = asked.topic_id) AS pending`;
 
 const RESULT = `(
-  SELECT json_build_object('json', r.value, 'error', r.error, 'failed', r.failed) FROM results r
+  SELECT json_build_object('json', r.value, 'error', r.error, 'failed', r.failed,
+    'run', CASE WHEN r.attempts IS NOT NULL THEN json_build_object(
+      'attempts', r.attempts, 'startedAt', r.started_ms, 'finishedAt', r.finished_ms) END)
+  FROM results r
   WHERE r.subscription_uid = asked.uid AND r.topic_id = asked.topic_id
     AND r.partition = asked.partition AND r."offset" = asked."offset" AND r.expires_at > now()) AS result`;
 

@@ -11,52 +11,54 @@ export const RESULTS_AT_ONCE = 1_000;
 
 const KEY = `subscription_uid, topic_id, partition, "offset"`;
 const KEY_FIELDS = ['subscriptionUid', 'topicId', 'partition', 'offset'] as const;
-const HAS_RESULT = `(w.value IS NOT NULL OR w.error IS NOT NULL)`;
 /** An event's tenant can be too long for an index. A registered one has up to 256 characters. */
 const TENANT = `left(tenant, 300)`;
 
-const FIELDS = `${KEY}, tenant, value, error, seconds`;
-const ARRAYS = `$1::uuid[], $2::text[], $3::int[], $4::bigint[], $5::text[], $6::text[], $7::text[], $8::int[]`;
+const VALUES = `value, error, attempts, started_ms, finished_ms`;
+const FIELDS = `${KEY}, tenant, ${VALUES}, seconds`;
+const ARRAYS = `$1::uuid[], $2::text[], $3::int[], $4::bigint[], $5::text[], $6::text[], $7::text[],
+  $8::int[], $9::bigint[], $10::bigint[], $11::int[]`;
 
-/** $9: whether the values are last errors. Such a value never replaces the result of a success. */
-const upsert = (rows: string, condition: string): string => `
-  INSERT INTO results (${KEY}, tenant, value, error, failed, expires_at)
-  SELECT ${KEY}, ${TENANT}, value, error, $9::boolean, now() + make_interval(secs => seconds)
+/** $12: whether the values are last errors. Such a value never replaces the result of a success. */
+const upsert = (rows: string, condition = 'true'): string => `
+  INSERT INTO results (${KEY}, tenant, ${VALUES}, failed, expires_at)
+  SELECT ${KEY}, ${TENANT}, ${VALUES}, $12::boolean, now() + make_interval(secs => seconds)
   FROM ${rows} WHERE ${condition} AND ${OF_KNOWN_SUBSCRIPTION}
   ON CONFLICT (${KEY}) DO UPDATE
-  SET tenant = excluded.tenant, value = excluded.value, error = excluded.error, failed = $9,
+  SET tenant = excluded.tenant, value = excluded.value, error = excluded.error, failed = $12,
+    attempts = excluded.attempts, started_ms = excluded.started_ms, finished_ms = excluded.finished_ms,
     stored_at = excluded.stored_at, expires_at = excluded.expires_at
-  WHERE results.failed OR NOT $9`;
+  WHERE results.failed OR NOT $12`;
 
-const REPLACE = `
-  WITH w (${FIELDS}) AS (SELECT * FROM unnest(${ARRAYS})), removed AS (
-    DELETE FROM results WHERE (${KEY}) IN (SELECT ${KEY} FROM w WHERE NOT ${HAS_RESULT})
-  ) ${upsert('w', HAS_RESULT)}`;
-
-const ADD_OWNED = upsert(`unnest(${ARRAYS}, $10::text[]) AS w (${FIELDS}, topic)`, IS_OWNED);
+const ADD = upsert(`unnest(${ARRAYS}) AS w (${FIELDS})`);
+const ADD_OWNED = upsert(`unnest(${ARRAYS}, $13::text[]) AS w (${FIELDS}, topic)`, IS_OWNED);
 
 type PartitionResult = ResultWrite & { readonly partition: number };
 
 const keyOf = (row: PartitionResult): string => KEY_FIELDS.map((field) => row[field]).join();
 
 const arraysOf = (rows: readonly PartitionResult[]): unknown[] =>
-  columnsOf(rows, ...KEY_FIELDS, 'tenant', 'json', 'error', 'seconds');
+  columnsOf(
+    rows,
+    ...KEY_FIELDS,
+    'tenant',
+    'json',
+    'error',
+    'attempts',
+    'startedAt',
+    'finishedAt',
+    'seconds',
+  );
 
 const resultsOf = (checkpoints: readonly PartitionCheckpoint[]) =>
   checkpoints.flatMap(({ topic, partition, results = [] }) =>
     results.map((each) => ({ topic, partition, ...each, topicId: withoutSeek(each.topicId) })),
   );
 
-/**
- * The results of acks as statements for `storeFloors`; undefined: an ack removes a result. A prepared
- * deletion could keep a plan that reads the whole table.
- */
-export function resultsWithFloors(
-  checkpoints: readonly PartitionCheckpoint[],
-): Statement[] | undefined {
+/** The results of acks as statements for `storeFloors`. */
+export function resultsWithFloors(checkpoints: readonly PartitionCheckpoint[]): Statement[] {
   const rows = lastOfEach(resultsOf(checkpoints), keyOf);
   if (rows.length === 0) return [];
-  if (rows.some(({ json, error }) => json == null && error == null)) return undefined;
   const parameters = [...arraysOf(rows), false, rows.map(({ topic }) => topic)];
   return [{ name: 'results', sql: ADD_OWNED, parameters }];
 }
@@ -83,7 +85,7 @@ export async function writeResults(
   { failed }: { readonly failed: boolean },
 ): Promise<void> {
   if (all.length === 0) return;
-  await manager.query(REPLACE, [...arraysOf(lastOfEach(all, keyOf)), failed]);
+  await manager.query(ADD, [...arraysOf(lastOfEach(all, keyOf)), failed]);
 }
 
 /**

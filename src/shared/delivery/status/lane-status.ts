@@ -1,6 +1,6 @@
 import { parseKeepingDigits } from '#common/json/long-numbers.js';
 import type { AttemptFault, BehindReason } from '#kafka/contracts/delivery-shapes.js';
-import type { DeliveryStatus, EventPosition } from '#kafka/contracts/delivery-status.js';
+import type { DeliveryStatus, EventPosition, JobRun } from '#kafka/contracts/delivery-status.js';
 import type { FlowSettings } from '#kafka/contracts/flow-settings.js';
 import type { LimitSetting } from '#kafka/contracts/limit-stats.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
@@ -17,7 +17,7 @@ import type { DeliveryPolicy } from '../engine/ports.js';
 import { nextAttemptOf, type ScheduledRecord, type SchedulingPolicy } from './next-attempt.js';
 
 /** A pending record of the event in question. */
-export interface EventPendingRecord extends ScheduledRecord {
+export interface EventPendingRecord extends ScheduledRecord, Partial<Omit<JobRun, 'attempts'>> {
   readonly id: string;
   readonly error: AttemptFault | null;
   /** Whether it is from before a seek that delivers the event again. */
@@ -48,7 +48,12 @@ export interface LaneStatusRow extends StatusRow {
   } | null;
   readonly earlyEnd?: EarlyCause | null;
   /** The result of the event's newest ack, or with `failed` its last error, until it expires. */
-  readonly result?: Readonly<{ json: string | null; error: string | null; failed: boolean }> | null;
+  readonly result?: Readonly<{
+    json: string | null;
+    error: string | null;
+    failed: boolean;
+    run?: JobRun | null;
+  }> | null;
   /** The limit that the event waited for at the owner's last report. */
   readonly awaitedLimit?: LimitSetting | null;
   /** Newest first. */
@@ -100,6 +105,7 @@ function storedStatus(question: LaneQuestion, row: LaneStatusRow): DeliveryStatu
       heldBy,
       progress,
       attempts: waiting.attempts,
+      run: runOf(question, waiting),
       ...waitingStatus(question, waiting),
     };
   }
@@ -109,12 +115,24 @@ function storedStatus(question: LaneQuestion, row: LaneStatusRow): DeliveryStatu
       state: 'dead-letter',
       attempts: dead.attempts,
       progress: parsed(dead.progress),
+      run: runOf(question, dead),
     };
   const status = { ...facts, ...offsetStatus(question, row) };
   if (status.state === 'dead-letter-removed' && row.result?.failed)
     return { ...status, error: parsed(row.result.json) as DeliveryStatus['error'] };
   if (status.state !== 'delivered' || !row.result || row.result.failed) return status;
-  return { ...status, result: parsed(row.result.json), resultError: row.result.error ?? undefined };
+  const { json, error: resultError, run } = row.result;
+  const kept = resultError === null ? ({ resultKept: true } as const) : { resultError };
+  return { ...status, result: parsed(json), ...kept, run: run ?? undefined };
+}
+
+function runOf({ policy }: LaneQuestion, row: EventPendingRecord): JobRun | undefined {
+  // Only a lane with leases stores when an event's first attempt began.
+  if (!policy.keepsDueTimes) return undefined;
+  const isDead = row.state === 'dead';
+  const attempts = row.attempts + (row.isLeased && !isDead ? 1 : 0);
+  const startedAt = attempts > 0 ? (row.startedAt ?? null) : null;
+  return { attempts, startedAt, finishedAt: isDead ? row.finishedAt : null };
 }
 
 const parsed = (json: string | null | undefined): unknown =>
@@ -132,7 +150,9 @@ function waitingStatus({ policy, now }: LaneQuestion, waiting: EventPendingRecor
     return { state: 'parked', waitsForOffset: waiting.waitsForOffset ?? undefined };
   const until = nextAttemptOf(policy, waiting);
   if (until === null) return { state: 'due' };
-  if (waiting.isLeased) return { state: 'leased', until };
+  if (waiting.isLeased) return { state: 'leased', until, cancelling: waiting.lease?.cancelled };
+  // After its backoff, a job waits for a worker like any other. Lists and counts have this rule too.
+  if (policy.keepsDueTimes && Date.parse(until) <= now) return { state: 'due' };
   if (waiting.attempts > 0 || waiting.pause !== null) return { state: 'retrying', until };
   return Date.parse(until) > now ? { state: 'delayed', until } : { state: 'due' };
 }

@@ -30,6 +30,7 @@ export function provenStatus(
     oldest?.number !== 1 && position.offset < (second?.from[position.partition] ?? 0);
   const isDoubtful = isFilterForgotten || mayHaveDiffered || subscription.status === 'broken';
   // Only an ack stores a result.
-  const hasResult = status.result !== undefined || status.resultError !== undefined;
+  const hasResult =
+    status.resultKept || status.result !== undefined || status.resultError !== undefined;
   return isDoubtful && !hasResult ? { state: 'passed', deadLetterId, truncatedAt } : status;
 }

@@ -1,4 +1,4 @@
-import { Inject, Injectable } from '@nestjs/common';
+import { Inject, Injectable, Optional } from '@nestjs/common';
 
 import type { BacklogPage, BacklogRequest } from '#kafka/contracts/backlog.contracts.js';
 import type { StatsRequest } from '#kafka/contracts/delivery-requests.js';
@@ -17,7 +17,7 @@ import { ownStats } from '../domain/own-stats.js';
 import { backlogOf } from '../domain/progress.js';
 import { ALL_DELIVERED } from '../domain/undelivered.js';
 import { QuietSubscriptions } from '../health/quiet-subscriptions.js';
-import { KIND_ADAPTER, type KindAdapter } from '../kind-adapter.js';
+import { KIND_ADAPTER, LiveStatuses, type KindAdapter } from '../kind-adapter.js';
 import { DecodingStore } from '../persistence/decoding.store.js';
 import { KindStore } from '../persistence/kind.store.js';
 import { OperationStore } from '../persistence/operations.js';
@@ -40,6 +40,7 @@ export class InspectSubscriptions {
     private readonly operations: OperationStore,
     private readonly count: CountUndelivered,
     private readonly quiet: QuietSubscriptions,
+    @Optional() private readonly live?: LiveStatuses,
   ) {}
 
   /**
@@ -71,9 +72,8 @@ export class InspectSubscriptions {
   async deliveryStatuses(request: DeliveryStatusRequest): Promise<DeliveryStatuses> {
     const { subscriptionUids, ...position } = request;
     const addresses = subscriptionUids.map((subscriptionUid) => ({ subscriptionUid, ...position }));
-    await this.adapter.saveResults?.(addresses);
     const statuses: Record<string, DeliveryStatus> = {};
-    for (const [index, status] of (await this.statusesAt(addresses)).entries())
+    for (const [index, status] of (await this.presentStatuses(addresses)).entries())
       if (status) statuses[subscriptionUids[index]!] = status;
     return { statuses: withFittingResults(statuses) };
   }
@@ -81,13 +81,26 @@ export class InspectSubscriptions {
   /** Returns the statuses of many events, in their order. @throws DatabaseUnavailable */
   async statusList({ addresses, withValues }: StatusListRequest): Promise<(ListedStatus | null)[]> {
     if (withValues) return (await this.statusesAt(addresses)).map((status) => status ?? null);
-    await this.adapter.saveResults?.(addresses);
-    const statuses = await this.statusesAt(addresses);
+    const statuses = await this.presentStatuses(addresses);
     // An outcome is stored with the end of its message, so this order misses none.
     const owed = await this.store.owedOutcomes(addresses);
     return statuses.map((status, at) =>
-      status ? { ...status, result: undefined, progress: undefined, owesOutcome: owed[at] } : null,
+      status
+        ? {
+            ...status,
+            result: undefined,
+            resultKept: undefined,
+            progress: undefined,
+            owesOutcome: owed[at],
+          }
+        : null,
     );
+  }
+
+  private async presentStatuses(addresses: StatusListRequest['addresses']) {
+    await this.adapter.saveResults?.(addresses);
+    const read = (some: typeof addresses) => this.statusesAt(some);
+    return this.live?.execute(addresses, read) ?? read(addresses);
   }
 
   /**
@@ -170,7 +183,8 @@ function withFittingResults(statuses: Record<string, DeliveryStatus>): typeof st
   for (const [uid, { result, ...status }] of Object.entries(statuses)) {
     if (result === undefined) continue;
     bytes += Buffer.byteLength(JSON.stringify(result));
-    if (bytes > MAX_RESULTS_BYTES) statuses[uid] = { ...status, resultError: RESULT_LEFT_OUT };
+    if (bytes > MAX_RESULTS_BYTES)
+      statuses[uid] = { ...status, resultKept: undefined, resultError: RESULT_LEFT_OUT };
   }
   return statuses;
 }

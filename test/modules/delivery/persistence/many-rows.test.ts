@@ -180,9 +180,13 @@ describe('deferred retries', () => {
       await schema.dataSource.transaction(async (manager) => {
         const listing = new ListingStore(manager as unknown as DataSource);
         const list = async (state: typeof rare) =>
-          (await listing.rows(uid, { state, after: [4], count: 2 }, new Date(DUE + shift / 2))).map(
-            ({ offset }) => offset,
-          );
+          (
+            await listing.rows(
+              uid,
+              { state, after: [4], count: 2 },
+              { now: new Date(DUE + shift / 2), topicId: '' },
+            )
+          ).map(({ offset }) => offset);
         const walks = () =>
           manager.query(`SELECT pg_stat_get_xact_numscans('pending_records_listed'::regclass)`);
         const passedByState = () =>

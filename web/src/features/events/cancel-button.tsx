@@ -19,11 +19,11 @@ interface Props {
 
 /** Cancels a queue's message, after a question. It needs the scope `consume`. */
 export function CancelMessage({ queue, message, label = 'Cancel', onResult }: Props) {
-  const { id: eventId, partition, offset } = message;
+  const { id: jobId, partition, offset } = message;
   async function send() {
-    const call = { params: { id: queue, eventId }, query: { partition, offset } };
-    const { state } = await api('POST', '/v1/queues/{id}/messages/{eventId}/cancel', call);
-    onResult?.(RESULTS[state]);
+    const call = { params: { id: queue, jobId }, query: { partition, offset } };
+    const { state } = await api('POST', '/v1/queues/{id}/jobs/{jobId}/cancel', call);
+    onResult?.(state === 'running' ? RESULTS.cancelling : RESULTS.cancelled);
   }
   const words = { title: `Cancel this message in ${queue}?`, action: 'End 1 message' };
   const ask = (close: () => void) => (

@@ -3,7 +3,7 @@ import { Chip } from '../../components';
 import { formatShare } from '../../lib/format';
 
 /** A batch job: work on a fixed range of a topic's events. */
-export type Job = Schemas['JobView'];
+export type Job = Schemas['BatchJobView'];
 
 /** The first part of the keys of all queries about jobs. */
 export const QUERY_KEY = 'jobs';

@@ -1,6 +1,7 @@
 import { performance } from 'node:perf_hooks';
 import { isDeepStrictEqual } from 'node:util';
 import { Inject, Injectable } from '@nestjs/common';
+import { LRUCache } from 'lru-cache';
 
 import { TaskRunner } from '#common/async/task-runner.js';
 import { sleep } from '#common/async/wait.js';
@@ -14,6 +15,7 @@ import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
 import { BlockStore, type SearchedTopic } from '../../persistence/block.store.js';
 import { BlockFilters } from '../../reading/block-filters.js';
+import { VisibleSubscriptions } from '../../reading/visible-subscriptions.js';
 import { FilterPartition } from './filter-partition.js';
 
 const EVERY_MS = 10_000;
@@ -32,11 +34,13 @@ type Topic = SearchedTopic & { readonly state: TopicState };
 const isSmall = ({ state }: Topic, bounds: readonly OffsetRange[]): boolean =>
   bounds.length === state.partitions && offsetsIn(bounds) < MIN_FILTERED_OFFSETS;
 
-/** Builds the block filters of searched topics in the background, and deletes needless ones. */
+/** Builds the block filters of searched topics and of queues' topics, and deletes needless ones. */
 @Injectable()
 export class BuildFilters {
   private pauseMs = EVERY_MS;
   private savedBlocks = 0;
+  /** The filter sets that were marked as searched for a queue within the last day. */
+  private readonly ofQueues = new LRUCache<string, true>({ max: 10_000, ttl: 86_400_000 });
   /** The bounds of each topic's finished partitions. One that keeps them costs no query. */
   private readonly finished = new Map<string, { setup: string; done: Map<number, OffsetRange> }>();
   private readonly task = this.tasks.add({
@@ -51,6 +55,7 @@ export class BuildFilters {
     private readonly store: BlockStore,
     private readonly filters: BlockFilters,
     private readonly partition: FilterPartition,
+    private readonly subscriptions: VisibleSubscriptions,
     private readonly tasks: TaskRunner,
     failovers: FailoverWatch,
   ) {
@@ -61,6 +66,7 @@ export class BuildFilters {
   /** Gives each topic one turn. @throws AggregateError with the failures of single topics */
   async execute(stopped: AbortSignal): Promise<void> {
     this.pauseMs = EVERY_MS;
+    await this.markTopicsOfQueues();
     const topics = await this.searchedTopics();
     if (topics.length === 0) return void (this.pauseMs = IDLE_EVERY_MS);
     const boundsOf = await this.readBounds(topics);
@@ -74,6 +80,31 @@ export class BuildFilters {
     if (failures.length > 0) throw new AggregateError(failures, failures.join(' '));
   }
 
+  /** Users find jobs by id, so a queue's large topic counts as searched before anybody asks. */
+  private async markTopicsOfQueues(): Promise<void> {
+    const topics = new Set(
+      this.subscriptions
+        .allGroups()
+        .flatMap(({ first }) => (first.kind === 'queue' && this.table.get(first.topicUid)) || []),
+    );
+    const unmarked = [...topics].filter((state) => !this.ofQueues.has(this.setOf(state)));
+    if (unmarked.length === 0) return;
+    const ends = await this.log.admin.offsetsOfTopics(
+      unmarked.map(({ name }) => name),
+      'latest',
+    );
+    for (const state of unmarked) {
+      const offsets = [...(ends.get(state.name)?.offsets.values() ?? [])];
+      if (offsets.reduce((sum, end) => sum + end, 0) < MIN_FILTERED_OFFSETS) continue;
+      this.filters.searched.add(this.setOf(state));
+      this.ofQueues.set(this.setOf(state), true);
+    }
+  }
+
+  private setOf({ kafkaTopicId: id, name }: TopicState): string {
+    return this.filters.setOf({ id, name });
+  }
+
   /** Stores the new searches, and forgets topics that are deleted or no longer searched. */
   private async searchedTopics(): Promise<Topic[]> {
     const marked = [...this.filters.searched];
@@ -82,8 +113,7 @@ export class BuildFilters {
     const rows = await this.store.searched();
     // Otherwise a new topic would look deleted.
     if (rows.length === 0 || !(await this.table.caughtUp())) return [];
-    const setOf = ({ kafkaTopicId: id, name }: TopicState) => this.filters.setOf({ id, name });
-    const states = new Map([...this.table.values()].map((state) => [setOf(state), state]));
+    const states = new Map([...this.table.values()].map((state) => [this.setOf(state), state]));
     const kept = new Map<string, Topic>();
     for (const row of rows) {
       const state = states.get(row.topicId);

@@ -1,9 +1,12 @@
 /** The part of a queue's list that only a lane's memory knows. Pure. */
+import { recordTime } from '#common/events/record-time.js';
 import type { ListQuestion, ListState } from '#kafka/contracts/lease-shapes.js';
 import type { DebugInfo } from '#kafka/contracts/delivery-shapes.js';
+import type { DeliveryStatus } from '#kafka/contracts/delivery-status.js';
 import { spans, type StoredFloods } from '#shared/delivery/core/floods/flood.js';
+import type { LiveStatus } from './live-status.js';
 import type { LeasingLane } from './leasing-lane.js';
-import { hasFailed } from './message-counts.js';
+import { hasFailed, type MessageState } from './message-counts.js';
 import { ofQueue, type QueueDelivery } from './queue-delivery.js';
 
 /** The offsets in `others` of all lanes together. They must fit into one reply. */
@@ -14,15 +17,11 @@ export interface KnownMessage {
   readonly topicId: string;
   readonly offset: number;
   readonly rowHasRecord: boolean;
-  readonly attempts: number;
-  /** Unix milliseconds. */
-  readonly due: number | null;
-  readonly startedAt?: number | null;
-  readonly isBlocked: boolean;
-  readonly debug: DebugInfo | null;
-  readonly cancelling?: true;
-  readonly rowId?: string;
-  readonly error: { readonly code: string; readonly message: string } | null;
+  readonly debug?: DebugInfo | null;
+  /** Only from memory. */
+  readonly live?: LiveStatus;
+  /** Only from the row of a dead letter. */
+  readonly letter?: Required<Pick<DeliveryStatus, 'deadLetterId' | 'error' | 'run'>> | null;
 }
 
 /** An owner's answer about one partition. */
@@ -32,17 +31,27 @@ export interface LaneListing {
   readonly known: readonly KnownMessage[];
   /** Offsets in other states, which a row or the log could suggest for this one. */
   readonly others: readonly number[];
-  /** For `finished`, the log is read back from here. For `waiting`, the unread part starts here. */
+  /** For `completed`, the log is read back from here. For `waiting`, the unread part starts here. */
   readonly edge: number;
   readonly floods?: StoredFloods;
 }
 
-function knownOf(delivery: QueueDelivery): KnownMessage {
-  const { topicId, offset, rowHasRecord, attempts, due, state, lease, endedLease } = delivery;
-  const startedAt = lease && delivery.firstDeliveredAt;
+/** The status of a job in memory. @param counted from `LeasingLane.stateOf` */
+export function liveStatusOf(delivery: QueueDelivery, counted: MessageState): LiveStatus {
+  const { due, lease } = delivery;
+  const attempts = delivery.attempts + (counted === 'leased' ? 1 : 0);
+  const run = { attempts, startedAt: attempts > 0 ? delivery.firstDeliveredAt : null };
+  const until = recordTime(due ?? -1);
+  if (counted === 'leased') return { state: 'leased', until, cancelling: lease?.cancelled, run };
+  if (counted === 'delayed')
+    return { state: hasFailed(delivery) ? 'retrying' : 'delayed', until, run };
+  return { state: delivery.state === 'blocked' ? 'parked' : 'due', run };
+}
+
+function knownOf(delivery: QueueDelivery, counted: MessageState): KnownMessage {
+  const { topicId, offset, rowHasRecord, lease, endedLease } = delivery;
   const debug = { worker: (lease ?? endedLease?.id)?.worker };
-  const facts = { isBlocked: state === 'blocked', cancelling: lease?.cancelled, error: null };
-  return { topicId, offset, rowHasRecord, attempts, due, debug, startedAt, ...facts };
+  return { topicId, offset, rowHasRecord, debug, live: liveStatusOf(delivery, counted) };
 }
 
 /** Moves an offset down, past unfinished messages and floods that fill their whole range. */
@@ -73,14 +82,14 @@ export function listLane(
     const { offset, rowState } = delivery;
     let own: ListState = counted === 'leased' ? 'running' : 'waiting';
     if (counted === 'delayed') own = hasFailed(delivery) ? 'retrying' : 'delayed';
-    if (state === 'finished') others.push(offset);
+    if (state === 'completed') others.push(offset);
     else if (offset <= last) continue;
     else if (own === state) wanted.push(ofQueue(delivery));
     else if (rowState !== 'none' || offset >= unreadFrom) others.push(offset);
   }
-  const floods = state === 'waiting' || state === 'finished' ? lane.floods.toStored() : undefined;
+  const floods = state === 'waiting' || state === 'completed' ? lane.floods.toStored() : undefined;
   let edge = unreadFrom;
-  if (state === 'finished') {
+  if (state === 'completed') {
     // A lane that went behind has dropped waiting messages, which only its position knows.
     const { until, except } = lane.position.settledOffsets();
     others = [...new Set([...others.filter((offset) => offset < until), ...except])];
@@ -89,6 +98,6 @@ export function listLane(
     others = others.filter((offset) => offset < edge);
   } else others = others.concat(lane.staleRows);
   wanted.sort((one, other) => one.offset - other.offset);
-  const known = wanted.slice(0, count).map(knownOf);
+  const known = wanted.slice(0, count).map((each) => knownOf(each, lane.stateOf(each, now)!));
   return { partition, known, others: others.slice(0, MOST_OTHERS / after.length), edge, floods };
 }

@@ -47,7 +47,7 @@ describe("a queue's lane", () => {
     lane.ack(lane.take(0, false)!);
     lane.checkpoints.stored(collect(lane));
     lane.goBehind('full', 9);
-    const question = { state: 'finished', after: [9], count: 1 } as const;
+    const question = { state: 'completed', after: [9], count: 1 } as const;
     expect(listLane({ lane, unreadFrom: 1 }, 0, question, 0).edge).toBe(1);
   });
 

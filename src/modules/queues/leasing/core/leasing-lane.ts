@@ -127,14 +127,18 @@ export class LeasingLane extends Lane {
   *messageStates(now: number): IterableIterator<readonly [Delivery, MessageState]> {
     this.unique.collapse();
     for (const delivery of this.contents.deliveries) {
-      const { state, due, pause } = delivery;
-      const isDue = (due ?? 0) <= (pause === null ? now : this.retryClock(now));
-      if (state === 'in-flight') yield [delivery, 'leased'];
-      else if (state === 'blocked' || state === 'deferring')
-        yield [delivery, isDue ? 'blocked' : 'delayed'];
-      else if (state === 'ready') yield [delivery, 'ready'];
-      else if (state === 'retrying') yield [delivery, isDue ? 'ready' : 'delayed'];
+      const state = this.stateOf(delivery, now);
+      if (state !== undefined) yield [delivery, state];
     }
+  }
+
+  /** Undefined: the delivery is ending, or its row still stands for it. */
+  stateOf({ state, due, pause }: Delivery, now: number): MessageState | undefined {
+    const isDue = (due ?? 0) <= (pause === null ? now : this.retryClock(now));
+    if (state === 'in-flight') return 'leased';
+    if (state === 'blocked' || state === 'deferring') return isDue ? 'blocked' : 'delayed';
+    if (state === 'retrying') return isDue ? 'ready' : 'delayed';
+    return state === 'ready' ? state : undefined;
   }
 
   /** Whether `take` would return a delivery. */

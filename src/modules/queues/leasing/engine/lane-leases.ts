@@ -212,7 +212,7 @@ export class LaneLeases {
   recordAck(delivery: QueueDelivery, moment: Moment, result?: AckResult | null): void {
     this.brake.succeeded();
     this.services.attemptCounter?.succeeded(this.lane.subscriptionUid);
-    this.results.acked(delivery, result);
+    this.results.acked(delivery, result, moment.now);
     const { counts } = this.services;
     counts.succeededAttempts += 1;
     countDelivered(counts, delivery, moment.now);

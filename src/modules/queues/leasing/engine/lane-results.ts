@@ -6,6 +6,7 @@ import type { SubscriberLane } from '#shared/delivery/engine/subscriber.js';
 import type { Job } from '../../domain/outcome.js';
 import type { PullPolicy } from '../../domain/queue-policy.js';
 import { SMALL_BYTES, type LeasingLane } from '../core/leasing-lane.js';
+import type { QueueDelivery } from '../core/queue-delivery.js';
 import { jobAt, jobIn, leasedJobs } from './describe-ends.js';
 
 const EVENT_GONE = 'The topic had lost the event before its ack, so its result was not kept.';
@@ -64,15 +65,30 @@ export class LaneResults {
   }
 
   /**
-   * Stores an ack's result, or removes an earlier result if the ack has none. Call it in the same
+   * Stores an ack's result with the job's times, also if it has no value. Call it in the same
    * turn of the event loop as the ack, so that one checkpoint stores both.
    */
-  acked(delivery: Delivery, result: AckResult | null | undefined): void {
+  acked(delivery: QueueDelivery, result: AckResult | null | undefined, now: number): void {
     const { resultSeconds: seconds, isDeleted, hasOutcomes } = this.policy();
     if (hasOutcomes) this.lane.storeSuccess(delivery, result);
     if (seconds == null) return;
-    const kept = result?.tenant && isDeleted?.(result.tenant) ? { error: TENANT_GONE } : result;
-    this.lane.storeResult({ ...delivery.nameFor(this.lane.subscriptionUid), ...kept, seconds });
+    // A row without a value has nothing of its event, so an unknown tenant is not worth a read.
+    const tenant = result ? result.tenant : (this.owned.tenant ?? delivery.tenant);
+    const isGone = Boolean(tenant && isDeleted?.(tenant));
+    this.lane.storeResult({
+      subscriptionUid: this.lane.subscriptionUid,
+      topicId: delivery.topicId,
+      offset: delivery.offset,
+      // Postgres cannot store NUL in a text.
+      tenant: isGone ? undefined : tenant && tenant.replaceAll('\0', '\uFFFD'),
+      json: isGone ? undefined : result?.json,
+      error: isGone ? TENANT_GONE : result?.error,
+      // The attempt of a late ack was already counted as a failure.
+      attempts: (delivery.endedLease ?? delivery).attempts + 1,
+      startedAt: delivery.firstDeliveredAt,
+      finishedAt: now,
+      seconds,
+    });
   }
 
   private async tenantAt(position: Pick<Delivery, 'topicId' | 'offset'>): Promise<string | null> {

@@ -1,10 +1,20 @@
+import type { LogRecord } from '#kafka/client/event-log.js';
+import type { EventPosition } from '#kafka/contracts/delivery-status.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { KeptRecord } from '#shared/delivery/core/checkpoint.js';
 import { waitsIn, type StoredFloods } from '#shared/delivery/core/floods/flood.js';
 import { withoutSeek } from '#shared/delivery/core/stored-states.js';
 import { asDelivered } from '#shared/delivery/engine/decoding.js';
 import type { Decoder } from '#shared/delivery/engine/ports.js';
-import type { ReadEvent } from '#shared/delivery/engine/read-event.js';
+import { ReadEvent } from '#shared/delivery/engine/read-event.js';
 import { SubscriptionMatcher } from '#shared/subscriptions/domain/subscription-matcher.js';
+
+/** A candidate from the log. */
+export const fromLog = (record: LogRecord): ReadEvent => ReadEvent.of(record);
+
+/** A candidate from its row. */
+export const fromRow = ({ record, ...at }: EventPosition & { record: KeptRecord }): ReadEvent =>
+  ReadEvent.at(record, at);
 
 /** Whether an event waits in one of these floods. */
 export const isFlooded = (read: ReadEvent, floods?: StoredFloods): boolean =>

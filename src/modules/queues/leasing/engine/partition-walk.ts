@@ -9,7 +9,7 @@ import type { ListQuestion } from '#kafka/contracts/lease-shapes.js';
 import type { KeptRecord } from '#shared/delivery/core/checkpoint.js';
 import { rangeOf } from '#shared/delivery/core/floods/flood.js';
 import { ReadEvent } from '#shared/delivery/engine/read-event.js';
-import { isNewestFirst } from '../../domain/listed-message.js';
+import { isNewestFirst } from '../../domain/job-list.js';
 import type { KnownMessage, LaneListing } from '../core/lane-listing.js';
 import { isFlooded } from './list-candidates.js';
 
@@ -29,9 +29,9 @@ export interface Step {
 /** The three sources of one partition: its owner's memory, its rows, and the log. */
 export interface WalkSources {
   readonly address: PartitionAddress;
-  readonly lane: LaneListing | undefined;
+  readonly lane: LaneListing;
   readonly rows: readonly KnownMessage[];
-  /** The offsets of the log that the queue can have. */
+  /** The offsets of the log that the list can have. */
   readonly bounds: Readonly<Record<'from' | 'to', number>>;
   keptRecords(messages: readonly KnownMessage[]): Promise<readonly (KeptRecord | undefined)[]>;
 }
@@ -59,14 +59,14 @@ export class PartitionWalk {
   ) {
     const { lane, rows } = sources;
     this.sign = isNewestFirst(question.state) ? -1 : 1;
-    this.others = new Set(lane?.others);
+    this.others = new Set(lane.others);
     // Memory comes last, because it is newer than a row.
-    const all = [...rows, ...(lane?.known ?? [])];
+    const all = [...rows, ...lane.known];
     this.known = [...new Map(all.map((each) => [each.offset + each.topicId, each])).values()];
     this.known.sort((one, other) => this.sign * (one.offset - other.offset));
     const last = this.known[question.count - 1];
     this.horizon = last ? this.sign * last.offset : Infinity;
-    this.scans = lane ? this.scansOf(lane, question) : [];
+    this.scans = this.scansOf(lane, question);
   }
 
   /** Moves `head` on. @throws LogUnavailable, DatabaseUnavailable */
@@ -98,8 +98,8 @@ export class PartitionWalk {
       from: Math.max(from, bounds.from),
       to: Math.min(to, bounds.to),
     });
-    if (state === 'finished')
-      return [new ReverseScan(this.log, topic, range(0, Math.min(edge, last)))];
+    if (bounds.from >= bounds.to) return [];
+    if (this.sign < 0) return [new ReverseScan(this.log, topic, range(0, Math.min(edge, last)))];
     if (state !== 'waiting') return [];
     const { from, until } = rangeOf(floods?.all ?? []);
     return [
@@ -129,7 +129,7 @@ export class PartitionWalk {
 
   /** Among the records that the lane has read, those of a flood wait, and no others. */
   private admit(record: LogRecord): ReadEvent | undefined {
-    const { edge, floods } = this.sources.lane!;
+    const { edge, floods } = this.sources.lane;
     const read = ReadEvent.of(record);
     const waits = read.offset >= edge || isFlooded(read, floods);
     return waits === this.sign > 0 ? read : undefined;
@@ -150,16 +150,22 @@ export class PartitionWalk {
     }
     if (topicId !== address.topicId) return undefined;
     const find = () => this.fetched.find((each) => each.offset === offset);
-    try {
-      if (!find())
+    // A list that goes back gets its next records with the same fetch, unless they are too large.
+    const near = this.known.findLast(
+      (each) => each.offset <= offset && each.offset > offset - RECORDS_AT_ONCE,
+    )!;
+    for (const from of new Set([near.offset, offset])) {
+      if (find()) break;
+      try {
         this.fetched = await readRecords(
           this.log,
-          { ...address, offset },
+          { ...address, offset: from },
           READ_MS,
           RECORDS_AT_ONCE,
         );
-    } catch (error) {
-      if (!isLost(error)) throw error;
+      } catch (error) {
+        if (!isLost(error)) throw error;
+      }
     }
     const record = find();
     return record && ReadEvent.of(record);

@@ -7,6 +7,7 @@ import type {
   QueueCounts,
   Demand,
   Hold,
+  JobPosition,
   LeasedOffsets,
   ListQuestion,
   Settlement,
@@ -39,6 +40,7 @@ import { MissedEvents } from './missed-events.js';
 import {
   countsOf,
   listingsOf,
+  locate,
   readyEventsOf,
   laneFactsOf,
   withDelayedRows,
@@ -344,6 +346,11 @@ export class PullSubscriber extends Subscriber {
   async list(question: ListQuestion): Promise<LaneListing[]> {
     await this.reading.readAll();
     return listingsOf(this.all, question, this.now);
+  }
+
+  /** The status of each job; null: it is not in memory. */
+  locate(jobs: readonly JobPosition[]) {
+    return locate(this.all, jobs, this.reading);
   }
 
   pump(): boolean {

@@ -1,11 +1,13 @@
 /** Counts and lists the messages of a queue, without leasing them. */
-import type { ListQuestion, QueueCounts } from '#kafka/contracts/lease-shapes.js';
+import { waitAtMost } from '#common/async/wait.js';
+import type { JobPosition, ListQuestion, QueueCounts } from '#kafka/contracts/lease-shapes.js';
 import type { Delivery } from '#shared/delivery/core/delivery.js';
 import type { PendingBudget } from '#shared/delivery/core/lane/pending-budget.js';
 import { ReadEvent } from '#shared/delivery/engine/read-event.js';
 import { RecordMissing, type RecordLoader } from '#shared/delivery/engine/record-loader.js';
 import { limitWaitsOf } from '#shared/delivery/status/limit-waits.js';
-import { listLane, type LaneListing } from '../core/lane-listing.js';
+import type { LiveStatus } from '../core/live-status.js';
+import { listLane, liveStatusOf, type LaneListing } from '../core/lane-listing.js';
 import { countMessages } from '../core/message-counts.js';
 import type { QueueFacts } from '../core/queue-hold.js';
 import type { LaneLeases } from './lane-leases.js';
@@ -107,6 +109,25 @@ export const listingsOf = (
     others: [],
   })),
 ];
+
+const READ_NEW_JOBS_MS = 300;
+
+/** The status of each job; null: it is not in memory. */
+export async function locate(
+  { awake }: QueueLanes,
+  jobs: readonly JobPosition[],
+  reading: { readToEnd(): Promise<void> },
+): Promise<(LiveStatus | null)[]> {
+  // The delay of a new job is unknown until its lane has read it.
+  if (jobs.some(({ partition, offset }) => offset >= (awake.get(partition)?.unreadFrom ?? 0)))
+    await waitAtMost(READ_NEW_JOBS_MS, reading.readToEnd());
+  return jobs.map((job) => {
+    const leases = awake.get(job.partition);
+    const delivery = leases?.lane.find(job);
+    const state = delivery && leases!.lane.stateOf(delivery, leases!.moment.now);
+    return state ? liveStatusOf(delivery, state) : null;
+  });
+}
 
 /**
  * The events that wait for a worker: the first of each partition, then the second, and so on.

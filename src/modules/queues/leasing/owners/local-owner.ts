@@ -9,6 +9,7 @@ import type {
   QueueCounts,
   Demand,
   Hold,
+  JobPosition,
   LeasedMessage,
   LeasedOffsets,
   ListQuestion,
@@ -189,6 +190,13 @@ export class LocalOwner implements Owner {
     const lanes = await this.unlessMoved(() => this.subscriber.list(question));
     if (lanes.length !== this.partitions.length) throw new OwnerUnavailable();
     return lanes;
+  }
+
+  /** See `PullSubscriber.locate`. @throws OwnerUnavailable if a job's partition has moved */
+  async locate(jobs: readonly JobPosition[]) {
+    const { partitions } = this;
+    if (jobs.some(({ partition }) => !partitions.includes(partition))) throw new OwnerUnavailable();
+    return this.subscriber.locate(jobs);
   }
 
   /** Applies the transform. If it fails, the event becomes a dead letter: an ack would lose it. */

@@ -6,7 +6,7 @@ import { EventName, PanelLink, placeText } from '../../../events/event-name';
 import { useSubscription } from '../use-subscription';
 
 /** A row of a queue's list. */
-export type Message = Schemas['ListedMessageView'];
+export type Message = Schemas['JobView'];
 
 const excerpt = (value: unknown) =>
   value !== undefined && <span className="mono">{compactJson(value)?.slice(0, 200)}</span>;
@@ -21,10 +21,9 @@ const progressOf = ({ progress }: Message) =>
     excerpt(progress)
   );
 
-function statusOf({ outcome, cancelling, heldBy }: Message) {
-  if (outcome) return <Chip>{outcome}</Chip>;
-  if (cancelling) return <Chip tone="warn">Cancelling</Chip>;
-  return heldBy && <Chip>{heldBy === 'key' ? 'Behind its key' : `Limit ${heldBy}`}</Chip>;
+function statusOf({ reason }: Message) {
+  if (reason === 'cancelling') return <Chip tone="warn">Cancelling</Chip>;
+  return reason && <Chip>{reason === 'ordering' ? 'Behind its key' : reason}</Chip>;
 }
 
 /** The columns in which one of these messages has something to show. */
@@ -38,29 +37,28 @@ export function columnsFor(messages: readonly Message[]): Column<Message>[] {
           param={each.deadLetterId ? 'letter' : 'event'}
           value={each.deadLetterId ?? placeText(each)}
         >
-          <EventName type={each.type} id={each.id} />
+          <EventName type={each.type} id={each.eventId} />
         </PanelLink>
       ),
     },
-    { header: 'Data', wide: true, secondary: true, cell: ({ event }) => excerpt(event?.['data']) },
+    { header: 'Data', wide: true, secondary: true, cell: ({ data }) => excerpt(data) },
     { header: 'Tenant', secondary: true, cell: ({ tenant }) => tenant },
     { header: 'Key', secondary: true, cell: (each) => keyTextOf(each)?.slice(0, 40) },
     { header: 'Status', cell: statusOf },
     { header: 'Progress', wide: true, cell: progressOf },
     { header: 'Result', wide: true, cell: (each) => each.resultError ?? excerpt(each.result) },
     { header: 'Last error', wide: true, cell: ({ error }) => error?.message },
-    { header: 'Failures', numeric: true, secondary: true, cell: ({ attempts }) => attempts },
+    { header: 'Attempts', numeric: true, secondary: true, cell: ({ attempts }) => attempts },
     { header: 'Worker', secondary: true, cell: ({ debug }) => debug?.worker },
     {
       header: 'Published',
       secondary: true,
-      cell: ({ publishedAt }) => publishedAt && <Time relative value={publishedAt} />,
+      cell: ({ createdAt }) => createdAt && <Time relative value={createdAt} />,
     },
     { header: 'Started', cell: ({ startedAt: at }) => at && <Time relative value={at} /> },
     {
       header: 'Runs',
-      cell: ({ state, until }) =>
-        state !== 'running' && until && <Time relative planned value={until} />,
+      cell: ({ nextAttemptAt: at }) => at && <Time relative planned value={at} />,
     },
   ];
   return columns.filter(({ cell }) => messages.map(cell).some(Boolean));

@@ -26,7 +26,7 @@ import { List, useList } from '../lists/list';
 import { useStats, useSubscription, type SubscriptionStats } from '../use-subscription';
 import { columnsFor, RunAgain, type Message } from './message-columns';
 
-type State = Message['state'];
+type State = Exclude<Message['state'], 'unknown'>;
 
 const VIEWS = {
   waiting: 'Waiting',
@@ -34,7 +34,9 @@ const VIEWS = {
   delayed: 'Delayed',
   retrying: 'Retrying',
   dead: 'Dead',
-  finished: 'Finished',
+  completed: 'Completed',
+  cancelled: 'Cancelled',
+  skipped: 'Skipped',
   scheduled: 'Scheduled',
 };
 
@@ -64,7 +66,7 @@ function Opened({ rows }: { rows: readonly Message[] }) {
   const place = readPlace(opened?.split('~')[0]);
   if (!place) return null;
   const row = rows.find((each) => placeText(each) === placeText(place));
-  const known = row && { ...row, eventId: row.id };
+  const known = row && { ...row, messageId: row.id };
   return (
     <EventPanel
       key={opened}
@@ -88,7 +90,7 @@ function Messages({ state }: { state: State }) {
   const list = useList(
     ['messages', state, only],
     ({ query, ...call }) =>
-      api('GET', '/v1/queues/{id}/messages', { ...call, query: { ...query, ...only, state } }),
+      api('GET', '/v1/queues/{id}/jobs', { ...call, query: { ...query, ...only, state } }),
     (each: Message) => each.deadLetterId ?? placeText(each),
   );
   // Running messages change too quickly to be held.
@@ -118,11 +120,11 @@ function Messages({ state }: { state: State }) {
   const actions = (message: Message) =>
     list.isGone(message) ? (
       'Has left this page'
-    ) : state === 'finished' ? (
-      message.outcome !== 'superseded' && <RunAgain message={message} />
+    ) : ['completed', 'cancelled', 'skipped'].includes(state) ? (
+      message.reason !== 'superseded' && <RunAgain message={message} />
     ) : (
       <div className="failure-actions">
-        {(state === 'delayed' || state === 'retrying') && runNow('Run now', [message.messageId])}
+        {(state === 'delayed' || state === 'retrying') && runNow('Run now', [message.id])}
         {message.deadLetterId
           ? letterActions([message.deadLetterId])
           : can('consume') && <CancelMessage queue={id} message={message} />}
@@ -130,7 +132,7 @@ function Messages({ state }: { state: State }) {
     );
   const columns = columnsFor(list.rows);
   columns.push({ header: 'Actions', hideHeader: true, cell: actions });
-  const shown = list.rows.filter((each) => !list.isGone(each)).map((each) => each.messageId);
+  const shown = list.rows.filter((each) => !list.isGone(each)).map((each) => each.id);
   // Actions for all messages ignore the filters, and would reach hidden ones.
   const showsAll = !isFiltered && list.rows.length > 0;
   return (

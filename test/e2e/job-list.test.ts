@@ -24,27 +24,69 @@ describe("the list of a queue's jobs", () => {
     const debug = { worker: 'w1' };
     await untilMatches(
       () => list({ state: 'running' }),
-      [{ id: 'd', progress: { row: 4 }, debug }],
+      [{ eventId: 'd', progress: { row: 4 }, debug }],
     );
     expect(await list({ state: 'retrying' })).toMatchObject([
-      { id: 'c', attempts: 1, error: { message: 'Later.' }, debug },
+      { eventId: 'c', attempts: 1, error: { message: 'Later.' }, debug },
     ]);
     expect(await list({ state: 'dead' })).toMatchObject([
-      { event: { data: 'b' }, progress: 9, error: { message: 'Bad.' }, debug: { stack: 'at b' } },
+      { data: 'b', progress: 9, error: { message: 'Bad.' }, debug: { stack: 'at b' } },
     ]);
-    await client.cancelJob(id, (await list())[0]!);
-    expect(await list({ state: 'finished' })).toMatchObject([
-      { id: 'e', outcome: 'cancelled' },
-      { id: 'a', outcome: 'delivered', result: { rows: 7 } },
+    await client.cancelJob(id, (await list({ state: 'waiting' }))[0]!);
+    const ran = { attempts: 1, startedAt: expect.any(String) };
+    const ended = { ...ran, finishedAt: expect.any(String) };
+    const all = await list();
+    expect(all).toMatchObject([
+      { eventId: 'e', state: 'cancelled', startedAt: null },
+      { eventId: 'd', state: 'running', ...ran, finishedAt: null },
+      { eventId: 'c', state: 'retrying', ...ran, nextAttemptAt: expect.any(String) },
+      { eventId: 'b', state: 'dead', ...ended },
+      { eventId: 'a', state: 'completed', ...ended, result: { rows: 7 }, resultKept: true },
     ]);
+    for (const job of all) {
+      expect(await list({ state: job.state })).toMatchObject([job]);
+      expect(await millrace().must('GET', `/v1/queues/${id}/jobs/${job.id}`)).toMatchObject(job);
+    }
+    const groups = await client.request('GET', '/v1/subscriptions/{id}/failure-groups', {
+      params: { id },
+    });
+    expect(groups.data).toHaveLength(2);
+    for (const { id: group, example } of groups.data) {
+      expect(await list({ group })).toMatchObject([{ eventId: example.eventId }]);
+      expect(await list({ group, state: 'dead' })).toHaveLength(example.eventId === 'b' ? 1 : 0);
+    }
     await client.subscriptions.retry(id, { state: 'dead' });
-    expect(await list()).toMatchObject([{ id: 'b' }]);
+    expect(await list({ state: 'waiting' })).toMatchObject([{ eventId: 'b' }]);
     await worker.settle('reject', await worker.lease(1), { reason: 'Worse.' });
     expect(await list({ state: 'dead' })).toMatchObject([{ error: { message: 'Worse.' } }]);
     await client.subscriptions.deleteDeadLetters(id, { all: true });
     expect(await list({ state: 'dead' })).toEqual([]);
-    const { nextCursor: cursor } = await client.jobPage(id, { state: 'finished', limit: 1 });
-    await expect(list({ cursor })).rejects.toMatchObject({ status: 400 });
+    const { nextCursor: cursor } = await client.jobPage(id, { limit: 1 });
+    await expect(list({ state: 'dead', cursor })).rejects.toMatchObject({ status: 400 });
+  });
+
+  it('has the times of a scheduled job from the attempt log, and hides what was skipped', async () => {
+    const topic = await millrace().createTopic({ partitions: 1 });
+    const worker = new QueueWorker(millrace(), await millrace().createQueue(topic));
+    const get = async (path: string, key?: string) =>
+      (await millrace().call('GET', `/v1/queues/${worker.id}/jobs${path}`, { key })).body;
+    const { messageId } = await millrace()
+      .library()
+      .schedule(topic, { id: 'a', data: 1 }, { delaySeconds: 1 });
+    await worker.settle('nack', await worker.lease(1), { delaySeconds: 0 });
+    await worker.settle('ack', await worker.lease(1));
+    const times = { startedAt: expect.any(String), finishedAt: expect.any(String) };
+    const job = { id: messageId, state: 'completed', attempts: 2, resultKept: false, ...times };
+    await untilMatches(() => get(`/${messageId}`), job);
+    await publishLabels(millrace(), topic, 'b');
+    await worker.post('purge');
+    await untilMatches(() => get(''), { data: [{ state: 'skipped', data: 'b' }, job] });
+    expect(await get('?state=skipped')).toMatchObject({ data: [{ eventId: 'b' }] });
+    const key = await millrace().createKey({ scopes: ['consume'] });
+    expect(await get('', key)).toMatchObject({ data: [job] });
+    const skipped = await get('/b?partition=0&offset=1', key);
+    expect(skipped).toMatchObject({ state: 'skipped', key: null });
+    expect(skipped).not.toHaveProperty('data');
   });
 
   it('has both dead letters of a replayed job', async () => {
@@ -76,19 +118,21 @@ describe("the list of a queue's jobs", () => {
     const clientOf = async (rights: Record<string, unknown>) =>
       millrace().library({ apiKey: await millrace().createKey(rights) });
     const customer = await clientOf({ scopes: ['consume'], tenant, topics: [topic] });
-    expect((await customer.jobPage(own, { state: 'finished' })).data).toMatchObject([{ id: 'a' }]);
+    expect((await customer.jobPage(own, { state: 'completed' })).data).toMatchObject([
+      { eventId: 'a' },
+    ]);
     const [running] = (await customer.jobPage(own, { state: 'running' })).data;
-    expect([running!.id, running!.debug]).toEqual(['b', undefined]);
+    expect([running!.eventId, running!.debug]).toEqual(['b', undefined]);
     const listed: string[] = [];
-    for await (const job of millrace().library().listJobs([own, own], { state: 'finished' }))
-      listed.push(`${job.queue} ${job.id}`);
+    for await (const job of millrace().library().listJobs([own, own], { state: 'completed' }))
+      listed.push(`${job.queue} ${job.eventId}`);
     expect(listed).toEqual([`${own} a`, `${own} a`]);
     await expect(customer.jobPage(whole)).rejects.toMatchObject({ status: 404 });
     await expect(customer.jobPage(own, { tenant: 'blue' })).rejects.toMatchObject({ status: 403 });
     const manager = await clientOf({ scopes: ['manage'] });
     for (const only of [{ tenant: 'blue' }, { key: 'k' }]) {
       const { data } = await manager.jobPage(whole, only);
-      expect(data.map(({ id, event }) => [id, event])).toEqual([['foreign', undefined]]);
+      expect(data.map((job) => [job.eventId, job.data])).toEqual([['foreign', undefined]]);
     }
   });
 });

@@ -4,7 +4,13 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Quotas } from '#common/quota/quotas.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
+import {
+  isUnfinished,
+  type DeliveryStatus,
+  type StatusAddress,
+} from '#kafka/contracts/delivery-status.js';
 import type { ListQuestion, ListState } from '#kafka/contracts/lease-shapes.js';
+import { publicState } from '#kafka/contracts/public-state.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { holderOf } from '#shared/auth/holder.js';
 import { tenantFor } from '#shared/auth/permissions.js';
@@ -14,18 +20,22 @@ import type { DeliveryPolicies } from '#shared/delivery/engine/ports.js';
 import { unpackFloods } from '#shared/delivery/persistence/lanes.js';
 import { laneStatus, type LaneStatusRow } from '#shared/delivery/status/lane-status.js';
 import { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
-import { startOffsetOf } from '#shared/subscriptions/domain/delivery-status.js';
+import { briefError, startOffsetOf } from '#shared/subscriptions/domain/delivery-status.js';
 import { provenStatus } from '#shared/subscriptions/domain/proven-status.js';
 import { KindStore } from '#shared/subscriptions/persistence/kind.store.js';
 import { boundsOf } from '#shared/subscriptions/positions/topic-ends.js';
-import { decodeListCursor, encodeListCursor, isNewestFirst } from '../domain/listed-message.js';
+import { decodeListCursor, encodeListCursor, isNewestFirst } from '../domain/job-list.js';
+import { jobEventOf, type JobFacts } from '../domain/job-view.js';
+import { withLive } from '../leasing/core/live-status.js';
 import type { LaneListing } from '../leasing/core/lane-listing.js';
 import { isFlooded, selector, topicIdOf } from '../leasing/engine/list-candidates.js';
 import { nextWalk, PartitionWalk, type Step } from '../leasing/engine/partition-walk.js';
 import { QueueAccess } from '../leasing/owners/queue-access.js';
 import { QueueOwners } from '../leasing/owners/queue-owners.js';
 import { ListingStore } from '../persistence/listing.store.js';
-import { belongsIn, showMessage } from './show-message.js';
+import { AskOwners } from './ask-owners.js';
+import { isWithheld } from './job-json.js';
+import { ShowJobs } from './show-jobs.js';
 
 /** Limits of one request. The known messages of all partitions must fit into an owner's reply. */
 const MOST = { ms: 1_000, pageBytes: 2_000_000, known: 2_000 };
@@ -34,19 +44,40 @@ const STEPS_PER_TURN = 500;
 /** One statement reads the statuses of at least this many candidates, also for a small page. */
 const FEWEST_STATUSES = 50;
 
-/** Selects a page of a queue's messages. */
+/** Selects a page of a queue's jobs. */
 export interface ListRequest {
   readonly state: ListState;
   readonly type?: string;
   readonly tenant?: string;
   readonly key?: string;
+  /** The id of a failure group. */
+  readonly group?: string;
   readonly limit: number;
   readonly cursor?: string;
 }
 
-/** Lists a queue's messages in one state, without leasing them (ADR 276). */
+/** Whether the owners select a list's candidates. The other lists need only rows and the log. */
+const needsOwners = ({ state, group }: ListRequest): boolean =>
+  group === undefined && (state === 'completed' || !isNewestFirst(state));
+
+/** A candidate's status, with what the list has seen of it in memory or in its row. */
+function listedStatus(
+  { state, group }: ListRequest,
+  { known }: Step,
+  stored: DeliveryStatus,
+): DeliveryStatus {
+  const { live, letter } = known ?? {};
+  // A short run may be over already.
+  if (live && (state === 'running' || isUnfinished(stored.state))) return withLive(stored, live);
+  if (!letter || (state !== 'dead' && !group)) return stored;
+  // A dead letter outlasts a replay, and the stored status then describes a later run.
+  const isOwn = stored.state === 'dead-letter' && stored.deadLetterId === letter.deadLetterId;
+  return isOwn ? stored : { ...letter, state: 'dead-letter', error: briefError(letter.error) };
+}
+
+/** Lists a queue's jobs, without leasing them (ADR 276). */
 @Injectable()
-export class ListMessages {
+export class ListJobs {
   constructor(
     @Inject(EVENT_LOG) private readonly log: EventLog,
     @Inject(CLOCK) private readonly clock: Clock,
@@ -57,6 +88,8 @@ export class ListMessages {
     private readonly kind: KindStore,
     private readonly decoder: RecordDecoder,
     private readonly quotas: Quotas,
+    private readonly live: AskOwners,
+    private readonly show: ShowJobs,
   ) {}
 
   /**
@@ -90,7 +123,8 @@ export class ListMessages {
           cursor = hasMore ? encodeListCursor(request.state, after) : undefined;
           // A filter may have rejected all known messages of this round.
           if (hasMore && data.length === 0 && !isOver()) continue;
-          return `{"data":[${data.join()}],"nextCursor":${JSON.stringify(cursor ?? null)}}`;
+          const shown = await this.show.execute(principal, queue, data);
+          return `{"data":[${shown.join()}],"nextCursor":${JSON.stringify(cursor ?? null)}}`;
         } finally {
           await Promise.all(walks.map((walk) => walk.close()));
         }
@@ -98,7 +132,8 @@ export class ListMessages {
     });
   }
 
-  private async open(queue: SubscriptionState, { state, cursor, limit, ...only }: ListRequest) {
+  private async open(queue: SubscriptionState, request: ListRequest) {
+    const { state, cursor, limit, group, ...only } = request;
     const { uid, topic } = queue;
     const { starts, ends } = await boundsOf(this.log, topic, 'latest');
     if (!starts || !ends) return { walks: [], after: [] };
@@ -108,12 +143,28 @@ export class ListMessages {
     const count = Math.min(Math.ceil(MOST.known / after.length), isFiltered ? Infinity : limit + 1);
     const question = { state, after, count };
     // The rows come second, because a message leaves memory only when its row is stored.
-    const lanes = state === 'dead' ? [] : await this.askOwners(uid, question);
-    const rows = await this.store.rows(uid, question, this.clock.now());
-    const sought = state === 'finished' && (await this.store.soughtOffsets(uid, topicId));
+    const lanes = needsOwners(request) ? await this.askOwners(uid, question) : [];
+    const logStart = (partition: number) => starts.offsets.get(partition) ?? 0;
+    // The list of all jobs needs rows only for the events that have left the log.
+    const before =
+      state === 'all' && !group
+        ? after.map((at, partition) => Math.min(at, logStart(partition)))
+        : after;
+    const rows = await this.store.rows(
+      uid,
+      { ...question, after: before },
+      { now: this.clock.now(), topicId, group },
+    );
+    const readsLog = !group && state !== 'dead' && state !== 'cancelled';
+    const sought =
+      readsLog && isNewestFirst(state) && (await this.store.soughtOffsets(uid, topicId));
+    // A seek has skipped only the jobs before its target.
+    const lastOnes =
+      state === 'expired' ? await this.store.gapEnds(uid, topicId) : state === 'skipped' && sought;
     // The walks start together, but take turns at one connection.
     let loading: ReturnType<ListingStore['records']> = Promise.resolve([]);
-    const walks = Array.from(offsets, ([partition, to]) => {
+    const walks = Array.from(offsets, ([partition, end]) => {
+      const to = readsLog ? Math.min(end, lastOnes ? (lastOnes.get(partition) ?? 0) : end) : 0;
       const address = { topic, topicId, partition };
       const start = startOffsetOf(queue, address);
       const first = sought ? Math.min(start, sought.get(partition) ?? start) : 0;
@@ -121,9 +172,14 @@ export class ListMessages {
         this.log,
         {
           address,
-          lane: lanes.find((each) => each.partition === partition),
+          lane: lanes.find((each) => each.partition === partition) ?? {
+            partition,
+            known: [],
+            others: [],
+            edge: to,
+          },
           rows: rows.filter((each) => each.partition === partition),
-          bounds: { from: Math.max(first, starts.offsets.get(partition) ?? 0), to },
+          bounds: { from: Math.max(first, logStart(partition)), to },
           keptRecords: (known) =>
             (loading = loading.then(() => this.store.records(uid, partition, known))),
         },
@@ -152,19 +208,25 @@ export class ListMessages {
     isOver: () => boolean,
   ) {
     const { state, limit } = request;
-    const data: string[] = [];
+    const data: JobFacts[] = [];
     let bytes = 0;
     for await (const steps of this.batches(queue, request, walks, isOver)) {
-      const statuses = await this.statusesOf(queue, steps);
+      const statuses = await this.statusesOf(queue, request, steps);
       for (const step of steps) {
-        const status = statuses.get(step);
-        if (status && belongsIn(principal, state, step, status)) {
+        const found = statuses.get(step);
+        const isListed =
+          found &&
+          !isWithheld(principal, found.status) &&
+          (state === 'all' || publicState(found.status, queue.status).state === state);
+        if (isListed) {
           // After a replay, two dead letters can have one offset. No cursor lies between them.
           const isTwin = after[step.partition] === step.offset;
           if (!isTwin && (data.length >= limit || bytes > MOST.pageBytes))
             return { data, hasMore: true };
-          data.push(showMessage(principal, queue, state, step, status));
-          bytes += data.at(-1)!.length;
+          const { position, status } = found;
+          const job = jobEventOf(queue, step.read!.event, step.read!, position);
+          data.push({ ...job, status, debug: step.known?.debug });
+          bytes += job.dataJson.length + JSON.stringify([job.names, status, step.known]).length;
         }
         after[step.partition] = step.offset;
       }
@@ -200,24 +262,37 @@ export class ListMessages {
     yield steps;
   }
 
-  /** Unlike `InspectSubscriptions`, it has the events, and need not read those of floods again. */
-  private async statusesOf(subscription: SubscriptionState, steps: readonly Step[]) {
-    const { uid: subscriptionUid, topic } = subscription;
+  private async statusesOf(queue: SubscriptionState, request: ListRequest, steps: readonly Step[]) {
+    const { uid: subscriptionUid, topic } = queue;
     const asked = steps.flatMap((step) => {
       const topicId = step.read && topicIdOf(step.read);
       return topicId === undefined ? [] : { ...step, step, subscriptionUid, topic, topicId };
     });
+    const read = (some: readonly (Step & StatusAddress)[]) => this.storedStatuses(queue, some);
+    const statuses = await (needsOwners(request) ? read(asked) : this.live.execute(asked, read));
+    return new Map(
+      asked.map(({ step, topicId, partition, offset }, at) => {
+        const position = { topic, topicId, partition, offset };
+        return [step, { position, status: listedStatus(request, step, statuses[at]!) }];
+      }),
+    );
+  }
+
+  /** Unlike `InspectSubscriptions`, it has the events, and need not read those of floods again. */
+  private async storedStatuses(
+    subscription: SubscriptionState,
+    asked: readonly (Step & StatusAddress)[],
+  ) {
     const rows = (asked.length > 0 ? await this.kind.statusRows(asked) : []) as LaneStatusRow[];
     const policy = this.policies.policyOf(subscription);
     const now = this.clock.now().getTime();
-    return new Map(
-      asked.map((position, at) => {
-        const row = rows[at]!;
-        const { leaderEpoch } = position.read!;
-        const isInFlood = !!row.floods && isFlooded(position.read!, unpackFloods(row.floods));
-        const status = laneStatus({ subscription, policy, position, isInFlood, now }, row);
-        return [position.step, provenStatus(subscription, { position, leaderEpoch }, status)];
-      }),
-    );
+    return asked.map((position, at): DeliveryStatus => {
+      const row = rows[at]!;
+      const { leaderEpoch } = position.read!;
+      const isInFlood = !!row.floods && isFlooded(position.read!, unpackFloods(row.floods));
+      const status = laneStatus({ subscription, policy, position, isInFlood, now }, row);
+      const truncatedAt = row.truncatedAt?.toISOString();
+      return provenStatus(subscription, { position, leaderEpoch }, { ...status, truncatedAt });
+    });
   }
 }

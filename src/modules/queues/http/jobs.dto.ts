@@ -4,20 +4,24 @@ import { Allow } from 'class-validator';
 import { DEFAULT_PAGE_LIMIT, MAX_PAGE_LIMIT } from '#common/collections/paging.js';
 import { OptionalField, OptionalText, QueryInteger } from '#common/http/fields.js';
 import * as s from '#common/json/schema.js';
-import { listStates, type ListState } from '#kafka/contracts/lease-shapes.js';
+import { groupIdSchema } from '#kafka/contracts/delivery-shapes.js';
+import { publicStates, type PublicState } from '#kafka/contracts/public-state.js';
 
-/** Query of GET /v1/queues/{id}/messages. Its cursor grows with the number of partitions. */
+/** Query of GET /v1/queues/{id}/jobs. Its cursor grows with the number of partitions. */
 export class ListQuery {
-  @OptionalField(s.choice(listStates, { default: 'waiting' }))
-  readonly state: ListState = 'waiting';
+  @OptionalField(s.choice(publicStates, 'Default: all states, newest first.'))
+  readonly state?: PublicState;
 
-  @OptionalText(4_096, 'Only events of this type.')
+  @OptionalField(groupIdSchema)
+  readonly group?: string;
+
+  @OptionalText(4_096, 'Only jobs of this type.')
   readonly type?: string;
 
-  @OptionalText(4_096, 'Only events of this tenant.')
+  @OptionalText(4_096, 'Only jobs of this tenant.')
   readonly tenant?: string;
 
-  @OptionalText(4_096, 'Only events with this key.')
+  @OptionalText(4_096, 'Only jobs with this key.')
   readonly key?: string;
 
   @QueryInteger({ minimum: 1, maximum: MAX_PAGE_LIMIT, default: DEFAULT_PAGE_LIMIT })
@@ -27,8 +31,8 @@ export class ListQuery {
   readonly cursor?: string;
 }
 
-/** Completes an event's id, which is unique only within its source and tenant. */
-export class MessageQuery {
+/** Completes an event's id, which is unique only within its source and tenant. A message id needs none. */
+export class JobQuery {
   @OptionalText(4_096, "The event's source. Default: /topics/{topic}.")
   readonly source?: string;
 
@@ -46,8 +50,8 @@ export class MessageQuery {
   readonly offset?: number;
 }
 
-/** Query of GET /v1/queues/{id}/messages/{eventId}. */
-export class FollowQuery extends MessageQuery {
+/** Query of GET /v1/queues/{id}/jobs/{jobId}. */
+export class FollowQuery extends JobQuery {
   /** The guard has already checked it. */
   @ApiHideProperty()
   @Allow()
@@ -59,12 +63,3 @@ export class FollowQuery extends MessageQuery {
   @OptionalText(64, 'The `version` of the last response. Any change then ends the wait.')
   readonly after?: string;
 }
-
-/** Response of POST /v1/queues/{id}/messages/{eventId}/cancel. */
-export const cancelledSchema = s.object({
-  state: s.choice(
-    ['cancelled', 'cancelling'],
-    '`cancelling`: a worker still has the message. It ends with that lease.',
-  ),
-});
-export type Cancelled = s.Infer<typeof cancelledSchema>;

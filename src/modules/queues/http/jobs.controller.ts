@@ -1,0 +1,152 @@
+import { Body, Controller, Get, Header, HttpCode, Param, Post, Query, Res } from '@nestjs/common';
+import { ApiBody, ApiResponse, ApiSecurity, ApiTags } from '@nestjs/swagger';
+import type { FastifyReply } from 'fastify';
+
+import { ClientGone } from '#common/http/client-gone.decorator.js';
+import { oneOf, page } from '#common/json/schema.js';
+import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
+import * as sample from '#kafka/contracts/samples.js';
+import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
+import type { Principal } from '#shared/auth/principal.js';
+import {
+  DEFAULT_TOKEN_SECONDS,
+  ReadTokenBody,
+  readTokenSchema,
+  type ReadTokenView,
+} from '#shared/auth/read-token.dto.js';
+import { RequireScope, TakesReadToken } from '#shared/auth/require-scope.decorator.js';
+import { jobProgressSchema, jobSchema, type JobView } from '../domain/job-view.js';
+import { CancelJob } from '../use-cases/cancel-job.js';
+import { FindJob } from '../use-cases/find-job.js';
+import { FollowJob } from '../use-cases/follow-job.js';
+import { IssueJobToken } from '../use-cases/issue-job-token.js';
+import { ListJobs } from '../use-cases/list-jobs.js';
+import { FollowQuery, JobQuery, ListQuery } from './jobs.dto.js';
+
+const example: JobView = {
+  id: sample.messageId,
+  eventId: sample.event.id,
+  source: '/topics/orders',
+  tenant: null,
+  type: sample.event.type,
+  key: null,
+  topic: 'orders',
+  partition: 0,
+  offset: 41,
+  data: sample.event.data,
+  state: 'running',
+  reason: null,
+  attempts: 1,
+  createdAt: sample.at,
+  startedAt: sample.later,
+  finishedAt: null,
+  nextAttemptAt: null,
+  error: null,
+  resultKept: false,
+};
+
+/** The use cases write the JSON, so that payloads keep their exact bytes. */
+const send = (reply: FastifyReply, json: string): void =>
+  void reply.type('application/json; charset=utf-8').send(json);
+
+/** The routes for a queue's jobs. */
+@ApiTags('queues')
+@PathExamples({ id: 'payments', jobId: sample.messageId })
+@Controller('queues/:id/jobs')
+export class QueueJobsController {
+  constructor(
+    private readonly find: FindJob,
+    private readonly follow: FollowJob,
+    private readonly issueToken: IssueJobToken,
+    private readonly cancelJob: CancelJob,
+    private readonly listJobs: ListJobs,
+  ) {}
+
+  @Get()
+  @RequireScope('consume', 'manage')
+  @Explain({
+    summary: "List a queue's jobs",
+    description:
+      'Returns jobs without leasing them. A page can be short or empty: only a `nextCursor` of null ends the list.',
+    response: { data: [example], nextCursor: null },
+  })
+  @ApiResponse({ status: 200, schema: page(jobSchema) })
+  async list(
+    @CurrentPrincipal() principal: Principal,
+    @ClientGone() gone: AbortSignal,
+    @Param('id') id: string,
+    @Query() query: ListQuery,
+    @Res() reply: FastifyReply,
+  ): Promise<void> {
+    const request = { ...query, state: query.state ?? 'all' } as const;
+    send(reply, await this.listJobs.execute(principal, id, request, gone));
+  }
+
+  @Get(':jobId')
+  @RequireScope('consume', 'manage')
+  @TakesReadToken()
+  @ApiSecurity('token')
+  @Header('cache-control', 'no-store')
+  @Explain({
+    summary: 'Show a job',
+    description:
+      'Finds the newest job with this message id, or with this id of its publisher. It can wait for a change. A token sees only the state, the progress and the result.',
+    response: { ...example, version: '5d41402abc4b2a76' },
+  })
+  @ApiResponse({ status: 200, schema: oneOf([jobSchema, jobProgressSchema]) })
+  async get(
+    @CurrentPrincipal() principal: Principal,
+    @ClientGone() gone: AbortSignal,
+    @Param('id') id: string,
+    @Param('jobId') jobId: string,
+    @Query() query: FollowQuery,
+    @Res() reply: FastifyReply,
+  ): Promise<void> {
+    send(reply, await this.follow.execute(principal, id, { ...query, jobId }, gone));
+  }
+
+  @Post(':jobId/cancel')
+  @HttpCode(200)
+  @RequireScope('consume')
+  @Explain({
+    summary: 'Cancel a job',
+    description:
+      'No worker gets the job from now on. A worker that has it learns of that when it extends its lease. For a finished job, the response is 409.',
+    response: { ...example, reason: 'cancelling' },
+  })
+  @ApiResponse({ status: 200, schema: jobSchema })
+  async cancel(
+    @CurrentPrincipal() principal: Principal,
+    @ClientGone() gone: AbortSignal,
+    @Param('id') id: string,
+    @Param('jobId') jobId: string,
+    @Query() query: JobQuery,
+    @Res() reply: FastifyReply,
+  ): Promise<void> {
+    send(reply, await this.cancelJob.execute(principal, id, { ...query, jobId }, gone));
+  }
+
+  @Post(':jobId/tokens')
+  @RequireScope('consume')
+  @Header('cache-control', 'no-store')
+  @Explain({
+    summary: 'Create a token for one job',
+    description:
+      "The token lets a browser read this job's state, progress and result with `?access_token=` until it expires.",
+    request: { expiresInSeconds: 30 },
+    response: { token: 'mrt_…', expiresAt: sample.later },
+  })
+  @ApiBody({ type: ReadTokenBody, required: false })
+  @ApiResponse({ status: 201, schema: readTokenSchema })
+  async token(
+    @CurrentPrincipal() principal: Principal,
+    @ClientGone() gone: AbortSignal,
+    @Param('id') id: string,
+    @Param('jobId') jobId: string,
+    @Query() query: JobQuery,
+    @Body() { expiresInSeconds = DEFAULT_TOKEN_SECONDS }: ReadTokenBody,
+  ): Promise<ReadTokenView> {
+    const found = await this.find.execute(principal, id, { ...query, jobId }, gone);
+    return this.issueToken.execute(principal, found, expiresInSeconds);
+  }
+}

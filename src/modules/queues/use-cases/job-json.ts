@@ -1,0 +1,62 @@
+/** Decides what a caller sees of a job. Pure. */
+import { hash } from 'node:crypto';
+
+import { recordTime } from '#common/events/record-time.js';
+import { stringifyKeepingDigits } from '#common/json/long-numbers.js';
+import { debugInfoOf } from '#kafka/contracts/delivery-shapes.js';
+import { isUnfinished, type DeliveryStatus } from '#kafka/contracts/delivery-status.js';
+import { publicState } from '#kafka/contracts/public-state.js';
+import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import { hasScope } from '#shared/auth/permissions.js';
+import type { Principal } from '#shared/auth/principal.js';
+import type { JobFacts, JobView } from '../domain/job-view.js';
+
+/** Whether the caller must not see the event, which may never have been meant for the workers. */
+export const isWithheld = (principal: Principal, { state }: DeliveryStatus): boolean =>
+  ['skipped', 'passed', 'gap'].includes(state) && !hasScope(principal, 'manage');
+
+const timeOf = (ms?: number | null): string | null => recordTime(ms ?? -1) ?? null;
+
+function progressOf(principal: Principal, queue: SubscriptionState, status: DeliveryStatus) {
+  const seesValues = principal.grant !== undefined || hasScope(principal, 'consume');
+  const { progress, result, resultKept = false } = seesValues ? status : ({} as DeliveryStatus);
+  return { ...publicState(status, queue.status), progress, result, resultKept };
+}
+
+/** Changes with the state, the progress, the result and the error, as far as the caller sees them. */
+export function versionOf(principal: Principal, queue: SubscriptionState, status: DeliveryStatus) {
+  const forKeys = principal.grant ? null : [status.error?.message, status.run?.attempts ?? 0];
+  const shown = [progressOf(principal, queue, status), forKeys];
+  return hash('sha256', stringifyKeepingDigits(shown)).slice(0, 16);
+}
+
+/** The JSON of a job, with the fields that the caller may see. */
+export function showJob(principal: Principal, queue: SubscriptionState, job: JobFacts): string {
+  const { status, debug, version } = job;
+  const shown = { ...progressOf(principal, queue, status), version };
+  // A token sees no error, because its text can contain anything.
+  if (principal.grant) return stringifyKeepingDigits(shown);
+  const { topic, partition, offset } = job.position;
+  const { run, error, until = null } = status;
+  const isHidden = isWithheld(principal, status);
+  const seesData = hasScope(principal, 'consume') && !isHidden;
+  const seesDebug = hasScope(principal, 'manage') && principal.tenant === null;
+  const json = stringifyKeepingDigits({
+    ...job.names,
+    ...(isHidden && { key: null, keyBase64: undefined }),
+    topic,
+    partition,
+    offset,
+    ...shown,
+    attempts: run?.attempts ?? (isUnfinished(status.state) ? 0 : null),
+    startedAt: timeOf(run?.startedAt),
+    finishedAt: timeOf(run?.finishedAt),
+    nextAttemptAt: shown.state === 'delayed' || shown.state === 'retrying' ? until : null,
+    error: error ? { code: error.code, message: error.message } : null,
+    resultError: seesData ? status.resultError : undefined,
+    supersededByOffset: status.supersededByOffset,
+    deadLetterId: status.state === 'dead-letter' ? status.deadLetterId : undefined,
+    debug: debug && seesDebug ? debugInfoOf(debug) : undefined,
+  } satisfies JobView);
+  return seesData ? `${json.slice(0, -1)}${job.dataJson}}` : json;
+}
