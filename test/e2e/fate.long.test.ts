@@ -59,10 +59,10 @@ describe("the states of an event's fate", () => {
     hook.respond(failing('a1', 'b1'));
     await publish('a1', 'b1');
     const dead = await hook.waitForDeadLetters(2);
-    const [first, second] = [0, 1].map((at) => dead.find(({ offset }) => offset === at)!.id);
+    const first = dead.find(({ offset }) => offset === 0)!.id;
     await reaches(0, hook.id, {
       state: 'dead',
-      deadLetterId: first,
+      hasDeadLetter: true,
       next: { step: 'retry' },
     });
     await millrace.must('DELETE', `${hook.path}/dead-letters/${first}`);
@@ -73,7 +73,7 @@ describe("the states of an event's fate", () => {
     });
     hook.respond(failing());
     await post(`${hook.path}/seek`, { to: { offsets: { 0: 1 } } });
-    expect((await reaches(1, hook.id, { state: 'completed' })).deadLetterId).toBe(second);
+    expect((await reaches(1, hook.id, { state: 'completed' })).hasDeadLetter).toBe(true);
   });
 
   it('takes an expired dead letter for no delivery, and the audit log has the expiry', async () => {

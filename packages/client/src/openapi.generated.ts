@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: a60a141b2f67e4a85b3628f7598827f6b34f64e7aa6ad7c94220e80ab5dc2d00
+ * Source: 47ff6790c2c13f2fe903329b839c8893650013b82c212d93c60fbd2fa876b59d
  */
 export interface paths {
     "/livez": {
@@ -3737,7 +3737,7 @@ export interface components {
             receipts: string[];
             /** @description For `nack`: how long the messages wait. Default: the queue's `retry.backoffSeconds`. */
             delaySeconds?: number;
-            /** @description For `nack`, `reject` and `unhandledSeconds`: why the messages failed. Attempts, fate and dead letters show it. */
+            /** @description For `nack`, `reject` and `unhandledSeconds`: why the messages failed. Attempts, jobs and dead letters show it. */
             reason?: string;
             /** @description For `nack` and `reject`: the error's stack trace. Attempts and dead letters show its first 4000 characters to the operator. */
             stack?: string;
@@ -3750,7 +3750,7 @@ export interface components {
         };
         ReceiptsBody: {
             receipts: string[];
-            /** @description For `nack`, `reject` and `unhandledSeconds`: why the messages failed. Attempts, fate and dead letters show it. */
+            /** @description For `nack`, `reject` and `unhandledSeconds`: why the messages failed. Attempts, jobs and dead letters show it. */
             reason?: string;
             /** @description For `release`: the worker has no handler for the messages. They return after a pause. If their first such release is this long ago, they become dead letters with `reason`. */
             unhandledSeconds?: number;
@@ -3764,7 +3764,7 @@ export interface components {
         };
         RejectBody: {
             receipts: string[];
-            /** @description For `nack`, `reject` and `unhandledSeconds`: why the messages failed. Attempts, fate and dead letters show it. */
+            /** @description For `nack`, `reject` and `unhandledSeconds`: why the messages failed. Attempts, jobs and dead letters show it. */
             reason?: string;
             /** @description For `nack` and `reject`: the error's stack trace. Attempts and dead letters show its first 4000 characters to the operator. */
             stack?: string;
@@ -14197,7 +14197,11 @@ export interface operations {
                             resultKept: boolean;
                             /** @description The worker has succeeded, but its result is missing, for this reason. */
                             resultError?: string;
-                            deadLetterId?: string;
+                            /**
+                             * @description A dead letter is stored, even if a replay has succeeded.
+                             * @enum {boolean}
+                             */
+                            hasDeadLetter?: true;
                             /** @description The earlier event of the same key and partition. */
                             waitsForOffset?: number;
                             /** @description The later event of the same key and partition. */
@@ -14360,7 +14364,11 @@ export interface operations {
                                 resultKept: boolean;
                                 /** @description The worker has succeeded, but its result is missing, for this reason. */
                                 resultError?: string;
-                                deadLetterId?: string;
+                                /**
+                                 * @description A dead letter is stored, even if a replay has succeeded.
+                                 * @enum {boolean}
+                                 */
+                                hasDeadLetter?: true;
                                 /** @description The earlier event of the same key and partition. */
                                 waitsForOffset?: number;
                                 /** @description The later event of the same key and partition. */

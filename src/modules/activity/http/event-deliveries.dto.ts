@@ -93,7 +93,9 @@ export const outcomeFields = {
   resultError: s.optional(
     s.string('The worker has succeeded, but its result is missing, for this reason.'),
   ),
-  deadLetterId: s.optional(s.string()),
+  hasDeadLetter: s.optional(
+    s.confirmed('A dead letter is stored, even if a replay has succeeded.'),
+  ),
   waitsForOffset: s.optional(s.integer('The earlier event of the same key and partition.')),
   supersededByOffset: s.optional(s.integer('The later event of the same key and partition.')),
   file: s.optional(s.object({ url: s.string(), writtenAt: s.time() })),
@@ -102,7 +104,12 @@ const outcomeSchema = s.object(outcomeFields);
 
 /** Shows an event's delivery in one subscription, without the engine's words. */
 export const outcomeView = (fate: SubscriptionFate) =>
-  s.pick(outcomeSchema, { ...fate, ...shownState(fate), resultKept: fate.resultKept === true });
+  s.pick(outcomeSchema, {
+    ...fate,
+    ...shownState(fate),
+    resultKept: fate.resultKept === true,
+    hasDeadLetter: fate.deadLetterId ? true : undefined,
+  });
 
 const storedAt = s.nullable(s.time(), 'The time of the Kafka record.');
 

@@ -35,7 +35,13 @@ function Timeline({ latest, position, shows = () => true }: TimelineProps) {
       {times.length > 0 && <AxisLabels axis={axis} />}
       <ul className="fate-list">
         {rows.map((row) => (
-          <FateRow key={row.subscription.id} row={row} position={position} axis={axis} />
+          <FateRow
+            key={row.subscription.id}
+            row={row}
+            messageId={fate.messageId}
+            position={position}
+            axis={axis}
+          />
         ))}
       </ul>
       <div className="list-notice">

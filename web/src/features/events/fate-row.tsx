@@ -18,17 +18,24 @@ const canResend = ({ subscription: { kind, status }, match, ...row }: Subscripti
   row.finished &&
   row.next?.step !== 'retry';
 
-function Causes({ row, position }: { row: SubscriptionFate; position: EventPosition }) {
-  const { state, deadLetterId, waitsForOffset, supersededByOffset, hasEarlierAttempts } = row;
+interface RowProps {
+  row: SubscriptionFate;
+  /** Null: the topic no longer has the event. */
+  messageId: string | null;
+  position: EventPosition;
+}
+
+function Causes({ row, messageId, position }: RowProps) {
+  const { state, hasDeadLetter, waitsForOffset, supersededByOffset, hasEarlierAttempts } = row;
   const params = { id: row.subscription.id };
   const event = { partition: String(position.partition), offset: String(position.offset) };
   return (
     <>
-      {deadLetterId && (
+      {hasDeadLetter && (
         <Link
           to="/subscriptions/$id/dead-letters"
           params={params}
-          search={{ letter: deadLetterId }}
+          search={{ letter: messageId ?? undefined }}
         >
           Open the dead letter
         </Link>
@@ -80,15 +87,7 @@ export function WorkerValue({ label, value }: { label: string; value: unknown })
 }
 
 /** What became of the event in one subscription. */
-export function FateRow({
-  row,
-  position,
-  axis,
-}: {
-  row: SubscriptionFate;
-  position: EventPosition;
-  axis: TimeAxis;
-}) {
+export function FateRow({ row, position, messageId, axis }: RowProps & { axis: TimeAxis }) {
   const { id, kind, tenant, status } = row.subscription;
   const [label, tone] = STATES[row.state];
   return (
@@ -107,7 +106,7 @@ export function FateRow({
         </div>
         <MatchReason row={row} />
         <div className="row small">
-          <Causes row={row} position={position} />
+          <Causes row={row} messageId={messageId} position={position} />
           {kind === 'queue' && <CancelButton row={row} position={position} />}
           {canResend(row) && (
             <ResendButton

@@ -14,7 +14,7 @@ import type { MatchResult } from './match.js';
 /** What has become of an event in a subscription. Users see it through `publicState`. */
 type FateState = EngineState['state'];
 
-/** What must happen next. `resume`, `enable` and `retry` are up to a user. */
+/** What must happen next. `resume` and `retry` are up to a user. */
 export const nextSteps = [
   'attempt',
   'lease',
