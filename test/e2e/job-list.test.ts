@@ -97,9 +97,10 @@ describe("the list of a queue's jobs", () => {
     await millrace().must('POST', `/v1/subscriptions/${worker.id}/seek`, {
       json: { to: 'earliest' },
     });
-    await worker.settle('reject', await worker.lease(1));
+    await worker.settle('reject', await worker.lease(1), { progress: 5 });
     const { data } = await millrace().library().jobPage(worker.id, { state: 'dead', limit: 1 });
-    expect(new Set(data.map(({ deadLetterId }) => deadLetterId)).size).toBe(2);
+    expect(new Set(data.map(({ finishedAt }) => finishedAt)).size).toBe(2);
+    expect(data.filter(({ progress }) => progress === 5)).toHaveLength(1);
   });
 
   it('shows each key only what it may see', async () => {

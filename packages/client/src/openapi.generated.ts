@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: 47ff6790c2c13f2fe903329b839c8893650013b82c212d93c60fbd2fa876b59d
+ * Source: 5d3a166fef540b953e1d151af3fb657287184570301155a43cb37191b0aa681b
  */
 export interface paths {
     "/livez": {
@@ -5744,7 +5744,7 @@ export interface components {
             attempts: number | null;
             /**
              * Format: date-time
-             * @description When its first attempt began.
+             * @description When its newest attempt began.
              */
             startedAt: string | null;
             /** Format: date-time */
@@ -5762,7 +5762,6 @@ export interface components {
             resultError?: string;
             /** @description The later job of the same key and partition. */
             supersededByOffset?: number;
-            deadLetterId?: string;
             /** @description Only for queues, and only for a key without a tenant. */
             debug?: components["schemas"]["DebugInfoView"];
         };

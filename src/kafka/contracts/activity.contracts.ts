@@ -145,7 +145,7 @@ export const locateDeliveries = defineRequest({
   concurrency: 1_000,
 });
 
-/** Times are Unix milliseconds, and `status` is the last attempt's. Null: the log has no attempt. */
+/** Status and times are those of the newest attempt. Null: the log has no attempt. */
 export const summarizeAttempts = defineRequest({
   name: 'activity.attempts.summarize.v1',
   owner: 'activity',
@@ -168,8 +168,8 @@ export const summarizeAttempts = defineRequest({
         s.object({
           status: s.choice(['completed', 'failed', 'dead', 'released']),
           attempts: count(),
-          startedAt: s.nullable(count()),
-          finishedAt: count(),
+          startedAt: s.optional(s.time()),
+          finishedAt: s.time(),
         }),
       ),
     ),

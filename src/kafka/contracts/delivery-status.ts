@@ -37,15 +37,6 @@ export const isUnfinished = (state: string): boolean =>
 /** What keeps an active subscription from delivering. */
 export const holds = ['breaker', 'backlog', 'no-reader', 'destination', ...limitSettings] as const;
 
-/** The attempts of a queue's job. Times are Unix milliseconds; null: not yet, or unknown. */
-export interface JobRun {
-  /** Those that have begun. */
-  readonly attempts: number;
-  /** Of the first attempt. */
-  readonly startedAt: number | null;
-  readonly finishedAt?: number | null;
-}
-
 /** An event's delivery status in one subscription, as the module that delivers has stored it. */
 export interface DeliveryStatus {
   readonly state: (typeof pendingRecordStates | typeof offsetStates)[number];
@@ -69,8 +60,6 @@ export interface DeliveryStatus {
   readonly resultKept?: true;
   /** For `leased`: it is cancelled, and its worker has not stopped yet. */
   readonly cancelling?: true;
-  /** Only in a queue, and only if a row or the owner's memory has the job. */
-  readonly run?: JobRun;
   /** Why the result of its ack is missing. */
   readonly resultError?: string;
   /** A dead letter from before a seek can exist in any state. */

@@ -136,6 +136,19 @@ describe('a job, in a queue with two owners', () => {
     expect(usage).toContainEqual({ tenant: 'acme', queueUid: null, bytes: 1_000 });
   });
 
+  it('waits again after its backoff, and has the start of its newest attempt', async () => {
+    await publish('r');
+    const first = await owner.receive(queue, 1);
+    const before = await get('r');
+    await owner.settle(queue, 'nack', first, { delaySeconds: 0 });
+    expect(await get('r')).toMatchObject({ state: 'waiting', attempts: 1 });
+    const second = await owner.receive(queue, 1);
+    const { state, attempts, startedAt } = await get('r');
+    expect([state, attempts, startedAt! > before.startedAt!]).toEqual(['running', 2, true]);
+    await owner.settle(queue, 'ack', second);
+    expect(await get('r')).toMatchObject({ state: 'completed', attempts, startedAt });
+  });
+
   it('has its stored state while its owner does not answer', async () => {
     await publish('s');
     jest.spyOn(LocalOwner.prototype, 'locate').mockReturnValue(new Promise(() => undefined));

@@ -48,13 +48,12 @@ export const jobSchema = s.named('JobView', {
   data_base64: s.optional(s.string('Replaces `data` if that is neither JSON nor text.')),
   ...progressFields,
   attempts: s.nullable(s.integer('The attempts that have begun. Null: unknown.')),
-  startedAt: s.nullable(s.time('When its first attempt began.')),
+  startedAt: s.nullable(s.time('When its newest attempt began.')),
   finishedAt: s.nullable(s.time()),
   nextAttemptAt: s.nullable(s.time('When its delay or its backoff ends.')),
   error: s.nullable(s.object({ code: s.string(), message: s.string() })),
   resultError: s.optional(s.string('Why the result of a completed job is missing.')),
   supersededByOffset: s.optional(s.integer('The later job of the same key and partition.')),
-  deadLetterId: s.optional(s.string()),
   debug: debugField,
 });
 export type JobView = s.Infer<typeof jobSchema>;

@@ -126,9 +126,8 @@ export class ListingStore {
          record_headers IS NOT NULL AS "rowHasRecord",
          CASE WHEN state = 'dead' THEN debug ELSE ended_lease -> 'id' END AS debug,
          CASE WHEN state = 'dead' THEN json_build_object('deadLetterId', id::text, 'error', error,
-           'run', json_build_object('attempts', attempts,
-             'startedAt', round(extract(epoch FROM first_delivered_at) * 1000),
-             'finishedAt', round(extract(epoch FROM dead_at) * 1000))) END AS letter
+           'attempts', attempts, 'startedAt', round(extract(epoch FROM first_delivered_at) * 1000),
+           'finishedAt', round(extract(epoch FROM dead_at) * 1000)) END AS letter
        FROM unnest($3::bigint[]) WITH ORDINALITY AS asked (last, place),
          LATERAL (${parts.join(' UNION ALL ')}) AS e`,
       [uid, now, after, count, ...(group ? [group] : [])],

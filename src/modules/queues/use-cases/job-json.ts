@@ -1,7 +1,6 @@
 /** Decides what a caller sees of a job. Pure. */
 import { hash } from 'node:crypto';
 
-import { recordTime } from '#common/events/record-time.js';
 import { stringifyKeepingDigits } from '#common/json/long-numbers.js';
 import { debugInfoOf } from '#kafka/contracts/delivery-shapes.js';
 import { isUnfinished, type DeliveryStatus } from '#kafka/contracts/delivery-status.js';
@@ -15,8 +14,6 @@ import type { JobFacts, JobView } from '../domain/job-view.js';
 export const isWithheld = (principal: Principal, { state }: DeliveryStatus): boolean =>
   ['skipped', 'passed', 'gap'].includes(state) && !hasScope(principal, 'manage');
 
-const timeOf = (ms?: number | null): string | null => recordTime(ms ?? -1) ?? null;
-
 function progressOf(principal: Principal, queue: SubscriptionState, status: DeliveryStatus) {
   const seesValues = principal.grant !== undefined || hasScope(principal, 'consume');
   const { progress, result, resultKept = false } = seesValues ? status : ({} as DeliveryStatus);
@@ -25,7 +22,7 @@ function progressOf(principal: Principal, queue: SubscriptionState, status: Deli
 
 /** Changes with the state, the progress, the result and the error, as far as the caller sees them. */
 export function versionOf(principal: Principal, queue: SubscriptionState, status: DeliveryStatus) {
-  const forKeys = principal.grant ? null : [status.error?.message, status.run?.attempts ?? 0];
+  const forKeys = principal.grant ? null : [status.error?.message, status.attempts ?? 0];
   const shown = [progressOf(principal, queue, status), forKeys];
   return hash('sha256', stringifyKeepingDigits(shown)).slice(0, 16);
 }
@@ -37,7 +34,7 @@ export function showJob(principal: Principal, queue: SubscriptionState, job: Job
   // A token sees no error, because its text can contain anything.
   if (principal.grant) return stringifyKeepingDigits(shown);
   const { topic, partition, offset } = job.position;
-  const { run, error, until = null } = status;
+  const { attempts, startedAt = null, finishedAt = null, error, until = null } = status;
   const isHidden = isWithheld(principal, status);
   const seesData = hasScope(principal, 'consume') && !isHidden;
   const seesDebug = hasScope(principal, 'manage') && principal.tenant === null;
@@ -48,14 +45,13 @@ export function showJob(principal: Principal, queue: SubscriptionState, job: Job
     partition,
     offset,
     ...shown,
-    attempts: run?.attempts ?? (isUnfinished(status.state) ? 0 : null),
-    startedAt: timeOf(run?.startedAt),
-    finishedAt: timeOf(run?.finishedAt),
+    attempts: attempts ?? (isUnfinished(status.state) ? 0 : null),
+    startedAt,
+    finishedAt,
     nextAttemptAt: shown.state === 'delayed' || shown.state === 'retrying' ? until : null,
     error: error ? { code: error.code, message: error.message } : null,
     resultError: seesData ? status.resultError : undefined,
     supersededByOffset: status.supersededByOffset,
-    deadLetterId: status.state === 'dead-letter' ? status.deadLetterId : undefined,
     debug: debug && seesDebug ? debugInfoOf(debug) : undefined,
   } satisfies JobView);
   return seesData ? `${json.slice(0, -1)}${job.dataJson}}` : json;

@@ -18,7 +18,7 @@ import type { Principal } from '#shared/auth/principal.js';
 import { DELIVERY_POLICIES } from '#shared/delivery/delivery-module.options.js';
 import type { DeliveryPolicies } from '#shared/delivery/engine/ports.js';
 import { unpackFloods } from '#shared/delivery/persistence/lanes.js';
-import { laneStatus, type LaneStatusRow } from '#shared/delivery/status/lane-status.js';
+import { laneStatus, runOfRow, type LaneStatusRow } from '#shared/delivery/status/lane-status.js';
 import { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
 import { briefError, startOffsetOf } from '#shared/subscriptions/domain/delivery-status.js';
 import { provenStatus } from '#shared/subscriptions/domain/proven-status.js';
@@ -72,7 +72,9 @@ function listedStatus(
   if (!letter || (state !== 'dead' && !group)) return stored;
   // A dead letter outlasts a replay, and the stored status then describes a later run.
   const isOwn = stored.state === 'dead-letter' && stored.deadLetterId === letter.deadLetterId;
-  return isOwn ? stored : { ...letter, state: 'dead-letter', error: briefError(letter.error) };
+  return isOwn
+    ? stored
+    : { ...runOfRow(letter), state: 'dead-letter', error: briefError(letter.error) };
 }
 
 /** Lists a queue's jobs, without leasing them (ADR 276). */

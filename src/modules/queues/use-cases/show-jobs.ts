@@ -2,6 +2,8 @@ import { Injectable, Logger } from '@nestjs/common';
 
 import { messageOf } from '#common/errors/message-of.js';
 import { summarizeAttempts } from '#kafka/contracts/activity.contracts.js';
+import type { ReplyOf } from '#kafka/contracts/contract.js';
+import type { DeliveryStatus } from '#kafka/contracts/delivery-status.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { RequestClient } from '#kafka/transport/client/request-client.js';
 import { InjectRequestClient } from '#kafka/transport/tokens.js';
@@ -20,7 +22,23 @@ const LAST_ATTEMPTS: Readonly<Record<string, string>> = {
   cancelled: 'released',
 };
 
-/** Writes jobs for a response. The attempt log has the times and attempts of those without a row. */
+type Logged = NonNullable<ReplyOf<typeof summarizeAttempts>['runs'][number]>;
+
+const needsLog = ({ state, attempts, startedAt }: DeliveryStatus): boolean =>
+  attempts === undefined
+    ? state in LAST_ATTEMPTS
+    : attempts > 0 && !startedAt && state !== 'leased';
+
+/** The log is a second behind, so its newest attempt counts only if it fits the status. */
+function withLogged(known: DeliveryStatus, { status, ...run }: Logged): DeliveryStatus {
+  if (known.attempts !== undefined)
+    return known.attempts === run.attempts ? { ...known, startedAt: run.startedAt } : known;
+  if (status === LAST_ATTEMPTS[known.state]) return { ...known, ...run };
+  // Only a cancelled job can end between two attempts.
+  return known.state === 'cancelled' ? { ...known, ...run, finishedAt: undefined } : known;
+}
+
+/** Writes jobs for a response. The attempt log has the times and attempts that no row has. */
 @Injectable()
 export class ShowJobs {
   private readonly logger = new Logger(ShowJobs.name);
@@ -30,16 +48,15 @@ export class ShowJobs {
 
   /** @returns the JSON of each job */
   async execute(principal: Principal, queue: SubscriptionState, jobs: readonly JobFacts[]) {
-    const lacking = jobs.filter(({ status }) => !status.run && status.state in LAST_ATTEMPTS);
+    const lacking = jobs.filter(({ status }) => needsLog(status));
     const runs = principal.grant ? [] : await this.ask(queue.uid, lacking);
     return jobs.map((job) => {
       const logged = runs[lacking.indexOf(job)];
-      const { state } = job.status;
-      // The log is a second behind. Only a cancelled job can end between two attempts.
-      const hasEnd = logged?.status === LAST_ATTEMPTS[state];
-      if (!logged || !(hasEnd || state === 'cancelled')) return showJob(principal, queue, job);
-      const run = { ...logged, finishedAt: hasEnd ? logged.finishedAt : null };
-      return showJob(principal, queue, { ...job, status: { ...job.status, run } });
+      return showJob(
+        principal,
+        queue,
+        logged ? { ...job, status: withLogged(job.status, logged) } : job,
+      );
     });
   }
 
@@ -57,7 +74,7 @@ export class ShowJobs {
       this.pausedUntil = performance.now() + PAUSE_MS;
       // An installation may run without `activity`. The transport's metrics count the timeouts.
       const level = error instanceof RequestTimedOut ? 'debug' : 'warn';
-      this.logger[level](`Finished jobs lack their times for now: ${messageOf(error)}`);
+      this.logger[level](`Jobs may lack their times for now: ${messageOf(error)}`);
       return [];
     }
   }

@@ -8,7 +8,6 @@ import type {
   EventNames,
   EventSummary,
 } from '#kafka/contracts/delivery-shapes.js';
-import type { JobRun } from '#kafka/contracts/delivery-status.js';
 import type { AckResult } from '#kafka/contracts/lease-shapes.js';
 import type { PassedOffsets } from '#shared/subscriptions/domain/delivery-status.js';
 import type { OperationStep } from '#shared/subscriptions/domain/operation.js';
@@ -158,11 +157,16 @@ export interface PendingWrite extends PendingFields {
   readonly debug?: DebugInfo | undefined;
 }
 
-/** Replaces an event's stored result. Without `json` and `error`, the old one is only removed. */
-export interface ResultWrite extends PendingName, AckResult, Partial<JobRun> {
+/** Replaces an event's stored result. Without `json` and `error`, its ack had no value. */
+export interface ResultWrite extends PendingName, AckResult, StoredRun {
   /** How long the result is kept. */
   readonly seconds: number;
 }
+
+/** An event's attempts, the start of the newest one, and its end, in Unix milliseconds. */
+export type StoredRun = Readonly<
+  Partial<Record<'attempts' | 'startedAt' | 'finishedAt', number | null>>
+>;
 
 /** The end of a pending record. */
 export interface PendingEnd extends PendingName {

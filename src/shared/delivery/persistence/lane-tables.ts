@@ -85,8 +85,7 @@ const PENDING = `(
 
 const RESULT = `(
   SELECT json_build_object('json', r.value, 'error', r.error, 'failed', r.failed,
-    'run', CASE WHEN r.attempts IS NOT NULL THEN json_build_object(
-      'attempts', r.attempts, 'startedAt', r.started_ms, 'finishedAt', r.finished_ms) END)
+    'attempts', r.attempts, 'startedAt', r.started_ms, 'finishedAt', r.finished_ms)
   FROM results r
   WHERE r.subscription_uid = asked.uid AND r.topic_id = asked.topic_id
     AND r.partition = asked.partition AND r."offset" = asked."offset" AND r.expires_at > now()) AS result`;

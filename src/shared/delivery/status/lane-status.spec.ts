@@ -76,7 +76,11 @@ describe('the delivery status of an event in a lane', () => {
   });
 
   it("distinguishes a queue's leases, delays and ready messages", () => {
-    expect(statusOf(pendingRecord({ isLeased: true }), pull)).toEqual({ state: 'leased', until });
+    expect(statusOf(pendingRecord({ isLeased: true }), pull)).toEqual({
+      state: 'leased',
+      until,
+      attempts: 1,
+    });
     expect(statusOf(pendingRecord({}), pull)).toEqual({ state: 'delayed', until });
     expect(statusOf(pendingRecord({ due: 400 }), pull)).toEqual({ state: 'due' });
   });

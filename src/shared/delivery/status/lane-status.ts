@@ -1,6 +1,7 @@
+import { recordTime } from '#common/events/record-time.js';
 import { parseKeepingDigits } from '#common/json/long-numbers.js';
 import type { AttemptFault, BehindReason } from '#kafka/contracts/delivery-shapes.js';
-import type { DeliveryStatus, EventPosition, JobRun } from '#kafka/contracts/delivery-status.js';
+import type { DeliveryStatus, EventPosition } from '#kafka/contracts/delivery-status.js';
 import type { FlowSettings } from '#kafka/contracts/flow-settings.js';
 import type { LimitSetting } from '#kafka/contracts/limit-stats.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
@@ -11,13 +12,13 @@ import {
   type StatusRow,
 } from '#shared/subscriptions/domain/delivery-status.js';
 import { rematchOffset } from '#shared/subscriptions/domain/subscription-matcher.js';
-import type { EarlyCause, LeaseId } from '../core/checkpoint.js';
+import type { EarlyCause, LeaseId, StoredRun } from '../core/checkpoint.js';
 import { isIn } from '../core/stored-states.js';
 import type { DeliveryPolicy } from '../engine/ports.js';
 import { nextAttemptOf, type ScheduledRecord, type SchedulingPolicy } from './next-attempt.js';
 
 /** A pending record of the event in question. */
-export interface EventPendingRecord extends ScheduledRecord, Partial<Omit<JobRun, 'attempts'>> {
+export interface EventPendingRecord extends ScheduledRecord, Omit<StoredRun, 'attempts'> {
   readonly id: string;
   readonly error: AttemptFault | null;
   /** Whether it is from before a seek that delivers the event again. */
@@ -48,12 +49,13 @@ export interface LaneStatusRow extends StatusRow {
   } | null;
   readonly earlyEnd?: EarlyCause | null;
   /** The result of the event's newest ack, or with `failed` its last error, until it expires. */
-  readonly result?: Readonly<{
-    json: string | null;
-    error: string | null;
-    failed: boolean;
-    run?: JobRun | null;
-  }> | null;
+  readonly result?: Readonly<
+    {
+      json: string | null;
+      error: string | null;
+      failed: boolean;
+    } & StoredRun
+  > | null;
   /** The limit that the event waited for at the owner's last report. */
   readonly awaitedLimit?: LimitSetting | null;
   /** Newest first. */
@@ -104,8 +106,10 @@ function storedStatus(question: LaneQuestion, row: LaneStatusRow): DeliveryStatu
       ...facts,
       heldBy,
       progress,
-      attempts: waiting.attempts,
-      run: runOf(question, waiting),
+      ...runOfRow({
+        attempts: waiting.attempts + (waiting.isLeased ? 1 : 0),
+        startedAt: waiting.startedAt,
+      }),
       ...waitingStatus(question, waiting),
     };
   }
@@ -113,27 +117,27 @@ function storedStatus(question: LaneQuestion, row: LaneStatusRow): DeliveryStatu
     return {
       ...facts,
       state: 'dead-letter',
-      attempts: dead.attempts,
       progress: parsed(dead.progress),
-      run: runOf(question, dead),
+      ...runOfRow(dead),
     };
   const status = { ...facts, ...offsetStatus(question, row) };
   if (status.state === 'dead-letter-removed' && row.result?.failed)
     return { ...status, error: parsed(row.result.json) as DeliveryStatus['error'] };
   if (status.state !== 'delivered' || !row.result || row.result.failed) return status;
-  const { json, error: resultError, run } = row.result;
+  const { json, error: resultError } = row.result;
   const kept = resultError === null ? ({ resultKept: true } as const) : { resultError };
-  return { ...status, result: parsed(json), ...kept, run: run ?? undefined };
+  return { ...status, result: parsed(json), ...kept, ...runOf(row.result) };
 }
 
-function runOf({ policy }: LaneQuestion, row: EventPendingRecord): JobRun | undefined {
-  // Only a lane with leases stores when an event's first attempt began.
-  if (!policy.keepsDueTimes) return undefined;
-  const isDead = row.state === 'dead';
-  const attempts = row.attempts + (row.isLeased && !isDead ? 1 : 0);
-  const startedAt = attempts > 0 ? (row.startedAt ?? null) : null;
-  return { attempts, startedAt, finishedAt: isDead ? row.finishedAt : null };
-}
+const runOf = ({ attempts, startedAt, finishedAt }: StoredRun) => ({
+  attempts: attempts ?? undefined,
+  startedAt: recordTime(startedAt ?? -1),
+  finishedAt: recordTime(finishedAt ?? -1),
+});
+
+/** The attempts and times of a pending record, which stores only the start of the first attempt. */
+export const runOfRow = (row: StoredRun) =>
+  runOf(row.attempts === 1 ? row : { ...row, startedAt: null });
 
 const parsed = (json: string | null | undefined): unknown =>
   json ? parseKeepingDigits(json) : undefined;

@@ -49,7 +49,7 @@ describe('stored results', () => {
     await write({}, { json: '2', topicId: `${TOPIC_ID}#seek1` });
     expect(await shown()).toBe('2');
     await write({ json: undefined });
-    expect(await shown()).toBeUndefined();
+    expect(await shown()).toBeNull();
   });
 
   it('do not fail their checkpoint if the name of the tenant is very long', async () => {

@@ -152,7 +152,6 @@ const CHECKPOINTS: readonly Case[] = [
       operations: few(1, (id) => ({ operationId: String(id), delivered: 1, failed: 0, ...NEW })),
     }),
   ],
-  ['removed results', write({ results: few(1, (offset) => ({ ...nameAt(offset), seconds: 1 })) })],
   ['early ends', write({ earlyEnds: few(1, (at) => ({ ...nameAt(at), cause: 'cancelled' })) })],
   [
     'failed requests',

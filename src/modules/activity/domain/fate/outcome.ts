@@ -103,6 +103,6 @@ export function outcomeOf(evidence: Evidence): Outcome {
   const state = stateOf(evidence);
   if (deliveryStatus === undefined || state !== deliveryStatus.state)
     return { state, next: null, deadLetterId: deliveryStatus?.deadLetterId };
-  const { until: _until, truncatedAt: _truncatedAt, run: _run, ...facts } = deliveryStatus;
+  const { until: _until, truncatedAt: _truncatedAt, ...facts } = deliveryStatus;
   return { ...facts, next: nextOf(evidence, deliveryStatus) };
 }

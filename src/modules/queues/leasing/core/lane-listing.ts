@@ -3,6 +3,7 @@ import { recordTime } from '#common/events/record-time.js';
 import type { ListQuestion, ListState } from '#kafka/contracts/lease-shapes.js';
 import type { DebugInfo } from '#kafka/contracts/delivery-shapes.js';
 import type { DeliveryStatus } from '#kafka/contracts/delivery-status.js';
+import type { StoredRun } from '#shared/delivery/core/checkpoint.js';
 import { spans, type StoredFloods } from '#shared/delivery/core/floods/flood.js';
 import type { LiveStatus } from './live-status.js';
 import type { LeasingLane } from './leasing-lane.js';
@@ -21,7 +22,7 @@ export interface KnownMessage {
   /** Only from memory. */
   readonly live?: LiveStatus;
   /** Only from the row of a dead letter. */
-  readonly letter?: Required<Pick<DeliveryStatus, 'deadLetterId' | 'error' | 'run'>> | null;
+  readonly letter?: (Required<Pick<DeliveryStatus, 'deadLetterId' | 'error'>> & StoredRun) | null;
 }
 
 /** An owner's answer about one partition. */
@@ -40,12 +41,12 @@ export interface LaneListing {
 export function liveStatusOf(delivery: QueueDelivery, counted: MessageState): LiveStatus {
   const { due, lease } = delivery;
   const attempts = delivery.attempts + (counted === 'leased' ? 1 : 0);
-  const run = { attempts, startedAt: attempts > 0 ? delivery.firstDeliveredAt : null };
+  const run = { attempts, startedAt: recordTime(delivery.startOf(attempts) ?? -1) };
   const until = recordTime(due ?? -1);
-  if (counted === 'leased') return { state: 'leased', until, cancelling: lease?.cancelled, run };
+  if (counted === 'leased') return { state: 'leased', until, cancelling: lease?.cancelled, ...run };
   if (counted === 'delayed')
-    return { state: hasFailed(delivery) ? 'retrying' : 'delayed', until, run };
-  return { state: delivery.state === 'blocked' ? 'parked' : 'due', run };
+    return { state: hasFailed(delivery) ? 'retrying' : 'delayed', until, ...run };
+  return { state: delivery.state === 'blocked' ? 'parked' : 'due', ...run };
 }
 
 function knownOf(delivery: QueueDelivery, counted: MessageState): KnownMessage {

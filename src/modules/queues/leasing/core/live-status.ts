@@ -1,7 +1,10 @@
 import { isUnfinished, type DeliveryStatus } from '#kafka/contracts/delivery-status.js';
 
 /** An unfinished job in the memory of its owner. */
-export type LiveStatus = Pick<DeliveryStatus, 'state' | 'until' | 'cancelling' | 'run'>;
+export type LiveStatus = Pick<
+  DeliveryStatus,
+  'state' | 'until' | 'cancelling' | 'attempts' | 'startedAt'
+>;
 
 /** Corrects a stored status, which lacks most leases and delays during their first second. Pure. */
 export function withLive(stored: DeliveryStatus, live: LiveStatus): DeliveryStatus {
@@ -11,6 +14,7 @@ export function withLive(stored: DeliveryStatus, live: LiveStatus): DeliveryStat
     state === live.state ||
     (state === 'pending' && live.state === 'due') ||
     (state === 'due' && live.state === 'parked');
-  if (agrees && state !== 'leased') return { ...stored, run: live.run };
+  if (agrees && state !== 'leased')
+    return { ...stored, attempts: live.attempts, startedAt: live.startedAt };
   return { ...(isUnfinished(state) && { progress, error }), deadLetterId, truncatedAt, ...live };
 }

@@ -35,6 +35,8 @@ export class QueueDelivery extends Delivery {
   expiredLeases = 0;
   /** When the lease of the first attempt began, in Unix milliseconds; null: unknown. */
   firstDeliveredAt: number | null = null;
+  /** The same for the newest lease. No row stores it. */
+  private lastDeliveredAt: number | null = null;
   /** JSON: the newest progress of any attempt. The next one can continue from there. */
   progress: string | undefined = undefined;
   /** The worker and the stack of the attempt that made it a dead letter. */
@@ -105,7 +107,14 @@ export class QueueDelivery extends Delivery {
   /** Notes that a worker is about to get the message. @returns `firstDeliveredAt` */
   handOut(now: number): number {
     this.leaseBefore = this.lastLease;
+    this.lastDeliveredAt = now;
     return this.attempts === 0 ? (this.firstDeliveredAt = now) : (this.firstDeliveredAt ??= now);
+  }
+
+  /** When the newest of so many attempts began, in Unix milliseconds; null: unknown, or none has. */
+  startOf(attempts: number): number | null {
+    if (attempts === 0) return null;
+    return attempts === 1 ? this.firstDeliveredAt : this.lastDeliveredAt;
   }
 
   /** Makes the receipts from before `handOut` valid again, because the lease was released. */

@@ -75,6 +75,8 @@ export class LaneResults {
     // A row without a value has nothing of its event, so an unknown tenant is not worth a read.
     const tenant = result ? result.tenant : (this.owned.tenant ?? delivery.tenant);
     const isGone = Boolean(tenant && isDeleted?.(tenant));
+    // The attempt of a late ack was already counted as a failure.
+    const attempts = (delivery.endedLease ?? delivery).attempts + 1;
     this.lane.storeResult({
       subscriptionUid: this.lane.subscriptionUid,
       topicId: delivery.topicId,
@@ -83,9 +85,8 @@ export class LaneResults {
       tenant: isGone ? undefined : tenant && tenant.replaceAll('\0', '\uFFFD'),
       json: isGone ? undefined : result?.json,
       error: isGone ? TENANT_GONE : result?.error,
-      // The attempt of a late ack was already counted as a failure.
-      attempts: (delivery.endedLease ?? delivery).attempts + 1,
-      startedAt: delivery.firstDeliveredAt,
+      attempts,
+      startedAt: delivery.startOf(attempts),
       finishedAt: now,
       seconds,
     });

@@ -34,8 +34,8 @@ export function columnsFor(messages: readonly Message[]): Column<Message>[] {
       wide: true,
       cell: (each) => (
         <PanelLink
-          param={each.deadLetterId ? 'letter' : 'event'}
-          value={each.deadLetterId ?? placeText(each)}
+          param={each.state === 'dead' ? 'letter' : 'event'}
+          value={each.state === 'dead' ? each.id : placeText(each)}
         >
           <EventName type={each.type} id={each.eventId} />
         </PanelLink>

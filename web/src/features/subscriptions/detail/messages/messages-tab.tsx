@@ -91,7 +91,8 @@ function Messages({ state }: { state: State }) {
     ['messages', state, only],
     ({ query, ...call }) =>
       api('GET', '/v1/queues/{id}/jobs', { ...call, query: { ...query, ...only, state } }),
-    (each: Message) => each.deadLetterId ?? placeText(each),
+    // After a replay, a job can be dead twice.
+    (each: Message) => `${placeText(each)} ${state === 'dead' && each.finishedAt}`,
   );
   // Running messages change too quickly to be held.
   if (state === 'running' && list.changed) list.update();
@@ -125,8 +126,8 @@ function Messages({ state }: { state: State }) {
     ) : (
       <div className="failure-actions">
         {(state === 'delayed' || state === 'retrying') && runNow('Run now', [message.id])}
-        {message.deadLetterId
-          ? letterActions([message.deadLetterId])
+        {state === 'dead'
+          ? letterActions([message.id])
           : can('consume') && <CancelMessage queue={id} message={message} />}
       </div>
     );
