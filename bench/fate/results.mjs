@@ -7,6 +7,7 @@ import { subscribe } from 'node:diagnostics_channel';
 import { parseArgs } from 'node:util';
 import { bundlePackages } from '../../scripts/bundle-packages.mjs';
 import { getReadyToRun } from '../../scripts/ready-to-run.mjs';
+import { createQueue } from '../support/create-queue.mjs';
 import { usageOfAll } from '../support/meters.mjs';
 import { median } from '../support/statistics.mjs';
 import { Platform } from '../webhooks/platform.mjs';
@@ -33,7 +34,7 @@ subscribe(
 
 /** The clock runs from the first publish until the last wait has its result. */
 async function measure(name, kilobytes) {
-  await client.subscriptions.ensureQueue(name, { topic: name, queue: { resultSeconds: 600 } });
+  await createQueue(client, name, { topic: name, queue: { resultSeconds: 600 } });
   // Random text, because Postgres and Kafka would compress a repeated letter.
   const value = randomBytes(kilobytes * 750).toString('base64');
   const stop = new AbortController();

@@ -10,6 +10,7 @@ import { loadPackage } from '../queues/clients.mjs';
 import { startSyncedPostgres } from '../queues/servers.mjs';
 import { bullmq, loadBullmq } from '../queues/systems/bullmq.mjs';
 import { millrace } from '../queues/systems/millrace.mjs';
+import { createQueue } from '../support/create-queue.mjs';
 import { CLIENT as PG_BOSS, pgBoss } from '../queues/systems/pg-boss.mjs';
 import { startFarMillrace } from './far.mjs';
 import { floor } from './floor.mjs';
@@ -34,7 +35,7 @@ async function openMillrace({ origin, apiKey, root }, name, { hasKeys, perKey, h
   const { Millrace } = await import(join(root, 'packages/client/dist/index.js'));
   const client = new Millrace({ url: origin, apiKey, onRetry: ({ error }) => fail(error) });
   const queue = hasOutcomes ? { outcomeTopic: `${name}-outcomes` } : perKey && { perKey };
-  await client.subscriptions.ensureQueue(name, { topic: name, queue });
+  await createQueue(client, name, { topic: name, queue });
   const stats = () => client.request('GET', '/v1/queues/{id}/stats', { params: { id: name } });
   const [path, params] = ['/v1/topics/{topic}/scheduled-events', { topic: name }];
   const scheduled = async (query) => (await client.request('GET', path, { params, query })).data;

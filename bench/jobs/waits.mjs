@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { cpuSecondsByName } from '../queues/processes.mjs';
+import { createQueue } from '../support/create-queue.mjs';
 
 const JOB = { type: 'job', data: 'n'.repeat(280) };
 const PATIENCE = { timeoutSeconds: 600 };
@@ -22,7 +23,7 @@ async function withQueue({ target, processes }, { queue, concurrency, jobMs }, u
     onRetry: ({ error }) => fail(error),
   });
   const [name, stop] = [`waits-${Date.now()}`, new AbortController()];
-  await client.subscriptions.ensureQueue(name, { topic: name, queue });
+  await createQueue(client, name, { topic: name, queue });
   let [added, handled, onAll] = [0, 0, undefined];
   const handle = async () => {
     if (jobMs) await pause(jobMs);

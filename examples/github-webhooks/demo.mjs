@@ -37,7 +37,7 @@ function receive(kind, { id, data }, text) {
   if (shown.includes(events[id])) say(kind, text);
 }
 
-function work({ event, deliveryCount: attempt }) {
+function work({ event, attempts: attempt }) {
   if (event.id === failsInQueue && attempt === 1) throw new Error('the build server is busy');
   receive('queue', event, `a worker handled it at attempt ${attempt}`);
 }
@@ -68,7 +68,7 @@ async function subscribe({ topics, subscriptions }) {
     receive('webhook', event, 'the receiver verified its signature');
   };
   const options = { onError: sayFailure('webhook') };
-  app.use(expressWebhook(await subscriptions.secret('partner'), onWebhook, options));
+  app.use(expressWebhook(await millrace.webhook('partner').secret(), onWebhook, options));
 }
 
 const readFiles = new Set();

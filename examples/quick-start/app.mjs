@@ -5,4 +5,4 @@ await millrace.publish('orders', { type: 'order.placed', key: '42', data: { tota
 
 // If the handler throws or its process dies, the order comes back.
 const invoice = ({ key, event }) => console.log(`invoice for order ${key}: ${event.data.total}`);
-await millrace.work('invoices', invoice, { topic: 'orders' });
+await millrace.queue('invoices', { topic: 'orders' }).work(invoice);

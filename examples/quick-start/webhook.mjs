@@ -14,7 +14,7 @@ await millrace.topics.put('orders', {});
 await millrace.subscriptions.put('partner', { topic: 'orders', kind: 'webhook', webhook: { url } });
 
 // A request with a wrong signature never reaches the handler.
-const secret = await millrace.subscriptions.secret('partner');
+const secret = await millrace.webhook('partner').secret();
 app.use(expressWebhook(secret, ({ event }) => console.log('verified', event.type, event.data)));
 
 await millrace.publish('orders', { type: 'order.placed', key: '43', data: { total: 99 } });

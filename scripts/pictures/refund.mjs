@@ -12,7 +12,7 @@ export async function refundOrder({ url, key }) {
   const stop = new AbortController();
   const workers = [];
   async function serve(id, topic, type, ms, handle, queue = {}) {
-    await client.subscriptions.ensureQueue(id, { topic, filter: { prefix: { type } }, queue });
+    await client.queue(id, { topic, filter: { prefix: { type } }, ...queue }).ensure();
     workers.push(
       client.work(id, () => sleep(ms).then(handle), { signal: stop.signal, onError() {} }),
     );

@@ -35,6 +35,11 @@ describe('@millrace/client', () => {
     expect(code.length).toBeLessThan(80_000);
   });
 
+  it('exports what its report says; `npm run client:surface` updates it', () => {
+    const surface = execFileSync(process.execPath, ['scripts/client-surface.mjs'], { cwd: root });
+    expect(surface.toString()).toBe(read('packages/client/surface.txt'));
+  });
+
   it('has at most two dependencies', () => {
     const { dependencies } = JSON.parse(read('packages/client/package.json'));
     expect(Object.keys(dependencies).length).toBeLessThanOrEqual(2);

@@ -75,10 +75,9 @@ describe("a queue's messages", () => {
     await page.locator('a[href$="state=delayed"]').first().click();
     await expectRows(page, 'Messages', 2);
     await first(page).hover();
-    await client.cancelJob(
-      worker.id,
-      (await client.jobPage(worker.id, { state: 'delayed' })).data[0]!,
-    );
+    await client
+      .queue(worker.id)
+      .cancel((await client.queue(worker.id).list({ state: 'delayed' })).data[0]!);
     await expectText(first(page), 'Has left this page');
     const [request] = await Promise.all([
       page.waitForRequest(/\/retry$/),

@@ -137,7 +137,7 @@ it('outbox and worker keep every event in order through kills, a freeze and outa
 it('a job that kills a prefetching worker is the only dead letter', async () => {
   const client = new Millrace({ url: millrace.url!, apiKey: millrace.adminKey });
   const queue = { maxDeliveries: 2, leaseSeconds: 5, backoffSeconds: [0] };
-  await client.subscriptions.ensureQueue('crashes', { topic: 'crashes', queue });
+  await client.queue('crashes', { topic: 'crashes', ...queue }).ensure();
   const jobs = Array.from({ length: 1_000 }, (_, data) => ({ key: 'one', data }));
   await Promise.all(jobs.map((job) => client.publish('crashes', job)));
   const ran: string[] = [];

@@ -32,10 +32,13 @@ describe('the client', () => {
     const client = connect(() => {});
     const topic = 'jobs';
     await createLoadTopic(server, topic, []);
-    await client.subscriptions.ensureQueue(topic, {
-      topic,
-      queue: { resultSeconds: 600, leaseSeconds: 5 },
-    });
+    await client
+      .queue(topic, {
+        topic,
+        resultSeconds: 600,
+        leaseSeconds: 5,
+      })
+      .ensure();
     const values = Array.from({ length: 1_000 }, (_, n) => n);
     const jobs = await Promise.all(
       values.map((data) =>

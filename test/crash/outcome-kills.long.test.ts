@@ -27,7 +27,7 @@ describe('a queue with an outcomeTopic', () => {
 
   it('gives each job one outcome, under one id, through kill -9', async () => {
     const queue = { outcomeTopic: 'ends', leaseSeconds: 3, maxDeliveries: null };
-    await client.subscriptions.ensureQueue('jobs', { topic: 'jobs', queue });
+    await client.queue('jobs', { topic: 'jobs', ...queue }).ensure();
     const numbers = Array.from({ length: JOBS }, (_, number) => number);
     await Promise.all(
       numbers.map((number) =>
@@ -83,10 +83,12 @@ describe('a queue with an outcomeTopic', () => {
 
   it('stops only the tenant whose unsent outcomes fill its share, until they are sent', async () => {
     await client.topics.put('strict', { requireSchemas: true });
-    await client.subscriptions.ensureQueue('full', {
-      topic: 'full',
-      queue: { outcomeTopic: 'strict' },
-    });
+    await client
+      .queue('full', {
+        topic: 'full',
+        outcomeTopic: 'strict',
+      })
+      .ensure();
     const publish = (tenant: string) => client.publish('full', { tenant, key: 'one partition' });
     const stats = () => call(millrace, 'GET', '/v1/queues/full/stats');
     const stop = new AbortController();

@@ -121,8 +121,8 @@ describe('reset of the test kit', () => {
     };
     const running = Promise.all([
       client.work('invoices', note('defined'), { signal }),
-      client.work('mails', note('own'), { signal, topic: 'users' }),
-      client.work('slow', block, { signal, topic: 'orders', onError: () => {} }),
+      client.queue('mails', { topic: 'users' }).work(note('own'), { signal }),
+      client.queue('slow', { topic: 'orders' }).work(block, { signal, onError: () => {} }),
       client.subscribe('feed', note('stream'), { signal }),
     ]);
     await eventually(

@@ -34,7 +34,7 @@ const clientPage = (url: string, stream: string) => `<script type="module">
 const jobPage = (url: string) => `<body><script type="module">
   import { Millrace } from './client/index.js';
   const token = async () => (await fetch('/job-token')).text();
-  for await (const { version, reason, resultKept, ...job } of new Millrace({ url: '${url}' }).followJob('pdf', 'pdf-7', { token }))
+  for await (const { version, reason, resultKept, ...job } of new Millrace({ url: '${url}' }).queue('pdf').follow('pdf-7', { token }))
     document.body.textContent = JSON.stringify(job);
 </script>`;
 
@@ -57,7 +57,7 @@ describe('pages in Chromium', () => {
       jobTokens += 1;
       return [
         'text/plain',
-        await millrace.client.jobToken('pdf', 'pdf-7', { expiresInSeconds: 5 }),
+        await millrace.client.queue('pdf').token('pdf-7', { expiresInSeconds: 5 }),
       ];
     }
     if (request.method === 'GET') return ['text/html', PAGE];
@@ -116,7 +116,7 @@ describe('pages in Chromium', () => {
 
   it('follow one job from its wait to its result, from one token to the next', async () => {
     const { client } = millrace;
-    await client.subscriptions.ensureQueue('pdf', { topic: 'pdfs', queue: { resultSeconds: 60 } });
+    await client.queue('pdf', { topic: 'pdfs', resultSeconds: 60 }).ensure();
     await client.publish('pdfs', { id: 'pdf-7', data: {} });
     const page = await browser.newPage();
     const shows = (job: object) =>

@@ -39,7 +39,7 @@ describe('the cause of an event', () => {
       await client.publish(next, { data });
       await client.schedule(next, { data }, { delaySeconds: 0 });
     }
-    inBackground((signal) => client.work(id, handle, { topic, concurrency: 20, signal }));
+    inBackground((signal) => client.queue(id, { topic }).work(handle, { concurrency: 20, signal }));
 
     for (const { data, ...event } of await effects(40))
       expect(event).toMatchObject({
@@ -58,7 +58,7 @@ describe('the cause of an event', () => {
       if (callbacks.push(() => publish(next, { data })) === 2)
         await Promise.all(callbacks.map((call) => call()));
     };
-    inBackground((signal) => client.work(id, handle, { topic, concurrency: 2, signal }));
+    inBackground((signal) => client.queue(id, { topic }).work(handle, { concurrency: 2, signal }));
 
     for (const { data, ...event } of await effects(2))
       expect(event).toMatchObject({ causationid: data, causationsubscription: id });
@@ -79,7 +79,9 @@ describe('the cause of an event', () => {
     const second = await client.publish(topic, { cause: { messageId: 'm', event: {} } });
     const reject = () => Promise.reject(new RejectMessage('No.'));
     const queue = { [setting]: next, shareOutcomes: true };
-    inBackground((signal) => client.work(id, reject, { topic, queue, signal, onError() {} }));
+    inBackground((signal) =>
+      client.queue(id, { topic, ...queue }).work(reject, { signal, onError() {} }),
+    );
 
     const links = (await effects(2)).map((event) => [event.causationid, event.correlationid]);
     expect(Object.fromEntries(links)).toEqual({

@@ -1,5 +1,5 @@
 import { jest } from '@jest/globals';
-import type { Millrace, WorkOptions } from '@millrace/client';
+import type { Millrace, QueueSettings } from '@millrace/client';
 
 import { uniqueName } from '../support/client.js';
 import { eventually } from '../support/eventually.js';
@@ -25,8 +25,8 @@ describe("the client's management", () => {
 
   const withKey = async (rights: Parameters<Millrace['keys']['create']>[0]) =>
     millrace().library({ apiKey: (await client.keys.create(rights)).key });
-  const work = (by: Millrace, options: WorkOptions = {}) =>
-    by.work(id, () => {}, { topic, ...options });
+  const work = (by: Millrace, options: QueueSettings = {}) =>
+    by.queue(id, { topic, ...options }).work(() => {});
 
   it('lets racing workers create one topic and one queue', async () => {
     const handled: string[] = [];
@@ -34,19 +34,18 @@ describe("the client's management", () => {
     const racer = millrace().library({ onRetry: () => {} });
     for (let count = 0; count < 8; count += 1)
       inBackground((signal) =>
-        racer.work(id, ({ event }) => handled.push(event.id), { ...options, signal }),
+        racer.queue(id, options).work(({ event }) => handled.push(event.id), { signal }),
       );
-    await racer.subscriptions.ensureQueue(id, options);
+    await racer.queue(id, options).ensure();
     await client.publish(options.topic, { id: 'one' });
     await eventually(() => handled.length, Boolean);
     expect(handled).toEqual(['one']);
   });
 
   it('starts a new queue at the earliest event, and does not bring it back after its deletion', async () => {
-    const working = client.work(id, () => client.subscriptions.delete(id), {
-      topic,
-      onError: () => {},
-    });
+    const working = client
+      .queue(id, { topic })
+      .work(() => client.subscriptions.delete(id), { onError: () => {} });
     await expect(working).rejects.toMatchObject({ code: 'SUBSCRIPTIONS.NOT_FOUND' });
     await expect(client.subscriptions.get(id)).rejects.toMatchObject({ status: 404 });
   });
@@ -56,11 +55,11 @@ describe("the client's management", () => {
     const first = {
       topic,
       filter: { exact: { subject: 'b', type: 'a' } },
-      queue: { retry: { maxAttempts: 2 } },
     };
-    await client.subscriptions.ensureQueue(id, { ...first, start: 'latest' });
-    await client.subscriptions.ensureQueue(id, { ...first, queue: { retry: { maxAttempts: 3 } } });
-    expect(await client.subscriptions.get(id)).toMatchObject({ ...first, start: 'latest' });
+    const queue = { retry: { maxAttempts: 2 } };
+    await client.queue(id, { ...first, ...queue, start: 'latest' }).ensure();
+    await client.queue(id, { ...first, retry: { maxAttempts: 3 } }).ensure();
+    expect(await client.subscriptions.get(id)).toMatchObject({ ...first, queue, start: 'latest' });
     expect(warn.mock.calls.flat().filter((text) => text.includes('keeps'))).toEqual([
       expect.stringContaining('keeps retry.maxAttempts 2, not 3.'),
     ]);
@@ -70,8 +69,8 @@ describe("the client's management", () => {
     const warn = jest.spyOn(console, 'warn').mockImplementation(() => {});
     const stop = new AbortController();
     const transform = { omit: ['pin'] };
-    await client.work(id, () => stop.abort(), { topic, transform, signal: stop.signal });
-    await client.subscriptions.ensureQueue(id, { topic, transform: { omit: ['card'] } });
+    await client.queue(id, { topic, transform }).work(() => stop.abort(), { signal: stop.signal });
+    await client.queue(id, { topic, transform: { omit: ['card'] } }).ensure();
     expect(warn).toHaveBeenCalledWith(
       expect.stringContaining('keeps transform.omit ["pin"], not ["card"].'),
     );
@@ -81,10 +80,10 @@ describe("the client's management", () => {
     const warn = jest.spyOn(console, 'warn').mockImplementation(() => {});
     const queue = { perTenant: { concurrency: 2 }, debounce: { seconds: 5 } };
     const other = { perTenant: { concurrency: 3 }, perKey: { concurrency: 1 } };
-    for (const { subscriptions } of [client, await withKey({ scopes: ['consume'] })]) {
+    for (const each of [client, await withKey({ scopes: ['consume'] })]) {
       warn.mockClear();
-      await subscriptions.ensureQueue(id, { topic, queue });
-      await subscriptions.ensureQueue(id, { topic, queue: other });
+      await each.queue(id, { topic, ...queue }).ensure();
+      await each.queue(id, { topic, ...other }).ensure();
       expect(warn.mock.calls.flat().filter((text) => text.includes('keeps'))).toEqual([
         expect.stringContaining('keeps perTenant.concurrency 2, not 3, and perKey null, not'),
       ]);
@@ -93,14 +92,14 @@ describe("the client's management", () => {
 
   it('compares topic and filter, also with only the scope consume', async () => {
     const warn = jest.spyOn(console, 'warn').mockImplementation(() => {});
-    for (const { subscriptions } of [client, await withKey({ scopes: ['consume'] })]) {
+    for (const each of [client, await withKey({ scopes: ['consume'] })]) {
       warn.mockClear();
       for (const filter of [{ exact: { type: 'a' } }, { exact: { type: 'b' } }, undefined])
-        await subscriptions.ensureQueue(id, { topic, filter });
+        await each.queue(id, { topic, filter }).ensure();
       expect(warn.mock.calls.flat().filter((text) => text.includes('keeps filter'))).toEqual([
         expect.stringContaining('not {"exact":{"type":"b"}}'),
       ]);
-      await expect(subscriptions.ensureQueue(id, { topic: 'other' })).rejects.toMatchObject({
+      await expect(each.queue(id, { topic: 'other' }).ensure()).rejects.toMatchObject({
         code: 'CLIENT.QUEUE_CONFLICT',
       });
     }
@@ -111,21 +110,25 @@ describe("the client's management", () => {
     jest.spyOn(console, 'warn').mockImplementation((text) => {
       if (text.includes('no handler')) stop.abort();
     });
-    await client.work(id, { a: () => {} }, { topic, signal: stop.signal });
+    await client.queue(id, { topic }).work({ a: () => {} }, { signal: stop.signal });
     expect((await client.subscriptions.retry(id, { state: 'retrying' })).total).toBeGreaterThan(0);
   });
 
   it('compares a filter that a peek does not show, in any order of fields', async () => {
     const warn = jest.spyOn(console, 'warn').mockImplementation(() => {});
-    await client.subscriptions.ensureQueue(id, {
-      topic,
-      filter: { exact: { type: 'secret', subject: 'ü' } },
-    });
+    await client
+      .queue(id, {
+        topic,
+        filter: { exact: { type: 'secret', subject: 'ü' } },
+      })
+      .ensure();
     const worker = await withKey({ scopes: ['consume'] });
-    await worker.subscriptions.ensureQueue(id, {
-      topic,
-      filter: { exact: { subject: 'ü', type: 'secret' } },
-    });
+    await worker
+      .queue(id, {
+        topic,
+        filter: { exact: { subject: 'ü', type: 'secret' } },
+      })
+      .ensure();
     expect(warn.mock.calls.join()).not.toContain('keeps');
     const peeked = await worker.request('GET', '/v1/queues/{id}/peek', { params: { id } });
     expect(JSON.stringify(peeked)).not.toContain('secret');
@@ -134,7 +137,7 @@ describe("the client's management", () => {
   it('makes a type without a handler a dead letter that says why', async () => {
     jest.spyOn(console, 'warn').mockImplementation(() => {});
     const stop = new AbortController();
-    await client.subscriptions.ensureQueue(id, { topic: id });
+    await client.queue(id, { topic: id }).ensure();
     const job = await client.publish(id, { type: 'b' });
     const working = client.work(id, { a: () => {} }, { unhandledSeconds: 1, signal: stop.signal });
     const { error } = await client.waitFor(job).finally(() => stop.abort());
@@ -148,13 +151,15 @@ describe("the client's management", () => {
   it.each([undefined, 'acme'])(
     'waits for new, delayed and retried jobs of the tenant %s',
     async (tenant) => {
-      await client.subscriptions.ensureQueue(id, {
-        topic: id,
-        tenant,
-        queue: { retry: { backoffSeconds: [1] } },
-      });
+      await client
+        .queue(id, {
+          topic: id,
+          tenant,
+          retry: { backoffSeconds: [1] },
+        })
+        .ensure();
       const [empty, filter] = [`${id}-empty`, { exact: { type: 'none' } }];
-      await client.subscriptions.ensureQueue(empty, { topic: id, tenant, filter });
+      await client.queue(empty, { topic: id, tenant, filter }).ensure();
       const waiter = await withKey({ scopes: ['consume'], topics: [id], tenant });
       const stop = new AbortController();
       let isDone = false;
@@ -163,8 +168,8 @@ describe("the client's management", () => {
         {
           first: () =>
             client.publish(id, { type: 'second', tenant, extensions: { delayseconds: 0.5 } }),
-          second: ({ deliveryCount }) => {
-            if (deliveryCount === 1) throw new Error('Not yet.');
+          second: ({ attempts }) => {
+            if (attempts === 1) throw new Error('Not yet.');
             isDone = true;
           },
         },
@@ -185,7 +190,7 @@ describe("the client's management", () => {
     const warn = jest.spyOn(console, 'warn').mockImplementation(() => {});
     const stop = new AbortController();
     const queue = { perTenant: { concurrency: 2 }, perKey: { concurrency: 1 } };
-    await client.work(id, () => stop.abort(), { topic, queue, signal: stop.signal });
+    await client.queue(id, { topic, ...queue }).work(() => stop.abort(), { signal: stop.signal });
     expect(warn.mock.calls.flat().filter((text) => text.includes('cannot apply'))).toEqual([
       expect.stringContaining('perTenant to events without a tenant'),
       expect.stringContaining('perKey to events without a key'),
@@ -219,9 +224,9 @@ describe("the client's management", () => {
     });
     await expect(work(consumer)).rejects.toThrow(/^Cannot create the queue .*manage/);
     await expect(work(tenant)).rejects.toMatchObject({ code: 'AUTH.ID_FORBIDDEN' });
-    await client.subscriptions.ensureQueue(id, { topic, tenant: 'acme' });
-    await consumer.subscriptions.ensureQueue(id, { topic });
-    await tenant.subscriptions.ensureQueue(id, { topic });
+    await client.queue(id, { topic, tenant: 'acme' }).ensure();
+    await consumer.queue(id, { topic }).ensure();
+    await tenant.queue(id, { topic }).ensure();
   });
 
   it('manages a webhook, a schedule and a reminder', async () => {
@@ -231,7 +236,7 @@ describe("the client's management", () => {
       kind: 'webhook',
       webhook: { url: 'http://127.0.0.1:1/' },
     });
-    expect(await subscriptions.secret(id)).toMatch(/^whsec_/);
+    expect(await client.webhook(id).secret()).toMatch(/^whsec_/);
     await subscriptions.pause(id);
     expect(await subscriptions.update(id, { name: 'Mail' })).toMatchObject({
       name: 'Mail',

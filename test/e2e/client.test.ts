@@ -33,7 +33,7 @@ describe('the client', () => {
     const { client, topic } = await setUp();
     const id = `${topic}-jobs`;
     const queue = { resultSeconds: 600, deadLetterTopic: await millrace().createTopic() };
-    await client.subscriptions.ensureQueue(id, { topic, queue });
+    await client.queue(id, { topic, ...queue }).ensure();
     const [publisher, manager, writer] = await Promise.all(
       [['publish', 'consume'], ['publish', 'manage'], ['publish']].map(async (scopes) =>
         millrace().library({ apiKey: await millrace().createKey({ scopes }) }),
@@ -233,10 +233,10 @@ describe("the client's worker", () => {
     const queue = await millrace().createQueue(topic);
     await publishLabels(millrace(), topic, 'good', 'flaky', 'bad');
     const [seen, errors]: [string[], unknown[]] = [[], []];
-    const handle: WorkHandler = ({ event: { data }, deliveryCount }) => {
-      seen.push(`${data} ${deliveryCount}`);
+    const handle: WorkHandler = ({ event: { data }, attempts }) => {
+      seen.push(`${data} ${attempts}`);
       if (data === 'bad') throw new RejectMessage('No total.'.repeat(200));
-      if (data === 'flaky' && deliveryCount === 1) throw new Error('Not now.');
+      if (data === 'flaky' && attempts === 1) throw new Error('Not now.');
     };
     const options = {
       concurrency: 3,
@@ -303,8 +303,8 @@ describe("the client's worker with a failing handler", () => {
 
   it('gets its messages back after a pause by default', async () => {
     const [failedAt, waitedMs] = [new Map<string, number>(), [] as number[]];
-    await workOn(['a', 'b'], {}, ({ messageId, deliveryCount }) => {
-      if (deliveryCount > 1) return waitedMs.push(Date.now() - failedAt.get(messageId)!);
+    await workOn(['a', 'b'], {}, ({ messageId, attempts }) => {
+      if (attempts > 1) return waitedMs.push(Date.now() - failedAt.get(messageId)!);
       failedAt.set(messageId, Date.now());
       throw new Error('No database.');
     });

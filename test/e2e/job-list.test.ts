@@ -12,7 +12,7 @@ describe("the list of a queue's jobs", () => {
     await publishLabels(millrace(), topic, 'older');
     const id = await millrace().createQueue(topic, { queue: { resultSeconds: 600 } });
     const [worker, client] = [new QueueWorker(millrace(), id), millrace().library()];
-    const list = async (options = {}) => (await client.jobPage(id, options)).data;
+    const list = async (options = {}) => (await client.queue(id).list(options)).data;
     await publishLabels(millrace(), topic, 'a', 'b', 'c', 'd', 'e');
     const [a, b, c, d] = await worker.lease(4, { worker: 'w1' });
     // These leases have no rows yet.
@@ -32,7 +32,7 @@ describe("the list of a queue's jobs", () => {
     expect(await list({ state: 'dead' })).toMatchObject([
       { data: 'b', progress: 9, error: { message: 'Bad.' }, debug: { stack: 'at b' } },
     ]);
-    await client.cancelJob(id, (await list({ state: 'waiting' }))[0]!);
+    await client.queue(id).cancel((await list({ state: 'waiting' }))[0]!);
     const ran = { attempts: 1, startedAt: expect.any(String) };
     const ended = { ...ran, finishedAt: expect.any(String) };
     const all = await list();
@@ -61,7 +61,7 @@ describe("the list of a queue's jobs", () => {
     expect(await list({ state: 'dead' })).toMatchObject([{ error: { message: 'Worse.' } }]);
     await client.subscriptions.deleteDeadLetters(id, { all: true });
     expect(await list({ state: 'dead' })).toEqual([]);
-    const { nextCursor: cursor } = await client.jobPage(id, { limit: 1 });
+    const { nextCursor: cursor } = await client.queue(id).list({ limit: 1 });
     await expect(list({ state: 'dead', cursor })).rejects.toMatchObject({ status: 400 });
   });
 
@@ -98,7 +98,7 @@ describe("the list of a queue's jobs", () => {
       json: { to: 'earliest' },
     });
     await worker.settle('reject', await worker.lease(1), { progress: 5 });
-    const { data } = await millrace().library().jobPage(worker.id, { state: 'dead', limit: 1 });
+    const { data } = await millrace().library().queue(worker.id).list({ state: 'dead', limit: 1 });
     expect(new Set(data.map(({ finishedAt }) => finishedAt)).size).toBe(2);
     expect(data.filter(({ progress }) => progress === 5)).toHaveLength(1);
   });
@@ -119,20 +119,18 @@ describe("the list of a queue's jobs", () => {
     const clientOf = async (rights: Record<string, unknown>) =>
       millrace().library({ apiKey: await millrace().createKey(rights) });
     const customer = await clientOf({ scopes: ['consume'], tenant, topics: [topic] });
-    expect((await customer.jobPage(own, { state: 'completed' })).data).toMatchObject([
+    expect((await customer.queue(own).list({ state: 'completed' })).data).toMatchObject([
       { eventId: 'a' },
     ]);
-    const [running] = (await customer.jobPage(own, { state: 'running' })).data;
+    const [running] = (await customer.queue(own).list({ state: 'running' })).data;
     expect([running!.eventId, running!.debug]).toEqual(['b', undefined]);
-    const listed: string[] = [];
-    for await (const job of millrace().library().listJobs([own, own], { state: 'completed' }))
-      listed.push(`${job.queue} ${job.eventId}`);
-    expect(listed).toEqual([`${own} a`, `${own} a`]);
-    await expect(customer.jobPage(whole)).rejects.toMatchObject({ status: 404 });
-    await expect(customer.jobPage(own, { tenant: 'blue' })).rejects.toMatchObject({ status: 403 });
+    await expect(customer.queue(whole).list()).rejects.toMatchObject({ status: 404 });
+    await expect(customer.queue(own).list({ tenant: 'blue' })).rejects.toMatchObject({
+      status: 403,
+    });
     const manager = await clientOf({ scopes: ['manage'] });
     for (const only of [{ tenant: 'blue' }, { key: 'k' }]) {
-      const { data } = await manager.jobPage(whole, only);
+      const { data } = await manager.queue(whole).list(only);
       expect(data.map((job) => [job.eventId, job.data])).toEqual([['foreign', undefined]]);
     }
   });

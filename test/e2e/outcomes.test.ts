@@ -64,12 +64,9 @@ describe('the outcomes of a queue', () => {
       return { rows: 1 };
     };
     const stop = new AbortController();
-    const working = client.work(id, handler, {
-      topic,
-      queue: { outcomeTopic },
-      signal: stop.signal,
-      onError() {},
-    });
+    const working = client
+      .queue(id, { topic, outcomeTopic })
+      .work(handler, { signal: stop.signal, onError() {} });
     try {
       await eventually(async () => calls, Boolean);
       await eventsIn(outcomeTopic, 1);
@@ -121,7 +118,7 @@ describe('the outcomes of a queue', () => {
     );
     await client.subscriptions.resume(id);
     await worker.lease(1);
-    await client.cancelJob(id, late);
+    await client.queue(id).cancel(late);
     expect(await eventsIn(target, 2)).toMatchObject([
       { type: 'millrace.message.superseded', data: { id: 'old', supersededByOffset: 2 } },
       { type: 'millrace.message.cancelled', tenant: 'acme', data: { id: 'late' } },
@@ -196,7 +193,7 @@ describe('the outcomes of a queue', () => {
     const { topic, target, id, client, worker } = await setUp();
     const job = await client.publish(topic, { id: 'a', tenant: 'acme' });
     await worker.lease(1);
-    await client.cancelJob(id, job);
+    await client.queue(id).cancel(job);
     await millrace().must('POST', `/v1/subscriptions/${id}/seek`, { json: { to: 'earliest' } });
     expect(await eventsIn(target, 2)).toMatchObject([
       { tenant: 'acme', data: { id: 'a', state: 'cancelled' } },

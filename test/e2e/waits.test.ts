@@ -6,10 +6,13 @@ const AT_ONCE = { timeoutSeconds: 0 };
 async function setUp(limits = {}) {
   const client = millrace().library();
   const topic = await millrace().createTopic({ partitions: 3 });
-  await client.subscriptions.ensureQueue(topic, {
-    topic,
-    queue: { resultSeconds: 600, ...limits },
-  });
+  await client
+    .queue(topic, {
+      topic,
+      resultSeconds: 600,
+      ...limits,
+    })
+    .ensure();
   /** Runs a worker that returns each job's data, until the waits have ended. */
   async function working<T>(waits: Promise<T>[]): Promise<T[]> {
     const stop = new AbortController();
@@ -71,7 +74,7 @@ describe('waiting for a result', () => {
         expect(finished).toMatchObject({ handled: true, result: 'd'.repeat(bytes) });
 
       expect((await publisher.library().waitFor(first)).outcomes[0]!.reason).toBe('superseded');
-      expect(await client.job(topic, 'a')).not.toHaveProperty('result');
+      expect(await client.queue(topic).get('a')).not.toHaveProperty('result');
       const [next] = await working([client.waitFor(await publish('e'))]);
       expect(next!.result).toBe('e'.repeat(bytes));
     },

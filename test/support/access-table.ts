@@ -324,6 +324,11 @@ export const routes: Readonly<Record<string, Route>> = {
 
   // Their limits: see test/modules/activity/counters.test.ts.
   'GET /v1/activity/overview': { scope: manage, orRead: true, limit: 'list' },
+  'POST /v1/subscriptions/{id}/compare': {
+    scope: manage,
+    limit: 'subscription',
+    request: json({}),
+  },
   'GET /v1/subscriptions/{id}/counts': { scope: manage, limit: 'subscription' },
   'GET /v1/activity/series': { scope: manage, orRead: true, limit: 'list' },
   'GET /v1/activity/subscriptions': { scope: manage, limit: 'list' },

@@ -18,10 +18,10 @@ export async function start(run) {
 
   let uniqueRuns = 0;
   const handlers = {
-    async mail({ event: { data }, deliveryCount }) {
-      if (deliveryCount === 1) latencies.add('job', data.at);
+    async mail({ event: { data }, attempts }) {
+      if (attempts === 1) latencies.add('job', data.at);
       await pause(20);
-      if (data.round % 10 === 0 && deliveryCount === 1) throw new RetryMessage(5, 'test');
+      if (data.round % 10 === 0 && attempts === 1) throw new RetryMessage(5, 'test');
       ledger.arrive('jobs', data.round);
     },
     async report({ event: { data } }, { progress }) {

@@ -1,5 +1,5 @@
-import { Millrace, type JobRef, type ListJobsOptions } from '@millrace/client';
-import { QueueWorkers } from '@millrace/nest';
+import { Millrace, Queue, type ListOptions } from '@millrace/client';
+import { InjectQueue, QueueWorkers } from '@millrace/nest';
 import { Injectable } from '@nestjs/common';
 
 /** The actions of a page for administrators. */
@@ -8,14 +8,15 @@ export class Admin {
   constructor(
     private readonly millrace: Millrace,
     private readonly workers: QueueWorkers,
+    @InjectQueue('photos') private readonly photos: Queue,
   ) {}
 
-  list = (options: ListJobsOptions) => this.millrace.jobPage('photos', options);
-  counts = () => this.millrace.subscriptions.stats('photos');
-  cancel = (job: JobRef) => this.millrace.cancelJob('photos', job);
-  pause = () => this.millrace.subscriptions.pause('photos');
-  resume = () => this.millrace.subscriptions.resume('photos');
-  purge = () => this.millrace.subscriptions.purge('photos');
+  list = (options: ListOptions & { key?: string }) => this.photos.list(options);
+  counts = () => this.photos.counts();
+  cancel = (job: { id: string }) => this.photos.cancel(job);
+  pause = () => this.photos.pause();
+  resume = () => this.photos.resume();
+  purge = () => this.photos.purge();
   clearFailed = () => this.millrace.subscriptions.deleteDeadLetters('photos', { all: true });
   untilEmpty = () => this.millrace.waitUntilEmpty('photos');
 

@@ -8,7 +8,13 @@ import { Customer, MailWorker } from './mail.worker.js';
 import { PhotosWorker } from './photos.worker.js';
 
 @Module({
-  imports: [MillraceModule.forRoot()],
+  imports: [
+    MillraceModule.forRoot(),
+    MillraceModule.registerQueue('photos', {
+      retry: { maxAttempts: 2 },
+      outcomeTopic: 'photo-ends',
+    }),
+  ],
   providers: [Admin, Backend, Customer, Gallery, MailWorker, PhotosWorker],
 })
 export class AppModule {}

@@ -1,14 +1,18 @@
-import { Millrace } from '@millrace/client';
+import { Millrace, Queue } from '@millrace/client';
+import { InjectQueue } from '@millrace/nest';
 import { Injectable, type OnModuleInit } from '@nestjs/common';
 
 import type { Jobs } from './jobs.js';
 
 @Injectable()
 export class Gallery implements OnModuleInit {
-  constructor(private readonly millrace: Millrace<Jobs>) {}
+  constructor(
+    private readonly millrace: Millrace<Jobs>,
+    @InjectQueue('photos') private readonly photos: Queue<Jobs>,
+  ) {}
 
   async onModuleInit() {
-    await this.millrace.topics.put('photos');
+    await this.photos.ensure();
     await this.millrace.schedules.put('sweep', {
       everySeconds: 90,
       topic: 'photos',
@@ -18,18 +22,12 @@ export class Gallery implements OnModuleInit {
 
   /** Callers who ask for the same photo share one job. */
   async thumbnail(photo: string) {
-    const job = await this.millrace.publish('photos', {
-      type: 'thumbnail',
-      uniqueKey: photo,
-      data: { photo },
-    });
-    const { handled, result, error } = await this.millrace.waitFor<string>(job);
-    if (!handled) throw new Error(error?.message);
-    return result;
+    const { id } = await this.photos.add('thumbnail', { photo }, { uniqueKey: photo });
+    return this.photos.result<string>(id);
   }
 
   import(photos: string[]) {
-    return this.millrace.publish('photos', { type: 'import', data: { photos } });
+    return this.photos.add('import', { photos });
   }
 
   invite(tenant: string, guests: string[]) {

@@ -28,10 +28,10 @@ export class MailWorker {
     { id: 'urgent-mail', topic: 'urgent-mail' },
     { id: 'bulk-mail', topic: 'bulk-mail', queue: { perTenant: { concurrency: 1 } } },
   ])
-  async send({ event: { data }, deliveryCount }: Job<'mail'>) {
+  async send({ event: { data }, attempts }: Job<'mail'>) {
     await this.backend.do(`mail ${data.to} for ${this.customer.id}`).catch(({ message }: Error) => {
-      if (deliveryCount >= data.attempts) throw new RejectMessage(message);
-      throw new RetryMessage(60 * deliveryCount, message);
+      if (attempts >= data.attempts) throw new RejectMessage(message);
+      throw new RetryMessage(60 * attempts, message);
     });
   }
 }

@@ -5,14 +5,12 @@ import { Injectable } from '@nestjs/common';
 import { Backend } from './backend.js';
 import type { Job } from './jobs.js';
 
-const queue = { retry: { maxAttempts: 2 }, resultSeconds: 600, outcomeTopic: 'photo-ends' };
-
 @Injectable()
 export class PhotosWorker {
   constructor(private readonly backend: Backend) {}
 
   // The three types share these options.
-  @QueueWorker('photos', { type: 'thumbnail', topic: 'photos', queue, concurrency: 2 })
+  @QueueWorker('photos', { type: 'thumbnail', concurrency: 2 })
   async thumbnail({ event }: Job<'thumbnail'>) {
     await this.backend.do(`resize ${event.data.photo}`);
     return `small/${event.data.photo}`;

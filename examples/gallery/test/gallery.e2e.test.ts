@@ -78,7 +78,7 @@ describe('the gallery', () => {
 
     await admin.clearFailed();
     await until(async () => (await admin.list({ state: 'dead' })).data.length === 0);
-    expect(await admin.counts()).toMatchObject({ deadLetters: 0 });
+    expect(await admin.counts()).toMatchObject({ dead: 0 });
   });
 
   it('cancels and purges waiting jobs', async () => {

@@ -36,6 +36,6 @@ export async function wire(millrace, mailUrl, signal) {
     orders: await key({ scopes: ['publish'], topics: ['orders'] }),
     payments: await key({ scopes: ['publish', 'consume'], topics: ['orders'] }),
     live: await key({ scopes: ['consume'], subscriptions: ['live'] }),
-    mail: { WEBHOOK_SECRET: await millrace.subscriptions.secret('mail', { signal }) },
+    mail: { WEBHOOK_SECRET: await millrace.webhook('mail').secret({ signal }) },
   };
 }

@@ -41,7 +41,7 @@ export async function runService(name, tables, steps) {
 
   const queue = `checkout-${name}`;
   const filter = { any: Object.keys(steps).map((type) => ({ exact: { type } })) };
-  await millrace.subscriptions.ensureQueue(queue, { topic: 'checkout', filter });
+  await millrace.queue(queue, { topic: 'checkout', filter }).ensure();
   const stop = new AbortController();
   const { signal } = stop;
   for (const each of ['SIGINT', 'SIGTERM']) process.once(each, () => stop.abort());

@@ -64,3 +64,10 @@ export const argumentInvalid = (message: string, cause?: unknown): MillraceError
 export function requireThat(condition: unknown, message: string): asserts condition {
   if (!condition) throw argumentInvalid(message);
 }
+
+/** For `catch`: turns the errors with these codes into undefined. */
+export const allow =
+  (...codes: unknown[]) =>
+  (error: MillraceError): undefined => {
+    if (!error?.code || !codes.includes(error.code)) throw error;
+  };

@@ -45,19 +45,23 @@ export type MessageOf<Events, Type extends Expected<Events> = Expected<Events>> 
   Type
 >;
 
-/** Like `MessageOf`, for a queue. */
-export type QueueMessageOf<Events, Type extends Expected<Events> = Expected<Events>> = WithEvent<
-  QueueMessage<Type>,
+type JobOf<Events, Type> = Type extends keyof Events
+  ? QueueMessage<Events[Type]> & { readonly type: Type; readonly event: { readonly type: Type } }
+  : never;
+
+/** A handler's job with a type of the map. A check of its `type` narrows its `data`. */
+export type QueueMessageOf<Events, Type extends Expected<Events> = Expected<Events>> = IfMapped<
   Events,
-  Type
+  JobOf<Events, Type>,
+  QueueMessage<Type>
 >;
 
 type HandlerOf<Given, Events> = (message: Given, lease: WorkContext<Events>) => unknown;
 
 /** A queue's handlers by event type. Without a map, each handler may declare its own payload. */
-export type HandlersOf<Events> = IfMapped<
+export type HandlersOf<Events, Published = Events> = IfMapped<
   Events,
-  { readonly [Type in keyof Events]?: HandlerOf<WithEvent<QueueMessage, Events, Type>, Events> },
+  { readonly [Type in keyof Events]?: HandlerOf<JobOf<Events, Type>, Published> },
   Readonly<Record<string, WorkHandler<AnyEvents>>>
 >;
 

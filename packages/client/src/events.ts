@@ -214,9 +214,6 @@ export const encodeEvent = (
     own['uniquekey'] = uniqueKey;
     own['millracetombstone'] = event.tombstone || undefined;
     const { delayseconds: delay } = Object.assign(own, extensions, options);
-    // 0.1.0 would store the extension and merge nothing. It refuses this spelling.
-    if (options && own['uniquekey'] != null)
-      [own['uniqueKey'], own['uniquekey']] = [own['uniquekey'], undefined];
     // CloudEvents has no numbers with fractions.
     if (typeof delay === 'number' && delay % 1) own['delayseconds'] = delay.toFixed(3);
     return JSON.stringify(own);

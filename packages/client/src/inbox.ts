@@ -18,7 +18,7 @@ export interface InboxOptions extends TableOptions {
 /** A message of a queue, a stream or a webhook. */
 export interface InboxMessage {
   readonly messageId: string;
-  readonly deliveryCount?: number;
+  readonly attempts?: number;
   readonly lastDelivery?: boolean;
 }
 
@@ -122,7 +122,7 @@ export function inbox(database: Database, options: InboxOptions = {}): Inbox {
           requireThat(call.isAlone, OVERLAP);
           if (isNew) await handler(given);
           // It may still become a dead letter, which can be redriven at any age.
-          if (message.lastDelivery && message.deliveryCount !== 1) await query(sql.keep, key);
+          if (message.lastDelivery && message.attempts !== 1) await query(sql.keep, key);
           await query(`RELEASE ${SAVEPOINT}`);
           return isNew;
         } catch (error) {

@@ -13,13 +13,15 @@ export type {
 } from './event-map.js';
 export type { Cause, CloudEvent, Gap, Message, MessageKey, NewEvent, Published } from './events.js';
 export type {
-  FollowOptions,
-  JobPage,
-  JobRef,
-  JobState,
-  ListedJob,
-  ListJobsOptions,
-} from './jobs.js';
+  Attempt,
+  CallOptions,
+  Counts,
+  ListOptions,
+  Operation,
+  Page,
+  Ref,
+  State,
+} from './handle.js';
 export { Millrace, type MillraceOptions, type PortalLinkOptions } from './millrace.js';
 export type { components, paths } from './openapi.generated.js';
 export type { JobOutcome, QueueOutcome, SkippedRange } from './outcomes.js';
@@ -29,6 +31,10 @@ export {
   type Scheduled,
   type ScheduleOptions,
 } from './publisher.js';
+export type { QueueSettings } from './queue/ensure-queue.js';
+export type { FollowOptions } from './queue/follow-job.js';
+export type { Job, JobOptions, JobType } from './queue/job.js';
+export { Queue, type AddedJob } from './queue/queue.js';
 export type { Method, PathOf, RequestOptions, ResponseOf } from './request.js';
 export type { StreamHandler } from './subscribe.js';
 export type { PartitionRange, StoredMessage, TailOptions } from './tail.js';
@@ -41,15 +47,14 @@ export type {
 } from './timeline.js';
 export type { Finished, Outcome, WaitOptions } from './wait-for.js';
 export type { WatchOptions } from './watch.js';
-export type { QueueDefinition } from './work/ensure-queue.js';
+export type { Delivery, Webhook } from './webhook.js';
 export {
   RejectMessage,
   RetryMessage,
   type QueueMessage,
-  type QueueStall,
   type RunningWorker,
   type WorkContext,
   type WorkHandler,
-  type WorkOptions,
 } from './work/handler.js';
-export type { WorkQueue, WorkQueues } from './work/queue-list.js';
+export type { QueueStall, WorkOptions } from './work/options.js';
+export type { WorkQueues } from './work/queue-list.js';

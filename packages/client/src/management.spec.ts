@@ -20,7 +20,7 @@ function answering(...answers: Answer[]) {
 
 const noQueue = () => problem(404, 'SUBSCRIPTIONS.NOT_FOUND');
 const noTopic = () => problem(404, 'CATALOG.TOPIC_NOT_FOUND');
-const queue = () => Response.json({ kind: 'queue', topic: 'orders' });
+const queue = () => Response.json({ topic: 'orders' });
 
 describe('the methods for management', () => {
   it('follow the pages of a list, also past an empty one and an outage', async () => {
@@ -53,27 +53,27 @@ describe('the methods for management', () => {
   });
 });
 
-describe('a worker with a topic', () => {
+describe('a worker that creates its queue', () => {
   const options = { topic: 'orders' };
 
   it('outwaits an outage, a lost response and a module that learns of the queue late', async () => {
     const taken = problem(409, 'SUBSCRIPTIONS.ID_TAKEN');
-    const creation = [refuse, noQueue(), noQueue(), refuse, taken, queue()];
+    const creation = [refuse, noQueue(), refuse, taken, queue()];
     const { millrace, requests } = answering(
       ...creation,
+      queue(),
       noQueue(),
       queue(),
       Response.json({}),
-      queue(),
     );
-    await expect(millrace.work('jobs', () => {}, options)).rejects.toThrow('UNEXPECTED');
-    expect(requests.indexOf('POST queues/jobs/receive')).toBe(10);
+    await expect(millrace.queue('jobs', options).work(() => {})).rejects.toThrow('UNEXPECTED');
+    expect(requests.indexOf('POST queues/jobs/receive')).toBe(9);
   });
 
   it('stops without an error while it waits for Millrace', async () => {
     const stop = new AbortController();
     const { millrace, requests } = answering(() => refuse().finally(() => stop.abort()));
-    await millrace.work('jobs', () => {}, { ...options, signal: stop.signal });
+    await millrace.queue('jobs', options).work(() => {}, { signal: stop.signal });
     expect(requests).toHaveLength(1);
   });
 
@@ -85,14 +85,8 @@ describe('a worker with a topic', () => {
       'GET topics/orders',
     ],
   ])('does not %s', async (_, topic, last) => {
-    const { millrace, requests } = answering(noQueue(), noQueue(), noTopic(), topic);
-    await expect(millrace.work('jobs', () => {}, options)).rejects.toThrow('Cannot create');
+    const { millrace, requests } = answering(noQueue(), noTopic(), topic);
+    await expect(millrace.queue('jobs', options).work(() => {})).rejects.toThrow('Cannot create');
     expect(requests.at(-1)).toBe(last);
-  });
-
-  it('refuses the settings of a queue without its topic', async () => {
-    await expect(answering().millrace.work('jobs', () => {}, { start: 'latest' })).rejects.toThrow(
-      'Set topic',
-    );
   });
 });

@@ -1,9 +1,7 @@
 import type { Connection } from './connection.js';
-import { QUEUE, STREAM, SUBSCRIPTION, TOPIC } from './paths.js';
+import { STREAM, SUBSCRIPTION, TOPIC } from './paths.js';
 import type { Scheduled } from './publisher.js';
-import type { CommonOptions } from './request.js';
 import { NO_QUERY, routesOf, type Options } from './routes.js';
-import { ensureQueue, type QueueDefinition } from './work/ensure-queue.js';
 
 const TENANT = '/v1/tenants/{id}';
 const SCHEDULE = '/v1/schedules/{id}';
@@ -41,9 +39,6 @@ export const managementOf = (connection: Connection) => {
       put: withBody('PUT', SUBSCRIPTION),
       /** Creates a subscription, by default with a generated id. It never acts twice. */
       create: withBody('POST', '/v1/subscriptions'),
-      /** Creates a queue and its topic if they are missing, as `work` does. */
-      ensureQueue: (id: string, options: QueueDefinition & Pick<CommonOptions, 'signal'>) =>
-        ensureQueue(connection, id, options),
       /** Changes only the given fields (JSON Merge Patch, RFC 7396). */
       update: withBody('PATCH', SUBSCRIPTION),
       get: route('GET', SUBSCRIPTION, NO_QUERY),
@@ -56,9 +51,6 @@ export const managementOf = (connection: Connection) => {
       stats: route('GET', `${SUBSCRIPTION}/stats`, NO_QUERY),
       /** Starts an operation that replays or skips events. It never acts twice. */
       seek: withBody('POST', `${SUBSCRIPTION}/seek`, NO_QUERY),
-      /** Starts an operation that drops a queue's unfinished messages. It never acts twice. */
-      purge: (id: string, options?: CommonOptions) =>
-        route('POST', `${QUEUE}/purge`, NO_QUERY)(id, { retry: false, ...options }),
       /** Lists retries and dead letters by their cause, the largest group first. */
       failureGroups: list(`${SUBSCRIPTION}/failure-groups`),
       /** Starts an operation that retries `{ ids }`, or all in a state: `retry(id, { state: 'dead' })`. */
@@ -67,9 +59,6 @@ export const managementOf = (connection: Connection) => {
       deleteDeadLetters: withBody('POST', `${SUBSCRIPTION}/dead-letters/delete`, NO_QUERY),
       /** Returns the progress of an operation, by its id. */
       operation: route('GET', '/v1/operations/{id}', NO_QUERY),
-      /** Returns a webhook's newest signing secret: `whsec_…`. */
-      secret: async (id: string, options?: CommonOptions) =>
-        (await route('GET', `${SUBSCRIPTION}/secret`, NO_QUERY)(id, options)).secrets[0]!.secret,
       /** Creates a token with which a browser can `watch` a stream. It never acts twice. */
       readToken: withBody('POST', `${STREAM}/tokens`, NO_QUERY),
     },

@@ -10,27 +10,17 @@ import type {
   StoredMessageOf,
 } from './event-map.js';
 import type { Published } from './events.js';
-import {
-  addressOf,
-  followJob,
-  JOB,
-  type FollowOptions,
-  type JobRef,
-  type JobState,
-  type JobPage,
-  type ListedJob,
-  type ListJobsOptions,
-} from './jobs.js';
 import { managementOf, type Management } from './management.js';
 import type { components } from './openapi.generated.js';
 import { known } from './options.js';
-import { QUEUE } from './paths.js';
 import {
   Publisher,
   type PublishOptions,
   type Scheduled,
   type ScheduleOptions,
 } from './publisher.js';
+import type { QueueSettings } from './queue/ensure-queue.js';
+import { Queue } from './queue/queue.js';
 import {
   request,
   type Method,
@@ -38,9 +28,8 @@ import {
   type RequestOptions,
   type ResponseOf,
 } from './request.js';
-import { routesOf } from './routes.js';
 import { handleEach, subscribe, type StreamHandler } from './subscribe.js';
-import { tail, tailBytes, tailLines, type TailOptions } from './tail.js';
+import { tail, tailBytes, type TailOptions } from './tail.js';
 import {
   timeline,
   waitForTimeline,
@@ -52,8 +41,9 @@ import {
 import { waitFor, type Finished, type StoredAt, type WaitOptions } from './wait-for.js';
 import { waitUntilEmpty } from './wait-until-empty.js';
 import { watch, type WatchOptions } from './watch.js';
-import { DEFINITION } from './work/ensure-queue.js';
-import type { RunningWorker, WorkContext, WorkHandler, WorkOptions } from './work/handler.js';
+import { Webhook } from './webhook.js';
+import type { RunningWorker, WorkContext } from './work/handler.js';
+import type { WorkOptions } from './work/options.js';
 import type { WorkQueues } from './work/queue-list.js';
 import { Worker } from './work/worker.js';
 
@@ -70,18 +60,6 @@ export type PortalLinkOptions = components['schemas']['PortalLinkBody'] & {
   readonly signal?: AbortSignal;
 };
 
-const PUBLISH = ['signal', 'idempotencyKey'] as const;
-const WORK = [
-  'concurrency',
-  'leaseSeconds',
-  'timeoutSeconds',
-  'signal',
-  'onError',
-  'onStall',
-  'workerName',
-  'prefetch',
-  'unhandledSeconds',
-] as const;
 const READ = ['signal', 'onGap'] as const;
 const TAIL = [
   ...READ,
@@ -114,6 +92,7 @@ export class Millrace<Events = AnyEvents> {
   declare readonly keys: Management['keys'];
   private readonly connection: Connection;
   private readonly publisher: Publisher;
+  private readonly queues = new Map<string, unknown>();
 
   /** @throws MillraceError CLIENT.ARGUMENT_INVALID */
   constructor(options: MillraceOptions = {}) {
@@ -124,10 +103,27 @@ export class Millrace<Events = AnyEvents> {
   }
 
   /**
+   * Returns the handle of a queue. Its first call creates the queue and its topic if they are
+   * missing and the key may do so. The same name and settings give the same handle.
+   * @typeParam Jobs maps job types to their data
+   */
+  queue<Jobs = Events>(name: string, settings: QueueSettings = {}): Queue<Jobs> {
+    const key = JSON.stringify([name, settings]);
+    if (!this.queues.has(key))
+      this.queues.set(key, new Queue(this.connection, this.publisher, name, settings));
+    return this.queues.get(key) as Queue<Jobs>;
+  }
+
+  /** Returns the handle of a webhook, which `subscriptions.create` or `put` has created. */
+  webhook(id: string): Webhook {
+    return new Webhook(this.connection, id);
+  }
+
+  /**
    * Calls any route and returns the response's body. It retries GET, PUT and DELETE.
    * @throws MillraceError, or the signal's reason
    */
-  request<M extends Method, P extends PathOf<M>>(
+  async request<M extends Method, P extends PathOf<M>>(
     method: M,
     path: P,
     options: RequestOptions<M, P> = {},
@@ -140,7 +136,7 @@ export class Millrace<Events = AnyEvents> {
    * Creates a link to a tenant's portal. It works once, so create one for each view of your page.
    * @throws MillraceError, or the signal's reason
    */
-  portalLink(
+  async portalLink(
     tenant: string,
     { signal, ...body }: PortalLinkOptions = {},
   ): Promise<components['schemas']['PortalLinkView']> {
@@ -157,7 +153,7 @@ export class Millrace<Events = AnyEvents> {
     event: NewEventOf<Events>,
     options: PublishOptions = {},
   ): Promise<Published> {
-    return this.publisher.publish(topic, event, known(options, ...PUBLISH));
+    return this.publisher.publish(topic, event, options);
   }
 
   /**
@@ -168,7 +164,7 @@ export class Millrace<Events = AnyEvents> {
    * @returns also the `result` of a queue with `resultSeconds`, or the last `error`
    * @throws MillraceError CLIENT.WAIT_TIMEOUT or SUBSCRIPTIONS.NOT_FOUND, or the signal's reason
    */
-  waitFor<Result = unknown>(
+  async waitFor<Result = unknown>(
     published: StoredAt,
     options: WaitOptions = {},
   ): Promise<Finished<Result>> {
@@ -183,16 +179,12 @@ export class Millrace<Events = AnyEvents> {
    * @throws PublishError
    */
   schedule(topic: string, event: NewEventOf<Events>, options: ScheduleOptions): Promise<Scheduled> {
-    known(options, ...PUBLISH, 'publishAt', 'delaySeconds', 'replace');
     return this.publisher.schedule(topic, event, options);
   }
 
   /**
-   * Handles a queue's messages until the signal aborts. It extends a lease while the handler runs,
-   * acknowledges the message when the handler returns, and returns it with the error's text when
-   * the handler throws or takes too long. With `topic`, it first creates the queue and the topic if
-   * they are missing.
-   * @param queues a queue's id, or a list of queues that share `concurrency`, the most urgent first
+   * Like a queue's `work`, also for several queues. A handle creates its queue, and a name does not.
+   * @param queues those of a list share `concurrency`, the most urgent first
    * @param handler one for all messages, or an object with one for each event type
    * @throws MillraceError that a retry cannot cure
    */
@@ -203,10 +195,7 @@ export class Millrace<Events = AnyEvents> {
       | HandlersOf<Events>,
     options: WorkOptions = {},
   ): RunningWorker {
-    known(options, ...WORK, ...DEFINITION);
-    const worker = new Worker(this.connection, queues, options, this);
-    const setConcurrency = (concurrency: number) => worker.setConcurrency(concurrency);
-    return Object.assign(worker.run(handler as WorkHandler), { setConcurrency });
+    return new Worker(this.connection, options, this).start(queues, handler);
   }
 
   /**
@@ -214,7 +203,7 @@ export class Millrace<Events = AnyEvents> {
    * count, nor do scheduled events before their time. Only the signal limits the wait.
    * @throws MillraceError that a retry cannot cure, or the signal's reason
    */
-  waitUntilEmpty(
+  async waitUntilEmpty(
     queues: string | readonly string[],
     options: Pick<WaitOptions, 'signal'> = {},
   ): Promise<void> {
@@ -237,84 +226,6 @@ export class Millrace<Events = AnyEvents> {
    */
   waitForTimeline(of: TimelineRef, options: TimelineWaitOptions = {}): Promise<Timeline> {
     return waitForTimeline(this.connection, of, options);
-  }
-
-  /**
-   * Returns a job's state in a queue, with its progress, and its result or last error.
-   * @throws MillraceError JOBS.NOT_FOUND, or the signal's reason
-   */
-  job(queue: string, job: JobRef, options: Pick<FollowOptions, 'signal'> = {}): Promise<JobState> {
-    return this.request('GET', JOB, {
-      ...addressOf(queue, job),
-      ...known(options, 'signal'),
-    }) as Promise<JobState>;
-  }
-
-  /**
-   * Yields a job's state now and after changes, until it is finished or the signal aborts.
-   * @throws MillraceError that a retry cannot cure
-   */
-  followJob(
-    queue: string,
-    job: JobRef,
-    options: FollowOptions = {},
-  ): AsyncGenerator<JobState, void> {
-    return followJob(this.connection, addressOf(queue, job), known(options, 'token', 'signal'));
-  }
-
-  /**
-   * Yields the jobs in one state, queue by queue, without leasing them. It fetches pages as you read.
-   * @throws MillraceError, or the signal's reason
-   */
-  async *listJobs<Data = unknown>(
-    queues: string | readonly string[],
-    options: Omit<ListJobsOptions, 'cursor' | 'limit'> = {},
-  ): AsyncGenerator<ListedJob & { queue: string; data?: Data }, void> {
-    known(options, 'state', 'type', 'tenant', 'key', 'signal');
-    const list = routesOf(this.connection).list(`${QUEUE}/jobs`);
-    for (const queue of [queues].flat())
-      for await (const job of list(queue, options)) yield { ...job, queue } as never;
-  }
-
-  /**
-   * Returns one page of `listJobs`, with a cursor. It searches until it has found a job,
-   * so only the last page can be empty.
-   * @throws MillraceError, or the signal's reason
-   */
-  async jobPage(queue: string, { signal, ...query }: ListJobsOptions = {}): Promise<JobPage> {
-    for (;;) {
-      const call = { params: { id: queue }, query, signal };
-      const page = await this.request('GET', `${QUEUE}/jobs`, call);
-      if (page.data.length > 0 || !page.nextCursor) return page;
-      query.cursor = page.nextCursor;
-    }
-  }
-
-  /**
-   * Cancels a job for good. `cancelling`: it is running, and its handler's signal aborts in seconds.
-   * @throws MillraceError JOBS.FINISHED, JOBS.NOT_FOUND, or the signal's reason
-   */
-  cancelJob(
-    queue: string,
-    job: JobRef,
-    options: Pick<FollowOptions, 'signal'> = {},
-  ): Promise<JobState> {
-    const call = { ...addressOf(queue, job), ...known(options, 'signal'), retry: true };
-    return this.request('POST', `${JOB}/cancel`, call);
-  }
-
-  /**
-   * Creates a token for `followJob` in a browser. It shows only this job's state, progress and
-   * result, by default for 300 s.
-   * @throws MillraceError JOBS.NOT_FOUND, or the signal's reason
-   */
-  async jobToken(
-    queue: string,
-    job: JobRef,
-    { signal, ...body }: Readonly<{ expiresInSeconds?: number; signal?: AbortSignal }> = {},
-  ): Promise<string> {
-    const options = { ...addressOf(queue, job), body, signal, retry: true };
-    return (await this.request('POST', `${JOB}/tokens`, options)).token;
   }
 
   /**
@@ -342,7 +253,8 @@ export class Millrace<Events = AnyEvents> {
     options: ReadOptions = {},
   ): AsyncGenerator<unknown, void> | Promise<void> {
     if (typeof second === 'function')
-      return handleEach(this.connection, id, second as StreamHandler, known(options, ...READ));
+      return (async () =>
+        handleEach(this.connection, id, second as StreamHandler, known(options, ...READ)))();
     return subscribe(this.connection, id, known(second, ...READ));
   }
 
@@ -358,12 +270,7 @@ export class Millrace<Events = AnyEvents> {
     return tail(this.connection, topic, known(options, ...TAIL)) as AsyncGenerator<never, void>;
   }
 
-  /** Like `tail`, but yields batches of unparsed JSON lines, so long numbers keep their digits. */
-  tailLines(topic: string, options: TailOptions = {}): AsyncGenerator<string[], void> {
-    return tailLines(this.connection, topic, known(options, ...TAIL));
-  }
-
-  /** Like `tailLines`, but yields the lines as NDJSON in UTF-8, to pass them on without decoding. */
+  /** Like `tail`, but yields whole lines of NDJSON in UTF-8, so long numbers keep their digits. */
   tailBytes(topic: string, options: TailOptions = {}): AsyncGenerator<Uint8Array, void> {
     return tailBytes(this.connection, topic, known(options, ...TAIL));
   }

@@ -1,6 +1,10 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
+<<<<<<< HEAD
  * Source: 5d3a166fef540b953e1d151af3fb657287184570301155a43cb37191b0aa681b
+=======
+ * Source: 5a6845338c3c2391d0a4769308a0d6972b455bc5650499ca44c48d42e8d51fcc
+>>>>>>> 6900e26f (Give a queue and a webhook a handle in the client)
  */
 export interface paths {
     "/livez": {
@@ -893,6 +897,26 @@ export interface paths {
          * @description Applies a JSON merge patch. Omitted fields keep their values.
          */
         patch: operations["SubscriptionsController_patch"];
+        trace?: never;
+    };
+    "/v1/subscriptions/{id}/compare": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Compare a queue with a definition
+         * @description Says how the queue differs from the given fields, and changes nothing. Clients call it before they use a queue. The scope `consume` shows no filter and compares no transform.
+         */
+        post: operations["SubscriptionsController_compare"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
         trace?: never;
     };
     "/v1/subscriptions/{id}/pause": {
@@ -3340,73 +3364,6 @@ export interface components {
             /** @description Default: generated. A tenant's key cannot choose it. */
             id?: string;
         };
-        PutSubscriptionBody: {
-            /** @description For people. Several subscriptions can have the same name. */
-            name?: string | null;
-            /**
-             * @description A CloudEvents filter expression. Default: all events.
-             * @example {
-             *       "prefix": {
-             *         "type": "order."
-             *       }
-             *     }
-             */
-            filter?: {
-                [key: string]: unknown;
-            } | null;
-            /**
-             * @description Headers of Kafka records to deliver with events: as request headers of a webhook, or as `headers` beside an event in a stream, a queue or a file.
-             * @example [
-             *       "x-request-id"
-             *     ]
-             */
-            recordHeaders?: string[] | null;
-            /** @description Immutable. */
-            tenant?: string | null;
-            /** @description Confirms that it gets the events of all tenants. A topic with `requireTenant` needs this or `tenant`. */
-            allTenants?: boolean | null;
-            /** @description Gets the bytes of each record, even if the topic has `decode`. The filter then sees those bytes too. */
-            raw?: boolean | null;
-            /** @description Shapes the payload of each event that the subscription delivers. */
-            transform?: {
-                /** @description Paths to remove from the data. A name also passes through arrays. */
-                omit?: string[] | null;
-                /** @description The only paths that stay in the data. Not with `omit`. */
-                keep?: string[] | null;
-                /** @description A template for a webhook's body. Its strings can contain placeholders, such as `{{type}}` and `{{data.total}}`. */
-                body?: {
-                    [key: string]: unknown;
-                } | null;
-            } | null;
-            /** @description A queue or webhook deletes letters that have been dead this long, also existing ones. Null: never. */
-            deadLetterRetentionSeconds?: number | null;
-            /**
-             * @description Where the subscription starts. Converted to offsets at creation. Immutable.
-             * @default latest
-             */
-            start?: ("earliest" | "latest") | {
-                /** Format: date-time */
-                time: string;
-            } | {
-                offsets: {
-                    [key: string]: number;
-                };
-            };
-            /** @description Required without `topics`. */
-            topic?: string;
-            /** @description For a webhook, in place of `topic`: a list of topics, or `portal` for all present and future topics of the portal. */
-            topics?: string[] | "portal";
-            /** @enum {string} */
-            kind: "stream" | "queue" | "webhook" | "batch";
-            /** @description For kind `queue`. */
-            queue?: components["schemas"]["QueueBody"] | null;
-            /** @description For kind `webhook`. */
-            webhook?: components["schemas"]["WebhookBody"] | null;
-            /** @description For kind `batch`. */
-            batch?: components["schemas"]["BatchBody"] | null;
-            /** @description If present, it must match the id in the path. */
-            id?: string;
-        };
         WebhookPatchBody: {
             /**
              * @default none
@@ -3529,6 +3486,73 @@ export interface components {
             webhook?: components["schemas"]["WebhookPatchBody"] | null;
             /** @description Merged into the present settings. */
             batch?: components["schemas"]["BatchBody"] | null;
+        };
+        PutSubscriptionBody: {
+            /** @description For people. Several subscriptions can have the same name. */
+            name?: string | null;
+            /**
+             * @description A CloudEvents filter expression. Default: all events.
+             * @example {
+             *       "prefix": {
+             *         "type": "order."
+             *       }
+             *     }
+             */
+            filter?: {
+                [key: string]: unknown;
+            } | null;
+            /**
+             * @description Headers of Kafka records to deliver with events: as request headers of a webhook, or as `headers` beside an event in a stream, a queue or a file.
+             * @example [
+             *       "x-request-id"
+             *     ]
+             */
+            recordHeaders?: string[] | null;
+            /** @description Immutable. */
+            tenant?: string | null;
+            /** @description Confirms that it gets the events of all tenants. A topic with `requireTenant` needs this or `tenant`. */
+            allTenants?: boolean | null;
+            /** @description Gets the bytes of each record, even if the topic has `decode`. The filter then sees those bytes too. */
+            raw?: boolean | null;
+            /** @description Shapes the payload of each event that the subscription delivers. */
+            transform?: {
+                /** @description Paths to remove from the data. A name also passes through arrays. */
+                omit?: string[] | null;
+                /** @description The only paths that stay in the data. Not with `omit`. */
+                keep?: string[] | null;
+                /** @description A template for a webhook's body. Its strings can contain placeholders, such as `{{type}}` and `{{data.total}}`. */
+                body?: {
+                    [key: string]: unknown;
+                } | null;
+            } | null;
+            /** @description A queue or webhook deletes letters that have been dead this long, also existing ones. Null: never. */
+            deadLetterRetentionSeconds?: number | null;
+            /**
+             * @description Where the subscription starts. Converted to offsets at creation. Immutable.
+             * @default latest
+             */
+            start?: ("earliest" | "latest") | {
+                /** Format: date-time */
+                time: string;
+            } | {
+                offsets: {
+                    [key: string]: number;
+                };
+            };
+            /** @description Required without `topics`. */
+            topic?: string;
+            /** @description For a webhook, in place of `topic`: a list of topics, or `portal` for all present and future topics of the portal. */
+            topics?: string[] | "portal";
+            /** @enum {string} */
+            kind: "stream" | "queue" | "webhook" | "batch";
+            /** @description For kind `queue`. */
+            queue?: components["schemas"]["QueueBody"] | null;
+            /** @description For kind `webhook`. */
+            webhook?: components["schemas"]["WebhookBody"] | null;
+            /** @description For kind `batch`. */
+            batch?: components["schemas"]["BatchBody"] | null;
+            /** @description If present, it must match the id in the path. */
+            id?: string;
         };
         SeekBody: {
             /** @description Change nothing. Return what would happen, and a `confirmation`. */
@@ -10390,6 +10414,61 @@ export interface operations {
                      *     }
                      */
                     "application/json": components["schemas"]["SubscriptionView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    SubscriptionsController_compare: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example mail */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "queue": {
+                 *         "leaseSeconds": 60
+                 *       }
+                 *     }
+                 */
+                "application/json": components["schemas"]["PatchSubscriptionBody"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "topic": "orders",
+                     *       "conflict": null,
+                     *       "differences": "leaseSeconds 30, not 60"
+                     *     }
+                     */
+                    "application/json": {
+                        topic: string;
+                        /** @description How its kind, topic or tenant differs. No change can mend that. */
+                        conflict: string | null;
+                        /** @description How its filter, transform or settings differ. */
+                        differences: string | null;
+                    };
                 };
             };
             /** @description An error; docs/errors.md explains the codes. */

@@ -12,6 +12,8 @@ import { checkOldTables } from './outbox/old-tables.js';
 import { relay, withTimeLimit, type RelayOptions } from './outbox/relay.js';
 import { cancellation, scheduling, type CancelOptions } from './outbox/reminders.js';
 import { statementsFor } from './outbox/sql.js';
+import { eventOfJob, type JobOptions, type JobType } from './queue/job.js';
+import type { Queue } from './queue/queue.js';
 import type { Timing } from './timing.js';
 import { withCallersTrace } from './trace.js';
 
@@ -31,6 +33,18 @@ export interface Outbox<Events = AnyEvents> {
    * @throws MillraceError CLIENT.EVENT_INVALID, CLIENT.ARGUMENT_INVALID, or the driver's error
    */
   add(transaction: Transaction, topic: string, event: NewEventOf<Events>): Promise<string>;
+  /**
+   * Like a queue's `add`, in the caller's transaction. It returns the event's own id, which the
+   * queue's methods take once the relay has published it. A delay counts from then.
+   * @throws the errors of `add`
+   */
+  addJob<Jobs, Type extends JobType<Jobs>>(
+    transaction: Transaction,
+    queue: Queue<Jobs>,
+    type: Type,
+    data: Jobs[Type],
+    options?: JobOptions,
+  ): Promise<string>;
   /**
    * Like `add`, but Millrace publishes the event later. A delay counts from this call.
    * @throws the errors of `add`
@@ -86,6 +100,13 @@ export function outbox<Client extends Pick<Millrace, 'publish'>>(
     requireThat('connection' in millrace, 'For reminders, pass the client itself to outbox().');
     return inside(transaction).query(sql.reminders.add, row);
   };
+  const add: Outbox['add'] = async (transaction, topic, event, ...surplus) => {
+    noMore(surplus, ' To publish later, call schedule().');
+    const { id, json } = encodeCheckedEvent(topic, event);
+    const key = event.key ?? event.uniqueKey ?? event.keyBase64 ?? null;
+    await inside(transaction).query(sql.add, [topic, key, json]);
+    return id;
+  };
   return {
     async setup(...surplus) {
       noMore(surplus);
@@ -93,16 +114,9 @@ export function outbox<Client extends Pick<Millrace, 'publish'>>(
       await checkOld();
       await query(sql.setup);
     },
-    async add(transaction, topic, event, ...surplus) {
-      noMore(surplus, ' To publish later, call schedule().');
-      const { id, json } = encodeCheckedEvent(topic, event);
-      await inside(transaction).query(sql.add, [
-        topic,
-        event.key ?? event.uniqueKey ?? event.keyBase64 ?? null,
-        json,
-      ]);
-      return id;
-    },
+    add,
+    addJob: async (transaction, queue, type, data, options) =>
+      add(transaction, queue.topic, eventOfJob(queue.settings, type, data, options)),
     async schedule(transaction, topic, event, timing, ...surplus) {
       noMore(surplus);
       const { id, json } = encodeCheckedEvent(topic, event);

@@ -3,7 +3,7 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { runInNewContext } from 'node:vm';
 
 import { Millrace, type CloudEvent, type MillraceOptions, type Retry } from './index.js';
-import { addressOf } from './jobs.js';
+import { addressOf } from './handle.js';
 import { encodeCheckedEvent, outbox } from './outbox.js';
 import { hang, problem, refuse } from './testing/responses.js';
 
@@ -369,10 +369,7 @@ describe('scheduling an id again', () => {
   });
 
   it('has a result that names the job of its own firing', () => {
-    expect(addressOf('q', { id: 'a', eventId: 'a~1', tenant: null })).toEqual({
-      params: { id: 'q', eventId: 'a~1' },
-      query: {},
-    });
+    expect(addressOf({ id: 'a', messageId: 'm', tenant: null })).toEqual({ item: 'm', query: {} });
   });
 
   it('warns once of a dropped repeat, but not of its own retry', async () => {
@@ -381,14 +378,5 @@ describe('scheduling an id again', () => {
     const { millrace } = setUp([lost, ...answers]);
     for (const id of 'abc') await finish([millrace.schedule('t', { id }, { delaySeconds: 1 })]);
     expect(warn.mock.calls).toEqual([['Millrace: first']]);
-  });
-});
-
-describe('a unique key', () => {
-  it('goes in the spelling that 0.1.0 refuses, also from an outbox', async () => {
-    const { millrace, sent } = setUp();
-    const events = [{ uniqueKey: 'a' }, { extensions: { uniquekey: 'b' } }];
-    await finish(events.map((event) => millrace.publish('t', event)));
-    expect(sent).toMatchObject([[{ uniqueKey: 'a' }, { uniqueKey: 'b' }]]);
   });
 });

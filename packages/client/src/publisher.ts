@@ -9,7 +9,7 @@ import {
   type Published,
 } from './events.js';
 import type { components } from './openapi.generated.js';
-import { isString } from './options.js';
+import { isString, known } from './options.js';
 import { isEdge } from './runtime.js';
 import { GIVES_UP, onAbort, type Attempts } from './signals.js';
 import { timingOf, type Timing } from './timing.js';
@@ -57,6 +57,10 @@ export type ScheduleOptions = PublishOptions & Timing;
 /** An event that Millrace publishes later. */
 export type Scheduled = components['schemas']['ScheduledEventView'];
 
+type Prepare = (signal?: AbortSignal) => Promise<void>;
+
+const OPTIONS = ['signal', 'idempotencyKey'] as const;
+
 /** A key must also fit into the header `Idempotency-Key`. Millrace limits its length. */
 const IDEMPOTENCY_KEY = /^[!-~]+$/;
 
@@ -91,14 +95,23 @@ export class Publisher {
     this.#maxPendingBytes = maxPendingBytes;
   }
 
-  /** @throws PublishError */
-  publish(topic: string, event: NewEvent, options: PublishOptions): Promise<Published> {
-    const { idempotencyKey } = options;
-    return this.#send('events', topic, event, { idempotencyKey }, options);
+  /**
+   * @param prepare runs when the event is copied and counted, before it is sent
+   * @throws PublishError
+   */
+  async publish(
+    topic: string,
+    event: NewEvent,
+    options: PublishOptions = {},
+    prepare?: Prepare,
+  ): Promise<Published> {
+    const { idempotencyKey } = known(options, ...OPTIONS);
+    return this.#send('events', topic, event, { idempotencyKey }, options, prepare);
   }
 
   /** @throws PublishError */
   async schedule(topic: string, event: NewEvent, options: ScheduleOptions): Promise<Scheduled> {
+    known(options, ...OPTIONS, 'publishAt', 'delaySeconds', 'replace');
     const { publishAt, delaySeconds, replace } = timingOf(event, options);
     // Without a key, a late retry would fire a second time, or undo a newer call.
     const { idempotencyKey = replace ? crypto.randomUUID() : undefined } = options;
@@ -112,6 +125,7 @@ export class Publisher {
     event: NewEvent,
     options: EventOptions,
     { signal, [GIVES_UP]: givesUp }: Attempts,
+    prepare?: Prepare,
   ): Promise<Result> {
     const { idempotencyKey } = options;
     requireThat(isString(topic) && event, 'Pass a topic and an event: { type, data }.');
@@ -125,6 +139,7 @@ export class Publisher {
     const id = event.id ?? (idempotencyKey === undefined ? crypto.randomUUID() : undefined);
     const backlog = (this.#backlog ??= this.#newBacklog());
     let pending: Pending | undefined;
+    let heldBytes = 0;
     let cancel: (() => void) | undefined;
     try {
       signal?.throwIfAborted();
@@ -132,7 +147,9 @@ export class Publisher {
       const json = encodeEvent(topic, withChain(withCallersTrace(event)), id, options);
       const bytes = byteLength(json);
       if (backlog.bytes + bytes + CALL_BYTES > this.#maxPendingBytes) throw bufferFull();
-      backlog.bytes += bytes + CALL_BYTES;
+      heldBytes = bytes + CALL_BYTES;
+      backlog.bytes += heldBytes;
+      if (prepare) await prepare(signal);
       const result = await new Promise<Result>((resolve, reject) => {
         const sender = this.#senderOf(backlog, route, topic);
         const { tenant } = event;
@@ -157,7 +174,7 @@ export class Publisher {
       throw new PublishError(error, id, Boolean(pending?.doubts));
     } finally {
       cancel?.();
-      if (pending) backlog.bytes -= pending.bytes + CALL_BYTES;
+      backlog.bytes -= heldBytes;
     }
   }
 

@@ -116,21 +116,14 @@ export async function* tailBytes(
   }
 }
 
-/** See `Millrace.tailLines`. */
-export async function* tailLines(
-  ...reading: Parameters<typeof tailBytes>
-): AsyncGenerator<string[], void> {
-  for await (const bytes of tailBytes(...reading)) yield linesOf(bytes);
-}
-
 /** See `Millrace.tail`. */
 export async function* tail<Data>(
   connection: Connection,
   topic: string,
   options: TailOptions,
 ): AsyncGenerator<StoredMessage<Data>, void> {
-  for await (const lines of tailLines(connection, topic, options))
-    for (const line of lines) {
+  for await (const bytes of tailBytes(connection, topic, options))
+    for (const line of linesOf(bytes)) {
       if (options.signal?.aborted) return;
       yield JSON.parse(line) as StoredMessage<Data>;
     }

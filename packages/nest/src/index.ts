@@ -5,6 +5,7 @@ export { MillraceModule } from './millrace.module.js';
 export type { MillraceModuleOptions, WebhookSettings } from './options.js';
 export { MillraceOutbox, type OutboxOptions } from './outbox/outbox.js';
 export { MillraceOutboxModule } from './outbox/outbox.module.js';
+export { getQueueToken, InjectQueue } from './queues.js';
 export { VerifyWebhook, WebhookGuard, WebhookMessages } from './webhooks/webhook.guard.js';
 export {
   OnWorkerError,

@@ -1,10 +1,11 @@
-import { Millrace, type Logger as ClientLogger } from '@millrace/client';
+import { Millrace, type Logger as ClientLogger, type QueueSettings } from '@millrace/client';
 import { Global, Inject, Logger, Module, type DynamicModule } from '@nestjs/common';
 import { ModulesContainer } from '@nestjs/core';
 
 import { explain, stackOf } from './errors.js';
 import { DISTANCES, startLastAndStopFirst } from './hook-order.js';
 import { ConfigurableModuleClass, OPTIONS, type MillraceModuleOptions } from './options.js';
+import { queueModule } from './queues.js';
 import { WebhookSetup } from './webhooks/webhook-setup.js';
 import { QueueWorkers } from './workers/queue-workers.js';
 
@@ -44,5 +45,13 @@ export class MillraceModule extends ConfigurableModuleClass {
   /** Without options, the client reads `MILLRACE_URL` and `MILLRACE_API_KEY`, or finds `millrace dev`. */
   static override forRoot(options: MillraceModuleOptions = {}): DynamicModule {
     return super.forRoot(options);
+  }
+
+  /**
+   * Provides a queue's handle to all modules, for `@InjectQueue(name)`. Its first call, or the start
+   * of its `@QueueWorker`, creates the queue with these settings if it is missing.
+   */
+  static registerQueue(name: string, settings?: QueueSettings): DynamicModule {
+    return queueModule(name, settings);
   }
 }

@@ -151,8 +151,8 @@ describe('idle, makeDue and receiver', () => {
   it('end a schedule, a delay and a backoff in turn, and follow a dead letter', async () => {
     const seen: unknown[] = [];
     read('dead', () => seen.push('dead'));
-    work(({ deliveryCount }) => {
-      seen.push(deliveryCount);
+    work(({ attempts }) => {
+      seen.push(attempts);
       throw new Error('No stock.');
     });
     const event = { type: 'job', tenant: 'ada', data: {}, extensions: { delayseconds: 3600 } };
@@ -172,8 +172,8 @@ describe('idle, makeDue and receiver', () => {
   it('wait for a worker that still creates its queue, and for a seek', async () => {
     let count = 0;
     await publish('own');
-    const options = { ...only('own'), signal: stopping.signal };
-    running.push(millrace.client.work('own', () => (count += 1), options));
+    const options = { signal: stopping.signal };
+    running.push(millrace.client.queue('own', only('own')).work(() => (count += 1), options));
     await publish('other');
     await millrace.idle({ subscriptions: ['own'] });
     expect(count).toBe(1);
@@ -215,7 +215,11 @@ describe('idle, makeDue and receiver', () => {
         if (seen.push(queue) === 1) resolve(await millrace.reset());
       };
       running.push(
-        millrace.client.work(queues, handler, { signal: stopping.signal, onError() {} }),
+        millrace.client.work(
+          queues.map(({ id, ...settings }) => millrace.client.queue(id, settings)),
+          handler,
+          { signal: stopping.signal, onError() {} },
+        ),
       );
     });
     await publish('bulk');

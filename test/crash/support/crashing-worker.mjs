@@ -3,7 +3,7 @@ import { writeSync } from 'node:fs';
 
 import { Millrace } from '@millrace/client';
 
-await new Millrace().work('crashes', ({ event, deliveryCount }) => {
+await new Millrace().work('crashes', ({ event, attempts }) => {
   if (String(event.data) === process.argv[2]) process.kill(process.pid, 'SIGKILL');
-  writeSync(1, `${event.data} ${deliveryCount}\n`);
+  writeSync(1, `${event.data} ${attempts}\n`);
 });

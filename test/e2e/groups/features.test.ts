@@ -12,6 +12,7 @@ import '../copied-headers.test.js';
 import '../failure-groups.test.js';
 import '../outcomes.test.js';
 import '../progress.test.js';
+import '../queue-handle.test.js';
 import '../unique-jobs.test.js';
 import '../waits.test.js';
 import '../job-list.test.js';

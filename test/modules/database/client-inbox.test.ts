@@ -80,7 +80,7 @@ describe("the client's inbox", () => {
     const brief = { retentionSeconds: 3600 };
     await once('brief', message, brief);
     await once('dead', message, brief);
-    await once('dead', { ...message, deliveryCount: 10, lastDelivery: true }, brief);
+    await once('dead', { ...message, attempts: 10, lastDelivery: true }, brief);
     await once('default');
     await once('endless', message, { retentionSeconds: Infinity });
     await source.query(`INSERT INTO millrace_inbox SELECT 'many', generate_series(1, 2500), now();

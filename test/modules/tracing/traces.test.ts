@@ -116,8 +116,8 @@ describe('with a collector', () => {
       library.subscribe(stream, ({ event }) => note('reader', event.data), { signal }),
       library.work(
         queue,
-        ({ event, deliveryCount }) =>
-          deliveryCount === 1 ? Promise.reject(new Error('hush')) : note('worker', event.data),
+        ({ event, attempts }) =>
+          attempts === 1 ? Promise.reject(new Error('hush')) : note('worker', event.data),
         { signal, onError: () => {} },
       ),
     ]);

@@ -42,7 +42,7 @@ export class Feed {
     }
   }
 
-  /** @param line of `tailLines` */
+  /** @param line of `tailBytes` */
   event(topic: string, line: string): void {
     this.add('events', () => {
       const message = JSON.parse(line) as StoredMessage;
@@ -62,8 +62,9 @@ export class Feed {
   }
 
   private async follow({ client, signal }: Session, topic: string): Promise<void> {
-    for await (const lines of client.tailLines(topic, { from: this.since, signal }))
-      for (const line of lines) this.event(topic, line);
+    for await (const bytes of client.tailBytes(topic, { from: this.since, signal }))
+      for (const line of Buffer.from(bytes).toString().split('\n').slice(0, -1))
+        this.event(topic, line);
   }
 
   private add(kind: Kind, describe: () => string): void {

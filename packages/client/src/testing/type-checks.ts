@@ -37,7 +37,7 @@ await typed.work('all', ({ event }) => event.data?.total);
 await typed.work<'order.placed'>('placed', ({ event }) => event.data.total);
 // @ts-expect-error The map lacks this type.
 await typed.work<'other'>('other', () => {});
-await typed.work('all', (message: QueueMessageOf<Events>) => message.deliveryCount);
+await typed.work('all', (message: QueueMessageOf<Events>) => message.attempts);
 await typed.work('placed', (one: QueueMessageOf<Events, 'order.placed'>) => one.event.data.total);
 // @ts-expect-error The handler expects other data.
 await typed.work('all', (message: QueueMessage<string>) => message);

@@ -2,12 +2,16 @@ import { MillraceError, requireThat } from '../errors.js';
 import type { AnyEvents, NewEventOf } from '../event-map.js';
 import type { Message, Published } from '../events.js';
 import type { PublishOptions } from '../publisher.js';
-import type { QueueDefinition } from './ensure-queue.js';
 
-/** A leased message. */
+/** A job as its handler gets it. */
 export interface QueueMessage<Data = unknown> extends Message<Data> {
-  /** 1 for the first delivery. */
-  readonly deliveryCount: number;
+  /** Its message id. */
+  readonly id: string;
+  readonly type: string;
+  /** A binary payload is in `event.data_base64` instead. */
+  readonly data: Data;
+  /** Its attempts so far, including this one. */
+  readonly attempts: number;
   /** RFC 3339. The first delivery does not have it. */
   readonly firstDeliveredAt?: string;
   /** If this delivery fails, the message is a dead letter. */
@@ -55,45 +59,8 @@ export interface RunningWorker extends Promise<void> {
    * @throws MillraceError CLIENT.ARGUMENT_INVALID
    */
   setConcurrency(concurrency: number): void;
-}
-
-/** Options of `work`. */
-export interface WorkOptions extends Partial<QueueDefinition> {
-  /** The number of messages in work at one time. Default: 1. */
-  readonly concurrency?: number;
-  /**
-   * The most messages that a worker with quick handlers holds beyond `concurrency`, before their
-   * start or until their acks are saved. A kill can repeat these too. Default: 100. 0 turns it off.
-   */
-  readonly prefetch?: number;
-  /** How long a dead worker's messages wait. Default: the queue's setting. */
-  readonly leaseSeconds?: number;
-  /**
-   * How long a handler may take before its delivery fails. Default: 900, or the lease if that is
-   * longer. Infinity: no limit.
-   */
-  readonly timeoutSeconds?: number;
-  /**
-   * How long a message whose type has no handler waits for another worker. Then it becomes a dead
-   * letter. Default: 3600.
-   */
-  readonly unhandledSeconds?: number;
-  /** Attempts and dead letters show it to the operator. Default: `host:pid`. */
-  readonly workerName?: string;
-  /** Stops the worker after its running handlers. */
-  readonly signal?: AbortSignal;
-  /** Gets the errors of handlers, leases and results; throw to stop. Default: the client's `logger`. */
-  readonly onError?: (error: unknown, message: QueueMessage) => void;
-  /** Called when the queue has stalled, or its reason changes; throw to stop. Default: a warning. */
-  readonly onStall?: (stall: QueueStall, queue: string) => void;
-}
-
-/** Why a queue hands out nothing although messages wait. */
-export interface QueueStall {
-  /** A stable name, such as `too-many-leased`. */
-  readonly reason: string;
-  /** What has stopped, and how to end it. */
-  readonly message: string;
+  /** Takes no further job, and settles like the worker when the running ones have ended. */
+  close(): Promise<void>;
 }
 
 /** The code of `RejectMessage`. The class differs between `import` and `require`. */

@@ -29,3 +29,18 @@ export const handlerEnded = (job: Job<unknown>): void => {
   job.isRunning = false;
   job.endOverdue?.();
 };
+
+/** A message as `receive` returns it. */
+type Received = { -readonly [Name in keyof QueueMessage]: QueueMessage[Name] } & {
+  deliveryCount?: number;
+};
+
+/** Gives a received message the fields that a job has everywhere else. */
+export const complete = (message: Received, leaseSeconds = 30): void => {
+  message.id = message.messageId;
+  message.type = message.event?.type;
+  message.data = message.event?.data;
+  message.attempts = message.deliveryCount!;
+  // A test's stub may not name the length, and the lease's timer needs one.
+  message.leaseSeconds ??= leaseSeconds;
+};

@@ -121,11 +121,7 @@ describe('a worker with several queues', () => {
   });
 
   it('shares by weight, and lets an empty queue save up no turns', async () => {
-    const list = [
-      { id: 'u', weight: 3 },
-      { id: 'b', weight: 1 },
-    ];
-    const { u, started, drain } = start([0, 1_000], {}, list);
+    const { u, started, drain } = start([0, 1_000], { weights: [3, 1] });
     await pass(9.5);
     expect(started()).toBe('b'.repeat(10));
     u.add(1_000);
@@ -163,11 +159,11 @@ describe('a worker with several queues', () => {
 
   it.each<[WorkQueues, WorkOptions]>([
     [[], {}],
-    [['u', { id: 'u' }], {}],
-    [['u', { id: 'b', weight: 1 }], {}],
-    [[{ id: 'b', weight: 0 }], {}],
+    [['u', 'u'], {}],
+    [['u', 'b'], { weights: [1] }],
+    [['b'], { weights: [0] }],
     [[{ id: 'b', priority: 1 } as never], {}],
-    [['u', 'b'], { topic: 'emails' }],
+    [['u', 'b'], { topic: 'emails' } as never],
   ])('refuses %j with %j', async (list, options) => {
     const refusal = await start([0, 0], options, list).drain();
     expect(refusal).toMatchObject({ code: 'CLIENT.ARGUMENT_INVALID' });

@@ -1,29 +1,22 @@
 import type { Connection } from '../connection.js';
 import { MillraceError, requireThat } from '../errors.js';
-import { requireCount } from '../options.js';
 import { clockMs } from '../runtime.js';
 import { nextTurn, onAbort } from '../signals.js';
 import { inContextOf, publishFor, type Publishes } from '../trace.js';
 import { alarmFor } from './alarm.js';
-import { ensureQueue } from './ensure-queue.js';
 import { settlementFor } from './failure.js';
-import type { QueueMessage, WorkOptions } from './handler.js';
-import { handlerEnded, type Job } from './job.js';
+import type { QueueMessage, RunningWorker } from './handler.js';
+import { complete, handlerEnded, type Job } from './job.js';
 import { HandlerContext, Lease, leaseLost, type LeaseHolder } from './lease.js';
+import { checked, type WorkOptions } from './options.js';
 import { overdueHandlers } from './overdue-handlers.js';
 import { START_WITHIN_MS } from './prefetch.js';
 import { Priorities } from './priorities.js';
-import {
-  definitionIn,
-  listOf,
-  warnIfUngrouped,
-  type WorkQueue,
-  type WorkQueues,
-} from './queue-list.js';
+import { listOf, warnIfUngrouped, type WorkQueue, type WorkQueues } from './queue-list.js';
 import { Receiver, WAIT_WITH_ACKS_SECONDS, type Received } from './receiver.js';
 import { entryOf, errorEntry, valueDropped, type ResultEntry } from './result.js';
 import { routerOf, type Handlers, type Router } from './router.js';
-import { MAX_MESSAGES, Settler, type Settlement } from './settler.js';
+import { Settler, type Settlement } from './settler.js';
 
 /** A stopping worker tries no longer than this to save a result. */
 const GIVE_UP_SECONDS = 30;
@@ -35,7 +28,6 @@ const IDLE_POLL_CHANCE = 0.25;
 /** Prefetched messages start in a row for this long. Then acks, timers and requests get a turn. */
 const TURN_MS = 5;
 const DEFAULT_TIMEOUT_SECONDS = 900;
-const MAX_TIMEOUT_SECONDS = 2_000_000;
 
 const timedOut = (seconds: number): MillraceError =>
   new MillraceError(
@@ -47,7 +39,6 @@ const timedOut = (seconds: number): MillraceError =>
 export class Worker<Data> {
   readonly #connection: Connection;
   readonly #client: Publishes;
-  readonly #queues: WorkQueues;
   readonly #options: WorkOptions;
   readonly #jobs = new Set<Job<Data>>();
   /** The jobs that came without `mayPrefetch`. */
@@ -71,37 +62,45 @@ export class Worker<Data> {
   /** Lets `until` check its condition again. */
   #wake = (): void => {};
 
-  constructor(connection: Connection, queues: WorkQueues, options: WorkOptions, client: Publishes) {
+  constructor(connection: Connection, options: WorkOptions, client: Publishes) {
     this.#client = client;
     this.#connection = connection;
-    this.#queues = queues;
     this.#options = options;
   }
 
   /** After a decrease, the places are below 0 until enough handlers have ended. */
-  setConcurrency(concurrency: number): void {
+  #setConcurrency(concurrency: number): void {
     requireThat(Number.isInteger(concurrency) && concurrency > 0, 'Set concurrency to 1 or more.');
     this.#places += concurrency - this.#concurrency;
     this.#concurrency = concurrency;
     this.#wake();
   }
 
-  /** Works until the signal or a lasting error, and then finishes its messages. */
-  async run(handlers: Handlers<Data>): Promise<void> {
-    const { concurrency = 1, prefetch = 0, timeoutSeconds = Infinity, signal } = this.#options;
+  /** See `Millrace.work`. A wrong argument rejects the result. */
+  start(queues: WorkQueues, handlers: unknown): RunningWorker {
+    const running = this.#run(queues, handlers as Handlers<Data>);
+    return Object.assign(running, {
+      setConcurrency: (concurrency: number) => this.#setConcurrency(concurrency),
+      close: () => {
+        this.#stop();
+        return running;
+      },
+    });
+  }
+
+  /** Works until a stop or a lasting error, and then finishes its messages. */
+  async #run(named: WorkQueues, handlers: Handlers<Data>): Promise<void> {
+    const { concurrency = 1, signal, weights } = checked(this.#options);
     this.#router = routerOf(handlers, this.#connection.logger, this.#options.unhandledSeconds);
-    this.setConcurrency(concurrency);
-    requireCount('prefetch', prefetch, MAX_MESSAGES);
-    // Millrace accepts 0, but every worker would then run the same message.
-    requireThat(this.#options.leaseSeconds !== 0, 'Set leaseSeconds to 1 or more.');
-    requireThat(
-      timeoutSeconds === Infinity || (timeoutSeconds > 0 && timeoutSeconds <= MAX_TIMEOUT_SECONDS),
-      `Set timeoutSeconds above 0 and up to ${MAX_TIMEOUT_SECONDS}, or to Infinity.`,
-    );
-    const queues = listOf(this.#queues, this.#options);
-    if (queues.some(definitionIn)) await Promise.all(queues.map((each) => this.#ensureQueue(each)));
+    this.#setConcurrency(concurrency);
+    const queues = listOf(named, weights);
     this.#receivers = queues.map((queue) => this.#receiverOf(queue));
     const cancel = onAbort(signal, () => this.#stop());
+    const stopping = this.#stopping.signal;
+    // Only at the start: a queue that came back after its deletion would repeat every event.
+    const creating = queues.flatMap(({ handle }) => handle?.ensure({ signal: stopping }) ?? []);
+    if (creating.length > 0)
+      await Promise.all(creating).catch((error) => error === stopping.reason || this.#fail(error));
     const polling = queues.length > 1 ? this.#pollSeveral() : this.#poll();
     await polling.catch((error) => this.#fail(error));
     this.#flush();
@@ -110,16 +109,6 @@ export class Worker<Data> {
     this.#alarm.clear();
     this.#stopped.abort();
     if (this.#failures.length > 0) throw this.#failures[0];
-  }
-
-  /** Only at the start: a queue that came back after its deletion would repeat every event. */
-  async #ensureQueue(queue: WorkQueue): Promise<void> {
-    const definition = definitionIn(queue);
-    if (!definition) return;
-    const { signal } = this.#options;
-    await ensureQueue(this.#connection, queue.id, { ...definition, signal }).catch((error) => {
-      if (!signal?.aborted || error !== signal.reason) throw error;
-    });
   }
 
   #receiverOf(queue: WorkQueue): Receiver<Data> {
@@ -236,8 +225,7 @@ export class Worker<Data> {
       onError: (error, message) => this.#notify(error, message),
     };
     return received.messages.map((message) => {
-      // A test's stub may not name the length, and the lease's timer needs one.
-      (message as { leaseSeconds?: number }).leaseSeconds ??= this.#options.leaseSeconds ?? 30;
+      complete(message, this.#options.leaseSeconds);
       const lease = new Lease(holder, message, askedAt, receivedAt);
       const job = {
         message,

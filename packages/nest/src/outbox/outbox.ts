@@ -50,6 +50,9 @@ export class MillraceOutbox<Events = AnyEvents> implements OnApplicationBootstra
     return this.box.add(...args);
   }
 
+  /** Like a queue's `add`, in the transaction. It returns the event's own id. */
+  readonly addJob: Outbox['addJob'] = (...args) => this.box.addJob(...args);
+
   /** Like `add`, but Millrace publishes the event later. A delay counts from this call. */
   schedule(...args: Parameters<Outbox<Events>['schedule']>): Promise<string> {
     return this.box.schedule(...args);

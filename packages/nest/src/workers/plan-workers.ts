@@ -1,9 +1,9 @@
-import type { QueueDefinition, WorkOptions, WorkQueue } from '@millrace/client';
+import type { WorkOptions } from '@millrace/client';
 import { isDeepStrictEqual } from 'node:util';
 
 import { misconfigured } from '../errors.js';
 import type { Marked } from '../marks.js';
-import type { WorkerMark } from './queue-worker.decorator.js';
+import type { QueueDefinition, WorkerMark, WorkQueue } from './queue-worker.decorator.js';
 
 /** A method with one of its `@QueueWorker` decorators. */
 export type Method = Marked<WorkerMark>;
@@ -24,7 +24,7 @@ export interface Worker {
 const ON_ALL = new Set(['filter', 'transform', 'tenant', 'timeoutSeconds', 'onError']);
 
 /** Separates the fields that define a queue from the others. */
-export function split<Fields extends Partial<QueueDefinition>>(fields: Fields) {
+export function split<Fields extends QueueDefinition>(fields: Fields) {
   const { topic, start, filter, transform, queue, tenant, allTenants, ...working } = fields;
   return { definition: { topic, start, filter, transform, queue, tenant, allTenants }, working };
 }

@@ -1,9 +1,26 @@
-import type { WorkOptions, WorkQueues } from '@millrace/client';
+import type { QueueSettings, WorkOptions } from '@millrace/client';
 
 import { Marks } from '../marks.js';
 
+type Selecting = 'topic' | 'start' | 'filter' | 'transform' | 'tenant' | 'allTenants';
+
+/** With `topic`, a worker creates its queue if that is missing, also without `registerQueue`. */
+export interface QueueDefinition extends Pick<QueueSettings, Selecting> {
+  readonly queue?: Omit<QueueSettings, Selecting>;
+}
+
+/** One of a worker's queues. */
+export interface WorkQueue extends QueueDefinition {
+  readonly id: string;
+  /** Its share of the jobs that the worker starts, among the queues that have jobs. */
+  readonly weight?: number;
+}
+
+type WorkQueues = string | readonly (string | WorkQueue)[];
+
 /** The options of the client's `work`. Nest's logger is the default of `onError` and `onStall`. */
-export interface QueueWorkerOptions extends Omit<WorkOptions, 'signal'> {
+export interface QueueWorkerOptions
+  extends Omit<WorkOptions, 'signal' | 'weights'>, QueueDefinition {
   /** The event types that the method handles. Default: all. */
   readonly type?: string | readonly string[];
 }

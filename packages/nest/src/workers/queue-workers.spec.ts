@@ -1,4 +1,4 @@
-import { Millrace, type QueueMessage } from '@millrace/client';
+import { Millrace, type Queue, type QueueMessage } from '@millrace/client';
 import {
   Inject,
   Injectable,
@@ -12,6 +12,7 @@ import { Test, type TestingModule } from '@nestjs/testing';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
 import {
+  InjectQueue,
   MillraceModule,
   MillraceOutbox,
   MillraceOutboxModule,
@@ -396,7 +397,7 @@ describe('@QueueWorker', () => {
     const missing = refusal(404, 'SUBSCRIPTIONS.NOT_FOUND');
     const fetch = async (url: string, init: RequestInit) => {
       if (!url.includes('/subscriptions')) return server.fetch(url, init);
-      if (init.body) {
+      if (url.endsWith('/subscriptions')) {
         created.push(JSON.parse(init.body as string));
         server.fault = undefined;
       }
@@ -409,7 +410,37 @@ describe('@QueueWorker', () => {
 
     server.fault = missing;
     await until(() => log.lines.filter((line) => line.includes('is down')).length === 2);
-    expect(created).toEqual([{ id: 'payments', kind: 'queue', topic: 'orders', start: 'latest' }]);
+    expect(created).toEqual([
+      {
+        id: 'payments',
+        kind: 'queue',
+        topic: 'orders',
+        start: 'latest',
+        queue: { resultSeconds: null },
+      },
+    ]);
+  });
+
+  it('creates a registered queue with its settings, which each injected handle has too', async () => {
+    class Shop {
+      constructor(@InjectQueue('payments') readonly payments: Queue) {}
+    }
+    const created: object[] = [];
+    const fetch = async (url: string, init: RequestInit) => {
+      if (!url.includes('/subscriptions')) return server.fetch(url, init);
+      if (url.endsWith('/subscriptions')) created.push(JSON.parse(init.body as string));
+      if (url.endsWith('/subscriptions')) server.fault = undefined;
+      return server.fault?.() ?? Response.json(created[0]);
+    };
+    server.fault = refusal(404, 'SUBSCRIPTIONS.NOT_FOUND');
+    await start([Payments, Shop], { fetch }, [
+      MillraceModule.registerQueue('payments'),
+      MillraceModule.registerQueue('payments', { topic: 'orders', leaseSeconds: 5 }),
+    ]);
+
+    const queue = { leaseSeconds: 5, resultSeconds: 3_600 };
+    expect(created).toMatchObject([{ id: 'payments', topic: 'orders', queue }]);
+    expect(app!.get(Shop).payments.topic).toBe('orders');
   });
 });
 

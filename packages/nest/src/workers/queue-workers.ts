@@ -2,9 +2,9 @@ import {
   Millrace,
   MillraceError,
   type QueueMessage,
+  type QueueSettings,
   type RunningWorker,
   type WorkHandler,
-  type WorkQueue,
 } from '@millrace/client';
 import {
   Inject,
@@ -19,8 +19,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 import { explain, misconfigured, stackOf } from '../errors.js';
 import { OPTIONS, type MillraceModuleOptions } from '../options.js';
-import { isSame, planWorkers, split, type Method, type Worker } from './plan-workers.js';
-import { errorMarks, workerMarks } from './queue-worker.decorator.js';
+import { registeredSettings } from '../queues.js';
+import { isSame, planWorkers, type Method, type Worker } from './plan-workers.js';
+import { errorMarks, workerMarks, type WorkQueue } from './queue-worker.decorator.js';
 import type { Marked } from '../marks.js';
 
 /** A worker that Millrace refuses at present. */
@@ -134,7 +135,7 @@ export class QueueWorkers implements OnApplicationBootstrap, OnModuleDestroy {
     const limit = AbortSignal.timeout(Math.ceil(seconds * 1000));
     try {
       // A worker that is stopped from the start only checks its options.
-      await this.work(worker, worker.queues, AbortSignal.abort());
+      await this.work(worker, AbortSignal.abort());
       await this.prepare(worker, limit);
     } catch (error) {
       if (error instanceof MillraceError) {
@@ -154,8 +155,7 @@ export class QueueWorkers implements OnApplicationBootstrap, OnModuleDestroy {
         if (failures > 0 || !this.prepared.has(worker)) await this.prepare(worker, signal);
         this.failed.delete(worker);
         this.logger.log(`${titleOf(worker)} has started.`);
-        const queues = worker.queues.map((queue) => split(queue).working);
-        const running = this.work(worker, queues, signal);
+        const running = this.work(worker, signal);
         this.started.set(worker, running);
         await running;
       } catch (error) {
@@ -171,14 +171,23 @@ export class QueueWorkers implements OnApplicationBootstrap, OnModuleDestroy {
 
   /** It creates a queue only once: one that came back after its deletion would repeat every event. */
   private async prepare(worker: Worker, signal: AbortSignal): Promise<void> {
-    const preparing = worker.queues.map((queue) => {
-      const { topic, ...definition } = split(queue).definition;
-      return topic && !this.prepared.has(worker)
-        ? this.millrace.subscriptions.ensureQueue(queue.id, { ...definition, topic, signal })
-        : this.peek(queue.id, signal);
+    const preparing = worker.queues.map(async (each) => {
+      const settings = this.prepared.has(worker) ? undefined : this.settingsOf(each);
+      if (settings) await this.millrace.queue(each.id, settings).ensure({ signal });
+      await this.peek(each.id, signal);
     });
     await Promise.all(preparing);
     this.prepared.add(worker);
+  }
+
+  /** @returns undefined if neither `registerQueue` nor the decorator defines the queue */
+  private settingsOf({ id, weight: _, queue, ...fields }: WorkQueue): QueueSettings | undefined {
+    const own = Object.entries({ ...fields, ...queue }).filter(([, value]) => value !== undefined);
+    const registered = registeredSettings(this.modules, id);
+    if (!registered && own.length === 0) return undefined;
+    if (!registered && !fields.topic) throw misconfigured('Set topic, or call registerQueue.');
+    // Without a handle to ask for results, a queue keeps none by default.
+    return { ...(registered ?? { resultSeconds: null }), ...Object.fromEntries(own) };
   }
 
   /** Needs the same rights as receiving, but leases nothing and does not wait for a message. */
@@ -187,8 +196,10 @@ export class QueueWorkers implements OnApplicationBootstrap, OnModuleDestroy {
     await this.millrace.request('GET', '/v1/queues/{id}/peek', request);
   }
 
-  private work(worker: Worker, queues: readonly WorkQueue[], signal: AbortSignal): RunningWorker {
-    const { methods, options, ids } = worker;
+  private work(worker: Worker, signal: AbortSignal): RunningWorker {
+    const { methods, options, ids, queues } = worker;
+    const names = queues.map(({ id }) => id);
+    const hasWeights = queues.some(({ weight }) => weight !== undefined);
     const hooks = errorMarks
       .findIn(this.modules)
       .filter(({ mark }) => hasQueue(worker, mark))
@@ -202,11 +213,12 @@ export class QueueWorkers implements OnApplicationBootstrap, OnModuleDestroy {
       const { name } = methods.get(message.event.type) ?? worker;
       this.logFailure(titleOf({ name, ids }), error, message);
     };
-    return this.millrace.work(queues, handlers, {
+    return this.millrace.work(names, handlers, {
       onError,
       onStall: ({ message }, queue) =>
         this.logger.warn(`The queue "${queue}" is stalled. ${message}`),
       ...options,
+      weights: hasWeights ? queues.map(({ weight }) => weight ?? 0) : undefined,
       concurrency: this.concurrencies.get(worker) ?? options.concurrency,
       signal,
     });

@@ -30,8 +30,10 @@ import {
   type SubscriptionView,
 } from '#kafka/contracts/subscription-shapes.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
+import { hasScope, requireScope } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
+import { compareQueue, comparisonSchema, type Comparison } from '../domain/comparison.js';
 import type { Subscription } from '../domain/subscription.js';
 import { SubscriptionViews } from '../kinds/subscription-views.js';
 import { ChangeSubscription } from '../use-cases/change-subscription.js';
@@ -111,6 +113,28 @@ export class SubscriptionsController {
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<SubscriptionView> {
     return this.show(reply, await this.subscriptions.get(principal, id));
+  }
+
+  @Post(':id/compare')
+  @HttpCode(200)
+  @ExactNumbers()
+  @RequireScope('manage', 'consume')
+  @Explain({
+    summary: 'Compare a queue with a definition',
+    description:
+      'Says how the queue differs from the given fields, and changes nothing. Clients call it before they use a queue. The scope `consume` shows no filter and compares no transform.',
+    request: { queue: { leaseSeconds: 60 } },
+    response: { topic: 'orders', conflict: null, differences: 'leaseSeconds 30, not 60' },
+  })
+  @ApiResponse({ status: 200, schema: comparisonSchema })
+  async compare(
+    @CurrentPrincipal() principal: Principal,
+    @Param('id') id: string,
+    @Body() body: PatchSubscriptionBody,
+  ): Promise<Comparison> {
+    const found = this.views.show(await this.subscriptions.get(principal, id));
+    if (found.kind !== 'queue') requireScope(principal, 'manage');
+    return compareQueue(found, body, hasScope(principal, 'manage'));
   }
 
   @Put(':id')

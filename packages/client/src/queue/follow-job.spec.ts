@@ -1,4 +1,4 @@
-import { Millrace, type FollowOptions } from './index.js';
+import { Millrace, type FollowOptions } from '../index.js';
 
 const state = (version: string, more = {}) =>
   Response.json({ version, state: version === 'end' ? 'completed' : 'running', ...more });
@@ -11,12 +11,12 @@ async function follow(responses: Response[], options?: FollowOptions) {
     return responses.shift()!;
   };
   const millrace = new Millrace({ apiKey: 'key', fetch, onRetry() {} });
-  const versions: string[] = [];
-  for await (const { version } of millrace.followJob('q', 'id', options)) versions.push(version!);
+  const versions: unknown[] = [];
+  for await (const { version } of millrace.queue('q').follow('id', options)) versions.push(version);
   return { versions, queries };
 }
 
-describe('followJob', () => {
+describe('following a job', () => {
   it('yields each change once, through a restart, and stays with the copy that it found', async () => {
     const at = { partition: 1, offset: 7 };
     const down = new Response('', { status: 503 });

@@ -1,0 +1,177 @@
+/** What the handles of a queue and of a webhook share. */
+import type { Connection } from './connection.js';
+import { allow, requireThat } from './errors.js';
+import type { components } from './openapi.generated.js';
+import { isString, known } from './options.js';
+import { SUBSCRIPTION } from './paths.js';
+import { request, type Method, type ResponseOf } from './request.js';
+
+type Schemas = components['schemas'];
+
+/** The state of a job or a delivery. */
+export type State = Exclude<Schemas['JobView']['state'], 'unknown'>;
+
+/**
+ * Names a job or a delivery: its message id, or the id that you gave its event. If the event has
+ * a source or a tenant, your own id needs them too. A job, a delivery, and the result of `publish` or
+ * `schedule` also fit.
+ */
+export type Ref =
+  | string
+  | Readonly<{ id: string; messageId?: string; source?: string | null; tenant?: string | null }>;
+
+/** The option that every call has. */
+export interface CallOptions {
+  /** Stops the call, which otherwise waits for Millrace through an outage. */
+  readonly signal?: AbortSignal;
+}
+
+/** Selects a page of jobs or deliveries. */
+export interface ListOptions extends CallOptions {
+  /** Default: all states, newest first. */
+  readonly state?: State;
+  readonly type?: string;
+  /** The id of a failure group. */
+  readonly group?: string;
+  /** The size of the page, 1 to 500. Default: 50. */
+  readonly limit?: number;
+  /** `nextCursor` of the previous page. */
+  readonly cursor?: string | null;
+}
+
+/** One page of a list. Only the last one can be short, and its `nextCursor` is null. */
+export interface Page<Item> {
+  readonly data: Item[];
+  readonly nextCursor: string | null;
+}
+
+/** How many jobs or deliveries are in each state. */
+export type Counts = ResponseOf<'GET', '/v1/subscriptions/{id}/counts'>;
+/** One try to run a job or to send a delivery. */
+export type Attempt = Schemas['AttemptView'];
+/** Work that goes on in Millrace. `subscriptions.operation(id)` shows its progress. */
+export type Operation = Schemas['OperationView'];
+
+/** The parts of a request that name a job or a delivery. */
+export const addressOf = (ref: Ref) => {
+  const {
+    id,
+    messageId = id,
+    source,
+    tenant,
+  }: Exclude<Ref, string> = isString(ref) ? { id: ref } : { ...ref };
+  requireThat(id && isString(id), 'Pass an id as a string.');
+  return { item: messageId, query: { source: source ?? undefined, tenant: tenant ?? undefined } };
+};
+
+interface Call {
+  readonly item?: string;
+  readonly query?: object;
+  readonly body?: object;
+  readonly retry?: true;
+}
+
+/** Each method rejects with a MillraceError or with the signal's reason. */
+export abstract class Handle<Item extends { id: string }, Filter = unknown> {
+  readonly #connection: Connection;
+  readonly #items: string;
+
+  /** @param items the path of its list */
+  constructor(
+    connection: Connection,
+    /** The id of the subscription. */
+    readonly id: string,
+    items: string,
+  ) {
+    requireThat(id && isString(id), 'Pass a name as a string.');
+    this.#connection = connection;
+    this.#items = items;
+  }
+
+  /** Returns a job or a delivery, or null if there is none. Of duplicates, the newest counts. */
+  async get(ref: Ref, options?: CallOptions): Promise<Item | null> {
+    const missing = allow('JOBS.NOT_FOUND', 'DELIVERIES.NOT_FOUND');
+    return (await this.find(ref, options).catch(missing)) ?? null;
+  }
+
+  /** Returns a page, of one state or of all. It searches until the page is full. */
+  async list(options?: ListOptions & Filter): Promise<Page<Item>> {
+    const { signal, limit = 50, cursor, ...filter }: ListOptions = options ?? {};
+    return this.#fill(this.#items, { query: filter }, { signal }, limit, cursor);
+  }
+
+  /** Returns the attempts of a job or a delivery, as far as the attempt log has them. */
+  async attempts(ref: Ref, options?: CallOptions): Promise<Attempt[]> {
+    const path = `${SUBSCRIPTION}/deliveries/{item}/attempts`;
+    return (await this.#fill<Attempt>(path, addressOf(ref), options, 500)).data;
+  }
+
+  /** Counts by state. `completed` is approximate, and covers `rangeSeconds`, by default an hour. */
+  async counts({
+    rangeSeconds,
+    ...options
+  }: CallOptions & { readonly rangeSeconds?: number } = {}): Promise<Counts> {
+    return this.call('GET', `${SUBSCRIPTION}/counts`, options, { query: { rangeSeconds } });
+  }
+
+  /**
+   * Tries again now: one that is dead, retrying or delayed, or all that are in a state. A dead one
+   * gets all its attempts again. The operation's `total` says how many it has found.
+   */
+  async retry(
+    which: Ref | Readonly<{ state: 'dead' | 'retrying'; group?: string }>,
+    options?: CallOptions,
+  ): Promise<Operation> {
+    const isMany = which && typeof which === 'object' && !('id' in which);
+    const body = isMany ? which : { ids: [(await this.find(which, options)).id] };
+    return this.call('POST', `${SUBSCRIPTION}/retry`, options, { body });
+  }
+
+  /** Starts no further attempt until `resume`. Running ones go on, and new events are kept. */
+  async pause(options?: CallOptions): Promise<void> {
+    await this.call('POST', `${SUBSCRIPTION}/pause`, options, { retry: true });
+  }
+
+  /** Ends a pause. */
+  async resume(options?: CallOptions): Promise<void> {
+    await this.call('POST', `${SUBSCRIPTION}/resume`, options, { retry: true });
+  }
+
+  /** Like `get`, but it rejects if there is none. */
+  protected async find(ref: Ref, options?: CallOptions): Promise<Item> {
+    return this.call('GET', `${this.#items}/{item}`, options, addressOf(ref));
+  }
+
+  /** Runs before each request. */
+  protected prepare?(signal?: AbortSignal): Promise<unknown>;
+
+  protected async call<Result>(
+    method: Method,
+    path: string,
+    options: CallOptions = {},
+    { item, ...call }: Call = {},
+  ): Promise<Result> {
+    const { signal } = known(options, 'signal');
+    await this.prepare?.(signal);
+    const all: object = { ...call, params: { id: this.id, item }, signal };
+    return request(this.#connection, method, path as never, all);
+  }
+
+  /** One request searches only for a limited time, so its page may be short or empty. */
+  async #fill<Entry>(
+    path: string,
+    call: Call,
+    options: CallOptions | undefined,
+    limit: number,
+    nextCursor: string | null = null,
+  ): Promise<Page<Entry>> {
+    const data: Entry[] = [];
+    do {
+      const query = { ...call.query, limit: limit - data.length, cursor: nextCursor ?? undefined };
+      const page: Page<Entry> = await this.call('GET', path, options, { ...call, query });
+      data.push(...page.data);
+      ({ nextCursor } = page);
+    } while (nextCursor && data.length < limit);
+    return { data, nextCursor };
+  }
+}

@@ -1,0 +1,100 @@
+import type { Connection } from '../connection.js';
+import { allow, MillraceError } from '../errors.js';
+import type { components } from '../openapi.generated.js';
+import { QUEUE, SUBSCRIPTION, TOPIC } from '../paths.js';
+import { NO_QUERY, routesOf } from '../routes.js';
+import { sleep } from '../signals.js';
+
+type Definition = components['schemas']['PutSubscriptionBody'];
+
+/**
+ * The settings with which a missing queue is created. An existing one never changes: you get a
+ * warning if it differs. By default, `topic` is the queue's name, `start` is `earliest`, and
+ * `resultSeconds` is an hour.
+ */
+export type QueueSettings = Partial<
+  Pick<Definition, 'topic' | 'start' | 'filter' | 'transform' | 'tenant' | 'allTenants'>
+> &
+  NonNullable<Definition['queue']>;
+
+const NO_SUBSCRIPTION = 'SUBSCRIPTIONS.NOT_FOUND';
+const NO_TOPIC = 'CATALOG.TOPIC_NOT_FOUND';
+export const ID_TAKEN = 'SUBSCRIPTIONS.ID_TAKEN';
+/** Millrace's modules learn of a new topic or queue within a moment, which needs no warning. */
+const QUIET_ROUNDS = 10;
+
+/** The error for a subscription that is not the wanted queue. */
+export const conflict = (id: string, has: string): MillraceError =>
+  new MillraceError('CLIENT.QUEUE_CONFLICT', `The subscription "${id}" exists with ${has}.`);
+
+/**
+ * Resolves when the queue can be read. Each round creates what is missing, so callers may race or
+ * die at any step. An existing queue needs only the scope `consume`.
+ * @returns the queue's topic, which may be any if the settings name none
+ * @throws MillraceError CLIENT.QUEUE_CONFLICT or Millrace's refusal, or the signal's reason
+ */
+export const ensureQueue = async (
+  connection: Connection,
+  id: string,
+  { topic, start = 'earliest', filter, transform, tenant, allTenants, ...queue }: QueueSettings,
+  signal?: AbortSignal,
+): Promise<string> => {
+  const { route, withBody } = routesOf(connection);
+  const options = { signal, retry: true };
+  const changeable = { filter, transform, queue };
+  const wanted = { ...changeable, topic, tenant };
+  const compare = () =>
+    withBody('POST', `${SUBSCRIPTION}/compare`, NO_QUERY)(id, wanted, options).catch(
+      allow(NO_SUBSCRIPTION),
+    );
+  const body = {
+    ...wanted,
+    id,
+    kind: 'queue',
+    topic: topic ?? id,
+    start,
+    allTenants,
+    queue: { resultSeconds: 3600, ...queue },
+  } as const;
+  // It uses POST, because PUT would replace a queue that somebody has just created.
+  const create = () =>
+    withBody('POST', '/v1/subscriptions')(body, options).catch(async (error) => {
+      // Either another caller was faster, or the key may not see the holder of the id.
+      if (error?.code === ID_TAKEN && (await compare())) return;
+      allow(NO_TOPIC, 'SUBSCRIPTIONS.OUTCOME_TOPIC_MISSING')(error);
+      const name = error.code === NO_TOPIC ? body.topic : queue.outcomeTopic!;
+      const found = await route('GET', TOPIC, NO_QUERY)(name, options).catch(allow(NO_TOPIC));
+      // An operator decides about a topic that Kafka has lost, and about adopting one.
+      if (found?.status === 'missing') throw error;
+      if (!found) await withBody('PUT', TOPIC)(name, {}, { signal, adopt: false });
+    });
+  const explain = (error: MillraceError): never => {
+    const message = `Cannot create the queue "${id}": ${error?.message}`;
+    throw error?.status ? new MillraceError(error.code, message, error) : error;
+  };
+  // A key that may not read the queue need not wait for it.
+  const isReady = () =>
+    route('GET', `${QUEUE}/peek`)(id, { limit: 1, signal }).catch(
+      (error) => error?.status === 403 || allow(NO_SUBSCRIPTION)(error),
+    );
+
+  for (let round = 0; ; round += 1) {
+    const found = await compare();
+    if (!found) await create().catch(explain);
+    else if (found.conflict) throw conflict(id, `${found.conflict}. Choose another id`);
+    else if (await isReady()) {
+      if (found.differences)
+        connection.logger.warn(
+          `The queue "${id}" keeps ${found.differences}. Change it with subscriptions.update("${id}", ${JSON.stringify(changeable)}).`,
+        );
+      return found.topic;
+    }
+    if (round < QUIET_ROUNDS) await sleep(round * 50, signal);
+    else {
+      const late = new MillraceError(NO_SUBSCRIPTION, `The queue "${id}" is not ready yet.`, {
+        transient: true,
+      });
+      await connection.backOff(late, round, signal);
+    }
+  }
+};

@@ -1,0 +1,37 @@
+/** The shapes of a job: as you add it, and as Millrace returns it. */
+import { requireThat } from '../errors.js';
+import type { AnyEvents } from '../event-map.js';
+import type { NewEvent } from '../events.js';
+import type { components } from '../openapi.generated.js';
+import { isString } from '../options.js';
+
+/** The types in a map from job types to their data. Without a map, any text. */
+export type JobType<Jobs> = keyof Jobs & string;
+
+/** A job with all that is known about it. A check of its `type` narrows its `data`. */
+export type Job<Jobs = AnyEvents> = Omit<components['schemas']['JobView'], 'type' | 'data'> &
+  { [Type in JobType<Jobs>]: { type: Type; data: Jobs[Type] } }[JobType<Jobs>];
+
+/** The options of one job, for a queue's `add` and for the outbox. */
+export interface JobOptions extends Omit<NewEvent, 'type' | 'data' | 'tombstone'> {
+  /** How long the job waits before its first attempt. Default: the queue's setting. */
+  readonly delaySeconds?: number;
+}
+
+/** The event that carries a job. @throws MillraceError CLIENT.ARGUMENT_INVALID */
+export const eventOfJob = (
+  { tenant }: { readonly tenant?: string | null },
+  type: string,
+  data: unknown,
+  { delaySeconds, ...fields }: JobOptions = {},
+): NewEvent => {
+  requireThat(isString(type), "Pass the job's type, and then its data.");
+  const event = { ...fields, tenant: fields.tenant ?? tenant ?? undefined, type, data };
+  if (delaySeconds === undefined) return event;
+  requireThat(Number.isFinite(delaySeconds), 'Set delaySeconds to a number.');
+  return { ...event, extensions: { ...event.extensions, delayseconds: delaySeconds } };
+};
+
+/** Whether nothing more happens to a job unless a user asks for it. */
+export const hasEnded = ({ state, reason }: Pick<Job, 'state' | 'reason'>): boolean =>
+  reason !== 'unavailable' && !['waiting', 'delayed', 'running', 'retrying'].includes(state);

@@ -1,0 +1,39 @@
+import type { Connection } from './connection.js';
+import { Handle, type CallOptions, type Operation, type Ref } from './handle.js';
+import type { components } from './openapi.generated.js';
+import { SUBSCRIPTION } from './paths.js';
+
+type Schemas = components['schemas'];
+type Secrets = Schemas['SecretsView'];
+
+const SECRET = `${SUBSCRIPTION}/secret`;
+
+/** One event on its way to one webhook. */
+export type Delivery = Schemas['DeliveryView'];
+
+/** The deliveries and the secrets of one webhook. See `Millrace.webhook`. */
+export class Webhook extends Handle<Delivery> {
+  constructor(connection: Connection, id: string) {
+    super(connection, id, `${SUBSCRIPTION}/deliveries`);
+  }
+
+  /** Sends an event again with the same message id, also after a success. */
+  async resend(ref: Ref, options?: CallOptions): Promise<Operation> {
+    const body = { ids: [(await this.find(ref, options)).id] };
+    return this.call('POST', `${SUBSCRIPTION}/resend`, options, { body });
+  }
+
+  /** Returns the newest signing secret: `whsec_…`. */
+  async secret(options?: CallOptions): Promise<string> {
+    return (await this.call<Secrets>('GET', SECRET, options)).secrets[0]!.secret;
+  }
+
+  /** Returns a new signing secret. The former ones sign beside it, by default for a day. */
+  async rotateSecret({
+    signal,
+    ...body
+  }: CallOptions & Schemas['RotateSecretBody'] = {}): Promise<string> {
+    const { secrets } = await this.call<Secrets>('POST', `${SECRET}/rotate`, { signal }, { body });
+    return secrets[0]!.secret;
+  }
+}

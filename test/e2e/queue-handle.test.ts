@@ -1,0 +1,106 @@
+import type { Millrace, Queue, RunningWorker } from '@millrace/client';
+
+import { uniqueName } from '../support/client.js';
+import { eventually } from '../support/eventually.js';
+import { useMillrace } from '../support/use-millrace.js';
+
+const millrace = useMillrace();
+
+describe("a queue's handle", () => {
+  const workers: RunningWorker[] = [];
+  let client: Millrace;
+  let name: string;
+
+  beforeEach(() => {
+    client = millrace().library({ onRetry: () => {} });
+    // It also names the topic, and a Kafka with ACLs allows only this prefix.
+    name = uniqueName('topic');
+  });
+  afterEach(() => Promise.all(workers.splice(0).map((worker) => worker.close())));
+
+  const withKey = async (rights: Parameters<Millrace['keys']['create']>[0]) =>
+    millrace().library({ apiKey: (await client.keys.create(rights)).key, onRetry: () => {} });
+  const work = (queue: Queue, handler: Parameters<Queue['work']>[0]) =>
+    workers.push(queue.work(handler, { onError: () => {} }));
+
+  it('adds a job, runs it, and returns its result and its record', async () => {
+    const mail = client.queue<{ welcome: { to: string } }>(name);
+    const { id } = await mail.add('welcome', { to: 'ada' }, { delaySeconds: 1 });
+    workers.push(
+      mail.work({
+        welcome: async (job) => [job.data.to, job.attempts, (await mail.get(job.id))!.state],
+      }),
+    );
+
+    expect(await mail.result(id)).toEqual(['ada', 1, 'running']);
+    const job = (await mail.get(id))!;
+    expect(job).toMatchObject({ id, type: 'welcome', data: { to: 'ada' }, attempts: 1 });
+    expect(job).toMatchObject({ state: 'completed', reason: null, error: null });
+    expect(Date.parse(job.startedAt!) - Date.parse(job.createdAt!)).toBeGreaterThanOrEqual(990);
+    expect(job.finishedAt! >= job.startedAt!).toBe(true);
+    expect((await client.subscriptions.get(name)).queue!.resultSeconds).toBe(3_600);
+    expect(await mail.get('unknown')).toBeNull();
+    await expect(mail.result('unknown')).rejects.toMatchObject({ status: 404 });
+    const counts = await eventually(
+      () => mail.counts(),
+      ({ completed }) => completed > 0,
+    );
+    expect(counts).toMatchObject({ waiting: 0, completed: 1, approximate: ['completed'] });
+  });
+
+  it("rejects with the job's error, and gives the new result after a retry", async () => {
+    const queue = client.queue(name, { retry: { maxAttempts: 1 } });
+    let runs = 0;
+    work(queue, () => (++runs === 1 ? Promise.reject(new Error('No funds.')) : 'paid'));
+    const ref = { id: 'order-7', tenant: 'acme', source: '/shop' };
+    await queue.add('pay', {}, ref);
+
+    await expect(queue.result(ref)).rejects.toMatchObject({
+      code: 'CLIENT.JOB_FAILED',
+      message: expect.stringContaining('No funds.'),
+      problem: { state: 'dead' },
+    });
+    expect(await queue.retry(ref)).toMatchObject({ total: 1 });
+    expect(await queue.result(ref)).toBe('paid');
+  });
+
+  it('tells no value from a value that is not kept', async () => {
+    const keeping = client.queue(name);
+    const plain = client.queue(`${name}-plain`, { topic: name, resultSeconds: null });
+    work(keeping, ({ data }) => (data ? 'x'.repeat(70_000) : undefined));
+    work(plain, () => 'value');
+    const [empty, large] = [await keeping.add('a', false), await keeping.add('a', true)];
+
+    const dropped = { code: 'CLIENT.VALUE_DROPPED' };
+    // The second handle has not added the jobs, so it has to find them.
+    for (const queue of [keeping, millrace().library().queue(name)]) {
+      expect(await queue.result(empty.id)).toBeUndefined();
+      await expect(queue.result(large.id)).rejects.toMatchObject(dropped);
+    }
+    await expect(plain.result(empty.id)).rejects.toMatchObject(dropped);
+  });
+
+  it('needs the topic for a key with only publish, and loses no job before the queue exists', async () => {
+    const producer = (await withKey({ scopes: ['publish'] })).queue(name);
+    await expect(producer.add('a', 1)).rejects.toMatchObject({ status: 404, mayBeStored: false });
+    await client.topics.put(name, { partitions: 1 });
+    const { id } = await producer.add('a', 2);
+    await expect(client.subscriptions.get(name)).rejects.toMatchObject({ status: 404 });
+
+    await (await withKey({ scopes: ['manage'] })).queue(name).ensure();
+    const consumer = (await withKey({ scopes: ['consume'] })).queue(name);
+    await expect(consumer.result(id, { timeoutSeconds: 0 })).rejects.toThrow('waiting');
+    work(consumer, ({ data }) => data);
+    expect(await consumer.result(id)).toBe(2);
+  });
+
+  it('reads a queue on another topic, but adds no job that it would never get', async () => {
+    const id = `${name}-queue`;
+    const added = await client.queue(id, { topic: name }).add('a', 1);
+
+    expect(await client.queue(id).get(added)).toMatchObject({ data: 1 });
+    await expect(client.queue(id).add('a', 2)).rejects.toMatchObject({
+      code: 'CLIENT.QUEUE_CONFLICT',
+    });
+  });
+});
