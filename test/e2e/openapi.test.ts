@@ -56,7 +56,6 @@ const ROUTES = [
   'GET /v1/subscriptions/{id}/deliveries/{deliveryId}/attempts',
   'GET /v1/activity/attempts',
   'GET /v1/subscriptions/{id}/gaps',
-  'GET /v1/subscriptions/{id}/waiting',
   'POST /v1/subscriptions/{id}/retry',
   'GET /v1/subscriptions/{id}/dead-letters',
   'GET DELETE /v1/subscriptions/{id}/dead-letters/{messageId}',

@@ -259,7 +259,6 @@ export const routes: Readonly<Record<string, Route>> = {
   'GET /v1/subscriptions/{id}/gaps': { scope: manage, orRead: true, limit: 'subscription' },
   'GET /v1/subscriptions/{id}/files': { scope: manage, limit: 'subscription' },
   'POST /v1/subscriptions/{id}/flush': { scope: manage, limit: 'subscription' },
-  'GET /v1/subscriptions/{id}/waiting': { scope: manage, limit: 'subscription' },
   'GET /v1/subscriptions/{id}/secret': { scope: manage, limit: 'subscription' },
   'POST /v1/subscriptions/{id}/secret/rotate': { scope: manage, limit: 'subscription' },
   'POST /v1/subscriptions/{id}/retry': { scope: manage, limit: 'subscription' },

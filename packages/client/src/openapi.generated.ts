@@ -1,10 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
-<<<<<<< HEAD
- * Source: 5d3a166fef540b953e1d151af3fb657287184570301155a43cb37191b0aa681b
-=======
- * Source: 5a6845338c3c2391d0a4769308a0d6972b455bc5650499ca44c48d42e8d51fcc
->>>>>>> 6900e26f (Give a queue and a webhook a handle in the client)
+ * Source: d7a2a1d37f8be96201b1476b0e3730bcee9c0c0b3f954634c1e0721a278fce85
  */
 export interface paths {
     "/livez": {
@@ -1369,26 +1365,6 @@ export interface paths {
          * @description Deletes those in `ids` or `group`, or `all`, permanently. `dryRun` only counts them, and returns a `confirmation` that deletes the counted ones and no others.
          */
         post: operations["SubscriptionDeadLettersController_deleteMany"];
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/subscriptions/{id}/waiting": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        /**
-         * List waiting events
-         * @description Returns undelivered events with their last error and next attempt, without payloads.
-         */
-        get: operations["DeliveriesController_waiting"];
-        put?: never;
-        post?: never;
         delete?: never;
         options?: never;
         head?: never;
@@ -5035,63 +5011,6 @@ export interface components {
             expiresAt: string;
             /** @description Number of the selected dead letters. */
             total: number;
-        };
-        WaitingEventView: {
-            /** @example msg_… */
-            messageId: string;
-            /** @description The event's key. Null: it has none, or `keyBase64`. */
-            key: string | null;
-            /** @description Replaces `key` if the key is not text, or is empty. */
-            keyBase64?: string;
-            /**
-             * @description The record has a key and a null value: the key is deleted.
-             * @enum {boolean}
-             */
-            tombstone?: true;
-            eventId: string;
-            source: string;
-            type: string;
-            partition: number;
-            offset: number;
-            topic: string;
-            /** @description Failed attempts. */
-            attempts: number;
-            /**
-             * Format: date-time
-             * @description Null: the event is being sent or waits for another one, or the subscription is not active.
-             */
-            nextAttemptAt: string | null;
-            /** @description Message id of the earlier event of its key that it waits for. */
-            waitsFor: string | null;
-            /** @description Error of the last attempt. */
-            error: components["schemas"]["AttemptFaultView"] | null;
-        };
-        WaitingEventPageView: {
-            data: components["schemas"]["WaitingEventView"][];
-            nextCursor: string | null;
-            /** @description Partitions in which more events wait in the topic, as in `stats`. Not for a tenant's key. */
-            partitions?: {
-                /** @description Only for a webhook with `topics`. */
-                topic?: string;
-                partition: number;
-                /** @description Every event before it is delivered or stored as a pending record. */
-                floorOffset: number;
-                /** @description The topic's end (high watermark), including events of open transactions. */
-                endOffset: number;
-                /** @description Offsets from the floor to the end. */
-                lag: number;
-                /** @description Set while the subscription is behind the other ones and reads on its own. */
-                behind: {
-                    fromOffset: number;
-                    /**
-                     * @description Why it is behind.
-                     * @enum {string}
-                     */
-                    reason: "start" | "full" | "halted" | "breaker" | "filter" | "seek" | "batch" | "registry";
-                } | null;
-            }[];
-            /** @description Partitions without a leader, which the response lacks. Absent if there are none. */
-            offlinePartitions?: number[];
         };
         FailureGroupView: {
             /** @description The same cause always has the same id. */
@@ -10787,6 +10706,9 @@ export interface operations {
                      *         "parked": 0,
                      *         "deadLetters": 0
                      *       },
+                     *       "running": 0,
+                     *       "retrying": 0,
+                     *       "delayed": 0,
                      *       "maxPending": 10000,
                      *       "undelivered": {
                      *         "events": 2,
@@ -12113,74 +12035,6 @@ export interface operations {
                      *     }
                      */
                     "application/json": components["schemas"]["OperationView"];
-                };
-            };
-            /** @description An error; docs/errors.md explains the codes. */
-            default: {
-                headers: {
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/problem+json": components["schemas"]["Problem"];
-                };
-            };
-        };
-    };
-    DeliveriesController_waiting: {
-        parameters: {
-            query?: {
-                limit?: number;
-                /** @description `nextCursor` of the previous page. */
-                cursor?: string;
-            };
-            header?: never;
-            path: {
-                /** @example mail */
-                id: string;
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            200: {
-                headers: {
-                    [name: string]: unknown;
-                };
-                content: {
-                    /**
-                     * @example {
-                     *       "data": [
-                     *         {
-                     *           "messageId": "msg_4kq5vx2mt7bn6cr3slw3zpa2de",
-                     *           "partition": 0,
-                     *           "offset": 41,
-                     *           "key": "1042",
-                     *           "eventId": "order-1042",
-                     *           "source": "/shop",
-                     *           "type": "order.created",
-                     *           "attempts": 3,
-                     *           "error": {
-                     *             "code": "WEBHOOKS.TIMEOUT_HEADERS",
-                     *             "message": "The receiver did not answer within timeoutSeconds."
-                     *           },
-                     *           "topic": "orders",
-                     *           "nextAttemptAt": "2026-03-02T09:30:30.000Z",
-                     *           "waitsFor": null
-                     *         }
-                     *       ],
-                     *       "nextCursor": null,
-                     *       "partitions": [
-                     *         {
-                     *           "partition": 0,
-                     *           "floorOffset": 42,
-                     *           "endOffset": 42,
-                     *           "lag": 0,
-                     *           "behind": null
-                     *         }
-                     *       ]
-                     *     }
-                     */
-                    "application/json": components["schemas"]["WaitingEventPageView"];
                 };
             };
             /** @description An error; docs/errors.md explains the codes. */

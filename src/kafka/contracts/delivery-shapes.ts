@@ -84,24 +84,17 @@ export type ChosenEvent = s.ObjectOf<typeof positionFields>;
 /** A position. It needs the topic if the subscription has several. */
 export type EventInTopic = ChosenEvent & { readonly topic?: string };
 
-/** An event that waits for delivery. */
-export const waitingEventSchema = s.named('WaitingEventView', {
-  ...eventSummaryFields,
-  ...positionFields,
-  topic: s.string(),
-  attempts: s.integer('Failed attempts.'),
-  nextAttemptAt: s.nullable(
-    s.time(),
-    'Null: the event is being sent or waits for another one, or the subscription is not active.',
-  ),
-  waitsFor: s.nullable(s.string('Message id of the earlier event of its key that it waits for.')),
-  error: s.nullable(attemptFaultSchema, 'Error of the last attempt.'),
-});
-export type WaitingEvent = s.Infer<typeof waitingEventSchema> & {
+/** A pending record in a list. */
+export interface WaitingEvent extends EventSummary, ChosenEvent {
+  readonly topic: string;
   readonly topicId: string;
   readonly tenant?: string;
+  /** Failed attempts. */
+  readonly attempts: number;
+  /** Of the last attempt. */
+  readonly error: AttemptFault | null;
   readonly deadAt?: string;
-};
+}
 
 /** A dead letter without its payload. */
 export const deadLetterSchema = s.named('DeadLetterSummaryView', {

@@ -455,7 +455,7 @@ describe('a queue', () => {
     await owner.publish(queue, 'b', { extensions: { delayseconds: 3_600 } });
     const leased = await owner.receive(queue, 1);
     const { waiting } = await waitingOf(queue, 2);
-    expect(waiting).toMatchObject([{ nextAttemptAt: null }, { nextAttemptAt: expect.any(String) }]);
+    expect(waiting).toMatchObject([{ eventId: 'a' }, { eventId: 'b' }]);
     const retry = (messageIds: string[] | null) =>
       owner.app.get(DeliverAgain).retry({ ...operationOn(queue), messageIds });
     expect((await retry(null)).total).toBe(0);

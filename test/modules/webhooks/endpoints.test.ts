@@ -6,7 +6,6 @@ import type { Counted, DeliveryStats } from '#kafka/contracts/delivery-requests.
 import { webhookHealthReported, type HealthAlert } from '#kafka/contracts/health.contracts.js';
 import { webhookEndpointDisabled } from '#kafka/contracts/webhook-endpoints.contracts.js';
 import { EndpointStore } from '#modules/webhooks/persistence/endpoint.store.js';
-import { ListWaitingEvents } from '#shared/delivery/use-cases/list-waiting-events.js';
 import { InspectSubscriptions } from '#shared/subscriptions/use-cases/inspect-subscriptions.js';
 import { eventually } from '../../support/eventually.js';
 import { ForeignProgram } from '../../support/foreign-program.js';
@@ -109,12 +108,17 @@ describe('a failing endpoint', () => {
     await apps[0]!.publish(topic.name, labels);
     await untilPasses(async () => {
       const { nextAttemptAt } = await statsIn(apps[0]!);
-      const { waiting } = await apps[1]!
-        .get(ListWaitingEvents)
-        .execute({ ...about, limit: 100, after: null });
+      const address = {
+        ...about,
+        topic: topic.name,
+        topicId: state.kafkaTopicId,
+        partition: 0,
+        offset: 0,
+      };
+      const [status] = await apps[1]!.get(InspectSubscriptions).statusesAt([address]);
       // The schedule alone would retry within a second.
       expect(Date.parse(nextAttemptAt!)).toBeGreaterThan(Date.now() + 1_000);
-      expect(waiting[0]).toMatchObject({ nextAttemptAt });
+      expect(status).toMatchObject({ until: nextAttemptAt });
     });
     await allCount(50);
     const paused = { ...state, status: 'paused' } as const;

@@ -68,12 +68,12 @@ describe('the stored state of webhooks', () => {
       const { waiting } = await app
         .get(ListWaitingEvents)
         .execute({ subscriptionUid: state.uid, limit: 10, after: null });
-      return waiting.map(({ eventId, key, waitsFor }) => [eventId, key, waitsFor !== null]);
+      return waiting.map(({ eventId, key }) => [eventId, key]);
     };
     const expected = [
-      ['a1', 'a', false],
-      ['a2', 'a', true],
-      ['a3', 'a', true],
+      ['a1', 'a'],
+      ['a2', 'a'],
+      ['a3', 'a'],
     ];
     expect(await list()).toEqual(expected);
     receiver.respond(failing());

@@ -104,11 +104,13 @@ describe('a webhook with several topics', () => {
     await app.publish(two.topic, ['a11', 'a12']);
     await hasRows('parked0 parked0 retry1 retry1');
     const { waiting } = await app.get(ListWaitingEvents).execute(page());
-    const byId = Object.fromEntries(waiting.map((each) => [each.eventId, each]));
-    expect(byId).toMatchObject({
-      a2: { waitsFor: byId['a1']!.messageId },
-      a12: { waitsFor: byId['a11']!.messageId },
+    expect(Object.fromEntries(waiting.map(({ eventId, topic }) => [eventId, topic]))).toEqual({
+      a1: one.topic,
+      a2: one.topic,
+      a11: two.topic,
+      a12: two.topic,
     });
+    expect([await statusIn(one, 1), await statusIn(two, 1)]).toEqual(['parked', 'parked']);
 
     await app.stop();
     app = await WebhooksApp.start(bed, OPTIONS);
@@ -129,7 +131,9 @@ describe('a webhook with several topics', () => {
     receiver.respond(failing());
     const retryNow = async (messageIds: string[] | null) =>
       ended(await app.get(DeliverAgain).retry({ ...operation(), messageIds }));
-    expect(await retryNow([byId['a12']!.messageId])).toMatchObject({ total: 2, delivered: 2 });
+    expect(
+      await retryNow([waiting.find(({ eventId }) => eventId === 'a12')!.messageId]),
+    ).toMatchObject({ total: 2, delivered: 2 });
     expect([await statusIn(one, 0), await statusIn(two, 0)]).toEqual(['retrying', 'delivered']);
     await retryNow(null);
     expect(receiver.taken).toEqual(['b1', 'a11', 'a12', 'a1', 'a2']);

@@ -87,7 +87,8 @@ const queue: Part<Record<'acked' | 'returned' | 'dead' | 'leased' | 'receipt', s
       receipts: [returned!.receipt],
       delaySeconds: WEEK_SECONDS,
     });
-    await site.list('subscriptions/work/waiting', 3);
+    for (const state of ['running', 'retrying', 'delayed'])
+      await site.list(`queues/work/jobs?state=${state}`, 1);
     return {
       acked: acked!.messageId,
       returned: returned!.messageId,
@@ -149,6 +150,13 @@ async function withReceiver<T>(use: (receiver: Receiver) => Promise<T>): Promise
 function failedWebhook(list: 'waiting' | 'dead-letters', unsent: readonly string[]): Part<string> {
   const [id, waits] = [`hook-${list}`, list === 'waiting'];
   const path = `subscriptions/${id}`;
+  const unsentIds = async (site: Site) => {
+    const ids: string[] = [];
+    for (const state of waits ? ['retrying', 'waiting'] : ['dead'])
+      for (const each of await site.list<{ id: string }>(`${path}/deliveries?state=${state}`))
+        ids.push(each.id);
+    return ids.sort();
+  };
   const among = (orders: readonly Stored[]) =>
     orders.filter(({ event }) => unsent.includes(event.id));
   return {
@@ -162,17 +170,14 @@ function failedWebhook(list: 'waiting' | 'dead-letters', unsent: readonly string
         const webhook = { url: receiver.url, ordering: 'key', retry };
         await site.subscribe(id, 'webhook', { webhook });
         await receiver.received(orders.length - unsent.length + 1);
-        await untilMatches(
-          async () => idsOf(await site.list(`${path}/${list}`)),
-          idsOf(among(orders)),
-        );
+        await untilMatches(() => unsentIds(site), idsOf(among(orders)));
         await site.call('POST', `${path}/pause`);
         const found = await site.call<{ secrets: { secret: string }[] }>('GET', `${path}/secret`);
         return found.secrets[0]!.secret;
       }),
     check: (site, orders, secret) =>
       withReceiver(async (receiver) => {
-        expect(idsOf(await site.list(`${path}/${list}`))).toEqual(idsOf(among(orders)));
+        expect(await unsentIds(site)).toEqual(idsOf(among(orders)));
         await site.call('PATCH', path, { webhook: { url: receiver.url } });
         await site.call('POST', `${path}/resume`);
         await site.operate(`${id}/retry`, { state: waits ? 'retrying' : 'dead' });

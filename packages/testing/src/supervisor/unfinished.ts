@@ -1,11 +1,11 @@
 import type { CloudEvent, components, ResponseOf } from '@millrace/client';
 
-import { entriesOf, type Session } from '../../../cli/src/session.js';
+import type { Session } from '../../../cli/src/session.js';
 import { ratesOf } from './rates.js';
 import { NO_RECEIVER } from './webhooks.js';
 
 type Subscription = components['schemas']['SubscriptionView'];
-type WaitingEvent = components['schemas']['WaitingEventView'];
+type Delivery = components['schemas']['DeliveryView' | 'JobView'];
 type Position = { partition: number; offset: number };
 type Stats = Required<ResponseOf<'GET', '/v1/subscriptions/{id}/stats'>>;
 
@@ -18,7 +18,7 @@ export interface Unfinished {
   readonly subscription?: string;
   readonly messageId?: string;
   /** An event whose end is the next step of this work. */
-  readonly event?: Position & { readonly topic: string };
+  readonly event?: Position & { readonly topic: string; readonly messageId: string };
 }
 
 /** Compares a subscription's stored progress with the end of its topic. No cache is involved. */
@@ -36,38 +36,12 @@ export async function unfinishedOf(session: Session, of: Subscription): Promise<
 
 async function deliveries(session: Session, of: Subscription) {
   const { request } = session;
-  const { id, kind, queue } = of;
+  const { id, queue } = of;
   const params = { id };
-  const found: Unfinished[] = [];
-  const question =
-    (kind === 'queue' ? 'Does a worker run, and return?' : 'Does its URL respond?') +
-    (ratesOf(of) ? ' If it waits for maxPerSecond, call makeDue().' : '');
-  // The counts come first, so that the list has every failure that they include.
-  const counts =
-    (queue?.perTenant ?? queue?.perKey) &&
-    (await request('GET', '/v1/queues/{id}/stats', { params }));
-  const isBlocked =
-    counts && counts.blocked > 0 && counts.ready + counts.leased + counts.unread === 0;
-  let partitions: components['schemas']['WaitingEventPageView']['partitions'];
-  const events = await entriesOf(async (query) => {
-    const page = await request('GET', '/v1/subscriptions/{id}/waiting', { params, query });
-    partitions ??= page.partitions;
-    return page;
-  });
-  for (const { topic = of.topic, partition, floorOffset, behind } of partitions!) {
-    const listed = events.filter((each) => each.topic === topic && each.partition === partition);
-    const isHeld =
-      behind?.reason === 'full' &&
-      (await holdsBacklog(session, { ...of, topic }, listed, floorOffset));
-    const text = `partition ${partition} is unfinished from offset ${floorOffset}.`;
-    const event = { topic, partition, offset: floorOffset };
-    if (isHeld || (isBlocked && behind && events.length > 0))
-      found.push({ text: `${text} It waits for earlier messages.`, needs: 'time' });
-    else if (behind?.reason !== 'breaker') found.push({ text: `${text} ${question}`, event });
-    else found.push({ text: `${text} Its breaker is open.`, needs: 'time' });
-  }
-  // A queue without a worker reads its topic only for a request, such as this count.
-  if (queue && found.length > 0) await request('GET', '/v1/queues/{id}/stats', { params });
+  // This request also makes a queue without a worker read its topic.
+  const stats = await request('GET', '/v1/subscriptions/{id}/stats', { params });
+  const { events, isExact } = stats.undelivered;
+  const found = events === 0 && isExact ? [] : await explainAll(session, of, stats as Stats);
   if (queue?.outcomeTopic) {
     const { unsentOutcomes: count } = await request('GET', '/v1/queues/{id}/stats', { params });
     if (count) found.push({ text: `${count} outcomes have not reached "${queue.outcomeTopic}".` });
@@ -79,48 +53,90 @@ async function deliveries(session: Session, of: Subscription) {
         text: `${type} "${eventId}" has not reached the dead-letter topic. ${moveError?.message ?? ''}`,
       });
   }
-  return [...events.map((event) => explain(event, question)), ...found];
+  return found;
 }
 
-/**
- * Whether the backlog of a webhook with limits belongs only to tenants or keys that wait for a time.
- * @param listed the waiting events of one partition, by offset
- */
-async function holdsBacklog(
-  session: Session,
-  of: Subscription,
-  listed: WaitingEvent[],
-  floor: number,
-) {
-  const { perTenant, perKey, debounce } = of.webhook ?? {};
-  if (!(perTenant ?? perKey) || debounce || !listed[0]) return false;
-  if (listed.some((event) => !explain(event, '').needs)) return false;
-  const { partition, offset: first } = listed[0];
-  const offsets = new Set(listed.map(({ offset }) => offset));
-  const newest = new Map<string, { offset: number; waits?: boolean }>();
-  const from = { partition, offset: Math.min(first, floor) };
-  for await (const { offset, event } of eventsFrom(session, of, from, of.filter ?? undefined)) {
-    const group = (perTenant && event.tenant) || `${event.tenant}\0${event.partitionkey}`;
-    newest.set(group, { offset, waits: offsets.has(offset) || newest.get(group)?.waits });
+/** Says why each job or delivery waits. One that goes on by itself stands for all later ones. */
+async function explainAll(session: Session, of: Subscription, stats: Stats): Promise<Unfinished[]> {
+  const question =
+    (of.queue ? 'Does a worker run, and return?' : 'Does its URL respond?') +
+    (ratesOf(of) ? ' If it waits for maxPerSecond, call makeDue().' : '');
+  const { perTenant, perKey } = (of.queue ?? of.webhook)!;
+  const groupOf = ({ topic, partition, tenant, key }: Delivery) =>
+    JSON.stringify([topic, partition, tenant, perTenant && tenant ? null : key]);
+  const isBlocked =
+    'blocked' in stats && stats.blocked > 0 && stats.ready + stats.leased + stats.unread === 0;
+  const timedGroups = new Set<string>();
+  /** Under limits, the backlog of a tenant or a key stays in the topic while its first events wait. */
+  const isHeld = (each: Delivery) =>
+    (perTenant ?? perKey) &&
+    (of.queue ? isBlocked : each.reason === 'backlog' && timedGroups.has(groupOf(each)));
+  const found: Unfinished[] = [];
+  let [listed, held] = [0, 0];
+  for await (const page of unfinishedPages(session, of)) {
+    listed += page.length;
+    for (const each of page) {
+      const why = explain(each, question);
+      if (why.needs) timedGroups.add(groupOf(each));
+      if (!why.needs && each.state === 'waiting' && (each.reason === 'breaker' || isHeld(each)))
+        held += 1;
+      else found.push(why);
+    }
+    if (found.some(({ needs }) => !needs)) return found;
   }
-  for (const { offset, waits } of newest.values()) {
-    if (offset < floor || offsets.has(offset)) continue;
-    const { finished, reason } = (await fateOf(session, of, { partition, offset })) ?? {};
-    if (!finished && !(waits && reason)) return false;
-  }
-  return true;
+  if (held > 0)
+    found.push({
+      text: `${held} events wait for earlier ones, or for an open breaker.`,
+      needs: 'time',
+    });
+  // The lists miss one that changes its state between them.
+  const { events, isExact } = stats.undelivered;
+  if (listed < (isExact ? events : 1)) found.push({ text: `events are unfinished. ${question}` });
+  return found;
 }
 
-function explain(event: WaitingEvent, question: string): Unfinished {
-  const { type, eventId, messageId, error, waitsFor, nextAttemptAt } = event;
+async function* unfinishedPages(
+  { request }: Session,
+  { id, queue }: Subscription,
+): AsyncIterable<Delivery[]> {
+  for (const state of ['retrying', 'delayed', 'running', 'waiting'] as const) {
+    let cursor: string | undefined;
+    do {
+      const call = { params: { id }, query: { state, cursor, limit: 100 } };
+      const page = await (queue
+        ? request('GET', '/v1/queues/{id}/jobs', call)
+        : request('GET', '/v1/subscriptions/{id}/deliveries', call));
+      yield page.data;
+      cursor = page.nextCursor ?? undefined;
+    } while (cursor);
+  }
+}
+
+function explain(delivery: Delivery, question: string): Unfinished {
+  const {
+    id: messageId,
+    type,
+    eventId,
+    topic,
+    partition,
+    offset,
+    error,
+    reason,
+    nextAttemptAt,
+  } = delivery;
   const seconds = Math.ceil((Date.parse(nextAttemptAt ?? '') - Date.now()) / 1000);
-  const failure = error ? `Last error: ${error.message} ${error.answer ?? ''}` : '';
+  const failure = error
+    ? `Last error: ${error.message} ${'answer' in error ? error.answer : ''}`
+    : '';
   const text = (state: string) => `${type} "${eventId}" ${state} ${failure}`;
-  if (!waitsFor && !(seconds > 0)) return { text: text(`is unfinished. ${question}`), event };
-  const state = waitsFor
-    ? 'waits for an earlier event of its key.'
-    : `is due in ${seconds} s, or after makeDue().`;
-  return { text: text(state), needs: 'time', messageId };
+  if (reason === 'ordering')
+    return { text: text('waits for an earlier event of its key.'), needs: 'time', messageId };
+  if (seconds > 0)
+    return { text: text(`is due in ${seconds} s, or after makeDue().`), needs: 'time', messageId };
+  return {
+    text: text(`is unfinished. ${question}`),
+    event: { topic, partition, offset, messageId },
+  };
 }
 
 async function unwritten({ request }: Session, { id }: Subscription): Promise<Unfinished[]> {

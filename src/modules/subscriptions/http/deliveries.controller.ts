@@ -15,7 +15,6 @@ import {
 } from '#kafka/contracts/delivery-shapes.js';
 import * as sample from '#kafka/contracts/samples.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
-import { seesTopicFigures } from '#shared/auth/permissions.js';
 import { withVisibleDebugInfo } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
@@ -30,12 +29,11 @@ import {
   deadLetterCountSchema,
   type DeadLetterCountView,
   TestBody,
-  waitingPageSchema,
 } from './delivery.dto.js';
 
 const { attempts: _, ...example } = failedExample;
 
-/** Events that wait for delivery, and deliveries on request. */
+/** Failure groups, and deliveries on request. */
 @ApiTags('subscriptions')
 @PathExamples({ id: 'mail' })
 @Controller('subscriptions/:id')
@@ -45,35 +43,6 @@ export class DeliveriesController {
     private readonly retryFailures: RetryFailures,
     private readonly resendDeliveries: ResendDeliveries,
   ) {}
-
-  @Get('waiting')
-  @RequireScope('manage')
-  @Explain({
-    summary: 'List waiting events',
-    description:
-      'Returns undelivered events with their last error and next attempt, without payloads.',
-    response: {
-      ...sample.page({
-        ...failedExample,
-        topic: 'orders',
-        nextAttemptAt: sample.later,
-        waitsFor: null,
-      }),
-      partitions: [{ partition: 0, floorOffset: 42, endOffset: 42, lag: 0, behind: null }],
-    },
-  })
-  @ApiResponse({ status: 200, schema: waitingPageSchema })
-  async waiting(
-    @CurrentPrincipal() principal: Principal,
-    @Param('id') id: string,
-    @Query() query: PageQuery,
-  ) {
-    const page = { limit: query.limit, after: query.cursor ?? null };
-    const reply = await this.askDelivery.execute(principal, id, 'waiting', page);
-    const { partitions, offlinePartitions } = reply;
-    const progress = seesTopicFigures(principal) && { partitions, offlinePartitions };
-    return { data: reply.waiting, nextCursor: reply.next, ...progress };
-  }
 
   @Get('failure-groups')
   @RequireScope('manage')

@@ -15,11 +15,8 @@ import {
   deadLetterSchema,
   debugField,
   groupIdSchema,
-  offlineFields,
-  progressSchema,
   recordHeaderSchema,
   soughtPartitionSchema,
-  waitingEventSchema,
 } from '#kafka/contracts/delivery-shapes.js';
 import { startSchema } from '#kafka/contracts/event-shapes.js';
 import * as sample from '#kafka/contracts/samples.js';
@@ -157,17 +154,6 @@ export class TestBody extends bodyOf({
     ),
   ),
 }) {}
-
-/** A page of waiting events. */
-export const waitingPageSchema = s.page(waitingEventSchema, {
-  partitions: s.optional(
-    s.array(
-      progressSchema,
-      "Partitions in which more events wait in the topic, as in `stats`. Not for a tenant's key.",
-    ),
-  ),
-  ...offlineFields,
-});
 
 /** A dead letter with its event. */
 export const deadLetterWithEventSchema = s.named('DeadLetterWithEventView', {

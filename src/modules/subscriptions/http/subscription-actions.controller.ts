@@ -115,6 +115,9 @@ export class SubscriptionActionsController {
     response: {
       partitions: [{ partition: 0, floorOffset: 40, endOffset: 42, lag: 2, behind: null }],
       pending: { retrying: 0, parked: 0, deadLetters: 0 },
+      running: 0,
+      retrying: 0,
+      delayed: 0,
       maxPending: 10_000,
       undelivered: { events: 2, isExact: true },
       nextAttemptAt: null,

@@ -27,7 +27,7 @@ export type SubscriptionStats = Counted<StreamStats | QueueStats | DeliveryStats
 /** The requests that modules handle about their subscriptions. */
 interface AllRequests
   extends
-    DeliveryRequests,
+    Omit<DeliveryRequests, 'waiting'>,
     Omit<
       KindRequests<SubscriptionStats>,
       'deliveryStatuses' | 'statusList' | 'awaitStatuses' | 'backlogs' | 'forget'
@@ -55,7 +55,6 @@ const subjects: Readonly<Record<KindRequest, string>> = {
   stats: 'statistics',
   gaps: 'gaps',
   seek: 'position to seek',
-  waiting: 'waiting events',
   deadLetters: 'dead letters',
   deadLetter: 'dead letters',
   deleteDeadLetter: 'dead letters',

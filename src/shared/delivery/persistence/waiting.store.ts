@@ -3,11 +3,10 @@ import type { DataSource } from 'typeorm';
 import type { RecordPosition } from '#kafka/client/read-record.js';
 import type { RowChoice } from '#kafka/contracts/delivery-requests.js';
 import type { AttemptFault, EventSummary } from '#kafka/contracts/delivery-shapes.js';
-import type { Burst, PendingName } from '../core/checkpoint.js';
-import type { RetryPause } from '../core/retry-schedule.js';
+import type { PendingName } from '../core/checkpoint.js';
 import { IS_SENDING, STATE_SETS, stateIn, type StateIn } from '../core/stored-states.js';
 import type { RetryPlan } from '../status/next-attempt.js';
-import { firstOfKey, pauseOf, postponed, type PauseColumns } from './pending-records.js';
+import { pauseOf, postponed, type PauseColumns } from './pending-records.js';
 import { filter, FOLLOW_INDEXES } from './plans.js';
 
 /** A stored event that waits for delivery. */
@@ -18,17 +17,9 @@ export interface StoredWaiting extends RecordPosition, PendingName {
   readonly deadAt: Date | null;
   /** Failed attempts. */
   readonly attempts: number;
-  /** Set for `retry` and `delayed`: time of the next attempt, by the schedule at the time of the failure. */
-  readonly due: number | null;
-  readonly pause: RetryPause | null;
-  readonly burst: Burst | null;
-  /** See `RetryPlan`. */
-  readonly heldUntil: number | null;
   readonly summary: EventSummary;
   /** Error of the last failed attempt; null: none has failed. */
   readonly error: AttemptFault | null;
-  /** For a `parked` event: the event that it waits for. */
-  readonly waitsFor: EventSummary | null;
 }
 
 /** A position in a list of waiting events: after this row. */
@@ -82,12 +73,10 @@ export class WaitingStore {
       if (!(only?.group ?? only?.messageIds)) await manager.query(FOLLOW_INDEXES);
       return manager.query<WaitingRow[]>(listing(only), values);
     });
-    return rows.map(({ waits_since, not_before, ...row }) => ({
+    return rows.map((row) => ({
       ...row,
       rowId: Number(row.rowId),
       offset: Number(row.offset),
-      due: row.due?.getTime() ?? null,
-      pause: pauseOf({ waits_since, not_before }),
     }));
   }
 
@@ -98,7 +87,7 @@ export class WaitingStore {
       [subscriptionUid],
     );
     const rows = await this.dataSource.query<
-      (Pick<WaitingRow, 'state' | 'attempts' | 'due'> & PauseColumns)[]
+      (Pick<WaitingRow, 'state' | 'attempts'> & PauseColumns & { due: Date | null })[]
     >(
       `SELECT state, attempts, ${postponed('due')} AS due, ${PAUSE} FROM (
          (SELECT DISTINCT ON (state, attempts) * FROM pending_records
@@ -158,28 +147,10 @@ function nextRows(only: RowChoice | undefined): string {
   return states.map(rowsIn).join(' UNION ALL ');
 }
 
-/** In each key, the first event that is not parked blocks the others. */
 const listing = (only: RowChoice | undefined): string => `
-  WITH page AS (
-    SELECT * FROM (${nextRows(only)}) AS e
-    ORDER BY partition, "offset", id LIMIT $2
-  ), heads AS MATERIALIZED (
-    SELECT DISTINCT ON (1, 2, 3) h.topic, h.partition, order_key, summary
-    FROM (SELECT DISTINCT subscription_uid, topic, partition FROM page) AS l,
-      LATERAL (${retryingBeside('l')}) AS h
-    WHERE order_key IN (SELECT order_key FROM page WHERE state = 'parked' OR blocked)
-    ORDER BY 1, 2, 3, "offset"
-  )
-  SELECT e.id AS "rowId", e.subscription_uid AS "subscriptionUid", e.topic, e.topic_id AS "topicId",
-    e.partition, e."offset", e.state, e.attempts, ${PAUSE}, e.summary, e.error, e.burst,
-    e.tenant, CASE WHEN e.state = 'dead' THEN e.dead_at END AS "deadAt",
-    CASE WHEN e.lease IS NULL AND NOT (e.blocked AND e.due <= now()) THEN ${postponed('due')} END AS due,
-    coalesce(h.summary, (SELECT summary FROM (${firstOfKey('e')}) AS first)) AS "waitsFor",
-    ${heldUntilOf('$1')} AS "heldUntil"
-  FROM page e LEFT JOIN heads h
-    ON (e.state = 'parked' OR e.blocked)
-      AND h.topic = e.topic AND h.partition = e.partition AND h.order_key = e.order_key
-  ORDER BY e.partition, e."offset", e.id`;
+  SELECT id AS "rowId", subscription_uid AS "subscriptionUid", topic, topic_id AS "topicId",
+    partition, "offset", state, attempts, summary, error, tenant,
+    CASE WHEN state = 'dead' THEN dead_at END AS "deadAt"
+  FROM (${nextRows(only)}) AS e ORDER BY partition, "offset", id LIMIT $2`;
 
-type WaitingRow = Omit<StoredWaiting, 'rowId' | 'offset' | 'due' | 'pause'> &
-  PauseColumns & { readonly rowId: string; readonly offset: string; readonly due: Date | null };
+type WaitingRow = Omit<StoredWaiting, 'rowId' | 'offset'> & Record<'rowId' | 'offset', string>;

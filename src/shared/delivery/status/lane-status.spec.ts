@@ -81,8 +81,8 @@ describe('the delivery status of an event in a lane', () => {
       until,
       attempts: 1,
     });
-    expect(statusOf(pendingRecord({}), pull)).toEqual({ state: 'delayed', until });
-    expect(statusOf(pendingRecord({ due: 400 }), pull)).toEqual({ state: 'due' });
+    expect(statusOf(pendingRecord({}), pull)).toEqual({ state: 'delayed', until, attempts: 0 });
+    expect(statusOf(pendingRecord({ due: 400 }), pull)).toEqual({ state: 'due', attempts: 0 });
   });
 
   it('is pending before the start only after a seek or a truncation', () => {

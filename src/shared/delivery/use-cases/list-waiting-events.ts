@@ -1,27 +1,22 @@
-import { Inject, Injectable } from '@nestjs/common';
+import { Injectable } from '@nestjs/common';
 import { decodePageCursor, readPage, type PageOrder } from '#common/collections/paging.js';
 import { CursorInvalid } from '#common/http/request-errors.js';
 import type { WaitingPage, WaitingRequest } from '#kafka/contracts/delivery-requests.js';
 import type { WaitingEvent } from '#kafka/contracts/delivery-shapes.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { laneProgressOf } from '#shared/subscriptions/domain/progress.js';
 import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
 import { ReadBacklogs } from '#shared/subscriptions/use-cases/read-backlogs.js';
 import { withoutSeek } from '../core/stored-states.js';
-import { DELIVERY_POLICIES } from '../delivery-module.options.js';
-import type { DeliveryPolicies } from '../engine/ports.js';
 import {
   WaitingStore,
   type StoredWaiting,
   type WaitingPosition,
 } from '../persistence/waiting.store.js';
-import { nextAttemptOf } from '../status/next-attempt.js';
 
-/** Returns a page of the events that wait for delivery, and why, without payloads. */
+/** Returns a page of a subscription's pending records, without payloads. */
 @Injectable()
 export class ListWaitingEvents {
   constructor(
-    @Inject(DELIVERY_POLICIES) private readonly policies: DeliveryPolicies,
     private readonly directory: SubscriptionDirectory,
     private readonly read: ReadBacklogs,
     private readonly store: WaitingStore,
@@ -46,16 +41,9 @@ export class ListWaitingEvents {
     const isOnline = ({ topic, partition }: StoredWaiting): boolean =>
       !offlinePartitions?.includes(partition) ||
       partitions.some((each) => each.topic === topic && each.partition === partition);
-    const waiting = data
-      .filter(isOnline)
-      .map((row) => shown(row, this.nextAttemptAt(subscription, row)));
+    const waiting = data.filter(isOnline).map(shown);
     const behind = partitions.filter(({ lag }) => lag > 0).map(laneProgressOf);
     return { waiting, partitions: behind, offlinePartitions, next: nextCursor };
-  }
-
-  private nextAttemptAt(subscription: SubscriptionState, row: StoredWaiting): string | null {
-    if (subscription.status !== 'active') return null;
-    return nextAttemptOf(this.policies.policyOf(subscription), row);
   }
 }
 
@@ -68,10 +56,15 @@ const ORDER: PageOrder<WaitingPosition, WaitingPosition> = {
   },
 };
 
-function shown(
-  { topic, partition, offset, attempts, summary, waitsFor, error, ...row }: StoredWaiting,
-  nextAttemptAt: string | null,
-): WaitingEvent {
+function shown({
+  topic,
+  partition,
+  offset,
+  attempts,
+  summary,
+  error,
+  ...row
+}: StoredWaiting): WaitingEvent {
   return {
     ...summary,
     topic,
@@ -81,8 +74,6 @@ function shown(
     partition,
     offset,
     attempts,
-    nextAttemptAt,
-    waitsFor: waitsFor?.messageId ?? null,
     error,
   };
 }

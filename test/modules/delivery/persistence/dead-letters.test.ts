@@ -182,7 +182,7 @@ describe('the pending records of a subscription', () => {
     ]);
   });
 
-  it('list waiting events in pages, with the event of the same key that they wait for', async () => {
+  it('list waiting events in pages, and chosen rows', async () => {
     const uid = randomUUID();
     const waiting = new WaitingStore(schema.dataSource);
     const [a, b] = [Buffer.from('a'), Buffer.from('b')];
@@ -211,7 +211,6 @@ describe('the pending records of a subscription', () => {
     expect(first).toEqual({
       tenant: null,
       deadAt: null,
-      burst: null,
       rowId: expect.any(Number),
       subscriptionUid: uid,
       ...partition,
@@ -219,17 +218,16 @@ describe('the pending records of a subscription', () => {
       offset: 1,
       state: 'retry',
       attempts: 1,
-      due: retry(uid, 1).due,
-      pause: retry(uid, 1).pause,
-      heldUntil: null,
       summary: summaryAt(1),
       error: retry(uid, 1).error,
-      waitsFor: null,
     });
-    expect(second).toMatchObject({ offset: 2, state: 'redrive', waitsFor: null });
-    expect(third).toMatchObject({ offset: 3, state: 'parked', waitsFor: summaryAt(1) });
+    expect(second).toMatchObject({ offset: 2, state: 'redrive' });
+    expect(third).toMatchObject({ offset: 3, state: 'parked' });
     const rest = await waiting.list(uid, 3, third);
-    expect(rest).toMatchObject([{ offset: 5, waitsFor: summaryAt(2) }]);
+    expect(rest).toMatchObject([{ offset: 5 }]);
+    const chosen = await waiting.list(uid, 3, undefined, { messageIds: ['msg_3', 'msg_6'] });
+    expect(chosen).toMatchObject([{ offset: 3 }]);
+    expect(await waiting.list(uid, 3, undefined, { state: 'dead' })).toMatchObject([{ offset: 4 }]);
   });
 
   it('are counted by state', async () => {

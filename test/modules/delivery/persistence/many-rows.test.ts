@@ -239,10 +239,6 @@ describe('deferred retries', () => {
     const { uid, at, write } = await laneWith(2, IN_LINE);
     await write({ shifts: [{ subscriptionUid: uid, byMs: 500, ...NEW }] });
     const first = { due: DUE + 500, pause: { since: retry(uid, 0).pause!.since + 500 } };
-    expect(await waiting.list(uid, 9)).toMatchObject([
-      first,
-      { due: null, waitsFor: summaryAt(0) },
-    ]);
     expect((await waiting.retryPlan(uid)).records[0]).toMatchObject(first);
     const fateAt = (offset: number) =>
       new KindStore(schema.dataSource, laneTables).statusRows([

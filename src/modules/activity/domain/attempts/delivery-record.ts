@@ -1,5 +1,10 @@
 import * as s from '#common/json/schema.js';
-import { attemptFaultSchema, keyFields, positionFields } from '#kafka/contracts/delivery-shapes.js';
+import {
+  attemptFaultSchema,
+  keyFields,
+  positionFields,
+  type AttemptFault,
+} from '#kafka/contracts/delivery-shapes.js';
 import type { DeliveryStatus } from '#kafka/contracts/delivery-status.js';
 import { hasEnded, stateFields } from '#kafka/contracts/public-state.js';
 import { shownState, type SubscriptionFate } from '../fate/subscription-fate.js';
@@ -28,7 +33,11 @@ export const deliveryFields = {
 export type DeliveryRecord = s.ObjectOf<typeof deliveryFields>;
 
 /** How far a delivery has come. A success leaves no row, so only the attempt log knows its times. */
-export function progressOf(fate: SubscriptionFate, status: DeliveryStatus | undefined) {
+export function progressOf(
+  fate: SubscriptionFate,
+  status: DeliveryStatus | undefined,
+  stored?: AttemptFault | null,
+) {
   const shown = shownState(fate);
   const [{ state }, newest] = [shown, fate.attempts.at(-1)];
   const hasRun = state === 'completed' || state === 'dead';
@@ -38,12 +47,16 @@ export function progressOf(fate: SubscriptionFate, status: DeliveryStatus | unde
   const isUntried = state !== 'unknown' && !hasEnded(shown);
   // The time of a retry also applies behind an open breaker.
   const isPlanned = fate.next?.step === 'attempt' || fate.next?.step === 'probe';
+  // A status omits the receiver's answer.
+  const whole = [stored, newest?.error].find(
+    (each) => each && each.message === fate.error?.message,
+  );
   return {
     ...shown,
     attempts: status?.attempts ?? (isUntried ? 0 : (last?.number ?? null)),
     startedAt: status?.startedAt ?? began ?? null,
     finishedAt: status?.finishedAt ?? (hasRun && last ? last.at : null),
     nextAttemptAt: (isPlanned && status?.until) || null,
-    error: (state !== 'completed' && fate.error) || null,
+    error: (state !== 'completed' && (whole ?? fate.error)) || null,
   };
 }

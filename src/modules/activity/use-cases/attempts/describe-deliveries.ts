@@ -60,7 +60,7 @@ function describe(
     partition,
     offset,
     createdAt: recordTime(stored.record?.timestamp ?? -1) ?? null,
-    ...progressOf(subscriptionFate({ subscription, match }, status, attempts), status),
+    ...progressOf(subscriptionFate({ subscription, match }, status, attempts), status, row?.error),
   };
   return {
     subscription,
