@@ -155,8 +155,7 @@ it('a job that kills a prefetching worker is the only dead letter', async () => 
   const params = { id: 'crashes' };
   await eventually(
     () => client.request('GET', '/v1/queues/{id}/stats', { params }),
-    ({ backlog, delayed }) =>
-      backlog + delayed === 0 && new Set(ran.map((line) => parseInt(line))).size === 999,
+    ({ isEmpty }) => isEmpty && new Set(ran.map((line) => parseInt(line))).size === 999,
   );
   const dead = await eventually(
     () => client.request('GET', '/v1/subscriptions/{id}/dead-letters', { params }),

@@ -17,8 +17,8 @@ async function faultsAfterKill(millrace: RealMillrace, audience: Audience, bound
   await eventually(
     () => audience.webhook(stuck).stats(),
     // Enough events below the floor, at any load: only their rows remember them.
-    ({ pending, partitions }) =>
-      pending.parked > 100 + partitions.reduce((sum, { lag }) => sum + lag, 0),
+    ({ waitingInOrder, partitions }) =>
+      waitingInOrder > 100 + partitions.reduce((sum, { lag }) => sum + lag, 0),
     60,
   );
   const killed = await audience.during(() => millrace.kill('application'));

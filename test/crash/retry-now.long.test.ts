@@ -43,7 +43,7 @@ describe('kill -9 after waiting events were retried on request', () => {
     const waiting = acknowledged.length;
     await eventually(
       () => audience.webhook(stuck).stats(),
-      ({ pending: { retrying, parked } }) => retrying + parked === waiting,
+      ({ pending }) => pending === waiting,
       60,
     );
     const { id, total } = await call<OperationState>(

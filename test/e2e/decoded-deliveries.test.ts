@@ -62,7 +62,8 @@ describe('a topic that decodes', () => {
     );
     expect(await decoded.stats()).toMatchObject({
       partitions: [{ behind: { fromOffset: 2, reason: 'registry' } }],
-      pending: { retrying: 0, parked: 0, deadLetters: 0 },
+      pending: 0,
+      dead: 0,
       failingSince: null,
     });
     expect((await healthOf(raw.id)).state).toBe('healthy');

@@ -59,10 +59,10 @@ describe('the bound of stored failures', () => {
     expect(told).toMatchObject([stopped, stopped]);
     expect(JSON.stringify(told)).not.toContain('acme');
     expect(await millrace.must('GET', `${path}/stats`)).toMatchObject({
-      ready: 0,
-      blocked: 1,
+      waiting: 1,
+      waitingInOrder: 1,
       backlog: 1,
-      deadLetters: 2,
+      dead: 2,
     });
     expect((await millrace.call('GET', '/metrics')).body['text']).toMatch(
       /^millrace_failures_bytes{kind="queue"} 60\d{4}$/m,

@@ -71,7 +71,7 @@ describe('the errors of real libraries', () => {
     if (!Buffer.isBuffer(jobs)) throw new Error('The worker has failed.');
     for (const queue of queues)
       await untilMatches(() => millrace().must('GET', `/v1/queues/${queue}/stats`), {
-        deadLetters: Number(jobs),
+        dead: Number(jobs),
       });
   }, 600_000);
   afterAll(async () => {

@@ -39,7 +39,7 @@ describe('events that wait for a limit', () => {
     await publish(topic, 1_000, { tenant });
     expect(await statsWith(id, 998)).toMatchObject({
       oneOwner: { subscription: id, setting: 'perTenant' },
-      ready: 1_001,
+      waiting: 1_001,
       limited: 998,
       backlog: 3,
       limitedGroups: [{ limit: 'perTenant.concurrency', tenant, key: null }],

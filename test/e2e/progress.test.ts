@@ -14,7 +14,7 @@ type Kind = (typeof kinds)[number];
 
 interface Stats {
   readonly partitions?: readonly { readonly lag: number }[];
-  readonly ready?: number;
+  readonly waiting?: number;
   readonly unread?: number;
   readonly undelivered: object;
 }
@@ -57,7 +57,7 @@ describe("the figures of a subscription's progress", () => {
     return {
       kind,
       stats: {
-        lag: stats.partitions?.[0]!.lag ?? stats.ready! + stats.unread!,
+        lag: stats.partitions?.[0]!.lag ?? stats.waiting!,
         undelivered: stats.undelivered,
       },
       overview: { lag: listed?.lag, undelivered: listed?.undelivered },
@@ -109,7 +109,10 @@ describe("the figures of a subscription's progress", () => {
     await expectEverywhere(0);
     for (let count = 0; count < 10; count += 1) await millrace().publish(topic, count, { tenant });
     await expectEverywhere(10);
-    await untilMatches(() => millrace().must('GET', `${pathOf('queue')}/stats`), { ready: 10 });
+    await untilMatches(() => millrace().must('GET', `${pathOf('queue')}/stats`), {
+      waiting: 10,
+      unread: 0,
+    });
     await expire(topic, 4);
     await expectEverywhere(6, 4, 4);
     await seek('latest');

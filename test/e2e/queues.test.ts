@@ -221,8 +221,8 @@ describe('a queue', () => {
     await publishLabels(millrace(), topic, 'k7');
     expect(labelsOf(await worker.lease(1))).toEqual(['k7']);
     expect(await consumer.must('GET', `${worker.path}/stats`)).toMatchObject({
-      ready: 0,
-      leased: 1,
+      waiting: 0,
+      running: 1,
       delayed: 0,
     });
 

@@ -87,7 +87,8 @@ describe('a log that is restored from an older copy', () => {
     await takeAll(consumer, `b${LOST - 1}`);
     const stats = () => millrace.must('GET', `/v1/subscriptions/${id}/stats`);
     // A queue stores an ack before it answers.
-    if (kind !== 'queue') await untilMatches(stats, { partitions: [{ floorOffset: KEPT + LOST }] });
+    if (kind !== 'queue')
+      await untilMatches(stats, { partitions: [{ committedOffset: KEPT + LOST }] });
     await millrace.must('POST', `/v1/subscriptions/${id}/pause`);
   };
   const markOffset = () =>

@@ -28,8 +28,12 @@ describe('a unique job', () => {
     await worker.settle('reject', await worker.lease(1));
     await millrace().library().subscriptions.retry(worker.id, { state: 'dead' });
     await eventually(
-      () => millrace().must<{ ready: number }>('GET', `/v1/queues/${worker.id}/stats`),
-      ({ ready }) => ready === 1,
+      () =>
+        millrace().must<{ waiting: number; waitingInOrder: number }>(
+          'GET',
+          `/v1/queues/${worker.id}/stats`,
+        ),
+      ({ waiting, waitingInOrder }) => waiting - waitingInOrder === 1,
     );
     await publish(topic, 'new');
     for (const data of ['dead', 'new']) {

@@ -56,11 +56,7 @@ describe('a dead letter of a webhook', () => {
       partitionkey: 'secret-data',
       data: 'secret-data1',
     });
-    expect((await subscription.stats()).pending).toEqual({
-      retrying: 0,
-      parked: 0,
-      deadLetters: 1,
-    });
+    expect(await subscription.stats()).toMatchObject({ pending: 0, dead: 1 });
   });
 
   it('appears once in the pages of a list', async () => {
@@ -164,7 +160,7 @@ describe('a dead letter of a webhook', () => {
     subscription.respond(allWork);
     await subscription.turn('pause');
     const done = subscription.operate('retry', { state: 'dead' });
-    await subscription.shows(({ pending }) => pending.retrying === 2);
+    await subscription.shows(({ running, retrying }) => running + retrying === 2);
     await publishLabels(millrace(), topic, 'b1');
     await witness.takes(1);
     expect(subscription.taken).toEqual([]);
@@ -237,8 +233,7 @@ describe('a webhook', () => {
     expect(subscription.taken).toEqual(['k1', 'k2', 'k3', 'k4', 'k2', 'k4']);
     const ids = subscription.attemptsOf('k2').map(({ headers }) => headers['webhook-id']);
     expect(ids).toEqual([published[1]!.messageId, published[1]!.messageId]);
-    const { pending } = await subscription.shows(({ pending: { retrying } }) => retrying === 0);
-    expect(pending).toEqual({ retrying: 0, parked: 0, deadLetters: 0 });
+    expect((await subscription.shows(({ pending }) => pending === 0)).dead).toBe(0);
   });
 
   it('can get resent events from before its start, and those that its filter excludes', async () => {

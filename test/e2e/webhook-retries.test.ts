@@ -38,7 +38,7 @@ describe('a webhook that fails', () => {
     const [first, , , last] = requests.map((each) => Number(header('webhook-timestamp')(each)));
     expect(last).toBeGreaterThan(first!);
     expect(new Set(requests.map(header('webhook-signature'))).size).toBeGreaterThan(1);
-    await subscription.shows(({ pending }) => pending.retrying === 0);
+    await subscription.shows(({ pending }) => pending === 0);
     expect(await subscription.deadLetters()).toEqual([]);
   });
 
@@ -83,7 +83,7 @@ describe('a webhook that fails', () => {
     subscription.respond(() => (requests.length === 1 ? later : { status: 200 }));
     await publishLabels(millrace(), topic, 'a1');
     await subscription.tried('a1', 1);
-    await subscription.shows(({ pending }) => pending.retrying === 1);
+    await subscription.shows(({ running, retrying }) => running + retrying === 1);
     await publishLabels(millrace(), topic, 'b1', 'c1');
     await witness.takes(3);
     expect(subscription.arrived).toEqual(['a1']);
@@ -117,10 +117,10 @@ describe('a webhook that fails', () => {
       });
     subscription.respond(failing('a1'));
     await publishLabels(millrace(), topic, 'a1');
-    await subscription.shows(({ pending }) => pending.retrying === 1);
+    await subscription.shows(({ running, retrying }) => running + retrying === 1);
     await turnTo([0, 3_600]);
     await subscription.tried('a1', 2);
-    await subscription.shows(({ pending }) => pending.retrying === 1);
+    await subscription.shows(({ running, retrying }) => running + retrying === 1);
     await turnTo([]);
     expect(await subscription.waitForDeadLetters(1)).toMatchObject([
       { eventId: 'a1', attempts: 3 },
@@ -187,7 +187,7 @@ describe('a webhook whose receiver rejects everything', () => {
       expect(new Set(broken.taken).size).toBe(54);
       expect(broken.taken).toHaveLength(54);
       if (ordering === 'key') expect(inOrderByKey(broken.taken)).toBe(true);
-      await broken.shows(({ pending: { retrying, parked } }) => retrying + parked === 0);
+      await broken.shows(({ pending }) => pending === 0);
       expect(await broken.deadLetters()).toEqual([]);
     },
   );
@@ -216,7 +216,7 @@ describe('a webhook whose receiver hangs', () => {
       expect(slow.arrived).toHaveLength(4);
       await slow.shows(({ pending, partitions }) => {
         const behind = partitions.some((each) => each.behind?.reason === 'full');
-        return pending.retrying === 4 && behind;
+        return pending === 4 && behind;
       });
       await publish(21);
       await other.takes(240);
@@ -225,7 +225,7 @@ describe('a webhook whose receiver hangs', () => {
       await slow.takes(240);
       await publishLabels(millrace(), topic, ...keys.map((key) => `${key}41`));
       await slow.takes(246);
-      await slow.shows(({ pending: { retrying, parked } }) => retrying + parked === 0);
+      await slow.shows(({ pending }) => pending === 0);
       expect(new Set(slow.arrived).size).toBe(246);
       expect(slow.arrived).toHaveLength(246);
       if (ordering === 'key') expect(inOrderByKey(slow.taken)).toBe(true);
@@ -275,7 +275,7 @@ describe('the undelivered events of a webhook', () => {
     const subscription = await subscribe(topic, { ordering: 'key', retry: LATER });
     subscription.respond(refusesA);
     const published = await publishLabels(millrace(), topic, 'a1', 'a2', 'b1', 'a3');
-    await subscription.shows(({ pending }) => pending.parked === 2);
+    await subscription.shows(({ waitingInOrder }) => waitingInOrder === 2);
     const plan = async () =>
       (await subscription.deliveries('state=retrying')).data.map((each) => [
         each.attempts,

@@ -151,7 +151,7 @@ describe('a webhook', () => {
     );
     expect(gaps).toMatchObject([{ partition: 0, fromOffset: 23, reason: 'deleted' }]);
     const { partitions } = await subscription.shows(({ partitions: [only] }) => only?.lag === 0);
-    expect(partitions).toMatchObject([{ floorOffset: partitions[0]!.endOffset, behind: null }]);
+    expect(partitions).toMatchObject([{ committedOffset: partitions[0]!.endOffset, behind: null }]);
   });
 });
 
@@ -165,8 +165,8 @@ describe('a webhook', () => {
     subscription.respond(failing('a1'));
     await publishLabels(millrace(), topic, 'a1', 'b1', 'a2', 'b2', 'a3');
     await subscription.takes(2);
-    await subscription.shows(({ pending: { retrying, parked } }) =>
-      [retrying, parked].every((count, index) => count === index + 1),
+    await subscription.shows(
+      ({ pending, waitingInOrder }) => pending === 3 && waitingInOrder === 2,
     );
     await subscription.tried('a1', 2);
     await publishLabels(millrace(), topic, 'b3', 'a4');
@@ -175,7 +175,7 @@ describe('a webhook', () => {
     await subscription.takes(7);
     expect(subscription.taken.slice(3)).toEqual(labels('a', 4));
     expect(subscription.mostAtOnceOfAKey).toBe(1);
-    await subscription.shows(({ pending: { retrying, parked } }) => retrying + parked === 0);
+    await subscription.shows(({ pending }) => pending === 0);
   });
 
   it("with order by key does not hold back another tenant's event of the same key", async () => {
@@ -188,7 +188,7 @@ describe('a webhook', () => {
       await millrace().must('POST', path, { json: label });
     }
     expect(await subscription.takes(1)).toEqual(['a3']);
-    await subscription.shows(({ pending: { parked } }) => parked === 1);
+    await subscription.shows(({ waitingInOrder }) => waitingInOrder === 1);
     const { data } = await subscription.deliveries('state=waiting');
     expect(data.find(({ eventId }) => eventId === 'a2')?.reason).toBe('ordering');
   });
@@ -252,7 +252,7 @@ describe('a paused webhook', () => {
     gate.open();
     await subscription.takes(1);
     await subscription.shows(
-      ({ partitions, pending }) => partitions[0]?.lag === 0 && pending.retrying === 0,
+      ({ partitions, pending }) => partitions[0]?.lag === 0 && pending === 0,
     );
     await subscription.turn('resume');
     await publishLabels(millrace(), topic, 'a2');
@@ -267,7 +267,7 @@ describe('a paused webhook', () => {
     subscription.respond(failing('a1'));
     clock.respond(failing('a1'));
     await publishLabels(millrace(), topic, 'a1');
-    await subscription.shows(({ pending }) => pending.retrying === 1);
+    await subscription.shows(({ running, retrying }) => running + retrying === 1);
     const paused = await subscription.turn('pause');
     // Only now, or a slow machine would retry before the pause.
     const webhook = { retry: { maxAttempts: 2, backoffSeconds: [1] } };
@@ -297,8 +297,11 @@ describe('a webhook', () => {
     await subscription.takes(2);
     const stats = await subscription.shows(({ partitions }) => partitions[0]?.lag === 0);
     expect(stats).toMatchObject({
-      partitions: [{ partition: 0, floorOffset: 5, endOffset: 5, lag: 0, behind: null }],
-      pending: { retrying: 1, parked: 2, deadLetters: 0 },
+      partitions: [{ partition: 0, committedOffset: 5, endOffset: 5, lag: 0, behind: null }],
+      pending: 3,
+      waiting: 2,
+      waitingInOrder: 2,
+      dead: 0,
       maxPending: 10_000,
     });
     expect(await subscription.gaps()).toEqual([]);
@@ -424,11 +427,11 @@ describe('a webhook whose receiver is gone', () => {
     await publishLabels(millrace(), topic, ...labels('a', 3, 3), ...labels('b', 3));
     await witness.takes(8);
     expect(subscription.arrived).toEqual(['a1', 'a2']);
-    const { partitions, pending } = await subscription.shows(({ partitions: each }) =>
+    const { partitions, dead } = await subscription.shows(({ partitions: each }) =>
       each.some(({ behind }) => behind !== null),
     );
     expect(partitions.find(({ behind }) => behind !== null)?.behind?.reason).toBe('halted');
-    expect(pending.deadLetters).toBe(0);
+    expect(dead).toBe(0);
     subscription.respond(() => ({ status: 200 }));
     expect(await subscription.turn('resume')).toMatchObject({ status: 'active', reason: null });
     await subscription.takes(8);

@@ -48,8 +48,8 @@ async function replay(shop) {
   await settle(shop, async () => {
     const { status } = await subscriptions.operation(id, { signal });
     if (status !== 'done') return [`The seek is ${status}.`];
-    const { backlog, delayed, deadLetters } = await subscriptions.stats('payments', { signal });
-    return backlog + delayed + deadLetters === 0 ? [] : ['Payments has unfinished messages.'];
+    const { isEmpty, dead } = await subscriptions.stats('payments', { signal });
+    return isEmpty && dead === 0 ? [] : ['Payments has unfinished messages.'];
   });
 }
 

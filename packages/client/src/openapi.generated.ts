@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: d7a2a1d37f8be96201b1476b0e3730bcee9c0c0b3f954634c1e0721a278fce85
+ * Source: 162f17e7fc0dc328b6804f793fd9575fd91f68b5766f7a32d5a166c9fa9ef303
  */
 export interface paths {
     "/livez": {
@@ -2303,8 +2303,8 @@ export interface paths {
             cookie?: never;
         };
         /**
-         * Count a queue's messages
-         * @description Returns the number of messages in each state. Scale workers by `backlog`.
+         * Count a queue's jobs
+         * @description Returns the number of jobs in each state. Scale workers by `backlog`.
          */
         get: operations["QueuesController_stats"];
         put?: never;
@@ -10695,17 +10695,16 @@ export interface operations {
                      *       "partitions": [
                      *         {
                      *           "partition": 0,
-                     *           "floorOffset": 40,
+                     *           "committedOffset": 40,
                      *           "endOffset": 42,
                      *           "lag": 2,
                      *           "behind": null
                      *         }
                      *       ],
-                     *       "pending": {
-                     *         "retrying": 0,
-                     *         "parked": 0,
-                     *         "deadLetters": 0
-                     *       },
+                     *       "waiting": 2,
+                     *       "waitingInOrder": 0,
+                     *       "dead": 0,
+                     *       "pending": 0,
                      *       "running": 0,
                      *       "retrying": 0,
                      *       "delayed": 0,
@@ -10749,27 +10748,17 @@ export interface operations {
                         /** @description Only for a tenant's key, which gets no `partitions`. False: more of its events may wait in the topic than the counts show. */
                         isCaughtUp?: boolean;
                     } | {
-                        /** @description Messages that wait for a worker. */
-                        ready: number;
                         /** @description Offsets of the topic that the filter has not seen yet; 0 for a tenant's key. */
                         unread: number;
-                        /** @description Messages that workers have. */
-                        leased: number;
-                        /** @description Messages that wait for a time. */
                         delayed: number;
-                        /** @description Those of `delayed` that have failed. */
-                        retrying?: number;
-                        /** @description Messages that wait for an earlier one of their key. */
-                        blocked: number;
+                        retrying: number;
                         /** @description Messages that workers have or can get: the figure to scale workers by. */
                         backlog: number;
-                        /** @description Messages that were rejected, or have used up their deliveries. */
-                        deadLetters: number;
                         /** @description How long the oldest unfinished message has been due; 0 if none is due. */
                         oldestAgeSeconds: number;
                         /** @description With `outcomeTopic`: outcomes that it does not have yet. */
                         unsentOutcomes?: number;
-                        /** @description Events that wait for `perTenant` or `perKey`. In a queue, they are part of `ready`. */
+                        /** @description Events that wait for `perTenant` or `perKey`. They are among the waiting ones. */
                         limited?: number;
                         /** @description The 20 tenants and keys with the most such events, as of about a second ago. */
                         limitedGroups?: {
@@ -10796,6 +10785,13 @@ export interface operations {
                             /** @enum {string} */
                             setting: "perTenant" | "perKey" | "concurrency" | "maxInFlight" | "maxOutstanding";
                         };
+                        waiting: number;
+                        running: number;
+                        dead: number;
+                        /** @description Those of `waiting` that are behind an earlier event of their key. */
+                        waitingInOrder: number;
+                        /** @description It certainly has no waiting, delayed, running or retrying job. */
+                        isEmpty: boolean;
                         undelivered: components["schemas"]["UndeliveredView"];
                         /** @description Records that their schema could not decode. Repeats count again. Absent if there are none. */
                         undecodable?: {
@@ -10809,7 +10805,17 @@ export interface operations {
                         /** @description Only for a tenant's key, which gets no `partitions`. False: more of its events may wait in the topic than the counts show. */
                         isCaughtUp?: boolean;
                     } | {
-                        /** @description Events that wait for `perTenant` or `perKey`. In a queue, they are part of `ready`. */
+                        waiting: number;
+                        /** @description Those that wait for the end of a debounce. */
+                        delayed: number;
+                        /** @description Deliveries whose request has been in flight for over a second. */
+                        running: number;
+                        /** @description Those that have failed, and wait for their next attempt. */
+                        retrying: number;
+                        dead: number;
+                        /** @description Those of `waiting` that are behind an earlier event of their key. */
+                        waitingInOrder: number;
+                        /** @description Events that wait for `perTenant` or `perKey`. They are among the waiting ones. */
                         limited?: number;
                         /** @description The 20 tenants and keys with the most such events, as of about a second ago. */
                         limitedGroups?: {
@@ -10841,10 +10847,10 @@ export interface operations {
                             topic?: string;
                             partition: number;
                             /** @description Every event before it is delivered or stored as a pending record. */
-                            floorOffset: number;
+                            committedOffset: number;
                             /** @description The topic's end (high watermark), including events of open transactions. */
                             endOffset: number;
-                            /** @description Offsets from the floor to the end. */
+                            /** @description Offsets from there to the end. */
                             lag: number;
                             /** @description Set while the subscription is behind the other ones and reads on its own. */
                             behind: {
@@ -10856,19 +10862,8 @@ export interface operations {
                                 reason: "start" | "full" | "halted" | "breaker" | "filter" | "seek" | "batch" | "registry";
                             } | null;
                         }[];
-                        pending: {
-                            /** @description Events that wait for their next attempt, take longer than a second, or are sent again. */
-                            retrying: number;
-                            /** @description Events that wait behind another one of the same key. */
-                            parked: number;
-                            deadLetters: number;
-                        };
-                        /** @description Deliveries whose request has been in flight for over a second. */
-                        running: number;
-                        /** @description Those that have failed, and wait for their next attempt. */
-                        retrying: number;
-                        /** @description Those that wait for the end of a debounce. */
-                        delayed: number;
+                        /** @description Unfinished deliveries that are stored in Postgres. See `maxPending`. */
+                        pending: number;
                         /** @description Limit of pending records per process. Further events stay in the log. */
                         maxPending: number;
                         /**
@@ -10901,10 +10896,10 @@ export interface operations {
                         partitions?: {
                             partition: number;
                             /** @description Every matching event before it is in a file. */
-                            floorOffset: number;
+                            committedOffset: number;
                             /** @description The topic's end (high watermark), including events of open transactions. */
                             endOffset: number;
-                            /** @description Offsets from the floor to the end. */
+                            /** @description Offsets from there to the end. */
                             lag: number;
                         }[];
                         written: {
@@ -16771,43 +16766,34 @@ export interface operations {
                 content: {
                     /**
                      * @example {
-                     *       "ready": 9,
                      *       "unread": 0,
-                     *       "leased": 3,
                      *       "delayed": 0,
                      *       "retrying": 0,
-                     *       "blocked": 0,
                      *       "backlog": 12,
                      *       "undelivered": {
                      *         "events": 12,
                      *         "isExact": true
                      *       },
-                     *       "deadLetters": 0,
-                     *       "oldestAgeSeconds": 4
+                     *       "oldestAgeSeconds": 4,
+                     *       "waiting": 9,
+                     *       "running": 3,
+                     *       "dead": 0,
+                     *       "waitingInOrder": 0,
+                     *       "isEmpty": false
                      *     }
                      */
                     "application/json": {
-                        /** @description Messages that wait for a worker. */
-                        ready: number;
                         /** @description Offsets of the topic that the filter has not seen yet; 0 for a tenant's key. */
                         unread: number;
-                        /** @description Messages that workers have. */
-                        leased: number;
-                        /** @description Messages that wait for a time. */
                         delayed: number;
-                        /** @description Those of `delayed` that have failed. */
-                        retrying?: number;
-                        /** @description Messages that wait for an earlier one of their key. */
-                        blocked: number;
+                        retrying: number;
                         /** @description Messages that workers have or can get: the figure to scale workers by. */
                         backlog: number;
-                        /** @description Messages that were rejected, or have used up their deliveries. */
-                        deadLetters: number;
                         /** @description How long the oldest unfinished message has been due; 0 if none is due. */
                         oldestAgeSeconds: number;
                         /** @description With `outcomeTopic`: outcomes that it does not have yet. */
                         unsentOutcomes?: number;
-                        /** @description Events that wait for `perTenant` or `perKey`. In a queue, they are part of `ready`. */
+                        /** @description Events that wait for `perTenant` or `perKey`. They are among the waiting ones. */
                         limited?: number;
                         /** @description The 20 tenants and keys with the most such events, as of about a second ago. */
                         limitedGroups?: {
@@ -16834,6 +16820,13 @@ export interface operations {
                             /** @enum {string} */
                             setting: "perTenant" | "perKey" | "concurrency" | "maxInFlight" | "maxOutstanding";
                         };
+                        waiting: number;
+                        running: number;
+                        dead: number;
+                        /** @description Those of `waiting` that are behind an earlier event of their key. */
+                        waitingInOrder: number;
+                        /** @description It certainly has no waiting, delayed, running or retrying job. */
+                        isEmpty: boolean;
                         undelivered: components["schemas"]["UndeliveredView"];
                         /** @description Records that their schema could not decode. Repeats count again. Absent if there are none. */
                         undecodable?: {

@@ -1,22 +1,11 @@
 import type { Connection } from './connection.js';
 import { QUEUE } from './paths.js';
-import type { ResponseOf } from './request.js';
 import { NO_QUERY, routesOf } from './routes.js';
 import { sleep } from './signals.js';
 
 const STATS = `${QUEUE}/stats` as const;
 const PAUSE_STEP_MS = 25;
 const LONGEST_PAUSE_MS = 1_000;
-
-/**
- * The live counts include an event that was just published. The stored count includes a message
- * that moves between memory and Postgres. A tenant's key gets `isCaughtUp` instead of `unread`.
- */
-const isEmpty = (stats: ResponseOf<'GET', typeof STATS>): boolean => {
-  const { ready, unread, leased, delayed, blocked, undelivered, isCaughtUp = true } = stats;
-  const unfinished = ready + unread + leased + delayed + blocked + undelivered.events;
-  return unfinished === 0 && undelivered.isExact && isCaughtUp;
-};
 
 /** See `Millrace.waitUntilEmpty`. */
 export const waitUntilEmpty = async (
@@ -25,7 +14,8 @@ export const waitUntilEmpty = async (
   signal?: AbortSignal,
 ): Promise<void> => {
   const count = (id: string) => routesOf(connection).route('GET', STATS, NO_QUERY)(id, { signal });
-  const areEmpty = async () => (await Promise.all(queues.map(count))).every(isEmpty);
+  const areEmpty = async () =>
+    (await Promise.all(queues.map(count))).every(({ isEmpty }) => isEmpty);
   // During one count, the last handler can publish another job and end. The second count finds it.
   for (let round = 1; !((await areEmpty()) && (await areEmpty())); round += 1)
     await sleep(Math.min(round * PAUSE_STEP_MS, LONGEST_PAUSE_MS), signal);

@@ -37,7 +37,7 @@ export interface FilePage {
 /** A batch subscription's progress in one partition. */
 const batchPartition = s.object({
   partition: s.integer(),
-  floorOffset: s.integer('Every matching event before it is in a file.'),
+  committedOffset: s.integer('Every matching event before it is in a file.'),
   endOffset: progressSchema.properties.endOffset,
   lag: progressSchema.properties.lag,
 });

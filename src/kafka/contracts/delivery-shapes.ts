@@ -189,9 +189,9 @@ export type BehindReason = (typeof behindReasons)[number];
 export const progressSchema = s.object({
   topic: topicField,
   partition: s.integer(),
-  floorOffset: s.integer('Every event before it is delivered or stored as a pending record.'),
+  committedOffset: s.integer('Every event before it is delivered or stored as a pending record.'),
   endOffset: s.integer("The topic's end (high watermark), including events of open transactions."),
-  lag: s.integer('Offsets from the floor to the end.'),
+  lag: s.integer('Offsets from there to the end.'),
   behind: s.nullable(
     s.object({ fromOffset: s.integer(), reason: s.choice(behindReasons, 'Why it is behind.') }),
     'Set while the subscription is behind the other ones and reads on its own.',

@@ -32,7 +32,7 @@ export type LimitedGroup = s.Infer<typeof limitedGroupSchema>;
 /** A queue or webhook has these stats only with the settings that they name. */
 export const limitStatsFields = s.partial({
   limited: s.integer(
-    'Events that wait for `perTenant` or `perKey`. In a queue, they are part of `ready`.',
+    'Events that wait for `perTenant` or `perKey`. They are among the waiting ones.',
   ),
   limitedGroups: s.array(
     limitedGroupSchema,

@@ -1,5 +1,5 @@
 import type { QueueSettings } from '#kafka/contracts/queue-settings.js';
-import type { QueueStats } from '#kafka/contracts/queues.contracts.js';
+import type { StateCounts } from '#kafka/contracts/state-counts.js';
 import { ConcurrencyChecker } from '../checker/check-concurrency.js';
 import {
   checkQueue,
@@ -176,10 +176,10 @@ export class WatchedQueue {
   async backlog({ url, adminKey }: Target): Promise<number | undefined> {
     const headers = { authorization: `Bearer ${adminKey}` };
     const response = await fetch(`${url}/v1/queues/${this.id}/stats`, { headers });
-    const stats = (await response.json()) as QueueStats;
+    const stats = (await response.json()) as StateCounts & { unread: number };
     this.allow([200], response.status, stats);
-    const { ready, unread, leased, blocked, delayed } = stats;
-    return response.ok ? ready + unread + leased + blocked + delayed : undefined;
+    const { waiting, unread, running, delayed, retrying } = stats;
+    return response.ok ? Math.max(waiting, unread) + running + delayed + retrying : undefined;
   }
 
   /** Postgres is going to lose the commits from now on. @returns a function that ends this time */

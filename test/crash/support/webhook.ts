@@ -20,21 +20,18 @@ export interface WebhookStats {
   readonly partitions: readonly {
     readonly topic?: string;
     readonly partition: number;
-    readonly floorOffset: number;
+    readonly committedOffset: number;
     readonly endOffset: number;
     readonly lag: number;
     readonly behind: object | null;
   }[];
-  readonly pending: {
-    readonly retrying: number;
-    readonly parked: number;
-    readonly deadLetters: number;
-  };
+  readonly pending: number;
+  readonly waitingInOrder: number;
 }
 
 /** Whether all events so far are delivered, or are dead letters. */
 export const isDrained = ({ partitions, pending }: WebhookStats): boolean =>
-  pending.retrying + pending.parked === 0 && partitions.every(({ lag }) => lag === 0);
+  pending === 0 && partitions.every(({ lag }) => lag === 0);
 
 /**
  * Whether everything that was delivered before `earlier` is saved. Each partition has its own floor
@@ -43,7 +40,7 @@ export const isDrained = ({ partitions, pending }: WebhookStats): boolean =>
 const isWrittenSince = (now: WebhookStats, earlier: WebhookStats): boolean => {
   const nameOf = (each: WebhookStats['partitions'][number]) => `${each.topic}/${each.partition}`;
   const ends = new Map(earlier.partitions.map((each) => [nameOf(each), each.endOffset]));
-  const passed = now.partitions.map((each) => each.floorOffset - (ends.get(nameOf(each)) ?? 0));
+  const passed = now.partitions.map((each) => each.committedOffset - (ends.get(nameOf(each)) ?? 0));
   return passed.every((offsets) => offsets >= 0) && passed.some((offsets) => offsets > 0);
 };
 

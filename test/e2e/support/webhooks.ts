@@ -5,9 +5,9 @@ import type {
   DeliveryGap,
   DeliveryProgress,
   EndpointHealth,
-  PendingCounts,
   OperationState,
 } from '#kafka/contracts/delivery-shapes.js';
+import type { StateCounts } from '#kafka/contracts/state-counts.js';
 import type { DeliveryRecord } from '#modules/activity/domain/attempts/delivery-record.js';
 import type { MillraceClient, Published } from '../../support/client.js';
 import { eventually } from '../../support/eventually.js';
@@ -15,9 +15,10 @@ import { keyOf, LabelledReceiver } from '../../support/labelled-receiver.js';
 import { Receiver } from '../../support/receiver.js';
 
 /** The response to GET …/stats. */
-export interface WebhookStats extends EndpointHealth {
+export interface WebhookStats extends EndpointHealth, StateCounts {
   readonly partitions: readonly DeliveryProgress[];
-  readonly pending: PendingCounts;
+  readonly pending: number;
+  readonly waitingInOrder: number;
   readonly maxPending: number;
 }
 

@@ -16,6 +16,7 @@ import { PullDelivery } from '#modules/queues/leasing/engine/pull-delivery.js';
 // Imported here in one piece: Jest's loader cannot import two modules' graphs concurrently.
 import '#modules/queues/queues.module.js';
 import { queueDefaults } from '#modules/subscriptions/domain/queue-definition.js';
+import { InspectSubscriptions } from '#shared/subscriptions/use-cases/inspect-subscriptions.js';
 import { uniqueName } from '../../support/client.js';
 import { eventually } from '../../support/eventually.js';
 import { ModuleApp, startModules, type TestBed } from '../../support/module-app.js';
@@ -123,7 +124,10 @@ export class QueuesApp extends ModuleApp {
   /** Waits for these stats. */
   counts(queue: Queue, wanted: Partial<QueueStats>): Promise<QueueStats> {
     return eventually(
-      async () => (await this.ask<QueueStats>(queue, 'stats')).body,
+      async () =>
+        (await this.app
+          .get(InspectSubscriptions, { strict: false })
+          .stats({ subscriptionUid: queue.uid })) as QueueStats,
       (stats) =>
         Object.entries(wanted).every(([name, count]) => Reflect.get(stats, name) === count),
     );

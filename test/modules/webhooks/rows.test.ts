@@ -93,7 +93,7 @@ describe('the stored state of webhooks', () => {
     const { commit } = await openTransaction(topic.name);
     const stats = await app.get(InspectSubscriptions).stats({ subscriptionUid: state.uid });
     const { partitions } = stats as DeliveryStats;
-    expect(partitions).toMatchObject([{ floorOffset: 0, endOffset: 1, lag: 1 }]);
+    expect(partitions).toMatchObject([{ committedOffset: 0, endOffset: 1, lag: 1 }]);
     await commit();
     app.know(state.uid, null);
   });

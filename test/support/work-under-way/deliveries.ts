@@ -60,7 +60,7 @@ const outcomes: Part<string> = {
   async leave(site) {
     await site.putTopic('ends', { requireSchemas: true });
     await site.subscribe('ending', 'queue', { queue: { outcomeTopic: 'ends' } });
-    await untilMatches(() => site.call('GET', 'queues/ending/stats'), { leased: 0 });
+    await untilMatches(() => site.call('GET', 'queues/ending/stats'), { running: 0 });
     const [job] = await site.receive('ending', 1);
     await site.call('POST', 'queues/ending/ack', { receipts: [job!.receipt], result: 7 });
     return job!.messageId;
@@ -79,7 +79,7 @@ const queue: Part<Record<'acked' | 'returned' | 'dead' | 'leased' | 'receipt', s
   async leave(site) {
     await site.subscribe('work', 'queue', { queue: { backoffSeconds: [] } });
     // A queue answers 503 if it waits too long for its first owner.
-    await untilMatches(() => site.call('GET', 'queues/work/stats'), { leased: 0 });
+    await untilMatches(() => site.call('GET', 'queues/work/stats'), { running: 0 });
     const [leased, returned, dead, acked] = await site.receive('work', 4);
     await site.call('POST', 'queues/work/ack', { receipts: [acked!.receipt] });
     await site.call('POST', 'queues/work/reject', { receipts: [dead!.receipt] });
@@ -99,7 +99,7 @@ const queue: Part<Record<'acked' | 'returned' | 'dead' | 'leased' | 'receipt', s
   },
   async check(site, orders, { acked, returned, dead, leased, receipt }, isFresh) {
     const stats = () => site.call('GET', 'queues/work/stats');
-    await untilMatches(stats, { deadLetters: 1, ...(isFresh && { leased: 1, delayed: 2 }) });
+    await untilMatches(stats, { dead: 1, ...(isFresh && { running: 1, delayed: 1, retrying: 1 }) });
     await site.call('POST', 'queues/work/ack', { receipts: [receipt] });
     const delayed = orders.find(({ event }) => event.id === 'delayed')!.messageId;
     await site.call('POST', 'subscriptions/work/retry', { ids: [returned, delayed] });
@@ -116,7 +116,7 @@ const queue: Part<Record<'acked' | 'returned' | 'dead' | 'leased' | 'receipt', s
     const all = [...rest, ...redriven];
     expectEvents(all, without(orders, [acked, leased]));
     await site.call('POST', 'queues/work/ack', { receipts: all.map((each) => each.receipt) });
-    await untilMatches(stats, { backlog: 0, delayed: 0, deadLetters: 0 });
+    await untilMatches(stats, { isEmpty: true, dead: 0 });
   },
 };
 
@@ -131,7 +131,7 @@ const tenant: Part<{ key: string }> = {
   async check(site, orders, { key }) {
     expect(await site.call('GET', 'tenants/acme')).toMatchObject({ name: 'Acme' });
     const own = orders.filter(({ event }) => event.tenant === 'acme');
-    await untilMatches(() => site.call('GET', 'queues/acme/stats'), { ready: own.length });
+    await untilMatches(() => site.call('GET', 'queues/acme/stats'), { waiting: own.length });
     const acme = new Site({ ...site.address, key });
     expectEvents(await acme.receive('acme', own.length), own);
     expectEvents(await acme.events('orders'), own);

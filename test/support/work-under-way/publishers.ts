@@ -143,7 +143,7 @@ const sqs: Part<{ key: SqsCredentials; MessageId?: string }> = {
     }
   },
   async check(site, _orders, { key, MessageId }) {
-    await untilMatches(() => site.call('GET', 'queues/mails/stats'), { ready: 1, backlog: 1 });
+    await untilMatches(() => site.call('GET', 'queues/mails/stats'), { waiting: 1, backlog: 1 });
     const client = sqsClient(site.address.url, key);
     try {
       const { QueueUrl } = await client.getQueueUrl({ QueueName: 'mails' });

@@ -75,7 +75,7 @@ describe('payments', () => {
     await millrace.idle();
 
     const stats = await millrace.client.subscriptions.stats('payments');
-    expect(stats).toMatchObject({ deadLetters: 1 });
+    expect(stats).toMatchObject({ dead: 1 });
     expect(await paymentsOf('3')).toEqual([]);
   });
 

@@ -9,7 +9,7 @@ describe('a backlog behind the failed messages of a limited queue', () => {
     [{ blocked: 0 }, undefined],
   ])('with the counts %j needs %s', async (counts, needs) => {
     const stats = { ready: 0, leased: 0, unread: 0, blocked: 9, ...counts };
-    const partitions = [{ partition: 0, floorOffset: 1, behind: { reason: 'full' } }];
+    const partitions = [{ partition: 0, committedOffset: 1, behind: { reason: 'full' } }];
     const data = [{ nextAttemptAt: '2999-01-01T00:00:00Z' }];
     const request = async (_: string, path: string) =>
       path.endsWith('stats') ? stats : { data, partitions, nextCursor: null };

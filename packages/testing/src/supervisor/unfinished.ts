@@ -65,7 +65,10 @@ async function explainAll(session: Session, of: Subscription, stats: Stats): Pro
   const groupOf = ({ topic, partition, tenant, key }: Delivery) =>
     JSON.stringify([topic, partition, tenant, perTenant && tenant ? null : key]);
   const isBlocked =
-    'blocked' in stats && stats.blocked > 0 && stats.ready + stats.leased + stats.unread === 0;
+    'backlog' in stats &&
+    stats.waiting > 0 &&
+    stats.waiting === stats.waitingInOrder &&
+    stats.running + stats.unread === 0;
   const timedGroups = new Set<string>();
   /** Under limits, the backlog of a tenant or a key stays in the topic while its first events wait. */
   const isHeld = (each: Delivery) =>

@@ -5,17 +5,17 @@ import type { FastifyReply } from 'fastify';
 import { KeepDigits } from '#common/http/body-parsers.js';
 import { PROBLEM_JSON, problemOf } from '#common/http/problem.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
-import { shownStats } from '#kafka/contracts/delivery-requests.js';
 import {
   queueStatsExample,
-  queueStatsFields,
   receiveExample,
   type SettleRequest,
 } from '#kafka/contracts/queues.contracts.js';
+import type { CountableStats } from '#kafka/contracts/state-counts.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import { seesTopicFigures } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
+import { queueStatsSchema, statsView } from '#shared/subscriptions/http/stats.dto.js';
 import { InspectSubscriptions } from '#shared/subscriptions/use-cases/inspect-subscriptions.js';
 import { visibleStats } from '#shared/subscriptions/visible-stats.js';
 import { MAX_RESPONSE_BYTES } from '../domain/message-list.js';
@@ -205,18 +205,18 @@ export class QueuesController {
   @Get('stats')
   @RequireScope('consume', 'read')
   @Explain({
-    summary: "Count a queue's messages",
-    description: 'Returns the number of messages in each state. Scale workers by `backlog`.',
-    response: queueStatsExample,
+    summary: "Count a queue's jobs",
+    description: 'Returns the number of jobs in each state. Scale workers by `backlog`.',
+    response: statsView(queueStatsExample),
   })
-  @ApiResponse({ status: 200, schema: shownStats(queueStatsFields) })
+  @ApiResponse({ status: 200, schema: queueStatsSchema })
   async stats(@CurrentPrincipal() principal: Principal, @Param('id') id: string): Promise<object> {
     const { uid } = await this.access.require(principal, id);
     const stats = await this.inspect.stats({
       subscriptionUid: uid,
       ownEventsOnly: !seesTopicFigures(principal),
     });
-    return visibleStats(principal, stats);
+    return statsView(visibleStats(principal, stats as CountableStats));
   }
 
   private async settle(

@@ -35,8 +35,8 @@ export class CountMessages {
     const { deadLetters } = await this.rows.pending(queue.uid);
     let unread = 0;
     let obtainable = available;
-    for (const { partition, floorOffset, ...bounds } of partitions) {
-      const offsets = lagFrom(unreadFrom[partition] ?? floorOffset, bounds);
+    for (const { partition, committedOffset, ...bounds } of partitions) {
+      const offsets = lagFrom(unreadFrom[partition] ?? committedOffset, bounds);
       unread += offsets;
       if (!ownEventsOnly && !stopped.includes(partition)) obtainable += offsets;
     }

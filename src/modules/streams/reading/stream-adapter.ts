@@ -23,9 +23,9 @@ export class StreamAdapter implements KindAdapter<StreamStatusRow> {
   async stats({ uid }: SubscriptionState, progress: Progress): Promise<StreamStats> {
     const { readers, leased } = await this.positions.readers(uid);
     const partitions = progress.partitions.map(
-      ({ partition, floorOffset, behind: _behind, ...offsets }) => ({
+      ({ partition, committedOffset, behind: _behind, ...offsets }) => ({
         partition,
-        committedOffset: floorOffset,
+        committedOffset,
         ...offsets,
         leased: leased.includes(partition),
       }),

@@ -1,8 +1,9 @@
 import { Ajv } from 'ajv';
 
-import type { Counted, DeliveryStats } from '#kafka/contracts/delivery-requests.js';
+import type { Counted } from '#kafka/contracts/delivery-requests.js';
 import type { DeliveryGap, DeliveryProgress } from '#kafka/contracts/delivery-shapes.js';
 import type { StreamStats } from '#kafka/contracts/streams.contracts.js';
+import { statsView } from '#shared/subscriptions/http/stats.dto.js';
 import { gapsSchema, statsSchema } from './progress.dto.js';
 
 const ajv = new Ajv({ strict: false, validateFormats: false });
@@ -11,12 +12,12 @@ const isGaps = ajv.compile(gapsSchema);
 
 const progress: DeliveryProgress = {
   partition: 0,
-  floorOffset: 40,
+  committedOffset: 40,
   endOffset: 52,
   lag: 12,
   behind: { fromOffset: 40, reason: 'breaker' },
 };
-const webhook: Counted<DeliveryStats> = {
+const webhook = statsView({
   nextAttemptAt: null,
   running: 0,
   retrying: 0,
@@ -27,7 +28,7 @@ const webhook: Counted<DeliveryStats> = {
   maxPending: 10_000,
   failingSince: '2026-11-28T10:00:00.000Z',
   lastFailure: { at: '2026-11-28T10:00:00.000Z', error: { code: 'A.B', message: 'c' } },
-};
+});
 const stream: Counted<StreamStats> = {
   undelivered: { events: 1, isExact: true },
   readers: 1,
@@ -61,8 +62,6 @@ describe('the description of progress', () => {
       expect(isStats({ ...webhook, partitions: [partition] })).toBe(false);
     for (const behind of lacking(progress.behind!))
       expect(isStats({ ...webhook, partitions: [{ ...progress, behind }] })).toBe(false);
-    for (const pending of lacking(webhook.pending))
-      expect(isStats({ ...webhook, pending })).toBe(false);
     for (const partition of lacking(stream.partitions[0]!))
       expect(isStats({ ...stream, partitions: [partition] })).toBe(false);
     for (const item of lacking(gap)) expect(isGaps({ data: [item], nextCursor: null })).toBe(false);

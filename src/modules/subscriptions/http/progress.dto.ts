@@ -1,15 +1,15 @@
 import * as s from '#common/json/schema.js';
 import { batchStatsFields } from '#kafka/contracts/batches.contracts.js';
-import { deliveryStatsFields, shownStats } from '#kafka/contracts/delivery-requests.js';
+import { shownStats } from '#kafka/contracts/delivery-requests.js';
 import { gapSchema } from '#kafka/contracts/delivery-shapes.js';
-import { queueStatsFields } from '#kafka/contracts/queues.contracts.js';
 import { streamStatsFields } from '#kafka/contracts/streams.contracts.js';
+import { queueStatsSchema, webhookStatsSchema } from '#shared/subscriptions/http/stats.dto.js';
 
 /** A subscription's progress per partition. */
 export const statsSchema = s.oneOf([
   shownStats(streamStatsFields, 'For kind `stream`.'),
-  shownStats(queueStatsFields, 'For kind `queue`.'),
-  shownStats(deliveryStatsFields, 'For kind `webhook`.'),
+  queueStatsSchema,
+  webhookStatsSchema,
   shownStats(batchStatsFields, 'For kind `batch`.'),
 ]);
 

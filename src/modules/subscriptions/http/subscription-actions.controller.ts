@@ -21,6 +21,7 @@ import {
   acceptedHeaders,
   startedSeekSchema,
 } from '#shared/subscriptions/http/operation.dto.js';
+import { statsView } from '#shared/subscriptions/http/stats.dto.js';
 import { visibleStats } from '#shared/subscriptions/visible-stats.js';
 import type { SubscriptionStats } from '../kinds/delivery-kinds.js';
 import { SubscriptionViews } from '../kinds/subscription-views.js';
@@ -113,8 +114,11 @@ export class SubscriptionActionsController {
     summary: "Read a subscription's progress",
     description: 'Shows how far it is behind its topic. The fields depend on its kind.',
     response: {
-      partitions: [{ partition: 0, floorOffset: 40, endOffset: 42, lag: 2, behind: null }],
-      pending: { retrying: 0, parked: 0, deadLetters: 0 },
+      partitions: [{ partition: 0, committedOffset: 40, endOffset: 42, lag: 2, behind: null }],
+      waiting: 2,
+      waitingInOrder: 0,
+      dead: 0,
+      pending: 0,
       running: 0,
       retrying: 0,
       delayed: 0,
@@ -126,13 +130,14 @@ export class SubscriptionActionsController {
     },
   })
   @ApiResponse({ status: 200, schema: statsSchema })
-  async stats(
-    @CurrentPrincipal() principal: Principal,
-    @Param('id') id: string,
-  ): Promise<SubscriptionStats> {
+  async stats(@CurrentPrincipal() principal: Principal, @Param('id') id: string): Promise<object> {
     const ownEventsOnly = !seesTopicFigures(principal);
     const stats = await this.askDelivery.execute(principal, id, 'stats', { ownEventsOnly });
-    return visibleStats(principal, hasScope(principal, 'manage') ? stats : withoutAnswer(stats));
+    const visible = visibleStats(
+      principal,
+      hasScope(principal, 'manage') ? stats : withoutAnswer(stats),
+    );
+    return 'pending' in visible || 'backlog' in visible ? statsView(visible) : visible;
   }
 
   @Get('gaps')

@@ -22,20 +22,20 @@ describe('the progress in a partition with the offsets 2 to 9', () => {
     ['has no lag for expired events', { 0: ['log', 1] }, 1, 8],
     ['has no negative lag after a truncation', { 0: ['log', 12] }, 12, 0],
     ["ignores a former topic's partitions", { 0: ['old', 9], 1: ['old', 1] }, 0, 8],
-  ] as const)('%s', (_, positions, floorOffset, lag) => {
-    expect(progress(positions)).toMatchObject([{ floorOffset, lag }]);
+  ] as const)('%s', (_, positions, committedOffset, lag) => {
+    expect(progress(positions)).toMatchObject([{ committedOffset, lag }]);
   });
 
   it.each([
     ['webhook', 4],
     ['queue', 4],
     ['stream', 3],
-  ])('of a %s at a floor or cursor before its start is %d', (kind, floorOffset) => {
+  ])('of a %s at a floor or cursor before its start is %d', (kind, committedOffset) => {
     const given = reading({ 0: ['log', 3] }, { kind });
     expect(progressOf({ ...given, facts: { ...given.facts, behind: null } })).toMatchObject([
-      { floorOffset },
+      { committedOffset },
     ]);
-    expect(progressOf(given)).toMatchObject([{ floorOffset: 3 }]);
+    expect(progressOf(given)).toMatchObject([{ committedOffset: 3 }]);
   });
 
   it('ignores the start of a subscription that is older than the topic', () => {

@@ -6,7 +6,7 @@ import type { DeliveryHealth } from '#kafka/contracts/health.contracts.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { BacklogFacts, TopicReading } from './backlog.js';
 
-/** A subscription's progress in one partition. The `floorOffset` of a stream is its cursor. */
+/** A subscription's progress in one partition. The `committedOffset` of a stream is its cursor. */
 export interface PartitionProgress extends DeliveryProgress {
   /** The first offset that the log still has. */
   readonly startOffset: number;
@@ -52,11 +52,11 @@ export function progressOf({ state, facts, bounds }: TopicReading): readonly Par
     // Others may hold the shared floor before this subscription's start.
     const followsFloor = !reason && (state.kind === 'webhook' || state.kind === 'queue');
     const start = followsFloor ? nextOffsetOf(positionOf(state, {}, partition), ends.topicId) : 0;
-    const floorOffset = nextOffsetOf(position, ends.topicId, start <= endOffset ? start : 0);
+    const committedOffset = nextOffsetOf(position, ends.topicId, start <= endOffset ? start : 0);
     const startOffset = starts?.offsets.get(partition) ?? 0;
-    const lag = lagFrom(floorOffset, { startOffset, endOffset });
-    const behind = reason ? { fromOffset: floorOffset, reason } : null;
-    return { partition, floorOffset, startOffset, endOffset, lag, behind, ...topic };
+    const lag = lagFrom(committedOffset, { startOffset, endOffset });
+    const behind = reason ? { fromOffset: committedOffset, reason } : null;
+    return { partition, committedOffset, startOffset, endOffset, lag, behind, ...topic };
   });
 }
 

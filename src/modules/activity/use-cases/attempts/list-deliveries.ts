@@ -57,7 +57,7 @@ const floorAmong =
   (at: Pick<EventPosition, 'topic' | 'partition'>): number =>
     partitions.find(
       ({ topic = at.topic, partition }) => topic === at.topic && partition === at.partition,
-    )?.floorOffset ?? Number.MAX_SAFE_INTEGER;
+    )?.committedOffset ?? Number.MAX_SAFE_INTEGER;
 
 /** Lists the deliveries of a webhook or a customer, also those that have had no attempt (ADR 313). */
 @Injectable()

@@ -58,13 +58,10 @@ export function PurgeDialog({ onClose }: Closable) {
     >
       {stats && 'backlog' in stats && (
         <p>
-          The queue has {stats.unread > 0 && 'up to '}
+          The queue has {stats.unread > 0 && 'about '}
           {stats.isCaughtUp === false && 'at least '}
           <strong>
-            {plural(
-              stats.ready + stats.unread + stats.leased + stats.delayed + stats.blocked,
-              'message',
-            )}
+            {plural(stats.waiting + stats.running + stats.delayed + stats.retrying, 'message')}
           </strong>{' '}
           now.
         </p>

@@ -32,8 +32,10 @@ const columns: Column<Move>[] = [
 
 /** These events can lie before the position, so the offsets of a seek do not show them. */
 function unfinishedOf(stats: SubscriptionStats): number {
-  if ('pending' in stats) return stats.pending.retrying + stats.pending.parked;
-  return 'backlog' in stats ? stats.leased + stats.delayed + stats.blocked : 0;
+  if ('pending' in stats) return stats.pending;
+  return 'backlog' in stats
+    ? stats.running + stats.delayed + stats.retrying + stats.waitingInOrder
+    : 0;
 }
 
 /** The result of a seek's dry run, and its side effects. */

@@ -42,18 +42,14 @@ const VIEWS = {
 
 function countsOf(stats?: SubscriptionStats): Record<string, string> {
   if (!stats || !('backlog' in stats)) return {};
-  const { ready, blocked, leased, delayed, retrying = 0, unread, isCaughtUp, undelivered } = stats;
-  // Only `undelivered` applies the queue's filter to the unread part of the topic.
-  const events = Math.max(ready + blocked, undelivered.events - leased - delayed);
+  const { waiting: events, running, delayed, retrying, unread, isCaughtUp, undelivered } = stats;
   const hasReadAll = isCaughtUp ?? unread === 0;
   return {
-    waiting: hasReadAll
-      ? formatCount(ready + blocked)
-      : formatUndelivered({ ...undelivered, events }),
-    running: formatCount(leased),
-    delayed: formatCount(delayed - retrying),
+    waiting: hasReadAll ? formatCount(events) : formatUndelivered({ ...undelivered, events }),
+    running: formatCount(running),
+    delayed: formatCount(delayed),
     retrying: formatCount(retrying),
-    dead: formatCount(stats.deadLetters),
+    dead: formatCount(stats.dead),
   };
 }
 

@@ -5,7 +5,6 @@ import { useRange, useSeries } from '../../../start/range';
 import { toneOfErrors } from '../../shares';
 import { formatUndelivered } from '../../undelivered';
 import { useStats, useSubscription, type SubscriptionStats } from '../use-subscription';
-import { heldState } from './findings';
 
 const UNKNOWN = '–';
 
@@ -75,25 +74,19 @@ function Count({
 /** What waits now. The figures depend on the kind. */
 function Waiting({ stats }: { stats: SubscriptionStats }) {
   if ('backlog' in stats) {
-    const { ready, leased, delayed, blocked, deadLetters, oldestAgeSeconds: age } = stats;
-    const { limited = 0 } = stats;
+    const { waiting, running, delayed, retrying, dead, limited = 0 } = stats;
     return (
       <>
         <Count
-          label="Ready"
-          count={ready - limited}
+          label="Waiting"
+          count={waiting}
           tab="messages"
-          hint={age > 0 && `The oldest is ${formatSeconds(age)} old`}
-        />
-        <Count label="Leased" count={leased} />
-        <Count
-          label="Held back"
-          count={delayed + blocked + limited}
           hint={limited > 0 && `${formatCount(limited)} by a limit`}
-          state={heldState(stats)}
-          tab="messages"
         />
-        <Count label="Dead letters" count={deadLetters} tab="dead-letters" />
+        <Count label="Running" count={running} tab="messages" state="running" />
+        <Count label="Delayed" count={delayed} tab="messages" state="delayed" />
+        <Count label="Retrying" count={retrying} tab="messages" state="retrying" />
+        <Count label="Dead letters" count={dead} tab="dead-letters" />
       </>
     );
   }
@@ -107,9 +100,7 @@ function Waiting({ stats }: { stats: SubscriptionStats }) {
           hint={formatBytes(stats.written.sizeBytes)}
         />
       )}
-      {'pending' in stats && (
-        <Count label="Dead letters" count={stats.pending.deadLetters} tab="dead-letters" />
-      )}
+      {'pending' in stats && <Count label="Dead letters" count={stats.dead} tab="dead-letters" />}
     </>
   );
 }
@@ -125,6 +116,11 @@ export function Figures() {
           label="Undelivered"
           count={stats.undelivered.events}
           isExact={stats.undelivered.isExact}
+          hint={
+            'backlog' in stats &&
+            stats.oldestAgeSeconds > 0 &&
+            `The oldest is ${formatSeconds(stats.oldestAgeSeconds)} old`
+          }
           tab={'pending' in stats ? 'waiting' : undefined}
         />
       )}

@@ -8,25 +8,27 @@ const settings = {
   batch: { maxSeconds: 60 },
 };
 const failingSince = '2026-03-01T10:00:00Z';
-const none = { retrying: 0, parked: 0, deadLetters: 0 };
 
 const own = (events: number, isExact = true) => ({ undelivered: { events, isExact } });
 const webhook = (lag: number, reason?: string, more = {}) => ({
   partitions: [{ lag, behind: reason && { reason } }],
   ...own(lag),
-  pending: none,
+  pending: 0,
+  waitingInOrder: 0,
+  dead: 0,
   maxPending: 100,
   ...more,
 });
 const queue = (counts: object) => ({
   ...own(0),
   backlog: 0,
-  ready: 0,
+  waiting: 0,
   unread: 0,
-  leased: 0,
+  running: 0,
   delayed: 0,
-  blocked: 0,
-  deadLetters: 0,
+  retrying: 0,
+  waitingInOrder: 0,
+  dead: 0,
   ...counts,
 });
 const stream = (readers: number, ...leases: boolean[]) => ({
@@ -50,7 +52,7 @@ const explain = (stats: object, status = 'active', lastGap: object | null = null
 describe('findings', () => {
   it.each([
     ['delayed', { delayed: 272 }],
-    ['retrying', { delayed: 3, retrying: 2, blocked: 1 }],
+    ['retrying', { delayed: 1, retrying: 2, waitingInOrder: 1 }],
     ['waiting', { delayed: 1, limited: 2 }],
   ])('lead to the list %s for %j', (state, counts) => {
     expect(heldState(queue(counts) as never)).toBe(state);
@@ -68,22 +70,22 @@ describe('findings', () => {
       webhook(1_379, 'breaker', {
         ...own(153, false),
         failingSince,
-        pending: { ...none, retrying: 11 },
+        pending: 11,
       }),
     ],
     [/breaker has opened/, webhook(9, 'breaker', { failingSince })],
     [/^It is catching up on 9 events/, webhook(9, 'breaker')],
     [/faster than.*5 requests per second/, webhook(9, 'full')],
     [/normal for a webhook that sends batches/, webhook(9, 'batch')],
-    [/^It has 100 dead letters/, webhook(0, undefined, { pending: { ...none, deadLetters: 100 } })],
+    [/^It has 100 dead letters/, webhook(0, undefined, { dead: 100 })],
     [
       /^3 events wait.*2 events of the same key/,
-      webhook(3, undefined, { pending: { ...none, retrying: 1, parked: 2 } }),
+      webhook(3, undefined, { pending: 3, waitingInOrder: 2 }),
     ],
-    [/no worker has a lease/, queue({ ready: 3 })],
-    [/limit of 10 outstanding/, queue({ ready: 3, leased: 10 })],
-    [/leased 2 messages/, queue({ ready: 3, leased: 2 })],
-    [/^It has 1 dead letter/, queue({ deadLetters: 1 })],
+    [/no worker has a lease/, queue({ waiting: 3 })],
+    [/limit of 10 outstanding/, queue({ waiting: 3, running: 10 })],
+    [/leased 2 messages/, queue({ waiting: 3, running: 2 })],
+    [/^It has 1 dead letter/, queue({ dead: 1 })],
     [/No reader is connected/, stream(0, false)],
     [/No reader holds 1 partition/, stream(1, true, false)],
     [/4 events.*would share/, stream(1, true, true)],
@@ -99,6 +101,6 @@ describe('findings', () => {
   });
 
   it('do not blame the workers of a paused queue', () => {
-    expect(explain(queue({ ready: 3 }), 'paused')).toBe('');
+    expect(explain(queue({ waiting: 3 }), 'paused')).toBe('');
   });
 });

@@ -73,33 +73,39 @@ function* ofStream(stats: StatsWith<'readers'>): Generator<Finding> {
 }
 
 /** The list that has most of the messages that a queue holds back. */
-export function heldState({ delayed, retrying = 0, blocked, limited = 0 }: StatsWith<'backlog'>) {
-  if (blocked + limited >= Math.max(retrying, delayed - retrying)) return 'waiting';
-  return retrying > delayed - retrying ? 'retrying' : 'delayed';
+export function heldState({
+  delayed,
+  retrying,
+  waitingInOrder,
+  limited = 0,
+}: StatsWith<'backlog'>) {
+  if (waitingInOrder + limited >= Math.max(retrying, delayed)) return 'waiting';
+  return retrying > delayed ? 'retrying' : 'delayed';
 }
 
 function* ofQueue(
   stats: StatsWith<'backlog'>,
   queue: NonNullable<Subscription['queue']>,
 ): Generator<Finding> {
-  const { ready, unread, leased, delayed, blocked, limited = 0 } = stats;
+  const { waiting, waitingInOrder, unread, running, delayed, retrying, limited = 0 } = stats;
+  const held = delayed + retrying + waitingInOrder;
   const limit = queue.maxPerSecond ? ` The queue allows ${queue.maxPerSecond} per second.` : '';
-  if (leased >= queue.concurrency)
+  if (running >= queue.concurrency)
     yield finding(
       'warn',
       `It has reached its limit of ${plural(queue.concurrency, 'outstanding message')}.`,
       'Workers get new messages when they finish leased ones.',
     );
-  else if (ready > limited && leased === 0)
+  else if (waiting > waitingInOrder + limited && running === 0)
     yield finding(
       'warn',
       'Messages are ready, but no worker has a lease.',
       `Check that workers run and ask this queue.${limit}`,
     );
-  else if (leased > 0)
+  else if (running > 0)
     yield finding(
       'info',
-      `Workers have leased ${plural(leased, 'message')}.`,
+      `Workers have leased ${plural(running, 'message')}.`,
       `If the number of ready messages grows, add workers.${limit}`,
     );
   else if (unread > 0)
@@ -108,10 +114,10 @@ function* ofQueue(
       `Millrace has not read ${plural(unread, 'event')} of the topic yet.`,
       'They become ready if they match the filter.',
     );
-  if (delayed + blocked > 0)
+  if (held > 0)
     yield finding(
       'info',
-      `Millrace holds back ${plural(delayed + blocked, 'message')}.`,
+      `Millrace holds back ${plural(held, 'message')}.`,
       'They wait for their time, or for an earlier message of their key.',
       'messages',
       heldState(stats),
@@ -158,7 +164,8 @@ function* ofWebhook(
   webhook: NonNullable<Subscription['webhook']>,
   full: boolean,
 ): Generator<Finding> {
-  const { retrying, parked } = stats.pending;
+  const { pending, waitingInOrder } = stats;
+  const retrying = pending - waitingInOrder;
   if (stats.failingSince) {
     const advice = stats.partitions?.some(({ behind }) => behind?.reason === 'breaker')
       ? 'Its breaker has opened: Millrace sends single probes until one succeeds. Other events wait, and use up no attempts.'
@@ -169,17 +176,17 @@ function* ofWebhook(
       advice,
       'deliveries',
     );
-  } else if (!full && !stats.limited && stats.undelivered.events > retrying + parked)
+  } else if (!full && !stats.limited && stats.undelivered.events > pending)
     yield webhookPace(stats, webhook);
-  // Events that wait for a limit can be parked too, although nothing has failed.
+  // Events that wait for a limit can be stored too, although nothing has failed.
   if (
     retrying > 0 ||
     (stats.failingSince && stats.undelivered.events > 0) ||
-    parked > (stats.limited ?? 0)
+    waitingInOrder > (stats.limited ?? 0)
   ) {
     const behind =
-      parked > 0 && !stats.limited
-        ? `, and holds back ${plural(parked, 'event')} of the same key`
+      waitingInOrder > 0 && !stats.limited
+        ? `, and holds back ${plural(waitingInOrder, 'event')} of the same key`
         : '';
     yield finding(
       'warn',

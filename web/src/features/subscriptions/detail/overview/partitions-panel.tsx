@@ -19,7 +19,7 @@ const BEHIND = {
 };
 
 const positionOf = (row: Partition) =>
-  'floorOffset' in row ? row.floorOffset : row.committedOffset;
+  'committedOffset' in row ? row.committedOffset : row.committedOffset;
 
 function stateOf(row: Partition): string {
   if ('leased' in row) return row.leased ? 'A reader has the lease' : 'No reader';
