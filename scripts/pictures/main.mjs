@@ -22,7 +22,7 @@ const picturesOf = ({ partition, offset }, portal) => [
   { name: 'topic', path: '/console/topics/github', colorScheme: 'dark', click: [firstRow] },
   { name: 'event', path: `/console/topics/github/events/${partition}/${offset}`, height: 900 },
   { name: 'subscriptions', path: '/console/subscriptions?sort=-delivered' },
-  { name: 'dead-letters', path: '/console/subscriptions/issue-tracker/dead-letters' },
+  { name: 'dead-letters', path: '/console/subscriptions/issue-tracker/deliveries?state=dead' },
   { name: 'cluster', path: '/console/cluster' },
   {
     name: 'phone',

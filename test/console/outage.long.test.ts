@@ -93,11 +93,11 @@ async function expectFigures(dead: number): Promise<void> {
 
   await operator.goto('/console/subscriptions');
   await expectFigure(cell(operator, 'Undelivered'), waiting || '–');
-  if (dead > 0) await expectText(operator, new RegExp(`^${dead} dead letters`));
+  if (dead > 0) await expectText(operator, new RegExp(`^${dead} dead$`));
   for (const path of ['', `subscriptions/${id}`]) {
     await operator.goto(`/console/${path}`);
     await expectFigure(stat(operator, 'Undelivered'), waiting);
-    await expectFigure(stat(operator, 'Dead letters'), dead);
+    await expectFigure(stat(operator, 'Dead'), dead);
   }
 }
 

@@ -113,7 +113,7 @@ describe('the overview', () => {
       await page.getByRole('figure', { name: 'Events per minute' }).locator('canvas').waitFor();
       expect(await page.getByRole('figure', { name: 'Backlog' }).count()).toBe(1);
       const topOf = async (name: string) => (await panel(page, name).boundingBox())!.y;
-      expect(await topOf('Dead letters')).toBeLessThan(await topOf('Activity'));
+      expect(await topOf('Dead jobs and deliveries')).toBeLessThan(await topOf('Activity'));
       await expectGoodLooks(page, 'start');
       await tenant.must('DELETE', `/v1/subscriptions/${stream}`);
       await expectText(
@@ -127,13 +127,15 @@ describe('the overview', () => {
       await page.waitForURL(/range=3h&plots=table/);
       await page.reload();
       await page.getByRole('table', { name: 'Minutes with activity' }).waitFor();
-      await panel(page, 'Dead letters').getByRole('cell', { name: '2', exact: true }).click();
-      await page.waitForURL(`**/subscriptions/${webhook}/dead-letters`);
+      await panel(page, 'Dead jobs and deliveries')
+        .getByRole('cell', { name: '2', exact: true })
+        .click();
+      await page.waitForURL(`**/subscriptions/${webhook}/deliveries?state=dead`);
       await page.goBack();
       await link(page, '1 failing').click();
       await page.waitForURL(/health=failing/);
       await expectText(page.getByRole('table', { name: 'Subscriptions' }), webhook);
-      await expectText(page.getByRole('row', { name: webhook }), '2 dead letters');
+      await expectText(page.getByRole('row', { name: webhook }), '2 dead');
     } finally {
       await receiver.close();
     }

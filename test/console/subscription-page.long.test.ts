@@ -75,7 +75,7 @@ describe('subscription page: deliveries', () => {
     await attemptsOf(hook, 4);
     const page = await open('');
     await expectText(page, 'The endpoint has accepted nothing since');
-    await expectRows(page, 'Last deliveries', 4);
+    await expectRows(page, 'Last attempts', 4);
     await expectText(page, '4 failed');
     await expectHostileAsText(page);
     await expectGoodLooks(page, 'subscription-webhook');
@@ -83,12 +83,12 @@ describe('subscription page: deliveries', () => {
     await press(page, 'Preview');
     await expectText(page, 'This affects up to 4 unfinished events.');
     await press(page, 'Cancel');
-    await page.getByRole('link', { name: 'See the waiting events' }).click();
-    const row = rowsOf(page, 'Waiting events').first();
+    await page.getByRole('link', { name: 'See the retrying deliveries' }).click();
+    const row = rowsOf(page, 'Deliveries').first();
     await row.waitFor();
     await expectGoodLooks(page, 'subscription-waiting');
     await row.getByRole('link').click();
-    await page.waitForURL(/event=/);
+    await page.waitForURL(/delivery=/);
     await page.reload();
     await expectText(page.getByRole('figure', { name: 'Payload' }), HOSTILE);
     await expectHostileAsText(page);
@@ -96,30 +96,47 @@ describe('subscription page: deliveries', () => {
     await page.keyboard.press('Escape');
     hook.respond(() => ({ status: 200 }));
     await press(row, 'Retry now');
-    await expectText(page, '1 of 1 event delivered.');
+    await expectText(page, '1 of 1 delivery completed.');
     await press(page, 'Retry all now');
-    await expectText(page, '3 of 3 events delivered.');
+    await expectText(page, '3 of 3 deliveries completed.');
   });
 
-  it('finds deliveries by status, event and time, and shows and resends one', async () => {
+  it('lists deliveries of all states or of one failure, and opens one without an attempt', async () => {
+    const { hook, publish, open } = await failing([]);
+    await harness.millrace.must('POST', `${hook.path}/pause`);
+    const page = await open('');
+    await rowsOf(page, 'Failures').getByRole('link', { name: 'hostile' }).click();
+    await expectRows(page, 'Deliveries', 1);
+    await publish([{ type: 'late', data: 1 }]);
+    await press(page, 'One failure group');
+    await expectRows(page, 'Deliveries', 5);
+    await page.getByRole('link', { name: 'Dead 4' }).waitFor();
+    await expectGoodLooks(page, 'subscription-deliveries');
+    await page.getByRole('link', { name: 'Waiting 1' }).click();
+    await expectRows(page, 'Deliveries', 1);
+    await rowsOf(page, 'Deliveries').getByRole('link').click();
+    await expectText(page.getByRole('dialog', { name: 'late' }), 'The subscription is paused.');
+  });
+
+  it('finds attempts by status, event and time, and shows and resends one', async () => {
     const { hook, topic, open } = await failing([3_600]);
     hook.respond(() => ({ status: 200 }));
     await hook.operate('retry', { state: 'retrying' });
     await attemptsOf(hook, 8);
-    const page = await open('/deliveries');
-    await expectRows(page, 'Deliveries', 8);
-    await expectGoodLooks(page, 'subscription-deliveries');
+    const page = await open('/attempts');
+    await expectRows(page, 'Attempts', 8);
+    await expectGoodLooks(page, 'subscription-attempts');
     await choose(page, 'Status', 'Failed');
-    await expectRows(page, 'Deliveries', 4);
+    await expectRows(page, 'Attempts', 4);
     await page.getByLabel('Event type').fill('hostile');
-    await expectRows(page, 'Deliveries', 1);
+    await expectRows(page, 'Attempts', 1);
     const found = page.url();
     await press(page, 'Time range');
     await fillTime(page, 'Until', '2020-01-01T00:00');
-    await expectText(page, 'No delivery matches.');
+    await expectText(page, 'No attempt matches.');
 
     await page.goto(found);
-    await rowsOf(page, 'Deliveries').getByText('Failed').click();
+    await rowsOf(page, 'Attempts').getByText('Failed').click();
     await page.waitForURL(/delivery=/);
     await page.reload();
     const panel = page.getByRole('dialog', { name: 'hostile' });
@@ -138,22 +155,22 @@ describe('subscription page: deliveries', () => {
 
   it('retries the counted dead letters, not a later one, and shows the progress', async () => {
     const { hook, publish, open } = await failing([]);
-    const page = await open('/dead-letters');
+    const page = await open('/deliveries?state=dead');
     await expectHostileAsText(page);
     await expectGoodLooks(page, 'subscription-dead-letters');
     await press(page, 'Retry all');
-    await expectText(page, 'Millrace counted 4 dead letters.');
+    await expectText(page, 'Millrace counted 4 dead deliveries.');
     await publish([{ type: 'late', data: 1 }]);
     await expectText(page, 'Show changes');
     await expectGoodLooks(page, 'subscription-retry');
     expect(await page.locator('tbody tr').count()).toBe(4);
     const answer = latch();
     hook.respond(() => answer.opened.then(() => ({ status: 200 })));
-    await press(page, 'Retry 4 dead letters');
-    await expectText(page, '0 of 4 events delivered.');
+    await press(page, 'Retry 4 dead deliveries');
+    await expectText(page, '0 of 4 deliveries completed.');
     answer.open();
-    await expectText(page, '4 of 4 events delivered.');
-    await expectRows(page, 'Dead letters', 1);
+    await expectText(page, '4 of 4 deliveries completed.');
+    await expectRows(page, 'Deliveries', 1);
     expect(await hook.deadLetters()).toMatchObject([{ type: 'late' }]);
     await page.reload();
     await expectText(page, 'The retry is done.');
@@ -162,36 +179,36 @@ describe('subscription page: deliveries', () => {
   it('shows a dead letter at its own URL, and retries or deletes chosen ones', async () => {
     const { hook, open } = await failing([]);
     const letters = (await hook.deadLetters()).toSorted((a, b) => a.offset - b.offset);
-    const page = await open(`/dead-letters?letter=${letters[0]!.id}`, /404.*dead-letters/);
+    const page = await open(`/deliveries?state=dead&letter=${letters[0]!.id}`, /404.*dead-letters/);
     const address = page.url();
     const select = (index: number) =>
-      page.getByLabel(`Select dead letter ${letters[index]!.id}`, { exact: true }).check();
-    const redriveOne = async (left: number) => {
-      await press(page, 'Retry 1 dead letter');
-      await expectRows(page, 'Dead letters', left);
-      await expectText(page, '1 of 1 event delivered.');
+      page.getByLabel(`Select ${letters[index]!.id}`, { exact: true }).check();
+    const retryOne = async (left: number) => {
+      await press(page, 'Retry 1 dead delivery');
+      await expectRows(page, 'Deliveries', left);
+      await expectText(page, '1 of 1 delivery completed.');
     };
     await expectText(page.getByRole('figure', { name: 'Payload' }), HOSTILE);
     await expectGoodLooks(page, 'subscription-dead-letter');
     hook.respond(() => ({ status: 200 }));
-    await press(page, 'Retry');
-    await redriveOne(3);
+    await press(page.getByRole('dialog'), 'Retry');
+    await retryOne(3);
     await select(2);
     await press(page, 'Retry selected');
-    await redriveOne(2);
+    await retryOne(2);
     await press(page, 'Retry by filter');
     await page
       .getByLabel('Filter', { exact: true })
       .fill(JSON.stringify({ exact: { id: letters[3]!.eventId } }));
     await press(page, 'Count');
-    await redriveOne(1);
+    await retryOne(1);
     await select(1);
     await press(page, 'Delete selected');
-    await press(page, 'Delete 1 dead letter');
-    await expectText(page, 'There are no dead letters.');
+    await press(page, 'Delete 1 dead delivery');
+    await expectText(page, 'No delivery is dead.');
     expect(await hook.takes(3)).toHaveLength(3);
     await page.goto(address);
-    await expectText(page, 'There is no such dead letter.');
+    await expectText(page, 'There is no such dead delivery.');
   });
 
   it('opens with the failure groups, and retries and deletes one', async () => {
@@ -219,20 +236,21 @@ describe('subscription page: deliveries', () => {
     await expectText(page, 'at reserveStock (orders.js)');
     await expectHostileAsText(page);
     await expectGoodLooks(page, 'subscription-failures');
-    for (const index of [0, 2]) {
+    for (const [index, count] of [4, 3, 2].entries()) {
       await row(index).getByRole('link').click();
-      await page.getByRole('figure', { name: 'Payload' }).waitFor();
+      await expectRows(page, 'Jobs', count);
+      if (index === 0) await expectGoodLooks(page, 'jobs-of-group');
       await page.goBack();
     }
     await press(row(1), 'Delete');
-    await press(page, 'Delete 3 dead letters');
-    await expectText(page, '3 of 3 dead letters deleted.');
+    await press(page, 'Delete 3 dead jobs');
+    await expectText(page, '3 of 3 jobs deleted.');
     await expectRows(page, 'Failures', 2);
     await press(row(0), 'Retry now');
     await worker.settle('ack', await worker.lease(4));
     await expectRows(page, 'Failures', 1);
     await press(row(0), 'Retry dead');
-    await press(page, 'Retry 2 dead letters');
+    await press(page, 'Retry 2 dead jobs');
     await worker.lease(2);
   });
 
@@ -242,19 +260,19 @@ describe('subscription page: deliveries', () => {
     const worker = new QueueWorker(millrace, await millrace.createQueue(topic));
     await publishAll(millrace, topic, githubEvents().slice(0, 52));
     await worker.settle('reject', await worker.lease(52), { reason: HOSTILE });
-    const page = await harness.open(`/subscriptions/${worker.id}/dead-letters`);
+    const page = await harness.open(`/subscriptions/${worker.id}/jobs?state=dead`);
     await expectHostileAsText(page);
     await press(page, 'Next page');
-    await expectRows(page, 'Dead letters', 2);
+    await expectRows(page, 'Jobs', 2);
     await page.getByLabel('Select this page').check();
     await press(page, 'Retry selected');
-    await expectText(page, 'Millrace counted 2 dead letters.');
+    await expectText(page, 'Millrace counted 2 dead jobs.');
     await press(page, 'Cancel');
     await press(page, 'Retry all');
-    await expectText(page, 'Millrace counted 52 dead letters.');
+    await expectText(page, 'Millrace counted 52 dead jobs.');
   });
 
-  it("shows the stack and the worker of a queue's failures, and cancels a message", async () => {
+  it("shows the stack and the worker of a queue's failures, and cancels a job", async () => {
     const { millrace } = harness;
     const topic = await millrace.createTopic({ partitions: 1 });
     const worker = new QueueWorker(millrace, await millrace.createQueue(topic));
@@ -263,19 +281,19 @@ describe('subscription page: deliveries', () => {
     const failure = { reason: 'No address.', stack: new TypeError('No address.').stack };
     await worker.settle('reject', [dead!], failure);
     await worker.settle('nack', [waiting!], { ...failure, delaySeconds: 600 });
-    const openFirst = async (tab: string, list: string) => {
-      const page = await harness.open(`/subscriptions/${worker.id}/${tab}`);
-      await rowsOf(page, list).first().getByRole('link').click();
+    const openFirst = async (state: string) => {
+      const page = await harness.open(`/subscriptions/${worker.id}/jobs?state=${state}`);
+      await rowsOf(page, 'Jobs').first().getByRole('link').click();
       await expectText(page, 'mailer-7:4242');
       await expectText(page.getByLabel('Stack trace'), 'subscription-page.long.test.ts');
-      await expectGoodLooks(page, `stack-${tab}`);
+      await expectGoodLooks(page, `stack-${state}`);
       return page;
     };
-    await openFirst('dead-letters', 'Dead letters');
-    const page = await openFirst('waiting', 'Messages');
-    await press(page, 'Cancel the message');
-    await press(page, 'End 1 message');
-    await expectText(page, 'The message is cancelled.');
+    await openFirst('dead');
+    const page = await openFirst('retrying');
+    await press(page, 'Cancel the job');
+    await press(page, 'End 1 job');
+    await expectText(page, 'The job is cancelled.');
   });
 
   it('shows a key only what it may see, and sends no forbidden request', async () => {
@@ -288,9 +306,10 @@ describe('subscription page: deliveries', () => {
     await expectText(await openWith({ subscriptions: ['other'] }), 'Your key may not open');
     const page = await openWith({ subscriptions: [hook.id] });
     await expectText(page, 'The endpoint has accepted nothing since');
-    await openTab(page, 'Waiting');
-    await rowsOf(page, 'Waiting events').first().getByRole('link').click();
-    await expectText(page, 'To see the payload, use a key with the scope consume');
+    await openTab(page, 'Deliveries');
+    await rowsOf(page, 'Deliveries').first().getByRole('link').click();
+    await expectText(page.getByRole('dialog'), 'The receiver answered 500.');
+    expect(await page.getByRole('link', { name: 'Open the event' }).count()).toBe(0);
   });
 });
 
@@ -391,17 +410,17 @@ describe('subscription page: actions', () => {
     await worker.settle('reject', await worker.lease(1));
     // A refresh can be on its way during the deletion.
     const page = await harness.open(`/subscriptions/${id}`, { allowErrors: /status of 404/ });
-    await expectText(page, 'Messages are ready, but no worker has a lease.');
+    await expectText(page, 'Jobs are waiting, but none is running.');
     await expectGoodLooks(page, 'subscription-queue');
     await chooseAction(page, 'Purge');
-    await expectText(page, 'The queue has 2 messages now.');
+    await expectText(page, 'The queue has 2 jobs now.');
     await press(page, 'Purge the queue');
     await expectText(page, 'The purge is done.');
     expect((await worker.receive()).messages).toEqual([]);
-    await openTab(page, 'Dead letters');
+    await page.getByRole('link', { name: 'See the dead jobs' }).click();
     await press(page, 'Retry all');
-    await press(page, 'Retry 1 dead letter');
-    await expectText(page, 'The events wait for workers.');
+    await press(page, 'Retry 1 dead job');
+    await expectText(page, 'The jobs wait for workers.');
     await expectGoodLooks(page, 'subscription-progress');
     await chooseAction(page, 'Delete');
     await page.getByLabel(`Type ${id} to confirm`).fill(id);

@@ -297,9 +297,9 @@ describe('an event', () => {
     await expectText(page, 'The resend has started.');
     await shows(page, filtered.id, 'on request');
     expect(filtered.receiver.requests[0]!.headers['webhook-id']).toBe(first!.messageId);
-    await shows(page, dead.id, 'Open the dead letter');
-    await page.getByRole('link', { name: 'Open the dead letter' }).click();
-    await page.waitForURL(`**/subscriptions/${dead.id}/dead-letters?letter=*`);
+    await shows(page, dead.id, 'Open the dead delivery');
+    await page.getByRole('link', { name: 'Open the dead delivery' }).click();
+    await page.waitForURL(`**/subscriptions/${dead.id}/deliveries?state=dead&letter=*`);
     await expectText(page.getByRole('dialog'), first!.messageId);
   });
 

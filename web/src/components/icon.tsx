@@ -8,6 +8,7 @@ const PATHS = {
   servers: 'M4 4h16v6H4zM4 14h16v6H4zM7 7h1M7 17h1',
   key: 'M3 16a5 5 0 1 0 10 0 5 5 0 1 0-10 0M12 12l8-8M17 7l3 3',
   list: 'M4 6h1M9 6h11M4 12h1M9 12h11M4 18h1M9 18h11',
+  layers: 'M12 3l9 5-9 5-9-5zM3 12l9 5 9-5M3 16l9 5 9-5',
   dark: 'M20 14A8 8 0 1 1 10 4a7 7 0 0 0 10 10',
   light:
     'M8 12a4 4 0 1 0 8 0 4 4 0 1 0-8 0M12 2v2M12 20v2M2 12h2M20 12h2M5 5l1 1M18 18l1 1M5 19l1-1M18 6l1-1',

@@ -6,26 +6,26 @@ import type { EventPosition, SubscriptionFate } from './queries';
 
 const UNFINISHED = new Set(['waiting', 'delayed', 'running', 'retrying']);
 const RESULTS = {
-  cancelled: 'The message is cancelled.',
-  cancelling: 'The message is cancelled. It ends when its worker stops.',
+  cancelled: 'The job is cancelled.',
+  cancelling: 'The job is cancelled. It ends when its worker stops.',
 };
 
 interface Props {
   queue: string;
-  message: { id: string; partition: number; offset: number };
+  job: { id: string; partition: number; offset: number };
   label?: string;
   onResult?: (text: string) => void;
 }
 
-/** Cancels a queue's message, after a question. It needs the scope `consume`. */
-export function CancelMessage({ queue, message, label = 'Cancel', onResult }: Props) {
-  const { id: jobId, partition, offset } = message;
+/** Cancels a queue's job, after a question. It needs the scope `consume`. */
+export function CancelJob({ queue, job, label = 'Cancel', onResult }: Props) {
+  const { id: jobId, partition, offset } = job;
   async function send() {
     const call = { params: { id: queue, jobId }, query: { partition, offset } };
     const { state } = await api('POST', '/v1/queues/{id}/jobs/{jobId}/cancel', call);
     onResult?.(state === 'running' ? RESULTS.cancelling : RESULTS.cancelled);
   }
-  const words = { title: `Cancel this message in ${queue}?`, action: 'End 1 message' };
+  const words = { title: `Cancel this job in ${queue}?`, action: 'End 1 job' };
   const ask = (close: () => void) => (
     <ConfirmRequest danger {...words} send={send} changes="delivery" onClose={close}>
       <p>
@@ -41,7 +41,7 @@ export function CancelMessage({ queue, message, label = 'Cancel', onResult }: Pr
   );
 }
 
-/** Offers `CancelMessage` beside an unfinished fate, and shows the result. */
+/** Offers `CancelJob` beside an unfinished fate, and shows the result. */
 export function CancelButton({
   row,
   position,
@@ -54,10 +54,10 @@ export function CancelButton({
   return (
     <>
       {stored && UNFINISHED.has(row.state) && !result && (
-        <CancelMessage
+        <CancelJob
           queue={row.subscription.id}
-          message={{ ...position, id: String(stored.event['id']) }}
-          label="Cancel the message"
+          job={{ ...position, id: String(stored.event['id']) }}
+          label="Cancel the job"
           onResult={setResult}
         />
       )}

@@ -1,5 +1,6 @@
 import { Link } from '@tanstack/react-router';
 import { Chip, EventLink } from '../../components';
+import { nounsOf } from '../subscriptions/kinds';
 import { SubscriptionTitle } from '../subscriptions/title';
 import { CancelButton } from './cancel-button';
 import { meaningOf, STATES } from './fate-words';
@@ -28,16 +29,17 @@ interface RowProps {
 function Causes({ row, messageId, position }: RowProps) {
   const { state, hasDeadLetter, waitsForOffset, supersededByOffset, hasEarlierAttempts } = row;
   const params = { id: row.subscription.id };
+  const { one, many } = nounsOf(row.subscription.kind);
   const event = { partition: String(position.partition), offset: String(position.offset) };
   return (
     <>
       {hasDeadLetter && (
         <Link
-          to="/subscriptions/$id/dead-letters"
+          to={`/subscriptions/$id/${many}`}
           params={params}
-          search={{ letter: messageId ?? undefined }}
+          search={{ state: 'dead', letter: messageId ?? undefined }}
         >
-          Open the dead letter
+          Open the dead {one}
         </Link>
       )}
       {waitsForOffset !== undefined && (
@@ -51,8 +53,8 @@ function Causes({ row, messageId, position }: RowProps) {
         </EventLink>
       )}
       {state === 'retrying' && (
-        <Link to="/subscriptions/$id/waiting" params={params}>
-          Waiting events
+        <Link to={`/subscriptions/$id/${many}`} search={{ state }} params={params}>
+          Retrying {many}
         </Link>
       )}
       {state === 'expired' && (
@@ -66,7 +68,7 @@ function Causes({ row, messageId, position }: RowProps) {
         </Link>
       )}
       {hasEarlierAttempts && (
-        <Link to="/subscriptions/$id/deliveries" params={params} search={event}>
+        <Link to="/subscriptions/$id/attempts" params={params} search={event}>
           Earlier attempts
         </Link>
       )}

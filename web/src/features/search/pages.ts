@@ -15,9 +15,11 @@ const PAGE_GROUPS: readonly { title?: string; pages: readonly Page[] }[] = [
   {
     pages: [
       { to: '/', label: 'Overview', icon: 'pulse' },
-      { to: '/events', label: 'Events', icon: 'webhook' },
+      { to: '/events', label: 'Events', icon: 'search' },
       { to: '/timelines', label: 'Timelines', icon: 'list', scope: 'manage' },
       { to: '/topics', label: 'Topics', icon: 'waves' },
+      { to: '/queues', label: 'Queues', icon: 'layers', scope: 'manage' },
+      { to: '/webhooks', label: 'Webhooks', icon: 'webhook', scope: 'manage' },
       { to: '/subscriptions', label: 'Subscriptions', icon: 'branches' },
       { to: '/tenants', label: 'Tenants', icon: 'users', scope: 'manage' },
     ],

@@ -31,7 +31,7 @@ const rates: Chart = {
   title: 'Events per minute',
   lines: [
     { field: 'published', label: 'Published', tone: 'info', pattern: 'dashed' },
-    { field: 'delivered', label: 'Delivered', tone: 'good' },
+    { field: 'delivered', label: 'Completed', tone: 'good' },
     { field: 'failed', label: 'Failed', tone: 'bad', pattern: 'dotted' },
   ],
   ...ofEvents,

@@ -56,7 +56,7 @@ function Flows() {
   return (
     <>
       <Stat label="Published" value={figure(published, 'published', 'flows')} hint={range.label} />
-      <Stat label="Delivered" value={figure(delivered, 'delivered', 'flows')} hint={range.label} />
+      <Stat label="Completed" value={figure(delivered, 'delivered', 'flows')} hint={range.label} />
       <Stat
         label="Failed attempts"
         value={figure(failed, 'failed', 'unhealthy')}
@@ -89,7 +89,7 @@ export function OverviewFigures({ overview }: { overview: Overview }) {
           {...unknownIfZero(undelivered.events)}
         />
         <Stat
-          label="Dead letters"
+          label="Dead"
           value={figure(deadLetters, 'dead', 'dead-letters')}
           hint={
             deadLetters > 0 ? `Now, in ${plural(withDeadLetters.total, 'subscription')}` : 'Now'
@@ -110,7 +110,7 @@ export function OverviewFigures({ overview }: { overview: Overview }) {
         <Notice key={part} tone="warn">
           {part === 'kafka'
             ? 'Kafka does not answer, so the newest events are missing here.'
-            : `The module ${MODULES[part]} does not answer, so its undelivered events, health and dead letters are missing here.`}
+            : `The module ${MODULES[part]} does not answer, so its health and its undelivered and dead counts are missing here.`}
         </Notice>
       ))}
     </>

@@ -3,6 +3,7 @@ import { Chip, Name, Time, type Column } from '../../components';
 import { formatCount, formatRelative } from '../../lib/format';
 import { useSession } from '../session/session';
 import { HEALTH, lossText } from '../subscriptions/health';
+import { nounsOf } from '../subscriptions/kinds';
 import { SubscriptionTitle } from '../subscriptions/title';
 import { formatUndelivered } from '../subscriptions/undelivered';
 import { FailingPublishers } from './failing-publishers';
@@ -12,14 +13,20 @@ import { TopList } from './top-list';
 type Flow = Overview['flows']['data'][number];
 
 /** A row leads to the view of the subscription that has the cause. */
-const subscription = (
-  to: '/subscriptions/$id' | '/subscriptions/$id/gaps' | '/subscriptions/$id/dead-letters',
-): Column<Concern> => ({
+const subscription = (view?: 'gaps' | 'dead'): Column<Concern> => ({
   header: 'Subscription',
-  cell: ({ id, name, topic, currentTopics = [topic], tenant }) => (
+  cell: ({ id, kind, name, topic, currentTopics = [topic], tenant }) => (
     <Name
       title={
-        <Link to={to} params={{ id }}>
+        <Link
+          to={
+            view
+              ? `/subscriptions/$id/${view === 'dead' ? nounsOf(kind).many : view}`
+              : '/subscriptions/$id'
+          }
+          params={{ id }}
+          search={view === 'dead' ? { state: view } : {}}
+        >
           <SubscriptionTitle id={id} name={name} />
         </Link>
       }
@@ -44,7 +51,7 @@ function reasonOf({ message, losesAt }: Concern['health']): string {
 }
 
 const healthColumns: Column<Concern>[] = [
-  subscription('/subscriptions/$id'),
+  subscription(),
   {
     header: 'Health',
     cell: ({ health: { state, losesAt } }) => (
@@ -76,7 +83,7 @@ const healthColumns: Column<Concern>[] = [
 ];
 
 const gapColumns: Column<Concern>[] = [
-  subscription('/subscriptions/$id/gaps'),
+  subscription('gaps'),
   {
     header: 'Last loss',
     wide: true,
@@ -86,8 +93,8 @@ const gapColumns: Column<Concern>[] = [
 ];
 
 const deadLetterColumns: Column<Concern>[] = [
-  { ...subscription('/subscriptions/$id/dead-letters'), wide: true },
-  { header: 'Dead letters', numeric: true, cell: ({ deadLetters }) => count(deadLetters) },
+  { ...subscription('dead'), wide: true },
+  { header: 'Dead', numeric: true, cell: ({ deadLetters }) => count(deadLetters) },
 ];
 
 /** A key that is limited to subscriptions may not open their topics. */
@@ -105,7 +112,7 @@ function TopicName({ topic }: { topic: string }) {
 const flowColumns: Column<Flow>[] = [
   { header: 'Topic', cell: ({ topic }) => <TopicName topic={topic} /> },
   { header: 'Published', numeric: true, cell: ({ published }) => count(published) },
-  { header: 'Delivered', numeric: true, cell: ({ delivered }) => count(delivered) },
+  { header: 'Completed', numeric: true, cell: ({ delivered }) => count(delivered) },
 ];
 
 const idOf = ({ id }: Concern) => id;
@@ -127,7 +134,7 @@ export function Trouble({ overview }: { overview: Overview }) {
       <FailingPublishers />
       <TopList
         id="dead-letters"
-        title="Dead letters"
+        title="Dead jobs and deliveries"
         list={withDeadLetters}
         columns={deadLetterColumns}
         rowKey={idOf}

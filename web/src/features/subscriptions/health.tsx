@@ -1,5 +1,5 @@
 import { Chip, Time, type Tone } from '../../components';
-import { formatTime, plural } from '../../lib/format';
+import { formatCount, formatTime, plural } from '../../lib/format';
 import type { Subscription } from './queries';
 
 /** The health of a subscription. Millrace assesses it, and the console only shows it. */
@@ -28,7 +28,7 @@ export function HealthChip({ health }: { health: Health | null }) {
 
 /** Stands beside a state, because a healthy subscription can have dead letters too. */
 export function DeadLetters({ count }: { count?: number | null }) {
-  return count ? <Chip tone="bad">{plural(count, 'dead letter')}</Chip> : null;
+  return count ? <Chip tone="bad">{formatCount(count)} dead</Chip> : null;
 }
 
 /** How many events a gap has, and why. */

@@ -30,8 +30,9 @@ export function DeleteDialog({ id, onClose }: Props) {
       onClose={onClose}
     >
       <p>
-        This ends its keys and its portal, and deletes its subscriptions, dead letters, jobs,
-        schedules and sources. Nothing can undo it. Its events stay until retention ends.
+        This ends its keys and its portal, and deletes its subscriptions with their jobs and
+        deliveries, batch jobs, schedules and sources. Nothing can undo it. Its events stay until
+        retention ends.
       </p>
     </ConfirmRequest>
   );

@@ -114,11 +114,11 @@ function LastDeliveries({ id }: { id: string }) {
   });
   const titles = new Map(subscriptions.data?.data.map((row) => [row.id, titleOf(row)]));
   return (
-    <Panel title="Last deliveries">
+    <Panel title="Last attempts">
       <Loaded query={attempts} what="the deliveries">
         {({ data }) => (
           <DeliveryTable
-            label="Last deliveries"
+            label="Last attempts"
             rows={data}
             titles={titles}
             empty={<Empty icon="webhook" title="Its webhooks have had no delivery yet." />}
@@ -163,7 +163,7 @@ function Details({ id, tenant }: { id: string; tenant: Tenant | null }) {
   );
 }
 
-/** One tenant: its figures, subscriptions and last deliveries, or the progress of its deletion. */
+/** One tenant: its figures, subscriptions and last attempts, or the progress of its deletion. */
 export function TenantPage() {
   const { id } = useParams({ from: '/app/tenants/$id' });
   const manages = useManagesTenants();

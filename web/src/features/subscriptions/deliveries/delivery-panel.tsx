@@ -20,6 +20,7 @@ import { STATES } from '../../events/fate-words';
 import { ResendButton } from '../../events/resend-button';
 import { Steps } from '../../events/steps';
 import { subscriptionQuery, type Subscription } from '../queries';
+import { RecordSummary } from './record';
 
 type Delivery = Schemas['DeliveryView'];
 
@@ -65,9 +66,12 @@ function Contents({
       <Section title="Payload">
         {event ? <Payload event={event} /> : <Empty title="The event has expired." />}
       </Section>
-      <Section title="Attempts">
-        <Steps row={{ attempts }} />
-      </Section>
+      <RecordSummary record={delivery} />
+      {attempts.length > 0 && (
+        <Section title="Attempts">
+          <Steps row={{ attempts }} />
+        </Section>
+      )}
       {request && <Request {...request} />}
       <Section title="Details">
         <EventDetails event={event ?? {}} {...{ messageId, partition, offset }} />
@@ -76,27 +80,34 @@ function Contents({
   );
 }
 
+interface Props extends Closable {
+  place: Place;
+  /** Without it, only a delivery with a recorded attempt is found. */
+  messageId?: string;
+}
+
 function WebhookPanel({
   subscription,
   place,
+  messageId,
   onClose,
-}: Closable & { subscription: Subscription; place: Place }) {
+}: Props & { subscription: Subscription }) {
   const { id, uid, status } = subscription;
   const { topic = subscription.topic, partition, offset } = place;
   const query = useQuery({
-    queryKey: ['delivery', uid, place],
+    queryKey: ['delivery', uid, place, messageId],
     queryFn: async ({ signal }) => {
       const at = { query: { topic: place.topic, partition, offset }, signal };
       const { data } = await api('GET', '/v1/subscriptions/{id}/attempts', {
         params: { id },
         ...at,
       });
-      const deliveryId = data[0]?.messageId;
+      const deliveryId = messageId ?? data[0]?.messageId;
       if (!deliveryId) return null;
       const path = '/v1/subscriptions/{id}/deliveries/{deliveryId}';
       return {
         delivery: await api('GET', path, { params: { id, deliveryId }, ...at }),
-        attempts: data.filter(({ messageId }) => messageId === deliveryId).toReversed(),
+        attempts: data.filter((each) => each.messageId === deliveryId).toReversed(),
       };
     },
     refetchInterval: (own) => (own.state.data ? REFRESH_MS : false),
@@ -131,7 +142,7 @@ function WebhookPanel({
 }
 
 /** One event on its way to the subscription `id`. Only a webhook has a request and responses. */
-export function DeliveryPanel({ id, place, onClose }: Closable & { id: string; place: Place }) {
+export function DeliveryPanel({ id, place, messageId, onClose }: Props & { id: string }) {
   const query = useQuery(subscriptionQuery(id));
   const subscription = query.data;
   if (!subscription)
@@ -143,7 +154,14 @@ export function DeliveryPanel({ id, place, onClose }: Closable & { id: string; p
       </SidePanel>
     );
   if (subscription.kind === 'webhook')
-    return <WebhookPanel subscription={subscription} place={place} onClose={onClose} />;
+    return (
+      <WebhookPanel
+        subscription={subscription}
+        place={place}
+        messageId={messageId}
+        onClose={onClose}
+      />
+    );
   return (
     <EventPanel
       position={{ ...place, topic: subscription.topic }}

@@ -84,12 +84,20 @@ export const attemptColumns = [EVENT, STATUS, ...FIGURES, timeColumn(false)];
 /** The panel of the delivery that the search parameter `delivery` names, if any. */
 export function OpenedDelivery() {
   const [opened = '', close] = usePanel('delivery');
-  const [text = '', topic] = opened.split('~');
+  const [text = '', topic, messageId] = opened.split('~');
   const place = readPlace(text);
   const id = place && text.slice(placeText(place).length + 1);
   return (
     place &&
-    id && <DeliveryPanel key={opened} id={id} place={{ ...place, topic }} onClose={close} />
+    id && (
+      <DeliveryPanel
+        key={opened}
+        id={id}
+        place={{ ...place, topic: topic || undefined }}
+        messageId={messageId}
+        onClose={close}
+      />
+    )
   );
 }
 

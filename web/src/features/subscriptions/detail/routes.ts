@@ -9,6 +9,20 @@ const subscriptionRoute = createRoute({
   component: lazyRouteComponent(() => import('./subscription-page'), 'SubscriptionPage'),
 });
 const getParentRoute = () => subscriptionRoute;
+const records = {
+  getParentRoute,
+  validateSearch: textParams(
+    'state',
+    'group',
+    'type',
+    'tenant',
+    'key',
+    'status',
+    'event',
+    'letter',
+  ),
+  component: lazyRouteComponent(() => import('./records/records-tab'), 'RecordsTab'),
+};
 
 /** The page of one subscription, with a route for each tab. */
 export const subscriptionDetailRoutes = [
@@ -21,7 +35,7 @@ export const subscriptionDetailRoutes = [
     }),
     createRoute({
       getParentRoute,
-      path: 'deliveries',
+      path: 'attempts',
       validateSearch: textParams(
         'status',
         'type',
@@ -31,26 +45,10 @@ export const subscriptionDetailRoutes = [
         'partition',
         'offset',
       ),
-      component: lazyRouteComponent(() => import('./lists/deliveries-tab'), 'DeliveriesTab'),
+      component: lazyRouteComponent(() => import('./lists/attempts-tab'), 'AttemptsTab'),
     }),
-    createRoute({
-      getParentRoute,
-      path: 'messages',
-      validateSearch: textParams('state', 'type', 'tenant', 'key', 'status', 'event', 'letter'),
-      component: lazyRouteComponent(() => import('./messages/messages-tab'), 'MessagesTab'),
-    }),
-    createRoute({
-      getParentRoute,
-      path: 'waiting',
-      validateSearch: textParams('event', 'state'),
-      component: lazyRouteComponent(() => import('./lists/waiting-tab'), 'WaitingTab'),
-    }),
-    createRoute({
-      getParentRoute,
-      path: 'dead-letters',
-      validateSearch: textParams('letter'),
-      component: lazyRouteComponent(() => import('./dead-letters/letters-tab'), 'LettersTab'),
-    }),
+    createRoute({ ...records, path: 'jobs' }),
+    createRoute({ ...records, path: 'deliveries' }),
     createRoute({
       getParentRoute,
       path: 'gaps',

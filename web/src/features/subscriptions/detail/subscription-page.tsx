@@ -24,12 +24,18 @@ const crumbs = (
 
 function Header() {
   const { id, name, kind, topic, health, webhook, batch } = useSubscription();
-  const { data: stats } = useStats();
+  const { data: stats } = useStats({ poll: true });
   const url = webhook?.url ?? batch?.files.url;
   return (
     <PageHeader
       title={titleOf({ id, name, webhook, batch })}
-      crumbs={crumbs}
+      crumbs={
+        kind === 'queue' || kind === 'webhook' ? (
+          <Link to={`/${kind}s`}>{KINDS[kind].label}s</Link>
+        ) : (
+          crumbs
+        )
+      }
       badges={
         <>
           <HealthChip health={health} />

@@ -1,26 +1,37 @@
-import { getRouteApi, Link } from '@tanstack/react-router';
+import { Link, useSearch } from '@tanstack/react-router';
 import { Icon, PageHeader } from '../../../components';
 import { NeedsScope } from '../../session/needs-scope';
+import { KINDS } from '../kinds';
 import { useRights } from '../use-rights';
 import { SubscriptionList } from './subscription-list';
+import type { Scope } from './subscription-table';
 
-const route = getRouteApi('/app/subscriptions');
-
-/** All subscriptions that the key sees. */
-export function ListPage() {
-  const { topic, kind, tenant } = route.useSearch();
+function ListPage(scope: Pick<Scope, 'kind'>) {
+  const { topic, kind, tenant } = { ...useSearch({ strict: false }), ...scope };
   const create = useRights().creates && (
     <Link className="button primary" to="/new-subscription" search={{ topic, kind, tenant }}>
       <Icon name="plus" />
-      New subscription
+      New {scope.kind ?? 'subscription'}
     </Link>
   );
   return (
     <>
-      <PageHeader title="Subscriptions" actions={create} />
+      <PageHeader
+        title={scope.kind ? `${KINDS[scope.kind].label}s` : 'Subscriptions'}
+        actions={create}
+      />
       <NeedsScope scope="manage">
-        <SubscriptionList />
+        <SubscriptionList {...scope} />
       </NeedsScope>
     </>
   );
 }
+
+/** All subscriptions that the key sees. */
+export const SubscriptionsPage = () => <ListPage />;
+
+/** The queues among them. */
+export const QueuesPage = () => <ListPage kind="queue" />;
+
+/** The webhooks among them. */
+export const WebhooksPage = () => <ListPage kind="webhook" />;

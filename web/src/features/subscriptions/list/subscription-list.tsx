@@ -35,18 +35,21 @@ function useConditions() {
 
 function NoSubscriptions({ scope, conditions }: { scope: Scope; conditions: object }) {
   const setParams = useSetParams();
+  const noun = scope.kind ?? 'subscription';
   const cleared = Object.fromEntries(Object.keys(conditions).map((name) => [name, undefined]));
   if (Object.values(conditions).some(Boolean))
     return (
       <Empty
         icon="search"
-        title="No subscription matches."
+        title={`No ${noun} matches.`}
         action={<Button onClick={() => setParams(cleared)}>Clear the filters</Button>}
       />
     );
   return (
-    <Empty icon="branches" title="There are no subscriptions yet." code={exampleCode(scope)}>
-      A subscription delivers a topic's events as webhooks, a queue, a stream or files.
+    <Empty icon="branches" title={`There are no ${noun}s yet.`} code={exampleCode(scope)}>
+      {scope.kind
+        ? KINDS[scope.kind].hint
+        : "A subscription delivers a topic's events as webhooks, a queue, a stream or files."}
     </Empty>
   );
 }
@@ -78,7 +81,7 @@ export function SubscriptionList(scope: Scope) {
       <search className="toolbar">
         <SearchField label="Search" placeholder="Search by id, name, topic or host" />
         {!tenant && <SearchField label="Tenant" param="tenant" />}
-        <ChoiceField label="Kind" param="kind" options={labelsOf(KINDS)} />
+        {!scope.kind && <ChoiceField label="Kind" param="kind" options={labelsOf(KINDS)} />}
         <ChoiceField label="Health" param="health" options={labelsOf(HEALTH)} />
         {conditions.topic && (
           <Button icon="close" onClick={() => setParams({ topic: undefined })}>
@@ -103,8 +106,8 @@ export function SubscriptionList(scope: Scope) {
       </Loaded>
       <div className="spread">
         <span className="muted small">
-          {list.data?.total ? `${plural(list.data.total, 'subscription')}. ` : null}
-          {list.data?.total ? 'Deliveries and errors are those of the last hour.' : null}
+          {list.data?.total ? `${plural(list.data.total, scope.kind ?? 'subscription')}. ` : null}
+          {list.data?.total ? 'Completed and Errors cover the last hour.' : null}
         </span>
         <Pager nextCursor={list.data?.nextCursor} />
       </div>

@@ -16,6 +16,7 @@ type Row = Schemas['SubscriptionFiguresView'];
 export interface Scope {
   topic?: string;
   tenant?: string;
+  kind?: 'queue' | 'webhook';
 }
 
 /** The order of a list whose URL names none. */
@@ -104,7 +105,7 @@ const TENANT: Column<Row> = {
 
 const FIGURES: Column<Row>[] = [
   {
-    header: 'Delivered',
+    header: 'Completed',
     sort: 'delivered',
     numeric: true,
     cell: ({ delivered, trend }) => (
@@ -138,7 +139,7 @@ const FIGURES: Column<Row>[] = [
       !undelivered || isNone(undelivered) ? NOTHING : formatUndelivered(undelivered),
   },
   {
-    header: 'Last delivery',
+    header: 'Last success',
     sort: 'lastDelivery',
     numeric: true,
     secondary: true,
@@ -158,11 +159,12 @@ export function SubscriptionTable(props: {
   const { latest, view, scope, empty } = props;
   const { rows, ...changes } = useSteadyRows(latest, uidOf, view);
   const hasTenants = !scope.tenant && rows.some(({ tenant }) => tenant);
-  const columns = [NAME, HEALTH, !scope.topic && TOPIC, hasTenants && TENANT, ...FIGURES];
+  const name = scope.kind ? { ...NAME, header: KINDS[scope.kind].label } : NAME;
+  const columns = [name, HEALTH, !scope.topic && TOPIC, hasTenants && TENANT, ...FIGURES];
   return (
     <>
       <Table
-        label="Subscriptions"
+        label={`${name.header}s`}
         columns={columns.filter((column) => column !== false)}
         defaultSort={WORST_FIRST}
         rows={rows}

@@ -4,16 +4,18 @@ import { api, type Schemas } from '../../../../api/client';
 import { Button, Loaded, Notice, Progress } from '../../../../components';
 import { useParam, useSetParams } from '../../../../hooks/use-param';
 import { formatCount, plural } from '../../../../lib/format';
+import { nounsOf } from '../../kinds';
 import { REFRESH_MS, useRefresh, useSubscription } from '../use-subscription';
 
 type Operation = Schemas['OperationView'];
 
 const FIRST_POLL_MS = 200;
-const EVENTS = { unit: 'event', done: 'delivered' };
-const WORDS: Record<Operation['type'], typeof EVENTS> = {
+const EVENTS = { done: 'completed' };
+/** Without a unit, an operation counts jobs or deliveries. */
+const WORDS: Record<Operation['type'], { unit?: string; done: string }> = {
   resend: EVENTS,
   retry: EVENTS,
-  delete: { unit: 'dead letter', done: 'deleted' },
+  delete: { done: 'deleted' },
   seek: { unit: 'partition', done: 'moved' },
   purge: { unit: 'partition', done: 'emptied' },
   flush: { unit: 'partition', done: 'written' },
@@ -22,9 +24,9 @@ const WORDS: Record<Operation['type'], typeof EVENTS> = {
 function Patience({ type }: Pick<Operation, 'type'>) {
   const { status, kind } = useSubscription();
   if (WORDS[type] !== EVENTS) return null;
-  if (status !== 'active') return `The events wait while the subscription is ${status}.`;
-  if (kind === 'queue') return 'The events wait for workers.';
-  return type !== 'retry' && 'An event that fails again follows the retry schedule.';
+  if (status !== 'active') return `They wait while the subscription is ${status}.`;
+  if (kind === 'queue') return 'The jobs wait for workers.';
+  return type !== 'retry' && 'A delivery that fails again follows the retry schedule.';
 }
 
 function Outcome({ operation }: { operation: Operation }) {
@@ -36,11 +38,12 @@ function Outcome({ operation }: { operation: Operation }) {
       Hide
     </Button>
   );
+  const { one, many } = nounsOf(useSubscription().kind);
   const { unit, done } = WORDS[type];
   // A seek can also skip events, so it is not always a replay.
   const name = type === 'seek' ? 'move' : type === 'delete' ? 'deletion' : type;
   const failures = failed > 0 ? `, ${formatCount(failed)} failed` : '';
-  const figures = `${formatCount(delivered)} of ${plural(total, unit)} ${done}${failures}.`;
+  const figures = `${formatCount(delivered)} of ${unit ? plural(total, unit) : plural(total, one, many)} ${done}${failures}.`;
   if (status === 'done')
     return (
       <Notice tone={failed > 0 ? 'warn' : 'good'} title={`The ${name} is done.`} action={hide}>

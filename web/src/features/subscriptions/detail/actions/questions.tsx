@@ -31,8 +31,8 @@ export function DeleteDialog({ onClose }: Closable) {
       onClose={onClose}
     >
       <p>
-        Delivery ends, and Millrace deletes its position, waiting events, dead letters and gaps. You
-        cannot undo this. The topic keeps its events.
+        Delivery ends, and Millrace deletes its position, its gaps, and all that waits or is dead.
+        You cannot undo this. The topic keeps its events.
       </p>
     </Confirm>
   );
@@ -61,14 +61,14 @@ export function PurgeDialog({ onClose }: Closable) {
           The queue has {stats.unread > 0 && 'about '}
           {stats.isCaughtUp === false && 'at least '}
           <strong>
-            {plural(stats.waiting + stats.running + stats.delayed + stats.retrying, 'message')}
+            {plural(stats.waiting + stats.running + stats.delayed + stats.retrying, 'job')}
           </strong>{' '}
           now.
         </p>
       )}
       <p>
-        A purge drops all messages: also leased, delayed and retried ones, and those that arrive
-        until you confirm. Dead letters stay. To skip a fixed range, use Replay.
+        A purge drops all unfinished jobs: also running, delayed and retrying ones, and those that
+        arrive until you confirm. Dead jobs stay. To skip a fixed range, use Replay.
       </p>
     </Confirm>
   );

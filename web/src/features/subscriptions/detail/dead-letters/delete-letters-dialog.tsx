@@ -2,7 +2,7 @@ import { useQuery } from '@tanstack/react-query';
 import { useId } from 'react';
 import { api, type Schemas } from '../../../../api/client';
 import { Confirm, Loading, type Closable } from '../../../../components';
-import { plural } from '../../../../lib/format';
+import { deadText, nounsOf } from '../../kinds';
 import { useOperation } from '../actions/use-operation';
 import { useSubscription } from '../use-subscription';
 
@@ -14,7 +14,7 @@ export function DeleteLettersDialog({
   cause,
   ...choice
 }: Closable & Body & { cause?: string }) {
-  const { id } = useSubscription();
+  const { id, kind } = useSubscription();
   const post = (body: Body) =>
     api('POST', '/v1/subscriptions/{id}/dead-letters/delete', { params: { id }, body });
   const { data: counted, ...count } = useQuery({
@@ -27,7 +27,7 @@ export function DeleteLettersDialog({
     (confirmation: string) => post({ confirmation }) as Promise<Schemas['OperationView']>,
     onClose,
   );
-  const action = `Delete ${counted ? plural(counted.total, 'dead letter') : 'dead letters'}`;
+  const action = `Delete ${counted ? deadText(kind, counted.total) : `dead ${nounsOf(kind).many}`}`;
   return (
     <Confirm
       title={`${action}?`}
@@ -41,7 +41,7 @@ export function DeleteLettersDialog({
     >
       {count.isFetching && <Loading what="the count" />}
       {cause && <p className="failure-message">{cause}</p>}
-      <p>You cannot retry a deleted dead letter. The topic does not change.</p>
+      <p>You cannot retry a deleted {nounsOf(kind).one}. The topic does not change.</p>
     </Confirm>
   );
 }

@@ -16,6 +16,7 @@ import {
 } from '../../../../components';
 import { EventDetails, Payload, titleOf } from '../../../events/event-content';
 import { OpenEventButton } from '../../../events/event-panel';
+import { nounsOf } from '../../kinds';
 import { FaultView } from '../fault';
 import { useSubscription } from '../use-subscription';
 import { DeleteLettersDialog } from './delete-letters-dialog';
@@ -53,7 +54,7 @@ function Contents({ letter }: { letter: Letter }) {
 }
 
 function LetterActions({ letter }: { letter: Letter }) {
-  const { topic } = useSubscription();
+  const { topic, kind } = useSubscription();
   const ids = [letter.id];
   const remove = (close: () => void) => <DeleteLettersDialog ids={ids} onClose={close} />;
   return (
@@ -67,7 +68,7 @@ function LetterActions({ letter }: { letter: Letter }) {
         Retry
       </DialogButton>
       <Menu
-        label="Actions of the dead letter"
+        label={`Actions of the ${nounsOf(kind).one}`}
         items={[{ label: 'Delete', icon: 'trash', danger: true, dialog: remove }]}
       />
     </>
@@ -76,7 +77,8 @@ function LetterActions({ letter }: { letter: Letter }) {
 
 /** One dead letter with its event and its error. */
 export function LetterPanel(props: Closable & { id: string }) {
-  const { id, uid } = useSubscription();
+  const { id, uid, kind } = useSubscription();
+  const { one } = nounsOf(kind);
   const { id: messageId, onClose } = props;
   const query = useQuery({
     queryKey: ['dead-letter', uid, messageId],
@@ -92,14 +94,14 @@ export function LetterPanel(props: Closable & { id: string }) {
     <SidePanel
       title={titleOf(letter?.type)}
       subtitle={letter && <Id value={letter.eventId} label="Copy the event's id" />}
-      badges={letter && <Chip tone="bad">Dead letter</Chip>}
+      badges={letter && <Chip tone="bad">Dead</Chip>}
       actions={letter && <LetterActions letter={letter} />}
       onClose={onClose}
     >
       {hasStatus(query.error, 404) ? (
-        <Empty title="There is no such dead letter.">It may have been retried or deleted.</Empty>
+        <Empty title={`There is no such dead ${one}.`}>It may have been retried or deleted.</Empty>
       ) : (
-        <Loaded query={query} what="the dead letter">
+        <Loaded query={query} what={`the ${one}`}>
           {(found) => <Contents letter={found} />}
         </Loaded>
       )}

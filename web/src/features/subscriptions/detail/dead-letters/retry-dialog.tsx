@@ -1,5 +1,4 @@
 import { useMutation, useQuery } from '@tanstack/react-query';
-import { useNavigate } from '@tanstack/react-router';
 import { useId, useState } from 'react';
 import { api, type Schemas } from '../../../../api/client';
 import {
@@ -11,8 +10,8 @@ import {
   type Closable,
 } from '../../../../components';
 import { useParam, useSetParams } from '../../../../hooks/use-param';
-import { plural } from '../../../../lib/format';
 import { readJson } from '../../../../lib/json';
+import { deadText, nounsOf } from '../../kinds';
 import { isOutdated } from '../actions/use-operation';
 import { useRefresh, useSubscription } from '../use-subscription';
 
@@ -22,13 +21,13 @@ const post = (id: string, body: Body) =>
   api('POST', '/v1/subscriptions/{id}/retry', { params: { id }, body });
 
 function Counted({ total }: { total: number }) {
-  const { status } = useSubscription();
+  const { status, kind } = useSubscription();
   if (status === 'broken') return <Notice>A broken subscription cannot deliver events.</Notice>;
-  if (total === 0) return <Notice title="No dead letter matches." />;
+  if (total === 0) return <Notice title={`No dead ${nounsOf(kind).one} matches.`} />;
   return (
-    <Notice title={`Millrace counted ${plural(total, 'dead letter')}.`}>
-      It retries only these, with all their attempts. Dead letters that appear after the count stay.
-      {status !== 'active' && ` The events wait while the subscription is ${status}.`}
+    <Notice title={`Millrace counted ${deadText(kind, total)}.`}>
+      It retries only these, with all their attempts. Those that fail after the count stay dead.
+      {status !== 'active' && ` They wait while the subscription is ${status}.`}
     </Notice>
   );
 }
@@ -40,10 +39,8 @@ export function RetryDialog({
   byFilter,
   onClose,
 }: Closable & { ids?: string[]; group?: string; byFilter?: boolean }) {
-  const { id, status } = useSubscription();
-  const navigate = useNavigate();
+  const { id, status, kind } = useSubscription();
   const [cursor] = useParam('cursor');
-  const [state] = useParam('state');
   const setParams = useSetParams();
   const [text, setText] = useState('');
   const filter = readJson(text);
@@ -75,18 +72,12 @@ export function RetryDialog({
   }
   function onSuccess({ id: operation }: { id: string }) {
     onClose();
-    // A queue's list of messages stays open.
-    if (state) return setParams({ operation, cursor, letter: undefined });
-    void navigate({
-      to: '/subscriptions/$id/dead-letters',
-      params: { id },
-      search: { operation, cursor: group ? undefined : cursor },
-    });
+    setParams({ operation, cursor, letter: undefined });
   }
   return (
     <Confirm
-      title="Retry dead letters"
-      action={counted ? `Retry ${plural(counted.total, 'dead letter')}` : 'Retry'}
+      title={`Retry dead ${nounsOf(kind).many}`}
+      action={counted ? `Retry ${deadText(kind, counted.total)}` : 'Retry'}
       disabled={!counted?.total || status === 'broken'}
       busy={retry.isPending}
       error={count.error ?? retry.error}

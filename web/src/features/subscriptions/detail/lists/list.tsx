@@ -8,6 +8,7 @@ import { REFRESH_MS, useSubscription } from '../use-subscription';
 interface Page<Row> {
   data: Row[];
   nextCursor: string | null;
+  isPartial?: boolean;
 }
 
 interface PageRequest {
@@ -33,8 +34,18 @@ export function useList<Row, More>(
   const view = JSON.stringify([name, cursor, operation]);
   const query = useQuery({
     queryKey: ['delivery', uid, view],
-    queryFn: ({ signal }) => load({ params: { id }, query: { cursor }, signal }),
-    refetchInterval: ({ state }) => (state.data && refreshes ? REFRESH_MS : false),
+    queryFn: async ({ signal }) => {
+      const read = (from?: string) => load({ params: { id }, query: { cursor: from }, signal });
+      let page = await read(cursor);
+      let requests = 1;
+      // One request searches only for a while. A part that cannot be read is reported instead.
+      for (; page.data.length === 0 && page.nextCursor && !page.isPartial; requests++)
+        page = await read(page.nextCursor);
+      return { ...page, requests };
+    },
+    // A long search is repeated less often.
+    refetchInterval: ({ state }) =>
+      state.data && refreshes ? REFRESH_MS * state.data.requests ** 2 : false,
     gcTime: 0,
   });
   const steady = useSteadyRows<Row>(query.data?.data ?? [], rowKey, view);
@@ -58,8 +69,7 @@ interface ListProps<Row> {
 
 /** The table and the pager of `useList`. */
 export function List<Row>({ list, label, columns, empty }: ListProps<Row>) {
-  let nothing = list.cursor ? <Empty title="Nothing is left on this page." /> : empty;
-  if (list.nextCursor) nothing = <Empty title="None so far. The next page searches further." />;
+  const nothing = list.cursor ? <Empty title="Nothing is left on this page." /> : empty;
   return (
     <>
       <Loaded query={list.query} what={`the ${label.toLowerCase()}`}>

@@ -13,7 +13,7 @@ import {
 } from '../../../../components';
 import { useParam } from '../../../../hooks/use-param';
 import { formatCount } from '../../../../lib/format';
-import { placeText, withTopic } from '../../../events/event-name';
+import { nounsOf } from '../../kinds';
 import { retryNow, useOperation } from '../actions/use-operation';
 import { DeleteLettersDialog } from '../dead-letters/delete-letters-dialog';
 import { RetryDialog } from '../dead-letters/retry-dialog';
@@ -29,16 +29,14 @@ const titleOf = ({ pattern, status }: Group): string =>
   status === null || pattern.includes(String(status)) ? pattern : `${pattern} (status ${status})`;
 
 function Cause(group: Group) {
-  const { type, example, debug } = group;
-  const { id } = useSubscription();
-  const { messageId, topic } = example;
-  const letter = group.deadLetters > 0 && messageId;
+  const { type, debug } = group;
+  const { id, kind } = useSubscription();
   return (
     <>
       <Link
-        to={letter ? '/subscriptions/$id/dead-letters' : '/subscriptions/$id/waiting'}
+        to={`/subscriptions/$id/${nounsOf(kind).many}`}
         params={{ id }}
-        search={letter ? { letter } : { event: withTopic(placeText(example), topic) }}
+        search={{ group: group.id }}
       >
         {type}
       </Link>
@@ -80,9 +78,9 @@ function Actions(row: Group) {
 }
 
 const COLUMNS: Column<Group>[] = [
-  { header: 'Event type and cause', wide: true, cell: (group) => <Cause {...group} /> },
+  { header: 'Type and cause', wide: true, cell: (group) => <Cause {...group} /> },
   { header: 'Retrying', numeric: true, cell: ({ retrying }) => formatCount(retrying) },
-  { header: 'Dead letters', numeric: true, cell: ({ deadLetters }) => formatCount(deadLetters) },
+  { header: 'Dead', numeric: true, cell: ({ deadLetters }) => formatCount(deadLetters) },
   { header: 'First', cell: (group) => <Time value={group.firstFailedAt} /> },
   {
     header: 'Last',
@@ -94,7 +92,7 @@ const COLUMNS: Column<Group>[] = [
 
 /** The retries and dead letters by their cause. It is absent while there are none. */
 export function FailuresPanel() {
-  const { id, uid } = useSubscription();
+  const { id, uid, kind } = useSubscription();
   const [cursor] = useParam('cursor');
   const request = { params: { id }, query: { limit: 10, cursor } };
   const { data: page, error } = useQuery({
@@ -107,7 +105,7 @@ export function FailuresPanel() {
   return (
     <Panel
       title="Failures"
-      description="Retries and dead letters by their cause, the largest group first."
+      description={`Retrying and dead ${nounsOf(kind).many} by their cause, the largest group first.`}
     >
       <Failure error={error} title="Could not load the failures." />
       {page && (

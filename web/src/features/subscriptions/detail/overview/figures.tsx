@@ -1,15 +1,18 @@
 import { Link } from '@tanstack/react-router';
 import { Sparkline, Stat, Stats } from '../../../../components';
 import { formatBytes, formatCount, formatSeconds, formatShare } from '../../../../lib/format';
+import { STATES } from '../../../events/fate-words';
 import { useRange, useSeries } from '../../../start/range';
+import { nounsOf } from '../../kinds';
 import { toneOfErrors } from '../../shares';
 import { formatUndelivered } from '../../undelivered';
+import { COUNTED, countText, undeliveredOf } from '../totals';
 import { useStats, useSubscription, type SubscriptionStats } from '../use-subscription';
 
 const UNKNOWN = '–';
 
 /** What the subscription has delivered in the time range of its plots. */
-function Delivered() {
+function Completed() {
   const { id, kind } = useSubscription();
   const series = useSeries({ subscription: id });
   const range = useRange();
@@ -29,8 +32,8 @@ function Delivered() {
         />
       )}
       <Stat
-        label="Delivered"
-        value={series.data ? formatCount(delivered) : UNKNOWN}
+        label="Completed"
+        value={series.data ? `≈ ${formatCount(delivered)}` : UNKNOWN}
         hint={range.label}
         // The running minute would draw a drop.
         chart={<Sparkline values={points.slice(0, -1).map((point) => point.delivered)} />}
@@ -39,70 +42,34 @@ function Delivered() {
   );
 }
 
-function Count({
-  label,
-  count,
-  hint,
-  tab,
-  state,
-  isExact = true,
-}: {
-  label: string;
-  count: number;
-  isExact?: boolean;
-  hint?: string | false;
-  tab?: 'messages' | 'waiting' | 'dead-letters';
-  state?: string;
-}) {
-  const { id } = useSubscription();
-  const text = formatUndelivered({ events: count, isExact });
-  const link = tab && count > 0 && (
-    <Link to={`/subscriptions/$id/${tab}`} params={{ id }} search={{ state }}>
-      {text}
-    </Link>
-  );
-  return (
+/** The count of each state, which leads to its list. */
+function States({ stats }: { stats: Extract<SubscriptionStats, { dead: number }> }) {
+  const { id, kind } = useSubscription();
+  const { limited = 0 } = stats;
+  return COUNTED.map((state) => (
     <Stat
-      label={label}
-      value={link || text}
-      hint={hint}
-      tone={link && tab === 'dead-letters' ? 'bad' : undefined}
+      key={state}
+      label={STATES[state][0]}
+      value={
+        stats[state] > 0 ? (
+          <Link to={`/subscriptions/$id/${nounsOf(kind).many}`} params={{ id }} search={{ state }}>
+            {countText(stats, state)}
+          </Link>
+        ) : (
+          countText(stats, state)
+        )
+      }
+      hint={state === 'waiting' && limited > 0 && `${formatCount(limited)} for a limit`}
+      tone={state === 'dead' && stats.dead > 0 ? 'bad' : undefined}
     />
-  );
+  ));
 }
 
-/** What waits now. The figures depend on the kind. */
-function Waiting({ stats }: { stats: SubscriptionStats }) {
-  if ('backlog' in stats) {
-    const { waiting, running, delayed, retrying, dead, limited = 0 } = stats;
-    return (
-      <>
-        <Count
-          label="Waiting"
-          count={waiting}
-          tab="messages"
-          hint={limited > 0 && `${formatCount(limited)} by a limit`}
-        />
-        <Count label="Running" count={running} tab="messages" state="running" />
-        <Count label="Delayed" count={delayed} tab="messages" state="delayed" />
-        <Count label="Retrying" count={retrying} tab="messages" state="retrying" />
-        <Count label="Dead letters" count={dead} tab="dead-letters" />
-      </>
-    );
-  }
-  return (
-    <>
-      {'readers' in stats && <Count label="Readers" count={stats.readers} />}
-      {'written' in stats && (
-        <Count
-          label="Files"
-          count={stats.written.files}
-          hint={formatBytes(stats.written.sizeBytes)}
-        />
-      )}
-      {'pending' in stats && <Count label="Dead letters" count={stats.dead} tab="dead-letters" />}
-    </>
-  );
+function OfKind({ stats }: { stats: SubscriptionStats }) {
+  if ('dead' in stats) return <States stats={stats} />;
+  if ('readers' in stats) return <Stat label="Readers" value={formatCount(stats.readers)} />;
+  const { files, sizeBytes } = stats.written;
+  return <Stat label="Files" value={formatCount(files)} hint={formatBytes(sizeBytes)} />;
 }
 
 /** The subscription's main figures. The panels below them report a request that fails. */
@@ -110,21 +77,20 @@ export function Figures() {
   const { data: stats } = useStats();
   return (
     <Stats>
-      <Delivered />
+      <Completed />
       {stats && (
-        <Count
+        <Stat
           label="Undelivered"
-          count={stats.undelivered.events}
-          isExact={stats.undelivered.isExact}
+          value={formatUndelivered(undeliveredOf(stats))}
           hint={
             'backlog' in stats &&
+            undeliveredOf(stats).events > 0 &&
             stats.oldestAgeSeconds > 0 &&
-            `The oldest is ${formatSeconds(stats.oldestAgeSeconds)} old`
+            `Oldest: ${formatSeconds(stats.oldestAgeSeconds)}`
           }
-          tab={'pending' in stats ? 'waiting' : undefined}
         />
       )}
-      {stats && <Waiting stats={stats} />}
+      {stats && <OfKind stats={stats} />}
     </Stats>
   );
 }

@@ -41,6 +41,7 @@ const explain = (stats: object, status = 'active', lastGap: object | null = null
   findingsOf(
     {
       ...settings,
+      kind: 'backlog' in stats ? 'queue' : 'webhook',
       status,
       health: { state: status === 'active' ? 'healthy' : status, lastGap },
     } as Subscription,
@@ -66,7 +67,7 @@ describe('findings', () => {
     [/^It is up to date/, webhook(0)],
     [/^It is up to date/, webhook(1_379, undefined, own(0))],
     [
-      /^At least 153 events wait/m,
+      /^At least 153 deliveries are unfinished/m,
       webhook(1_379, 'breaker', {
         ...own(153, false),
         failingSince,
@@ -77,15 +78,15 @@ describe('findings', () => {
     [/^It is catching up on 9 events/, webhook(9, 'breaker')],
     [/faster than.*5 requests per second/, webhook(9, 'full')],
     [/normal for a webhook that sends batches/, webhook(9, 'batch')],
-    [/^It has 100 dead letters/, webhook(0, undefined, { dead: 100 })],
+    [/^It has 100 dead deliveries/, webhook(0, undefined, { dead: 100 })],
     [
-      /^3 events wait.*2 events of the same key/,
+      /^3 deliveries are unfinished.*2 deliveries of the same key/,
       webhook(3, undefined, { pending: 3, waitingInOrder: 2 }),
     ],
-    [/no worker has a lease/, queue({ waiting: 3 })],
-    [/limit of 10 outstanding/, queue({ waiting: 3, running: 10 })],
-    [/leased 2 messages/, queue({ waiting: 3, running: 2 })],
-    [/^It has 1 dead letter/, queue({ dead: 1 })],
+    [/none is running/, queue({ waiting: 3 })],
+    [/limit of 10 running/, queue({ waiting: 3, running: 10 })],
+    [/2 jobs are running/, queue({ waiting: 3, running: 2 })],
+    [/^It has 1 dead job/, queue({ dead: 1 })],
     [/No reader is connected/, stream(0, false)],
     [/No reader holds 1 partition/, stream(1, true, false)],
     [/4 events.*would share/, stream(1, true, true)],

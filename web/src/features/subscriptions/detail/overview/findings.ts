@@ -1,6 +1,7 @@
 import type { Tone } from '../../../../components';
 import { formatSeconds, formatTime, plural } from '../../../../lib/format';
 import { offlineText } from '../../../cluster/offline-text';
+import { deadText, nounsOf } from '../../kinds';
 import type { Subscription } from '../../queries';
 import { waitingText } from '../../undelivered';
 import { deadLettersOf } from '../totals';
@@ -12,8 +13,8 @@ export interface Finding {
   title: string;
   advice: string;
   /** The tab that shows the cause. */
-  tab?: 'deliveries' | 'messages' | 'waiting' | 'dead-letters' | 'gaps';
-  /** The list of the tab `messages`. */
+  tab?: 'attempts' | 'jobs' | 'deliveries' | 'gaps';
+  /** The list of the tab `jobs` or `deliveries`. */
   state?: string;
 }
 
@@ -72,7 +73,7 @@ function* ofStream(stats: StatsWith<'readers'>): Generator<Finding> {
   }
 }
 
-/** The list that has most of the messages that a queue holds back. */
+/** The list that has most of the jobs that a queue holds back. */
 export function heldState({
   delayed,
   retrying,
@@ -93,33 +94,33 @@ function* ofQueue(
   if (running >= queue.concurrency)
     yield finding(
       'warn',
-      `It has reached its limit of ${plural(queue.concurrency, 'outstanding message')}.`,
-      'Workers get new messages when they finish leased ones.',
+      `It has reached its limit of ${plural(queue.concurrency, 'running job')}.`,
+      'Workers get new jobs when they finish running ones.',
     );
   else if (waiting > waitingInOrder + limited && running === 0)
     yield finding(
       'warn',
-      'Messages are ready, but no worker has a lease.',
+      'Jobs are waiting, but none is running.',
       `Check that workers run and ask this queue.${limit}`,
     );
   else if (running > 0)
     yield finding(
       'info',
-      `Workers have leased ${plural(running, 'message')}.`,
-      `If the number of ready messages grows, add workers.${limit}`,
+      `${plural(running, 'job is', 'jobs are')} running.`,
+      `If the number of waiting jobs grows, add workers.${limit}`,
     );
   else if (unread > 0)
     yield finding(
       'info',
       `Millrace has not read ${plural(unread, 'event')} of the topic yet.`,
-      'They become ready if they match the filter.',
+      'They become jobs if they match the filter.',
     );
   if (held > 0)
     yield finding(
       'info',
-      `Millrace holds back ${plural(held, 'message')}.`,
-      'They wait for their time, or for an earlier message of their key.',
-      'messages',
+      `${plural(held, 'job')} cannot run yet.`,
+      'They wait for their time, or for an earlier job of their key.',
+      'jobs',
       heldState(stats),
     );
 }
@@ -142,7 +143,7 @@ function webhookPace(
       'warn',
       'Events have arrived faster than Millrace could send them.',
       pace,
-      'deliveries',
+      'attempts',
     );
   if ([...reasons].some((reason) => reason && reason !== 'batch'))
     return finding('info', `It is catching up on ${events}.`, pace);
@@ -169,12 +170,12 @@ function* ofWebhook(
   if (stats.failingSince) {
     const advice = stats.partitions?.some(({ behind }) => behind?.reason === 'breaker')
       ? 'Its breaker has opened: Millrace sends single probes until one succeeds. Other events wait, and use up no attempts.'
-      : 'An event that uses up its attempts becomes a dead letter.';
+      : 'A delivery that uses up its attempts is dead.';
     yield finding(
       'warn',
       `The endpoint has accepted nothing since ${formatTime(stats.failingSince)}.`,
       advice,
-      'deliveries',
+      'attempts',
     );
   } else if (!full && !stats.limited && stats.undelivered.events > pending)
     yield webhookPace(stats, webhook);
@@ -186,13 +187,14 @@ function* ofWebhook(
   ) {
     const behind =
       waitingInOrder > 0 && !stats.limited
-        ? `, and holds back ${plural(waitingInOrder, 'event')} of the same key`
+        ? `, and ${plural(waitingInOrder, 'delivery of the same key waits', 'deliveries of the same key wait')} for it`
         : '';
     yield finding(
       'warn',
-      waitingText(stats.undelivered),
+      `${stats.undelivered.isExact ? '' : 'At least '}${plural(stats.undelivered.events, 'delivery is', 'deliveries are')} unfinished.`,
       `An attempt has failed or is slow${behind}. You can retry now.`,
-      'waiting',
+      'deliveries',
+      stats.retrying > 0 ? 'retrying' : stats.waiting > 0 ? 'waiting' : undefined,
     );
   }
 }
@@ -285,11 +287,12 @@ export function findingsOf(subscription: Subscription, stats: SubscriptionStats)
     findings.push(
       finding(
         'warn',
-        `It has ${plural(dead, 'dead letter')}.`,
+        `It has ${deadText(subscription.kind, dead)}.`,
         retention
           ? `Millrace deletes each after ${formatSeconds(retention)}.`
           : 'Millrace keeps them until you retry or delete them.',
-        'dead-letters',
+        nounsOf(subscription.kind).many,
+        'dead',
       ),
     );
   if (stats.undecodable?.skipped)

@@ -3,6 +3,7 @@ import type { ReactNode } from 'react';
 import { Loaded, Panel, Time } from '../../../../components';
 import { formatTime } from '../../../../lib/format';
 import { HEALTH, LosesAt, lossText } from '../../health';
+import { nounsOf } from '../../kinds';
 import { useStats, useSubscription, type SubscriptionStats } from '../use-subscription';
 import { findingsOf, type Finding } from './findings';
 
@@ -12,14 +13,6 @@ const ADVICE: Record<string, string> = {
   gone: FIX_AND_RESUME,
   failing: FIX_AND_RESUME,
   'topic-deleted': 'It cannot get events again. Delete it, and create another subscription.',
-};
-
-const LINKS = {
-  deliveries: 'See the deliveries',
-  messages: 'See the messages',
-  waiting: 'See the waiting events',
-  'dead-letters': 'See the dead letters',
-  gaps: 'See the gaps',
 };
 
 function Line(line: Omit<Finding, 'advice'> & { advice: ReactNode }) {
@@ -32,7 +25,7 @@ function Line(line: Omit<Finding, 'advice'> & { advice: ReactNode }) {
       </div>
       {tab && (
         <Link to={`/subscriptions/$id/${tab}`} params={{ id }} search={{ state }}>
-          {LINKS[tab]}
+          See the {state} {tab}
         </Link>
       )}
     </li>
@@ -41,8 +34,9 @@ function Line(line: Omit<Finding, 'advice'> & { advice: ReactNode }) {
 
 /** What Millrace itself has assessed. It is known even if the module that delivers is away. */
 function Assessed({ stats }: { stats?: SubscriptionStats | null }) {
+  const { kind, health } = useSubscription();
   const { state, reason, message, since, losesAt, lastGap, certificateExpiresAt, storageWarning } =
-    useSubscription().health;
+    health;
   // The findings say the same, with more advice.
   const isTold =
     state === 'failing' && !losesAt && stats && 'failingSince' in stats && stats.failingSince;
@@ -72,7 +66,8 @@ function Assessed({ stats }: { stats?: SubscriptionStats | null }) {
           tone="warn"
           title="It is running out of space."
           advice={storageWarning}
-          tab="dead-letters"
+          tab={nounsOf(kind).many}
+          state="dead"
         />
       )}
       {lastGap && (

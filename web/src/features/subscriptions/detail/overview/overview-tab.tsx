@@ -3,7 +3,7 @@ import { useSubscription } from '../use-subscription';
 import { FailuresPanel } from './failures-panel';
 import { Figures } from './figures';
 import { HealthPanel } from './health-panel';
-import { LastDeliveries } from './last-deliveries';
+import { LastAttempts } from './last-attempts';
 import { LimitsPanel, OneOwnerPanel } from './limits-panel';
 import { PartitionsPanel } from './partitions-panel';
 import { SecretPanel } from './secret-panel';
@@ -20,7 +20,7 @@ export function OverviewTab() {
         <div className="stack">
           <HealthPanel />
           <LimitsPanel />
-          {kind !== 'stream' && <LastDeliveries />}
+          {kind !== 'stream' && <LastAttempts />}
           <ActivityPlots subscription={id} />
           <PartitionsPanel />
         </div>

@@ -18,11 +18,8 @@ const BEHIND = {
   registry: 'Behind since it waited for the schema registry',
 };
 
-const positionOf = (row: Partition) =>
-  'committedOffset' in row ? row.committedOffset : row.committedOffset;
-
 function stateOf(row: Partition): string {
-  if ('leased' in row) return row.leased ? 'A reader has the lease' : 'No reader';
+  if ('leased' in row) return row.leased ? 'Has a reader' : 'No reader';
   if (row.lag === 0) return 'Read to the end';
   if (!('behind' in row)) return 'Not in a file yet';
   return row.behind ? BEHIND[row.behind.reason] : 'Follows the topic';
@@ -31,12 +28,12 @@ function stateOf(row: Partition): string {
 const columns: Column<Partition>[] = [
   { header: 'Partition', cell: partitionName },
   { header: 'State', cell: stateOf },
-  { header: 'Position', numeric: true, cell: (row) => formatCount(positionOf(row)) },
+  { header: 'Position', numeric: true, cell: (row) => formatCount(row.committedOffset) },
   { header: 'End', numeric: true, cell: ({ endOffset }) => formatCount(endOffset) },
   { header: 'Lag', numeric: true, cell: ({ lag }) => formatCount(lag) },
 ];
 
-/** The position in each partition. A queue has none: it counts messages. */
+/** The position in each partition. A queue has none: it counts jobs. */
 export function PartitionsPanel() {
   const { data: stats } = useStats();
   const [all, setAll] = useParam('partitions');

@@ -44,7 +44,7 @@ const webhookFacts = (webhook: Schemas['WebhookView'], tenant: string | null) =>
   'Rate limit': perSecond(webhook.maxPerSecond),
   ...flowFacts(webhook),
   'A batch closes at': webhook.batch && limits(webhook.batch),
-  'Trace context': (webhook.traceHeaders ?? !tenant) ? 'Sent' : 'Held back',
+  'Trace context': (webhook.traceHeaders ?? !tenant) ? 'Sent' : 'Not sent',
   // Their values may be credentials.
   Headers: Object.keys(webhook.headers).join(', ') || null,
   'OAuth 2.0': webhook.oauth2 && <code>{webhook.oauth2.tokenUrl}</code>,
@@ -114,7 +114,7 @@ export function SettingsPanel() {
           ...(webhook && webhookFacts(webhook, tenant)),
           ...(queue && queueFacts(queue)),
           ...(batch && batchFacts(batch)),
-          'Dead letters kept for':
+          'Kept when dead for':
             more.deadLetterRetentionSeconds && formatSeconds(more.deadLetterRetentionSeconds),
           Decoding: more.raw && 'None: raw bytes',
           'Kafka headers': more.recordHeaders.join(', ') || null,

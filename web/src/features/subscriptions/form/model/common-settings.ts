@@ -87,7 +87,7 @@ export const RECORD_HEADERS: Setting = {
 /** The retention of a queue's or webhook's dead letters. */
 export const RETENTION: Setting = {
   path: 'deadLetterRetentionSeconds',
-  label: 'Keep dead letters (seconds)',
+  label: 'Keep when dead (seconds)',
   hint: 'Older ones are deleted, also existing ones. Empty: they stay.',
   type: 'number',
 };

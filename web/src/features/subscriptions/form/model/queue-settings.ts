@@ -9,7 +9,7 @@ export const QUEUE: readonly Group[] = [
       {
         path: 'queue.leaseSeconds',
         label: 'Lease (seconds)',
-        hint: 'How long a worker has a message.',
+        hint: 'How long a worker has a job.',
         type: 'number',
       },
       {
@@ -27,7 +27,7 @@ export const QUEUE: readonly Group[] = [
       {
         path: 'queue.delaySeconds',
         label: 'Delay (seconds)',
-        hint: 'How long a new message is held back. The topic must keep it that long.',
+        hint: 'How long a new job is delayed. The topic must keep it that long.',
         type: 'number',
       },
       {
@@ -44,19 +44,19 @@ export const QUEUE: readonly Group[] = [
       },
       {
         path: 'queue.maxPerSecond',
-        label: 'Messages per second',
+        label: 'Jobs per second',
         hint: 'Empty: no limit.',
         type: 'number',
       },
       {
         path: 'queue.deadLetterTopic',
-        label: 'Move dead letters to',
+        label: 'Move dead jobs to',
         hint: 'The name of another topic. Empty: they stay in the queue.',
       },
       {
         path: 'queue.outcomeTopic',
         label: 'Publish outcomes to',
-        hint: 'Another topic. It gets an event for each message that ends.',
+        hint: 'Another topic. It gets an event for each job that ends.',
       },
       {
         path: 'queue.shareOutcomes',

@@ -74,7 +74,7 @@ export const WEBHOOK: readonly Group[] = [
         label: 'Trace context',
         hint: 'By default, only a subscription without a tenant sends it. It includes the correlation id.',
         type: 'boolean',
-        choices: { true: 'Sent', false: 'Held back' },
+        choices: { true: 'Sent', false: 'Not sent' },
       },
       {
         path: 'webhook.secret',

@@ -6,14 +6,15 @@ import { expectRows, openTab, press, rowsOf } from './support/subscription-page.
 
 const harness = useConsole();
 
-describe("a queue's messages", () => {
+const BUSY =
+  'The mail server is busy, and asks us to come back later: 421 4.7.0 too many connections.';
+
+describe("a queue's jobs", () => {
   let worker: QueueWorker;
-  const first = (page: Page) => rowsOf(page, 'Messages').first();
+  const first = (page: Page) => rowsOf(page, 'Jobs').first();
+  const states = (page: Page) => page.getByRole('navigation', { name: 'States of the jobs' });
   const show = (page: Page, name: string) =>
-    page
-      .getByRole('navigation', { name: 'States of the messages' })
-      .getByRole('link', { name, exact: true })
-      .click();
+    states(page).getByRole('link', { name, exact: true }).click();
 
   beforeEach(async () => {
     const { millrace } = harness;
@@ -34,35 +35,86 @@ describe("a queue's messages", () => {
     const [done, dead, failed, running] = await worker.lease(4, { worker: 'mailer-7:4242' });
     await worker.settle('ack', [done!], { result: { sent: true } });
     await worker.settle('reject', [dead!], { reason: 'No address.' });
-    await worker.settle('nack', [failed!], { reason: 'The server is busy.', delaySeconds: 600 });
+    await worker.settle('nack', [failed!], { reason: BUSY, delaySeconds: 600 });
     const body = { receipts: [running!.receipt], progress: 40, leaseSeconds: 600 };
     await client.request('POST', '/v1/queues/{id}/extend', { params: { id: worker.id }, body });
   });
 
   it('are listed by state, with counts that agree', async () => {
     const page = await harness.open(`/subscriptions/${worker.id}`);
-    await openTab(page, 'Messages');
+    await openTab(page, 'Jobs');
     for (const [name, text] of Object.entries({
+      All: /Delayed/,
       'Running 1': /40.*mailer-7:4242/,
       'Delayed 1': 'job-300',
-      'Retrying 1': 'The server is busy.',
+      'Retrying 1': BUSY,
       'Dead 1': 'No address.',
-      Completed: '{"sent":true}',
+      'Completed ≈ 1': '{"sent":true}',
       Scheduled: 'job-301',
       'Waiting 272': 'user4@example.com',
     })) {
       await show(page, name);
       await expectText(page.getByRole('table'), text);
-      await expectGoodLooks(page, `messages-${name.split(' ')[0]}`);
+      expect(await states(page).locator('[aria-current]').allTextContents()).toEqual([
+        expect.stringContaining(name),
+      ]);
+      await expectGoodLooks(page, `jobs-${name.split(' ')[0]}`);
     }
     await press(page, 'Next page');
     await expectText(first(page), 'job-54');
     await page.getByPlaceholder('Exact type').fill('goodbye');
-    await expectRows(page, 'Messages', 1);
+    await expectRows(page, 'Jobs', 1);
     await page.getByPlaceholder('Exact type').fill('');
-    await show(page, 'Completed');
+    await show(page, 'Completed ≈ 1');
     await first(page).getByRole('link', { name: 'job-0' }).click();
     await expectText(page.getByRole('dialog'), /sent/);
+  });
+
+  it('are reached from the menu, and show their whole error, their end and their duration', async () => {
+    const page = await harness.open('/webhooks');
+    await expectText(page, 'There are no webhooks yet.');
+    await page.getByRole('navigation', { name: 'Main' }).getByText('Queues').click();
+    const queue = rowsOf(page, 'Queues').getByRole('link', { name: worker.id });
+    await queue.waitFor();
+    await expectGoodLooks(page, 'queues');
+    await queue.click();
+    for (const figure of [
+      /^Undelivered275/,
+      /^Waiting272$/,
+      /^Delayed1$/,
+      /^Running1$/,
+      /^Retrying1$/,
+    ])
+      await expectText(page, figure);
+    await openTab(page, 'Jobs');
+    await show(page, 'Retrying 1');
+    const hidden = await page
+      .getByText(BUSY)
+      .evaluate((box) => [box.scrollWidth - box.clientWidth, box.scrollHeight - box.clientHeight]);
+    expect(hidden).toEqual([0, 0]);
+    await show(page, 'Completed ≈ 1');
+    await first(page).locator('[data-label=Ended] time').waitFor();
+    await expectText(first(page).locator('[data-label=Duration]'), /\d.*s$/);
+    expect(
+      await page.evaluate(
+        "getComputedStyle(document.querySelector('main input')).fontVariantLigatures",
+      ),
+    ).toBe('none');
+  });
+
+  it('are searched on past empty pages', async () => {
+    const page = await harness.open(`/subscriptions/${worker.id}/jobs?type=goodbye`, {
+      // A real search needs a very long queue to end a request without a match.
+      prepare: (blank) =>
+        blank.route('**/v1/queues/*/jobs?*', (route) => {
+          const url = new URL(route.request().url());
+          const passed = Number(url.searchParams.get('cursor'));
+          if (passed < 3) return route.fulfill({ json: { data: [], nextCursor: `${passed + 1}` } });
+          url.searchParams.delete('cursor');
+          return route.continue({ url: url.href });
+        }),
+    });
+    await expectText(first(page), 'job-275');
   });
 
   it('do not run once they have left the page, or are superseded', async () => {
@@ -73,7 +125,7 @@ describe("a queue's messages", () => {
     for (const id of ['old', 'new']) await client.publish(topic, { ...job, id, uniqueKey: 'k' });
     const page = await harness.open(`/subscriptions/${worker.id}`);
     await page.locator('a[href$="state=delayed"]').first().click();
-    await expectRows(page, 'Messages', 2);
+    await expectRows(page, 'Jobs', 2);
     await first(page).hover();
     await client
       .queue(worker.id)
@@ -83,22 +135,22 @@ describe("a queue's messages", () => {
       page.waitForRequest(/\/retry$/),
       press(page, 'Run this page now'),
     ]);
-    expect(request.postDataJSON().messageIds).toHaveLength(1);
+    expect(request.postDataJSON().ids).toHaveLength(1);
     await show(page, 'Skipped');
-    await expectText(first(page), /superseded/i);
+    await expectText(first(page), 'A later event of its key took its place.');
     expect(await first(page).getByRole('button', { name: 'Run again' }).count()).toBe(0);
   });
 
   it('can be cancelled, run now and retried', async () => {
-    const page = await harness.open(`/subscriptions/${worker.id}/messages`);
+    const page = await harness.open(`/subscriptions/${worker.id}/jobs?state=waiting`);
     await press(first(page), 'Cancel');
-    await press(page, 'End 1 message');
+    await press(page, 'End 1 job');
     await show(page, 'Waiting 271');
     await show(page, 'Delayed 1');
     await press(page, 'Run now');
     await show(page, 'Waiting 272');
     await show(page, 'Retrying 1');
-    await press(page, 'Run all now');
+    await press(page, 'Retry all now');
     await show(page, 'Waiting 273');
     await show(page, 'Dead 1');
     await press(page, 'Retry');
@@ -108,7 +160,7 @@ describe("a queue's messages", () => {
       .click();
     await show(page, 'Waiting 274');
     await expectText(first(page), 'job-1');
-    await show(page, 'Completed');
+    await show(page, 'Completed ≈ 1');
     await press(first(page), 'Run again');
     await press(page, 'Run');
     await show(page, 'Waiting 275');

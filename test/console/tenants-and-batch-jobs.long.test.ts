@@ -97,11 +97,11 @@ describe('the pages of batch jobs', () => {
     const page = await harness.open('/batch-jobs');
     const dialog = page.getByRole('dialog');
     const press = (name: string) => page.getByRole('button', { name, exact: true }).click();
-    await press('New job');
+    await press('New batch job');
     await dialog.getByRole('textbox', { name: 'Topic' }).fill(topic);
     await choose(dialog, 'Output', 'My workers claim its slices');
     await expectGoodLooks(page, 'jobs-new');
-    await press('Start the job');
+    await press('Start the batch job');
     await expectText(page, '0 of 1');
 
     const path = `/v1/batch-jobs/${page.url().split('/').at(-1)}`;
@@ -114,7 +114,7 @@ describe('the pages of batch jobs', () => {
     await expectText(page.getByRole('table', { name: 'Slices' }), 'Waiting');
 
     await chooseAction(page, 'Cancel');
-    await press('Cancel the job');
+    await press('Cancel the batch job');
     await expectText(page, 'Cancelled');
     await page.goto(harness.url('/batch-jobs?status=cancelled'));
     await expectText(page, topic);

@@ -22,7 +22,7 @@ import { JobDialog } from './job-dialog';
 
 const COLUMNS: Column<Job>[] = [
   {
-    header: 'Job',
+    header: 'Batch job',
     wide: true,
     cell: ({ id, name, tenant }) => (
       <Name
@@ -73,14 +73,16 @@ function Jobs() {
       <div className="toolbar">
         <ChoiceField label="Status" param="status" options={STATUSES} />
       </div>
-      <Loaded query={jobs} what="the jobs">
+      <Loaded query={jobs} what="the batch jobs">
         {({ data }) => (
           <Table
             label="Batch jobs"
             columns={COLUMNS}
             rows={data}
             rowKey={({ uid }) => uid}
-            empty={status || cursor ? <Empty icon="search" title="No job matches." /> : <NoJobs />}
+            empty={
+              status || cursor ? <Empty icon="search" title="No batch job matches." /> : <NoJobs />
+            }
           />
         )}
       </Loaded>
@@ -97,7 +99,9 @@ export function JobsPage() {
         title="Batch jobs"
         actions={
           useSession().can('manage') && (
-            <CreateButton dialog={(close) => <JobDialog onClose={close} />}>New job</CreateButton>
+            <CreateButton dialog={(close) => <JobDialog onClose={close} />}>
+              New batch job
+            </CreateButton>
           )
         }
       />

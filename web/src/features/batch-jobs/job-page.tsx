@@ -43,8 +43,10 @@ function Actions({ id, status, slices }: Job) {
     () => api('POST', '/v1/batch-jobs/{id}/retry', { params }),
     false,
   );
-  const cancel = question('Cancel the job', 'It ends for good. Its results so far stay.', () =>
-    api('POST', '/v1/batch-jobs/{id}/cancel', { params }),
+  const cancel = question(
+    'Cancel the batch job',
+    'It ends for good. Its results so far stay.',
+    () => api('POST', '/v1/batch-jobs/{id}/cancel', { params }),
   );
   const isOpen = status === 'running' || status === 'failed';
   return (
@@ -61,7 +63,7 @@ function Actions({ id, status, slices }: Job) {
             label: 'Delete',
             icon: 'trash',
             danger: true,
-            dialog: question('Delete the job', 'Its results go. Its files stay.', remove),
+            dialog: question('Delete the batch job', 'Its results go. Its files stay.', remove),
           },
         ]}
       />
@@ -79,7 +81,7 @@ function Details(job: Job) {
         </Notice>
       )}
       {gaps.count > 0 && (
-        <Notice tone="warn" title={`The job has ${plural(gaps.count, 'gap')}.`}>
+        <Notice tone="warn" title={`The batch job has ${plural(gaps.count, 'gap')}.`}>
           Some events were gone before it read them. The list of slices shows where.
         </Notice>
       )}
@@ -150,7 +152,7 @@ export function JobPage() {
         actions={job && <Actions {...job} />}
       />
       <NeedsScope scope="manage">
-        <Loaded query={query} what="the job">
+        <Loaded query={query} what="the batch job">
           {(found) => <Details {...found} />}
         </Loaded>
       </NeedsScope>

@@ -55,7 +55,7 @@ export function JobDialog({ onClose }: Closable) {
   return (
     <ConfirmRequest
       title="New batch job"
-      action="Start the job"
+      action="Start the batch job"
       send={send}
       changes={QUERY_KEY}
       onClose={onClose}

@@ -15,9 +15,9 @@ import { fromLocalInput, toLocalInput } from '../../../../lib/format';
 import { attemptColumns, attemptKey, type Attempt } from '../../deliveries/delivery-table';
 import { useSubscription } from '../use-subscription';
 import { List, useList } from './list';
-import { NoDeliveries } from './no-deliveries';
+import { NoAttempts } from './no-attempts';
 
-const route = getRouteApi('/app/subscriptions/$id/deliveries');
+const route = getRouteApi('/app/subscriptions/$id/attempts');
 const MESSAGE_ID = /^msg_[a-z2-7]{26}$/;
 
 function Filters() {
@@ -79,7 +79,7 @@ function useFilters() {
 }
 
 /** The subscription's attempts, newest first, by status, time and event. */
-export function DeliveriesTab() {
+export function AttemptsTab() {
   const filters = useFilters();
   const { status: _status, since: _since, until: _until, ...search } = filters;
   const list = useList(
@@ -93,12 +93,10 @@ export function DeliveriesTab() {
     // A search is a scan, so it is not repeated unasked.
     { refreshes: !Object.values(search).some(Boolean) },
   );
-  const { completeSince, nextCursor } = list.query.data ?? {};
+  const { completeSince } = list.query.data ?? {};
   const isNarrowed = Object.values(filters).some((value) => value !== undefined);
-  const unmatched = nextCursor ? (
-    <Empty title="Nothing found so far.">The next page searches older deliveries.</Empty>
-  ) : (
-    <Empty icon="search" title="No delivery matches.">
+  const unmatched = (
+    <Empty icon="search" title="No attempt matches.">
       A type or an id must be complete.
     </Empty>
   );
@@ -107,13 +105,13 @@ export function DeliveriesTab() {
       <Filters />
       <List
         list={list}
-        label="Deliveries"
+        label="Attempts"
         columns={attemptColumns}
-        empty={isNarrowed ? unmatched : <NoDeliveries isRecorded={completeSince !== null} />}
+        empty={isNarrowed ? unmatched : <NoAttempts isRecorded={completeSince !== null} />}
       />
       {completeSince && (
         <p className="muted small">
-          Each attempt has a row. Those before <Time value={completeSince} /> may be missing.
+          Attempts before <Time value={completeSince} /> may be missing.
         </p>
       )}
     </>

@@ -4,13 +4,13 @@ import { api } from '../../../../api/client';
 import { ListChanged, Loaded, Panel } from '../../../../components';
 import { useSteadyRows } from '../../../../hooks/use-steady-rows';
 import { attemptKey, DeliveryTable } from '../../deliveries/delivery-table';
-import { NoDeliveries } from '../lists/no-deliveries';
+import { NoAttempts } from '../lists/no-attempts';
 import { REFRESH_MS, useSubscription } from '../use-subscription';
 
 const SHOWN = 6;
 
 /** The subscription's newest attempts. */
-export function LastDeliveries() {
+export function LastAttempts() {
   const { id, uid } = useSubscription();
   const query = useQuery({
     queryKey: ['delivery', uid, 'last'],
@@ -27,19 +27,19 @@ export function LastDeliveries() {
   const actions = (
     <>
       <ListChanged {...changes} />
-      <Link className="button small" to="/subscriptions/$id/deliveries" params={{ id }}>
+      <Link className="button small" to="/subscriptions/$id/attempts" params={{ id }}>
         See all
       </Link>
     </>
   );
   return (
-    <Panel title="Last deliveries" actions={actions}>
-      <Loaded query={query} what="the deliveries">
+    <Panel title="Last attempts" actions={actions}>
+      <Loaded query={query} what="the attempts">
         {({ completeSince }) => (
           <DeliveryTable
-            label="Last deliveries"
+            label="Last attempts"
             rows={rows}
-            empty={<NoDeliveries isRecorded={completeSince !== null} />}
+            empty={<NoAttempts isRecorded={completeSince !== null} />}
           />
         )}
       </Loaded>
