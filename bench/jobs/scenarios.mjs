@@ -62,6 +62,18 @@ async function withOutcomes(entrant, scale) {
   return { ...figures, plain, plainCpu };
 }
 
+/** Both systems keep finished jobs. The last backlog's handler returns nothing. */
+async function keepingJobs(entrant, scale) {
+  const rateOf = async (load, options) =>
+    (await run(entrant, load, { kept: 'values', ...options })).perSecond;
+  const waiting = { count: thousands(15_000 * scale), concurrency: 10 };
+  return {
+    single: await rateOf('single', { seconds: 3 * scale }),
+    values: await rateOf('backlog', waiting),
+    empty: await rateOf('backlog', { ...waiting, kept: 'times' }),
+  };
+}
+
 /** Measures a new installation of the entrant's build, right after its start. */
 const afterStart = (measure) => async (entrant, scale) => {
   const server = await startSystem(entrant.system, {
@@ -123,6 +135,16 @@ export const scenarios = {
     // Node 20 compiles Millrace for about 15 s under this load.
     warmUps: 4,
     rows: [rate('single jobs, published and handled', { bullmq: 2 })],
+  },
+  handle: {
+    systems: ['millrace', 'bullmq'],
+    measure: keepingJobs,
+    warmUps: 2,
+    rows: Object.entries({
+      single: 'kept jobs, added and handled',
+      values: 'a backlog of kept jobs with results, concurrency 10',
+      empty: 'the same without results',
+    }).map(([figure, title]) => ({ ...rate(title, { bullmq: 1.5 }), figure })),
   },
   large: {
     systems: [...BUILDS, 'bullmq', 'floor'],

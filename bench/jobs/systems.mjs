@@ -31,9 +31,33 @@ const fail = (error) => {
 
 const startMillrace = (options) => (options.far ? startFarMillrace : millrace.start)(options);
 
-async function openMillrace({ origin, apiKey, root }, name, { hasKeys, perKey, hasOutcomes }) {
+/** A handler that returns a small result, if `kept` is `values`. */
+const handlerOf =
+  (handle, kept) =>
+  async ({ data }) => {
+    handle(data);
+    return kept === 'values' ? { sent: data.n } : undefined;
+  };
+
+/** A queue's handle with its defaults, which keep each finished job for an hour. */
+function openHandle(client, name, kept) {
+  const queue = client.queue(name);
+  return {
+    add: (data) => queue.add('job', data),
+    work: (handle, options) => queue.work(handlerOf(handle, kept), { ...options, onError: fail }),
+    // The queue stays, because Millrace would delete its results during a later measurement.
+    remove() {},
+  };
+}
+
+async function openMillrace(
+  { origin, apiKey, root },
+  name,
+  { hasKeys, perKey, hasOutcomes, kept },
+) {
   const { Millrace } = await import(join(root, 'packages/client/dist/index.js'));
   const client = new Millrace({ url: origin, apiKey, onRetry: ({ error }) => fail(error) });
+  if (kept) return openHandle(client, name, kept);
   const queue = hasOutcomes ? { outcomeTopic: `${name}-outcomes` } : perKey && { perKey };
   await createQueue(client, name, { topic: name, queue });
   const stats = () => client.request('GET', '/v1/queues/{id}/stats', { params: { id: name } });
@@ -59,9 +83,9 @@ async function openMillrace({ origin, apiKey, root }, name, { hasKeys, perKey, h
   };
 }
 
-async function openBullmq(connection, name) {
+async function openBullmq(connection, name, { kept }) {
   const { Queue, Worker } = await loadBullmq();
-  const queue = new Queue(name, { connection, defaultJobOptions: { removeOnComplete: true } });
+  const queue = new Queue(name, { connection, defaultJobOptions: { removeOnComplete: !kept } });
   await queue.waitUntilReady();
   return {
     add: (data) => queue.add('job', data),
@@ -69,7 +93,7 @@ async function openBullmq(connection, name) {
     addOnce: (data, jobId) => queue.add('job', data, { jobId }),
     schedule: (data, at) => queue.add('job', data, { delay: at - Date.now() }),
     async work(handle, { concurrency, signal }) {
-      const worker = new Worker(name, async ({ data }) => handle(data), {
+      const worker = new Worker(name, handlerOf(handle, kept), {
         connection,
         concurrency,
       });

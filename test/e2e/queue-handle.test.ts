@@ -68,6 +68,7 @@ describe("a queue's handle", () => {
     const keeping = client.queue(name);
     const plain = client.queue(`${name}-plain`, { topic: name, resultSeconds: null });
     work(keeping, ({ data }) => (data ? 'x'.repeat(70_000) : undefined));
+    await plain.ensure();
     work(plain, () => 'value');
     const [empty, large] = [await keeping.add('a', false), await keeping.add('a', true)];
 
@@ -102,5 +103,14 @@ describe("a queue's handle", () => {
     await expect(client.queue(id).add('a', 2)).rejects.toMatchObject({
       code: 'CLIENT.QUEUE_CONFLICT',
     });
+    await client.queue(name, { tenant: 'acme' }).add('a', 3);
+    await expect(client.queue(name).add('a', 4)).rejects.toThrow('tenant "acme"');
+  });
+
+  it('creates nothing for a read, and refuses a misspelt setting', async () => {
+    await expect(client.queue(name).counts()).rejects.toMatchObject({ status: 404 });
+    await expect(client.topics.get(name)).rejects.toMatchObject({ status: 404 });
+    await client.queue(name).ensure();
+    await expect(client.queue(name, { attempts: 3 } as never).ensure()).rejects.toThrow('attempts');
   });
 });

@@ -73,7 +73,7 @@ const addressOf = ({ path, params, query, token }: Call): string => {
   if (!query && !token) return filled;
   const search = new URLSearchParams();
   for (const [name, value] of Object.entries({ access_token: token, ...query }))
-    if (value !== undefined) search.set(name, textOf(value));
+    if (value != null) search.set(name, textOf(value));
   return `${filled}?${search}`.replace(/\?$/, '');
 };
 

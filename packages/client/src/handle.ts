@@ -13,12 +13,19 @@ export type State = Exclude<Schemas['JobView']['state'], 'unknown'>;
 
 /**
  * Names a job or a delivery: its message id, or the id that you gave its event. If the event has
- * a source or a tenant, your own id needs them too. A job, a delivery, and the result of `publish` or
- * `schedule` also fit.
+ * a source or a tenant, your own id needs them too. A job, a delivery or the result of `publish`
+ * also fits, and names that very one among duplicates.
  */
 export type Ref =
   | string
-  | Readonly<{ id: string; messageId?: string; source?: string | null; tenant?: string | null }>;
+  | Readonly<{
+      id: string;
+      messageId?: string;
+      source?: string | null;
+      tenant?: string | null;
+      partition?: number;
+      offset?: number;
+    }>;
 
 /** The option that every call has. */
 export interface CallOptions {
@@ -43,6 +50,8 @@ export interface ListOptions extends CallOptions {
 export interface Page<Item> {
   readonly data: Item[];
   readonly nextCursor: string | null;
+  /** Deliveries may be missing from it, because a part of Millrace or Kafka has not answered. */
+  readonly isPartial?: boolean;
 }
 
 /** How many jobs or deliveries are in each state. */
@@ -54,25 +63,21 @@ export type Operation = Schemas['OperationView'];
 
 /** The parts of a request that name a job or a delivery. */
 export const addressOf = (ref: Ref) => {
-  const {
-    id,
-    messageId = id,
-    source,
-    tenant,
-  }: Exclude<Ref, string> = isString(ref) ? { id: ref } : { ...ref };
-  requireThat(id && isString(id), 'Pass an id as a string.');
-  return { item: messageId, query: { source: source ?? undefined, tenant: tenant ?? undefined } };
+  const named: Exclude<Ref, string> = isString(ref) ? { id: ref } : { ...ref };
+  const { id, messageId: item = id, source, tenant, partition, offset } = named;
+  requireThat(isString(item), 'Pass an id as a string.');
+  return { item, query: { source, tenant, partition, offset } };
 };
 
 interface Call {
   readonly item?: string;
   readonly query?: object;
-  readonly body?: object;
+  readonly body?: unknown;
   readonly retry?: true;
 }
 
 /** Each method rejects with a MillraceError or with the signal's reason. */
-export abstract class Handle<Item extends { id: string }, Filter = unknown> {
+export abstract class Handle<Item extends Exclude<Ref, string>, Filter = unknown> {
   readonly #connection: Connection;
   readonly #items: string;
 
@@ -83,7 +88,6 @@ export abstract class Handle<Item extends { id: string }, Filter = unknown> {
     readonly id: string,
     items: string,
   ) {
-    requireThat(id && isString(id), 'Pass a name as a string.');
     this.#connection = connection;
     this.#items = items;
   }
@@ -96,22 +100,29 @@ export abstract class Handle<Item extends { id: string }, Filter = unknown> {
 
   /** Returns a page, of one state or of all. It searches until the page is full. */
   async list(options?: ListOptions & Filter): Promise<Page<Item>> {
-    const { signal, limit = 50, cursor, ...filter }: ListOptions = options ?? {};
-    return this.#fill(this.#items, { query: filter }, { signal }, limit, cursor);
+    const { signal, limit = 50, ...query }: ListOptions = options ?? {};
+    // One request searches only for a limited time, so its page may be short or empty.
+    for (const data: Item[] = []; ;) {
+      const call = { query: { ...query, limit: limit - data.length } };
+      const page = await this.call<Page<Item>>('GET', this.#items, { signal }, call);
+      query.cursor = page.nextCursor;
+      if (data.push(...page.data) >= limit || !query.cursor || page.isPartial)
+        return { ...page, data };
+    }
   }
 
-  /** Returns the attempts of a job or a delivery, as far as the attempt log has them. */
+  /** Returns the newest attempts of a job or a delivery, as far as the attempt log has them. */
   async attempts(ref: Ref, options?: CallOptions): Promise<Attempt[]> {
     const path = `${SUBSCRIPTION}/deliveries/{item}/attempts`;
-    return (await this.#fill<Attempt>(path, addressOf(ref), options, 500)).data;
+    return (await this.call<Page<Attempt>>('GET', path, options, addressOf(ref))).data;
   }
 
   /** Counts by state. `completed` is approximate, and covers `rangeSeconds`, by default an hour. */
   async counts({
-    rangeSeconds,
-    ...options
+    signal,
+    ...query
   }: CallOptions & { readonly rangeSeconds?: number } = {}): Promise<Counts> {
-    return this.call('GET', `${SUBSCRIPTION}/counts`, options, { query: { rangeSeconds } });
+    return this.call('GET', `${SUBSCRIPTION}/counts`, { signal }, { query });
   }
 
   /**
@@ -122,8 +133,11 @@ export abstract class Handle<Item extends { id: string }, Filter = unknown> {
     which: Ref | Readonly<{ state: 'dead' | 'retrying'; group?: string }>,
     options?: CallOptions,
   ): Promise<Operation> {
-    const isMany = which && typeof which === 'object' && !('id' in which);
-    const body = isMany ? which : { ids: [(await this.find(which, options)).id] };
+    let body: unknown = which;
+    if (!which || isString(which) || 'id' in which) {
+      const { id, partition, offset } = await this.find(which, options);
+      body = { ids: [id], partition, offset };
+    }
     return this.call('POST', `${SUBSCRIPTION}/retry`, options, { body });
   }
 
@@ -142,36 +156,13 @@ export abstract class Handle<Item extends { id: string }, Filter = unknown> {
     return this.call('GET', `${this.#items}/{item}`, options, addressOf(ref));
   }
 
-  /** Runs before each request. */
-  protected prepare?(signal?: AbortSignal): Promise<unknown>;
-
   protected async call<Result>(
     method: Method,
     path: string,
     options: CallOptions = {},
     { item, ...call }: Call = {},
   ): Promise<Result> {
-    const { signal } = known(options, 'signal');
-    await this.prepare?.(signal);
-    const all: object = { ...call, params: { id: this.id, item }, signal };
+    const all: object = { ...call, params: { id: this.id, item }, ...known(options, 'signal') };
     return request(this.#connection, method, path as never, all);
-  }
-
-  /** One request searches only for a limited time, so its page may be short or empty. */
-  async #fill<Entry>(
-    path: string,
-    call: Call,
-    options: CallOptions | undefined,
-    limit: number,
-    nextCursor: string | null = null,
-  ): Promise<Page<Entry>> {
-    const data: Entry[] = [];
-    do {
-      const query = { ...call.query, limit: limit - data.length, cursor: nextCursor ?? undefined };
-      const page: Page<Entry> = await this.call('GET', path, options, { ...call, query });
-      data.push(...page.data);
-      ({ nextCursor } = page);
-    } while (nextCursor && data.length < limit);
-    return { data, nextCursor };
   }
 }

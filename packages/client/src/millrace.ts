@@ -92,7 +92,7 @@ export class Millrace<Events = AnyEvents> {
   declare readonly keys: Management['keys'];
   private readonly connection: Connection;
   private readonly publisher: Publisher;
-  private readonly queues = new Map<string, unknown>();
+  private readonly queues: Record<string, unknown> = {};
 
   /** @throws MillraceError CLIENT.ARGUMENT_INVALID */
   constructor(options: MillraceOptions = {}) {
@@ -103,15 +103,18 @@ export class Millrace<Events = AnyEvents> {
   }
 
   /**
-   * Returns the handle of a queue. Its first call creates the queue and its topic if they are
+   * Returns the handle of a queue. Its `add` and `work` create the queue and its topic if they are
    * missing and the key may do so. The same name and settings give the same handle.
    * @typeParam Jobs maps job types to their data
    */
   queue<Jobs = Events>(name: string, settings: QueueSettings = {}): Queue<Jobs> {
     const key = JSON.stringify([name, settings]);
-    if (!this.queues.has(key))
-      this.queues.set(key, new Queue(this.connection, this.publisher, name, settings));
-    return this.queues.get(key) as Queue<Jobs>;
+    return (this.queues[key] ??= new Queue(
+      this.connection,
+      this.publisher,
+      name,
+      settings,
+    )) as Queue<Jobs>;
   }
 
   /** Returns the handle of a webhook, which `subscriptions.create` or `put` has created. */

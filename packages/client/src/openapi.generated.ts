@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: 162f17e7fc0dc328b6804f793fd9575fd91f68b5766f7a32d5a166c9fa9ef303
+ * Source: dce64528e0c33479117d1fc12edafb68665525f3ae36712c132891361b26d21e
  */
 export interface paths {
     "/livez": {
@@ -10377,16 +10377,19 @@ export interface operations {
                     /**
                      * @example {
                      *       "topic": "orders",
+                     *       "tenant": null,
                      *       "conflict": null,
-                     *       "differences": "leaseSeconds 30, not 60"
+                     *       "warning": null
                      *     }
                      */
                     "application/json": {
                         topic: string;
+                        /** @description The tenant that its events must name. Null: any, or the key's own. */
+                        tenant: string | null;
                         /** @description How its kind, topic or tenant differs. No change can mend that. */
                         conflict: string | null;
-                        /** @description How its filter, transform or settings differ. */
-                        differences: string | null;
+                        /** @description How its filter, transform or settings differ, and how to change them. */
+                        warning: string | null;
                     };
                 };
             };

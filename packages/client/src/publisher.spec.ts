@@ -369,7 +369,7 @@ describe('scheduling an id again', () => {
   });
 
   it('has a result that names the job of its own firing', () => {
-    expect(addressOf({ id: 'a', messageId: 'm', tenant: null })).toEqual({ item: 'm', query: {} });
+    expect(addressOf({ id: 'a', messageId: 'm' })).toEqual({ item: 'm', query: {} });
   });
 
   it('warns once of a dropped repeat, but not of its own retry', async () => {

@@ -57,7 +57,7 @@ export type ScheduleOptions = PublishOptions & Timing;
 /** An event that Millrace publishes later. */
 export type Scheduled = components['schemas']['ScheduledEventView'];
 
-type Prepare = (signal?: AbortSignal) => Promise<void>;
+type Prepare = () => Promise<void>;
 
 const OPTIONS = ['signal', 'idempotencyKey'] as const;
 
@@ -149,7 +149,7 @@ export class Publisher {
       if (backlog.bytes + bytes + CALL_BYTES > this.#maxPendingBytes) throw bufferFull();
       heldBytes = bytes + CALL_BYTES;
       backlog.bytes += heldBytes;
-      if (prepare) await prepare(signal);
+      if (prepare) await prepare();
       const result = await new Promise<Result>((resolve, reject) => {
         const sender = this.#senderOf(backlog, route, topic);
         const { tenant } = event;

@@ -85,20 +85,13 @@ export async function* tailBytes(
   topic: string,
   options: TailOptions,
 ): AsyncGenerator<Uint8Array, void> {
-  const {
-    to,
-    from = to === undefined ? 'latest' : 'earliest',
-    filter,
-    key,
-    keyBase64,
-    partition,
-    signal,
-  } = options;
+  const { signal, onGap: _, onRange, ...query } = options;
+  query.from ??= query.to === undefined ? 'latest' : 'earliest';
   let cursor: string | undefined;
   const call = (): Call => ({
     path: `${TOPIC}/events`,
     params: { topic },
-    query: { from, to, filter, key, keyBase64, partition, raw: options.raw },
+    query,
     headers: cursor ? { 'last-event-id': cursor } : {},
   });
   for await (const lines of readLines(connection, call, signal)) {
@@ -109,7 +102,7 @@ export async function* tailBytes(
         yield part;
         continue;
       }
-      if (part.control === 'range') options.onRange?.(part.partitions);
+      if (part.control === 'range') onRange?.(part.partitions);
       if (part.reason === 'complete' || signal?.aborted) return;
       await obey(part, topic, options, connection.logger);
     }

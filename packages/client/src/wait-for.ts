@@ -36,20 +36,25 @@ export type StoredAt =
   | (Pick<Published, 'topic' | 'partition' | 'offset'> & Partial<Pick<Published, 'messageId'>>)
   | Scheduled;
 
-const isSuccess = ({ state }: Outcome) => state === 'completed';
+type End = Pick<Outcome, 'state' | 'reason' | 'result' | 'resultError'> & {
+  readonly error?: Finished['error'] | null;
+};
 
-const finishedWith = <Result>(outcomes: readonly Outcome[]): Finished<Result> => {
-  const failed = outcomes.filter((outcome) => !isSuccess(outcome));
+const stateText = (state: string, why?: string | null) => (why ? `${state} (${why})` : state);
+
+/** Sums up how an event has ended in its subscriptions. */
+export const finishedWith = <Each extends End>(outcomes: readonly Each[]) => {
+  const failed = outcomes.filter(({ state }) => state !== 'completed');
   const message = outcomes.find(({ resultError }) => resultError)?.resultError;
   const dropped = message ? { code: 'CLIENT.VALUE_DROPPED', message } : undefined;
   const handled = outcomes.length > 0 && failed.length === 0;
   const why = failed[0]
-    ? `The event's state is ${failed[0].state}${failed[0].reason ? ` (${failed[0].reason})` : ''}.`
+    ? `The event's state is ${stateText(failed[0].state, failed[0].reason)}.`
     : 'No subscription matches the event, apart from any stream that is only watched.';
   const unhandled = { code: 'CLIENT.NOT_HANDLED', message: why };
   return {
     handled,
-    result: outcomes.find(({ result }) => result !== undefined)?.result as Result | undefined,
+    result: outcomes.find(({ result }) => result !== undefined)?.result,
     error: handled ? dropped : (failed.find(({ error }) => error)?.error ?? unhandled),
     outcomes,
   };
@@ -74,7 +79,7 @@ const timedOut = (seconds: number, last?: Answer): MillraceError => {
     .filter(({ finished }) => !finished)
     .map(({ subscription: { kind, id, status }, state, reason, error }) => {
       const why = status === 'active' ? (error?.message ?? reason) : status;
-      return `In the ${kind} ${id}, it is ${state}${why ? ` (${why})` : ''}.`;
+      return `In the ${kind} ${id}, it is ${stateText(state, why)}.`;
     });
   if (last && outcomes.length === 0) reasons.push('It is still scheduled.');
   return waitTimeout('event', seconds, reasons, { problem: { outcomes }, mayBeStored: true });
@@ -112,7 +117,9 @@ export const waitFor = <Result>(
       cleanUps.push(() => clearTimeout(timer));
     };
     const onAnswer = (last: Answer) =>
-      last.finished ? resolve(finishedWith(last.outcomes)) : reject(timedOut(timeoutSeconds, last));
+      last.finished
+        ? resolve(finishedWith(last.outcomes) as Finished<Result>)
+        : reject(timedOut(timeoutSeconds, last));
     const ask = (isLast: boolean) => {
       const wait = { event, onAnswer, onError: reject };
       leave?.();

@@ -1,6 +1,6 @@
 import type { Connection } from './connection.js';
 import { QUEUE } from './paths.js';
-import { NO_QUERY, routesOf } from './routes.js';
+import { request } from './request.js';
 import { sleep } from './signals.js';
 
 const STATS = `${QUEUE}/stats` as const;
@@ -13,7 +13,7 @@ export const waitUntilEmpty = async (
   queues: readonly string[],
   signal?: AbortSignal,
 ): Promise<void> => {
-  const count = (id: string) => routesOf(connection).route('GET', STATS, NO_QUERY)(id, { signal });
+  const count = (id: string) => request(connection, 'GET', STATS, { params: { id }, signal });
   const areEmpty = async () =>
     (await Promise.all(queues.map(count))).every(({ isEmpty }) => isEmpty);
   // During one count, the last handler can publish another job and end. The second count finds it.

@@ -8,6 +8,8 @@ type Secrets = Schemas['SecretsView'];
 
 const SECRET = `${SUBSCRIPTION}/secret`;
 
+const newest = ({ secrets }: Secrets): string => secrets[0]!.secret;
+
 /** One event on its way to one webhook. */
 export type Delivery = Schemas['DeliveryView'];
 
@@ -25,7 +27,7 @@ export class Webhook extends Handle<Delivery> {
 
   /** Returns the newest signing secret: `whsec_…`. */
   async secret(options?: CallOptions): Promise<string> {
-    return (await this.call<Secrets>('GET', SECRET, options)).secrets[0]!.secret;
+    return newest(await this.call('GET', SECRET, options));
   }
 
   /** Returns a new signing secret. The former ones sign beside it, by default for a day. */
@@ -33,7 +35,6 @@ export class Webhook extends Handle<Delivery> {
     signal,
     ...body
   }: CallOptions & Schemas['RotateSecretBody'] = {}): Promise<string> {
-    const { secrets } = await this.call<Secrets>('POST', `${SECRET}/rotate`, { signal }, { body });
-    return secrets[0]!.secret;
+    return newest(await this.call('POST', `${SECRET}/rotate`, { signal }, { body }));
   }
 }

@@ -48,7 +48,7 @@ export class MillraceModule extends ConfigurableModuleClass {
   }
 
   /**
-   * Provides a queue's handle to all modules, for `@InjectQueue(name)`. Its first call, or the start
+   * Provides a queue's handle to all modules, for `@InjectQueue(name)`. Its first `add`, or the start
    * of its `@QueueWorker`, creates the queue with these settings if it is missing.
    */
   static registerQueue(name: string, settings?: QueueSettings): DynamicModule {

@@ -25,12 +25,15 @@ const QUIET_ROUNDS = 10;
 
 /** The error for a subscription that is not the wanted queue. */
 export const conflict = (id: string, has: string): MillraceError =>
-  new MillraceError('CLIENT.QUEUE_CONFLICT', `The subscription "${id}" exists with ${has}.`);
+  new MillraceError(
+    'CLIENT.QUEUE_CONFLICT',
+    `The subscription "${id}" exists with ${has}. Name that, or use another id.`,
+  );
 
 /**
  * Resolves when the queue can be read. Each round creates what is missing, so callers may race or
  * die at any step. An existing queue needs only the scope `consume`.
- * @returns the queue's topic, which may be any if the settings name none
+ * @returns the queue's topic and tenant, which may be any if the settings name none
  * @throws MillraceError CLIENT.QUEUE_CONFLICT or Millrace's refusal, or the signal's reason
  */
 export const ensureQueue = async (
@@ -38,11 +41,10 @@ export const ensureQueue = async (
   id: string,
   { topic, start = 'earliest', filter, transform, tenant, allTenants, ...queue }: QueueSettings,
   signal?: AbortSignal,
-): Promise<string> => {
+): Promise<{ topic: string; tenant: string | null }> => {
   const { route, withBody } = routesOf(connection);
   const options = { signal, retry: true };
-  const changeable = { filter, transform, queue };
-  const wanted = { ...changeable, topic, tenant };
+  const wanted = { topic, tenant, filter, transform, queue };
   const compare = () =>
     withBody('POST', `${SUBSCRIPTION}/compare`, NO_QUERY)(id, wanted, options).catch(
       allow(NO_SUBSCRIPTION),
@@ -81,13 +83,10 @@ export const ensureQueue = async (
   for (let round = 0; ; round += 1) {
     const found = await compare();
     if (!found) await create().catch(explain);
-    else if (found.conflict) throw conflict(id, `${found.conflict}. Choose another id`);
+    else if (found.conflict) throw conflict(id, found.conflict);
     else if (await isReady()) {
-      if (found.differences)
-        connection.logger.warn(
-          `The queue "${id}" keeps ${found.differences}. Change it with subscriptions.update("${id}", ${JSON.stringify(changeable)}).`,
-        );
-      return found.topic;
+      if (found.warning) connection.logger.warn(found.warning);
+      return found;
     }
     if (round < QUIET_ROUNDS) await sleep(round * 50, signal);
     else {

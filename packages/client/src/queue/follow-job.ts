@@ -1,11 +1,11 @@
 import type { Connection } from '../connection.js';
 import { MillraceError } from '../errors.js';
 import { addressOf, type Ref } from '../handle.js';
-import { known } from '../options.js';
+import { isString, known } from '../options.js';
 import { QUEUE } from '../paths.js';
 import { sleep } from '../signals.js';
 import { tokenOf } from '../watch.js';
-import { hasEnded, type Job } from './job.js';
+import type { Job } from './job.js';
 
 export const JOB = `${QUEUE}/jobs/{item}`;
 
@@ -15,6 +15,10 @@ export interface FollowOptions {
   readonly token?: string | (() => string | Promise<string>);
   readonly signal?: AbortSignal;
 }
+
+/** Whether nothing more happens to a job unless a user asks for it. */
+export const hasEnded = ({ state, reason }: Pick<Job, 'state' | 'reason'>): boolean =>
+  reason !== 'unavailable' && !['waiting', 'delayed', 'running', 'retrying'].includes(state);
 
 /** See `Queue.follow`. */
 export async function* followJob<Jobs>(
@@ -35,11 +39,7 @@ export async function* followJob<Jobs>(
     const waitSeconds = given && !mayRenew ? 0 : 20;
     const asked = last ? { ...query, partition, offset, after, waitSeconds } : query;
     try {
-      if (given !== undefined)
-        token ??= await tokenOf({
-          token: typeof given === 'function' ? given : () => given,
-          signal,
-        });
+      if (given) token ??= await tokenOf({ token: isString(given) ? () => given : given, signal });
       last = await connection.attempt<Job<Jobs>>({
         path: JOB,
         params,

@@ -31,7 +31,3 @@ export const eventOfJob = (
   requireThat(Number.isFinite(delaySeconds), 'Set delaySeconds to a number.');
   return { ...event, extensions: { ...event.extensions, delayseconds: delaySeconds } };
 };
-
-/** Whether nothing more happens to a job unless a user asks for it. */
-export const hasEnded = ({ state, reason }: Pick<Job, 'state' | 'reason'>): boolean =>
-  reason !== 'unavailable' && !['waiting', 'delayed', 'running', 'retrying'].includes(state);

@@ -6,14 +6,14 @@ import { addressOf, Handle, type CallOptions, type Operation, type Ref } from '.
 import { known } from '../options.js';
 import { QUEUE } from '../paths.js';
 import type { Publisher, PublishOptions } from '../publisher.js';
-import { waitFor, type WaitOptions } from '../wait-for.js';
+import { finishedWith, waitFor, type WaitOptions } from '../wait-for.js';
 import type { RunningWorker, WorkContext } from '../work/handler.js';
 import type { WorkOptions } from '../work/options.js';
 import { valueDropped } from '../work/result.js';
 import { Worker } from '../work/worker.js';
 import { conflict, ensureQueue, ID_TAKEN, type QueueSettings } from './ensure-queue.js';
-import { followJob, JOB, type FollowOptions } from './follow-job.js';
-import { eventOfJob, hasEnded, type Job, type JobOptions, type JobType } from './job.js';
+import { followJob, hasEnded, JOB, type FollowOptions } from './follow-job.js';
+import { eventOfJob, type Job, type JobOptions, type JobType } from './job.js';
 import { once } from './once.js';
 
 /** A job that Millrace has stored. */
@@ -26,8 +26,10 @@ export interface AddedJob {
 
 type Filter = Readonly<{ tenant?: string; key?: string }>;
 
-/** `result` needs no search for at least this many of the newest jobs. */
-const REMEMBERED_JOBS = 5_000;
+/** `result` needs no search for up to this many of the newest jobs. */
+const REMEMBERED_JOBS = 20_000;
+/** By message id. All handles share it, so that its size does not grow with their number. */
+const recentJobs = new Map<string, Published>();
 
 /**
  * One queue: add jobs, work on them, and see what became of them. See `Millrace.queue`.
@@ -38,7 +40,6 @@ export class Queue<Jobs = AnyEvents> extends Handle<Job<Jobs>, Filter> {
   readonly topic: string;
   readonly #connection: Connection;
   readonly #publisher: Publisher;
-  #added = [new Map<string, Published>()];
 
   constructor(
     connection: Connection,
@@ -64,12 +65,17 @@ export class Queue<Jobs = AnyEvents> extends Handle<Job<Jobs>, Filter> {
   ): Promise<AddedJob> {
     const event = eventOfJob(this.settings, type, data, options);
     const call = { signal, idempotencyKey };
-    const published = await this.#publisher.publish(this.topic, event, call, this.#requireTopic);
+    const published = await this.#publisher.publish(this.topic, event, call, async () => {
+      const { topic, tenant } = await this.#ensureOnce(signal);
+      // The queue would never get this job.
+      if (topic && topic !== this.topic) throw conflict(this.id, `topic "${topic}"`);
+      if (tenant && tenant !== event.tenant) throw conflict(this.id, `tenant "${tenant}"`);
+    });
     const { messageId: id, duplicate } = published;
+    if (recentJobs.size === REMEMBERED_JOBS) recentJobs.clear();
     // Your own id may get a newer duplicate, which only a search finds.
-    if (!options.id && this.#added[0]!.set(id, published).size === REMEMBERED_JOBS)
-      this.#added = [new Map(), this.#added[0]!];
-    return { id, ...(duplicate && { duplicate }) };
+    if (!options.id) recentJobs.set(id, published);
+    return duplicate ? { id, duplicate } : { id };
   }
 
   /**
@@ -99,23 +105,23 @@ export class Queue<Jobs = AnyEvents> extends Handle<Job<Jobs>, Filter> {
     options: Omit<WaitOptions, 'subscriptions'> = {},
   ): Promise<Result> {
     const { timeoutSeconds = Infinity, signal } = known(options, 'timeoutSeconds', 'signal');
-    const { item } = addressOf(ref);
-    const added = this.#added[0]!.get(item) ?? this.#added[1]?.get(item);
+    const added = recentJobs.get(addressOf(ref).item);
     const job = added ? undefined : await this.find(ref, { signal });
     const wait = { subscriptions: [this.id], timeoutSeconds, signal };
-    const { state, reason, error, result, resultKept, resultError } =
-      job && hasEnded(job) && job.reason !== 'superseded'
-        ? job
-        : (await waitFor(this.#connection, added ?? { ...job!, messageId: job!.id }, wait))
-            .outcomes[0]!;
-    if (state !== 'completed') {
-      const why = state === 'dead' && error?.message;
-      const message = why || `The job is ${state}${reason ? ` (${reason})` : ''}.`;
-      throw new MillraceError('CLIENT.JOB_FAILED', message, { problem: { state, reason, error } });
-    }
+    const {
+      handled,
+      result,
+      error,
+      outcomes: [end],
+    } = job && hasEnded(job) && job.reason !== 'superseded'
+      ? finishedWith([job])
+      : await waitFor(this.#connection, added ?? { ...job!, messageId: job!.id }, wait);
+    const { state, reason, resultKept } = end!;
+    if (!handled)
+      throw new MillraceError('CLIENT.JOB_FAILED', error!.message, { problem: { state, reason } });
     if (resultKept) return result as Result;
     throw valueDropped(
-      resultError ?? 'The job is completed, but its result is not kept. See resultSeconds.',
+      error?.message ?? 'The job is completed, but its result is not kept. See resultSeconds.',
     );
   }
 
@@ -151,24 +157,18 @@ export class Queue<Jobs = AnyEvents> extends Handle<Job<Jobs>, Filter> {
   }
 
   /**
-   * Creates the queue and its topic now if they are missing, and rejects if the key may not. You
-   * need it only before you `publish` or `schedule` to the topic yourself.
+   * Creates the queue and its topic now if they are missing, and rejects if the key may not. `add`
+   * and `work` do that too.
    */
   async ensure(options: CallOptions = {}): Promise<void> {
     await ensureQueue(this.#connection, this.id, this.settings, known(options, 'signal').signal);
   }
 
-  /** A key that may not create the queue, or not see it, may still have the right for its call. */
-  protected override readonly prepare = once((signal) =>
+  /** A key that may not create the queue, or not see it, may still publish to its topic. */
+  readonly #ensureOnce = once<{ topic?: string; tenant?: string | null }>((signal) =>
     ensureQueue(this.#connection, this.id, this.settings, signal).catch((error: MillraceError) => {
-      if (error.status === 403 || error.code === ID_TAKEN) return this.topic;
+      if (error.status === 403 || error.code === ID_TAKEN) return {};
       throw error;
     }),
   );
-
-  /** A job in another topic would never run. */
-  readonly #requireTopic = async (signal?: AbortSignal): Promise<void> => {
-    const topic = await this.prepare(signal);
-    if (topic !== this.topic) throw conflict(this.id, `topic "${topic}". Set topic to that`);
-  };
 }

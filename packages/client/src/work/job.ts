@@ -37,9 +37,10 @@ type Received = { -readonly [Name in keyof QueueMessage]: QueueMessage[Name] } &
 
 /** Gives a received message the fields that a job has everywhere else. */
 export const complete = (message: Received, leaseSeconds = 30): void => {
+  const { event } = message;
   message.id = message.messageId;
-  message.type = message.event?.type;
-  message.data = message.event?.data;
+  message.type = event?.type;
+  message.data = event?.data;
   message.attempts = message.deliveryCount!;
   // A test's stub may not name the length, and the lease's timer needs one.
   message.leaseSeconds ??= leaseSeconds;

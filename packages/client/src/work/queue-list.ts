@@ -20,7 +20,7 @@ export const listOf = (queues: WorkQueues, weights?: readonly number[]): WorkQue
   const list = [queues].flat().map((each, at): WorkQueue => {
     const weight = weights?.[at];
     if (isString(each)) return { id: each, weight };
-    requireThat(each?.ensure, 'Pass names of queues, or their handles.');
+    requireThat(each?.ensure, "Pass a queue's name or handle.");
     return { id: each.id, weight, handle: each };
   });
   const { size } = new Set(list.map(({ id }) => id));

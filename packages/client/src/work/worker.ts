@@ -96,7 +96,7 @@ export class Worker<Data> {
     const queues = listOf(named, weights);
     this.#receivers = queues.map((queue) => this.#receiverOf(queue));
     const cancel = onAbort(signal, () => this.#stop());
-    const stopping = this.#stopping.signal;
+    const { signal: stopping } = this.#stopping;
     // Only at the start: a queue that came back after its deletion would repeat every event.
     const creating = queues.flatMap(({ handle }) => handle?.ensure({ signal: stopping }) ?? []);
     if (creating.length > 0)

@@ -181,13 +181,16 @@ export class QueueWorkers implements OnApplicationBootstrap, OnModuleDestroy {
   }
 
   /** @returns undefined if neither `registerQueue` nor the decorator defines the queue */
-  private settingsOf({ id, weight: _, queue, ...fields }: WorkQueue): QueueSettings | undefined {
-    const own = Object.entries({ ...fields, ...queue }).filter(([, value]) => value !== undefined);
+  private settingsOf(named: WorkQueue): QueueSettings | undefined {
+    const { id, weight: _, queue, ...fields } = named;
+    const own = { ...fields, ...queue };
     const registered = registeredSettings(this.modules, id);
-    if (!registered && own.length === 0) return undefined;
-    if (!registered && !fields.topic) throw misconfigured('Set topic, or call registerQueue.');
+    if (Object.values(own).every((value) => value === undefined)) return registered;
+    // The injected handle may be the first to create the queue.
+    if (registered) throw misconfigured("Move the queue's settings to registerQueue.");
+    if (!fields.topic) throw misconfigured('Set topic, or call registerQueue.');
     // Without a handle to ask for results, a queue keeps none by default.
-    return { ...(registered ?? { resultSeconds: null }), ...Object.fromEntries(own) };
+    return { resultSeconds: null, ...own };
   }
 
   /** Needs the same rights as receiving, but leases nothing and does not wait for a message. */

@@ -8,8 +8,14 @@ import * as s from '#common/json/schema.js';
 /** The response of POST /v1/subscriptions/{id}/compare. */
 export const comparisonSchema = s.object({
   topic: s.string(),
+  tenant: s.nullable(
+    s.string(),
+    "The tenant that its events must name. Null: any, or the key's own.",
+  ),
   conflict: s.nullable(s.string('How its kind, topic or tenant differs. No change can mend that.')),
-  differences: s.nullable(s.string('How its filter, transform or settings differ.')),
+  warning: s.nullable(
+    s.string('How its filter, transform or settings differ, and how to change them.'),
+  ),
 });
 export type Comparison = s.Infer<typeof comparisonSchema>;
 
@@ -22,7 +28,13 @@ type Definition = Partial<Record<'kind' | 'topic' | 'tenant' | 'filter' | 'trans
 const differences = (has: Fields, wanted: Fields, path = ''): string[] =>
   Object.entries(wanted).flatMap(([name, value]) => {
     const found = has[name] ?? null;
-    if (value == null || isDeepStrictEqual(value, found)) return [];
+    // Null attempts mean no limit. Elsewhere, null asks for nothing.
+    if (
+      value === undefined ||
+      (value === null && name !== 'maxAttempts') ||
+      isDeepStrictEqual(value, found)
+    )
+      return [];
     if (name !== 'filter' && isJsonObject(found) && isJsonObject(value))
       return differences(found, value, `${name}.`);
     return `${path}${name} ${stringifyKeepingDigits(found)}, not ${stringifyKeepingDigits(value)}`;
@@ -36,17 +48,19 @@ const sentence = (parts: readonly string[]): string | null => parts.join(', and 
  *   whether its whole filter is the same.
  */
 export function compareQueue(
-  has: Definition & { readonly topic: string },
+  has: Definition & Readonly<Record<'id' | 'topic', string>>,
   { topic, tenant, filter, transform, queue }: Definition,
   showsRules: boolean,
-): Comparison {
+): Omit<Comparison, 'tenant'> {
   const isHidden = !showsRules && has.filter && !isDeepStrictEqual(has.filter, filter);
   const shown = { ...has, ...has.queue, filter: isHidden ? '(hidden)' : has.filter };
+  const kept = sentence(differences(shown, { filter, ...(showsRules && { transform }), ...queue }));
+  const patch = stringifyKeepingDigits({ filter, transform, queue });
   return {
     topic: has.topic,
     conflict: sentence(differences(shown, { kind: 'queue', topic, tenant })),
-    differences: sentence(
-      differences(shown, { filter, ...(showsRules && { transform }), ...queue }),
-    ),
+    warning:
+      kept &&
+      `The queue "${has.id}" keeps ${kept}. Change it with subscriptions.update("${has.id}", ${patch}).`,
   };
 }

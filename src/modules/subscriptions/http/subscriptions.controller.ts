@@ -124,7 +124,7 @@ export class SubscriptionsController {
     description:
       'Says how the queue differs from the given fields, and changes nothing. Clients call it before they use a queue. The scope `consume` shows no filter and compares no transform.',
     request: { queue: { leaseSeconds: 60 } },
-    response: { topic: 'orders', conflict: null, differences: 'leaseSeconds 30, not 60' },
+    response: { topic: 'orders', tenant: null, conflict: null, warning: null },
   })
   @ApiResponse({ status: 200, schema: comparisonSchema })
   async compare(
@@ -134,7 +134,8 @@ export class SubscriptionsController {
   ): Promise<Comparison> {
     const found = this.views.show(await this.subscriptions.get(principal, id));
     if (found.kind !== 'queue') requireScope(principal, 'manage');
-    return compareQueue(found, body, hasScope(principal, 'manage'));
+    const tenant = principal.tenant === null ? found.tenant : null;
+    return { ...compareQueue(found, body, hasScope(principal, 'manage')), tenant };
   }
 
   @Put(':id')
