@@ -62,6 +62,32 @@ describe("a queue's handle", () => {
     });
     expect(await queue.retry(ref)).toMatchObject({ total: 1 });
     expect(await queue.result(ref)).toBe('paid');
+    const attempts = await eventually(
+      () => queue.attempts(ref),
+      ({ length }) => length === 2,
+    );
+    expect(attempts).toMatchObject([
+      { error: null },
+      { error: { message: expect.stringContaining('No funds.') } },
+    ]);
+  });
+
+  it('retries the newest of duplicates, unless a position names another', async () => {
+    const queue = client.queue(name, { retry: { maxAttempts: 1 } });
+    let runs = 0;
+    work(queue, ({ data }) => (++runs === 1 ? Promise.reject(new Error('No.')) : data));
+    const old = (await queue.get(await queue.add('a', 'old', { id: 'x', key: 'k' })))!;
+    await expect(queue.result(old)).rejects.toThrow('No.');
+    expect(await queue.result(await queue.add('a', 'new', { id: 'x', key: 'k' }))).toBe('new');
+
+    expect(await queue.retry('x')).toMatchObject({ total: 0 });
+    expect(await queue.get(old)).toMatchObject({ state: 'dead', data: 'old' });
+    await expect(queue.attempts({ ...old, offset: 9 })).rejects.toMatchObject({ status: 404 });
+    expect(await queue.retry(old)).toMatchObject({ total: 1 });
+    await eventually(
+      () => queue.get(old),
+      (job) => job!.result === 'old',
+    );
   });
 
   it('tells no value from a value that is not kept', async () => {

@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: dce64528e0c33479117d1fc12edafb68665525f3ae36712c132891361b26d21e
+ * Source: c51c9e0354af11ccb7b7c053ed9987c8a32abb6719d2a67e7a7e443d52804a19
  */
 export interface paths {
     "/livez": {
@@ -3607,6 +3607,10 @@ export interface components {
             source?: string;
             /** @description The tenant of own ids. Default: the subscription's. */
             tenant?: string;
+            /** @description See `offset`. */
+            partition?: number;
+            /** @description With `partition`, it chooses among the duplicates of one id. */
+            offset?: number;
             /**
              * @description Required without `ids`. `filter` and `dryRun` need `dead`.
              * @enum {string}

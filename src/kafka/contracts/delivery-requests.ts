@@ -78,6 +78,9 @@ export const pageRequest = aboutSubscription({
 });
 export type PageRequest = s.Infer<typeof pageRequest>;
 
+/** Chooses among the events that share a message id. */
+const at = s.optional(s.closed({ partition: naturalNumber, offset: naturalNumber }));
+
 /** A request about one dead letter. */
 const deadLetterRequest = aboutSubscription({ id: s.string() });
 export type DeadLetterRequest = s.Infer<typeof deadLetterRequest>;
@@ -115,6 +118,7 @@ export type DeletionRequest = s.Infer<typeof deletionRequest>;
 const redriveRequest = s.closed({
   ...operationRequest.properties,
   ids: s.nullable(s.array(s.string())),
+  at,
   filter: s.nullable(s.anyObject()),
   group,
   deadSince: s.optional(s.time('A redrive without a count leaves out those that died earlier.')),
@@ -142,6 +146,7 @@ const retryRequest = s.closed({
   ...operationRequest.properties,
   group,
   messageIds: s.nullable(s.array(s.string())),
+  at,
   withDead: s.optional(s.boolean('Also redrives the dead letters among `messageIds`.')),
 });
 export type RetryRequest = s.Infer<typeof retryRequest>;

@@ -76,6 +76,8 @@ export class StoredEvents {
    */
   async find(position: EventPosition, view: RecordView): Promise<StoredEvent | undefined> {
     try {
+      const description = await this.log.admin.describeTopic(position.topic);
+      if (position.partition >= (description?.partitions.length ?? 0)) return undefined;
       const record = await (await this.recordsOf(position.topic, [position]))(position);
       const event = record && (await readOnce(this.decoder, record, view));
       return record && event && this.describe({ position, record, event }, view.tenant);

@@ -12,6 +12,9 @@ export interface RetryChoice {
   readonly ids?: readonly string[];
   readonly source?: string;
   readonly tenant?: string;
+  /** With `offset`, it chooses among the duplicates of one id. */
+  readonly partition?: number;
+  readonly offset?: number;
   readonly state?: (typeof retryStates)[number];
   readonly group?: string;
   readonly filter?: FilterExpression;
@@ -27,6 +30,8 @@ export function requireClearChoice(choice: RetryChoice): void {
     throw new RequestInvalid('Give `ids`, or set `state` to "retrying" or "dead".');
   if (!ids && (source ?? tenant) !== undefined)
     throw new RequestInvalid('`source` and `tenant` need `ids`. To select by them, use `filter`.');
+  if (choice.offset !== undefined && ids?.length !== 1)
+    throw new RequestInvalid('`partition` and `offset` need exactly one id in `ids`.');
   if ((filter || dryRun) && state !== 'dead')
     throw new RequestInvalid('`filter` and `dryRun` are for dead letters. Set `state` to "dead".');
 }

@@ -32,6 +32,13 @@ const MAX_ID = 1_024;
 /** Kafka uses 32 bits for partition numbers. */
 const MAX_PARTITION = 2_147_483_647;
 
+const PARTITION = { minimum: 0, maximum: MAX_PARTITION, description: 'See `offset`.' };
+const OFFSET = {
+  minimum: 0,
+  maximum: Number.MAX_SAFE_INTEGER,
+  description: 'With `partition`, it chooses among the duplicates of one id.',
+};
+
 /** Selects by id; missing or null: all. */
 const ChosenIds = (description: string): PropertyDecorator =>
   OptionalField(
@@ -79,6 +86,12 @@ export class RetryChoiceBody extends TwoStepBody {
     }),
   )
   readonly tenant?: string;
+
+  @OptionalField(s.integer(PARTITION))
+  readonly partition?: number;
+
+  @OptionalField(s.integer(OFFSET))
+  readonly offset?: number;
 
   @OptionalField(
     s.choice(retryStates, 'Required without `ids`. `filter` and `dryRun` need `dead`.'),

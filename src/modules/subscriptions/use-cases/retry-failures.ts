@@ -1,6 +1,7 @@
 import { Injectable } from '@nestjs/common';
 
 import { compileFilter } from '#common/events/filter/compile-filter.js';
+import { chosenPosition } from '#common/http/chosen-position.js';
 import type { RedriveRequest } from '#kafka/contracts/delivery-requests.js';
 import type { OperationState, RedriveCount } from '#kafka/contracts/delivery-shapes.js';
 import { readTopics } from '#kafka/contracts/subscription-topics.js';
@@ -50,19 +51,20 @@ export class RetryFailures {
     const { state, group, filter = null, dryRun } = choice;
     const tenant = tenantFor(principal, choice.tenant) ?? subscription.tenant ?? undefined;
     const ids = messageIdsOf({ ...choice, tenant }, readTopics(subscription));
+    const at = chosenPosition(choice);
     if (state !== 'dead') {
-      const request = { messageIds: ids, group, withDead: state === undefined };
+      const request = { messageIds: ids, at, group, withDead: state === undefined };
       return this.askDelivery.start(principal, id, 'retry', request);
     }
     compileFilter(filter);
     return dryRun
-      ? this.count(subscription, { ids, filter, group })
-      : this.askDelivery.start(principal, id, 'redrive', { ids, filter, group });
+      ? this.count(subscription, { ids, at, filter, group })
+      : this.askDelivery.start(principal, id, 'redrive', { ids, at, filter, group });
   }
 
   private async count(
     { uid, kind }: Subscription,
-    letters: Pick<RedriveRequest, 'ids' | 'filter' | 'group'>,
+    letters: Pick<RedriveRequest, 'ids' | 'at' | 'filter' | 'group'>,
   ) {
     const plan = { operationId: newOperationId(kind) };
     const request = { subscriptionUid: uid, ...plan, ...letters };

@@ -6,6 +6,7 @@ import { isMessageId } from '#common/events/message-id.js';
 import type { RecordPosition } from '#kafka/client/read-record.js';
 import type {
   AttemptFault,
+  ChosenEvent,
   DeadLetterSummary,
   DebugInfo,
   EventSummary,
@@ -23,7 +24,7 @@ import { RECORD_COLUMNS, recordOf, type RecordColumns } from './kept-records.js'
 import { PASSED, WITH_POSITIONS } from './lane-positions.js';
 import { SETTLED } from './pending-records.js';
 import { writeResults } from './results.js';
-import { MESSAGE_ID } from './waiting.store.js';
+import { IS_NAMED, MESSAGE_ID } from './waiting.store.js';
 
 /** Whether a text from outside can be the id of a row. */
 export const isRowId = (text: string): boolean => /^[1-9]\d{0,17}$/.test(text);
@@ -117,13 +118,17 @@ export class DeadLetterStore {
     );
   }
 
-  /** The rows of the dead letters with these message ids. Of duplicates, the newest event counts. */
-  async rowIds(subscriptionUid: string, messageIds: readonly string[]): Promise<readonly string[]> {
+  /** The rows of the dead letters with these message ids. Of duplicates, the one `at` or the newest counts. */
+  async rowIds(
+    subscriptionUid: string,
+    messageIds: readonly string[],
+    at?: ChosenEvent,
+  ): Promise<readonly string[]> {
     const rows = await this.dataSource.query<{ id: string }[]>(
       `SELECT DISTINCT ON (${MESSAGE_ID}) id FROM pending_records
-       WHERE subscription_uid = $1 AND state = 'dead' AND ${MESSAGE_ID} = ANY ($2)
+       WHERE subscription_uid = $1 AND state = 'dead' AND ${IS_NAMED}
        ORDER BY ${MESSAGE_ID}, record_timestamp DESC NULLS LAST, "offset" DESC`,
-      [subscriptionUid, messageIds.filter(isMessageId)],
+      [subscriptionUid, messageIds.filter(isMessageId), at?.partition, at?.offset],
     );
     return rows.map(({ id }) => id);
   }

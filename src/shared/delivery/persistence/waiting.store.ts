@@ -2,7 +2,7 @@ import type { DataSource } from 'typeorm';
 
 import type { RecordPosition } from '#kafka/client/read-record.js';
 import type { RowChoice } from '#kafka/contracts/delivery-requests.js';
-import type { AttemptFault, EventSummary } from '#kafka/contracts/delivery-shapes.js';
+import type { AttemptFault, EventSummary, ChosenEvent } from '#kafka/contracts/delivery-shapes.js';
 import type { PendingName } from '../core/checkpoint.js';
 import { IS_SENDING, STATE_SETS, stateIn, type StateIn } from '../core/stored-states.js';
 import type { RetryPlan } from '../status/next-attempt.js';
@@ -112,16 +112,26 @@ export class WaitingStore {
   async rowIds(
     subscriptionUid: string,
     messageIds: ReadonlySet<string>,
+    at?: ChosenEvent,
   ): Promise<readonly number[]> {
     const having = (condition: string): string => `SELECT id FROM pending_records
-      WHERE subscription_uid = $1 AND ${condition} AND ${MESSAGE_ID} = ANY ($2)`;
+      WHERE subscription_uid = $1 AND ${condition} AND ${IS_NAMED}`;
     const rows = await this.dataSource.query<{ id: string }[]>(
       `${having(`${stateIn('waiting')} AND taken`)} UNION ALL ${having(`state = 'delayed'`)} ORDER BY id`,
-      [subscriptionUid, [...messageIds].filter((id) => !id.includes('\0'))],
+      [
+        subscriptionUid,
+        [...messageIds].filter((id) => !id.includes('\0')),
+        at?.partition,
+        at?.offset,
+      ],
     );
     return rows.map(({ id }) => Number(id));
   }
 }
+
+/** SQL: whether a row has one of the message ids $2, and the position $3, $4 unless that is null. */
+export const IS_NAMED = `${MESSAGE_ID} = ANY ($2)
+  AND ($3::int IS NULL OR (partition = $3 AND "offset" = $4::bigint))`;
 
 type Candidates = readonly [states: readonly StoredWaiting['state'][], condition: string];
 

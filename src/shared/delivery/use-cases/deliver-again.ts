@@ -132,14 +132,15 @@ export class DeliverAgain {
    * @throws SubscriptionNotFound, LogUnavailable, DatabaseUnavailable
    */
   async retry(request: RetryRequest): Promise<OperationState> {
-    const { subscriptionUid, messageIds, group, withDead } = request;
+    const { subscriptionUid, messageIds, at, group, withDead } = request;
     const topics = topicViews(await this.directory.require(subscriptionUid)).map(
       ({ topic }) => topic,
     );
-    const rowIds = messageIds && (await this.waiting.rowIds(subscriptionUid, new Set(messageIds)));
+    const rowIds =
+      messageIds && (await this.waiting.rowIds(subscriptionUid, new Set(messageIds), at));
     // Second, so that an event that dies meanwhile is in one of the two lists.
     const dead =
-      withDead && messageIds ? await this.deadLetters.rowIds(subscriptionUid, messageIds) : [];
+      withDead && messageIds ? await this.deadLetters.rowIds(subscriptionUid, messageIds, at) : [];
     // A redrive can last for days, so later retries must not join it.
     const operation = requestedOperation(
       dead.length > 0 ? 'redrive' : 'retry',
@@ -167,11 +168,12 @@ export class DeliverAgain {
   private async selectionOf({
     subscriptionUid,
     ids,
+    at,
     filter,
     group,
   }: RedriveRequest): Promise<DeadLetterSelection> {
     if (group !== undefined) return { group };
-    if (ids !== null) return this.deadLetters.rowIds(subscriptionUid, ids);
+    if (ids !== null) return this.deadLetters.rowIds(subscriptionUid, ids, at);
     if (filter === null) return null;
     const passes = compileFilter(filter);
     let found: Promise<SubscriptionState> | undefined;

@@ -3,7 +3,7 @@ import { Inject, Injectable } from '@nestjs/common';
 import type { CloudEvent } from '#common/events/cloud-event.js';
 import { keyFieldsOf } from '#common/events/event-key.js';
 import { isMessageId, messageId } from '#common/events/message-id.js';
-import { RequestInvalid } from '#common/http/request-errors.js';
+import { chosenPosition } from '#common/http/chosen-position.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { attemptStatuses } from '#kafka/contracts/activity.contracts.js';
 import type { EventInTopic, EventSummary, WaitingEvent } from '#kafka/contracts/delivery-shapes.js';
@@ -80,20 +80,15 @@ export class FindDeliveries {
   ) {}
 
   /**
-   * Of several events with one id, the newest counts.
+   * Of several events with one id, the newest counts, unless a position names one.
    * @throws DeliveryNotFound, DeliverySearchUnfinished, SubscriptionNotFound, RequestInvalid,
    *   TopicRequired, LogUnavailable, RegistryUnavailable, RequestTimedOut
    */
   async byId(subscription: SubscriptionState, name: DeliveryName): Promise<FoundDelivery> {
     const { id, kind } = subscription;
     if (kind !== 'webhook' && kind !== 'queue') throw new SubscriptionNotFound(id, 'webhook');
-    const { topic, partition, offset } = name;
-    if ((partition === undefined) !== (offset === undefined))
-      throw new RequestInvalid('Give both `partition` and `offset`, or neither.');
-    const hinted =
-      offset !== undefined &&
-      (await this.atHint(subscription, name, { topic, partition: partition!, offset }));
-    if (hinted) return hinted;
+    const at = chosenPosition(name);
+    if (at) return this.atPosition(subscription, name, at);
     const { newest, isComplete } = await this.inLog(subscription, name);
     const ids = [...new Set(topicViews(subscription).map((view) => messageIdIn(view, name)))];
     const found =
@@ -124,14 +119,24 @@ export class FindDeliveries {
     return { ...(await this.read(subscription, { topic, topicId, partition, offset }, row)), row };
   }
 
-  private async atHint(subscription: SubscriptionState, name: DeliveryName, at: EventInTopic) {
-    const position = this.positionOf(subscription, at);
-    const view = requireTopic(subscription, at.topic);
-    const id = messageIdIn(view, name);
-    const attempt = attemptsAmong(await this.attemptsAt(view, position), id).at(-1);
-    const found = await this.read(view, position, { ...attempt, messageId: id });
-    const isAttempted = attempt && (attempt.messageId ?? found.stored.event) !== null;
-    return isAttempted || matchResultOf(view, found.stored) === 'matched' ? found : undefined;
+  /** A message id belongs to one topic, so a webhook with several needs no `topic`. */
+  private async atPosition(subscription: SubscriptionState, name: DeliveryName, at: EventInTopic) {
+    const views = name.topic ? [requireTopic(subscription, name.topic)] : topicViews(subscription);
+    for (const view of views) {
+      const position = this.positionOf(subscription, { ...at, topic: view.topic });
+      const id = messageIdIn(view, name);
+      const attempt = attemptsAmong(await this.attemptsAt(view, position), id).at(-1);
+      const found = await this.read(view, position, { ...attempt, messageId: id });
+      const isAttempted = attempt && (attempt.messageId ?? found.stored.event) !== null;
+      if (isAttempted || matchResultOf(view, found.stored) === 'matched') return found;
+    }
+    const kept = await this.inRows(
+      subscription,
+      views.map((view) => messageIdIn(view, name)),
+      at,
+    );
+    if (kept) return kept;
+    throw new DeliveryNotFound(subscription.id, name.id);
   }
 
   private async inLog(subscription: SubscriptionState, name: DeliveryName) {
@@ -155,9 +160,15 @@ export class FindDeliveries {
   }
 
   /** A failed delivery outlasts its event in the topic. */
-  private async inRows(subscription: SubscriptionState, messageIds: readonly string[]) {
+  private async inRows(
+    subscription: SubscriptionState,
+    messageIds: readonly string[],
+    at?: EventInTopic,
+  ) {
     const page = { limit: MOST_COPIES, after: null, only: { messageIds } };
-    const row = (await this.modules.rows(subscription, page)).waiting.at(-1);
+    const row = (await this.modules.rows(subscription, page)).waiting.findLast(
+      ({ partition, offset }) => !at || (partition === at.partition && offset === at.offset),
+    );
     return row && this.ofRow(subscription, row);
   }
 
