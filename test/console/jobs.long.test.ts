@@ -88,6 +88,7 @@ describe("a queue's jobs", () => {
       await expectText(page, figure);
     await openTab(page, 'Jobs');
     await show(page, 'Retrying 1');
+    expect(await page.locator('.navigation [aria-current]').allTextContents()).toEqual(['Queues']);
     const hidden = await page
       .getByText(BUSY)
       .evaluate((box) => [box.scrollWidth - box.clientWidth, box.scrollHeight - box.clientHeight]);
@@ -100,6 +101,17 @@ describe("a queue's jobs", () => {
         "getComputedStyle(document.querySelector('main input')).fontVariantLigatures",
       ),
     ).toBe('none');
+  });
+
+  it('hide their data from a key without the scope consume', async () => {
+    const key = await harness.millrace.createKey({
+      scopes: ['manage'],
+      subscriptions: [worker.id],
+    });
+    const page = await harness.open(`/subscriptions/${worker.id}/jobs?state=waiting`, { key });
+    await first(page).getByRole('link').click();
+    await expectText(page, 'To see the payload, use a key with the scope consume');
+    expect(await page.content()).not.toContain('@example.com');
   });
 
   it('are searched on past empty pages', async () => {

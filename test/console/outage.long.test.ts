@@ -178,7 +178,7 @@ it("shows the receiver's counts on every page during an outage", async () => {
   await eventually(() => nextAttempt, Boolean);
   await publish(33);
   await expectFigures(2);
-  await expectText(operator, new RegExp(`^${missing() - 2} events wait`));
+  await expectText(operator, new RegExp(`^${missing() - 2} deliveries are unfinished`));
   await expectText(portal, 'The last failed request got the status 503.');
   for (const page of [portal, operator]) await expectNextAttempt(page, nextAttempt);
   await expectGoodLooks(portal, 'outage-portal');

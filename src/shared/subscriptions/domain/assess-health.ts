@@ -120,7 +120,7 @@ const SLOW = {
 
 const STUCK = {
   stream: 'A reader is connected, but commits nothing in a partition where events wait.',
-  queue: 'Workers finish none of the oldest messages. Check that they run.',
+  queue: 'Workers finish none of the oldest jobs. Check that they run.',
   webhook: 'It sends nothing from a partition where events wait.',
   batch: 'It writes no file for a partition where events wait.',
 };

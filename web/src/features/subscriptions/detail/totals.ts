@@ -19,7 +19,7 @@ export function countText(
 
 /** A queue's stored total follows its states a moment late, so this adds the states up. */
 export function undeliveredOf(stats: SubscriptionStats): SubscriptionStats['undelivered'] {
-  if (!('dead' in stats)) return stats.undelivered;
+  if (!('backlog' in stats)) return stats.undelivered;
   const { waiting, delayed, running, retrying, undelivered } = stats;
   return { ...undelivered, events: waiting + delayed + running + retrying };
 }

@@ -75,7 +75,7 @@ describe('findings', () => {
       }),
     ],
     [/breaker has opened/, webhook(9, 'breaker', { failingSince })],
-    [/^It is catching up on 9 events/, webhook(9, 'breaker')],
+    [/^It is catching up on 9 deliveries/, webhook(9, 'breaker')],
     [/faster than.*5 requests per second/, webhook(9, 'full')],
     [/normal for a webhook that sends batches/, webhook(9, 'batch')],
     [/^It has 100 dead deliveries/, webhook(0, undefined, { dead: 100 })],
@@ -102,6 +102,8 @@ describe('findings', () => {
   });
 
   it('do not blame the workers of a paused queue', () => {
-    expect(explain(queue({ waiting: 3 }), 'paused')).toBe('');
+    expect(explain(queue({ waiting: 3 }), 'paused')).toBe(
+      '3 jobs are unfinished. Delivery continues when it is active again.',
+    );
   });
 });

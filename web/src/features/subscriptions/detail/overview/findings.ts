@@ -4,7 +4,7 @@ import { offlineText } from '../../../cluster/offline-text';
 import { deadText, nounsOf } from '../../kinds';
 import type { Subscription } from '../../queries';
 import { waitingText } from '../../undelivered';
-import { deadLettersOf } from '../totals';
+import { deadLettersOf, undeliveredOf } from '../totals';
 import type { SubscriptionStats } from '../use-subscription';
 
 /** One answer to "Why is this consumer behind?". */
@@ -44,6 +44,14 @@ const MAY_WAIT = finding(
   'Millrace has not counted each waiting event, so the figures here are not exact.',
 );
 
+/** Of jobs and deliveries, only those in the state `waiting` are said to wait. */
+function unfinishedText(stats: SubscriptionStats): string {
+  if (!('dead' in stats)) return waitingText(stats.undelivered);
+  const { events, isExact } = undeliveredOf(stats);
+  const { one, many } = nounsOf('backlog' in stats ? 'queue' : 'webhook');
+  return `${isExact ? '' : 'At least '}${plural(events, `${one} is`, `${many} are`)} unfinished.`;
+}
+
 function* ofStream(stats: StatsWith<'readers'>): Generator<Finding> {
   const { partitions = [] } = stats;
   const { events } = stats.undelivered;
@@ -67,7 +75,7 @@ function* ofStream(stats: StatsWith<'readers'>): Generator<Finding> {
         : 'More readers would not help: each partition already has its own.';
     yield finding(
       'info',
-      waitingText(stats.undelivered),
+      unfinishedText(stats),
       `If the number grows, its readers are too slow or do not commit. ${more}`,
     );
   }
@@ -131,7 +139,7 @@ function webhookPace(
 ): Finding {
   const reasons = new Set(stats.partitions?.map(({ behind }) => behind?.reason));
   const { events: count, isExact } = stats.undelivered;
-  const events = `${isExact ? '' : 'at least '}${plural(count, 'event')}`;
+  const events = `${isExact ? '' : 'at least '}${plural(count, 'delivery', 'deliveries')}`;
   const limits = [
     webhook.maxPerSecond && `It may start ${webhook.maxPerSecond} requests per second.`,
     webhook.concurrency && `It may run ${plural(webhook.concurrency, 'request')} at a time.`,
@@ -177,12 +185,12 @@ function* ofWebhook(
       advice,
       'attempts',
     );
-  } else if (!full && !stats.limited && stats.undelivered.events > pending)
+  } else if (!full && !stats.limited && undeliveredOf(stats).events > pending)
     yield webhookPace(stats, webhook);
   // Events that wait for a limit can be stored too, although nothing has failed.
   if (
     retrying > 0 ||
-    (stats.failingSince && stats.undelivered.events > 0) ||
+    (stats.failingSince && undeliveredOf(stats).events > 0) ||
     waitingInOrder > (stats.limited ?? 0)
   ) {
     const behind =
@@ -191,7 +199,7 @@ function* ofWebhook(
         : '';
     yield finding(
       'warn',
-      `${stats.undelivered.isExact ? '' : 'At least '}${plural(stats.undelivered.events, 'delivery is', 'deliveries are')} unfinished.`,
+      unfinishedText(stats),
       `An attempt has failed or is slow${behind}. You can retry now.`,
       'deliveries',
       stats.retrying > 0 ? 'retrying' : stats.waiting > 0 ? 'waiting' : undefined,
@@ -209,7 +217,7 @@ function* ofBatch(
       `The destination has accepted nothing since ${formatTime(stats.failingSince)}.`,
       'Millrace keeps trying. Events wait for as long as the topic keeps them.',
     );
-  else if (stats.undelivered.events > 0)
+  else if (undeliveredOf(stats).events > 0)
     yield finding(
       'good',
       'It collects events for the next files.',
@@ -218,10 +226,11 @@ function* ofBatch(
 }
 
 function* ofLimits(stats: StatsWith<'backlog'> | StatsWith<'pending'>): Generator<Finding> {
+  const { one, many } = nounsOf('backlog' in stats ? 'queue' : 'webhook');
   if (stats.limited)
     yield finding(
       'info',
-      `${plural(stats.limited, 'event waits', 'events wait')} for the limit of a tenant or key.`,
+      `${plural(stats.limited, `${one} waits`, `${many} wait`)} for the limit of a tenant or key.`,
       'Other tenants and keys go on.',
     );
   const lacks = [
@@ -272,13 +281,9 @@ export function findingsOf(subscription: Subscription, stats: SubscriptionStats)
         'Events there wait until a broker is back. The figures leave them out.',
       ),
     );
-  if (!active && stats.undelivered.events > 0)
+  if (!active && undeliveredOf(stats).events > 0)
     findings.push(
-      finding(
-        'info',
-        waitingText(stats.undelivered),
-        'Delivery continues when it is active again.',
-      ),
+      finding('info', unfinishedText(stats), 'Delivery continues when it is active again.'),
     );
   if (!stats.undelivered.isExact) findings.push(MAY_WAIT);
   const retention = subscription.deadLetterRetentionSeconds;
@@ -312,8 +317,8 @@ export function findingsOf(subscription: Subscription, stats: SubscriptionStats)
       ),
     );
   const { state, lastGap } = subscription.health;
-  if (findings.length === 0 && stats.undelivered.events > 0)
-    return [finding('info', waitingText(stats.undelivered), '')];
+  if (findings.length === 0 && undeliveredOf(stats).events > 0)
+    return [finding('info', unfinishedText(stats), '')];
   if (state !== 'healthy' || findings.length > 0) return findings;
   return [lastGap ? AFTER_LOSS : UP_TO_DATE];
 }

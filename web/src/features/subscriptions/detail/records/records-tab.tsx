@@ -72,8 +72,17 @@ function Records() {
       <Failure error={error} title={`Could not count the completed ${many}.`} />
       {state === 'completed' && since && !isFiltered && (
         <p className="muted small">
-          The count is approximate, and begins at <Time value={since} />. The list also has older{' '}
+          The count is approximate, and begins at <Time value={since} />. The list can have older{' '}
           {many}.
+        </p>
+      )}
+      {state === 'expired' && (
+        <p className="muted small">
+          Events that the topic no longer has are in no list.{' '}
+          <Link to="/subscriptions/$id/gaps" params={{ id }}>
+            Gaps
+          </Link>{' '}
+          has their offsets.
         </p>
       )}
       {view === 'scheduled' ? (
