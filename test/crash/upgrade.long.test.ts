@@ -1,9 +1,11 @@
 /** Each build starts on the backup of each release (ADR 255). `npm run release:backup` adds one. */
+import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { Readable } from 'node:stream';
+import { promisify } from 'node:util';
 import {
   brotliCompressSync,
   brotliDecompressSync,
@@ -14,6 +16,8 @@ import {
 
 import { readSources } from '../architecture/support/sources.js';
 import { startCommand } from '../support/command-line.js';
+import { freshDatabase } from '../support/fresh-database.js';
+import { Site, type Address } from '../support/work-under-way/site.js';
 import { whileRunning } from '../support/work-under-way/while-running.js';
 import { checkWork, leaveWorkUnderWay } from '../support/work-under-way/work-under-way.js';
 import { withDataDir } from './millrace-process.js';
@@ -54,6 +58,38 @@ async function addBackup(dataDir: string): Promise<void> {
   });
 }
 
+/**
+ * Runs an application on the client of 0.2.0. Its tarball is that of `npm run packages` at commit
+ * 4f39e69f, without the step `declare`, which adds the type files.
+ */
+async function checkFormerClient(address: Address, clock: object): Promise<void> {
+  const run = promisify(execFile);
+  const database = await freshDatabase();
+  await withDataDir(async (folder) => {
+    await run('tar', ['-xzf', join(RELEASES, 'client-0.2.0.tar.gz'), '-C', folder]);
+    const program = join(import.meta.dirname, 'support/former-client.mjs');
+    const args = [program, join(folder, 'package'), address.url, address.key, database.url];
+    await run(process.execPath, args, { env: { ...process.env, ...clock }, timeout: 120_000 });
+  }).finally(() => database.drop());
+  const get = (path: string) => new Site(address).call('GET', path);
+  expect(await get('subscriptions/former')).toMatchObject({
+    queue: { retry: { maxAttempts: 2, backoffSeconds: [0] }, concurrency: 7 },
+  });
+  const times = { startedAt: expect.any(String), finishedAt: expect.any(String) };
+  for (const name of ['admin', 'consumer']) {
+    expect(await get(`queues/former/jobs/${name}-flaky`)).toMatchObject({
+      result: name,
+      attempts: 2,
+      ...times,
+    });
+    expect(await get(`queues/former/jobs/${name}-wrong`)).toMatchObject({
+      attempts: 1,
+      error: { code: 'QUEUES.REJECTED' },
+    });
+  }
+  expect(await get('queues/former/jobs/relayed')).toMatchObject({ state: 'waiting' });
+}
+
 beforeAll(async () => {
   if (process.env['UPDATE_SNAPSHOT'] && !existsSync(archiveOf(present)))
     await withDataDir(addBackup);
@@ -77,7 +113,14 @@ describe.each([...new Set<string>([...released, present])])('an upgrade from %s'
         expect(await ended).toMatchObject({ code: 0 });
         const { work } = await readJson(factsOf(version));
         await withClockAt(Date.parse(work.beganAt) + AGE_MS, (env) =>
-          whileRunning(dataDir, (address) => checkWork(address, work), env),
+          whileRunning(
+            dataDir,
+            async (address) => {
+              await checkWork(address, work);
+              if (version === '0.2.0') await checkFormerClient(address, env);
+            },
+            env,
+          ),
         );
       }),
     TIME_LIMIT_MS,

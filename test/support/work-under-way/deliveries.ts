@@ -74,6 +74,26 @@ const outcomes: Part<string> = {
   },
 };
 
+/** A completed job has its result, with its attempts and times. */
+const results: Part<{ id: string; startedAt: string; finishedAt: string }> = {
+  async leave(site) {
+    await site.subscribe('keeping', 'queue', { queue: { resultSeconds: LEASE_SECONDS } });
+    await untilMatches(() => site.call('GET', 'queues/keeping/stats'), { running: 0 });
+    const [job] = await site.receive('keeping', 1);
+    await site.call('POST', 'queues/keeping/ack', { receipts: [job!.receipt], result: 7 });
+    const { id, startedAt, finishedAt } = await site.call<
+      Record<'id' | 'startedAt' | 'finishedAt', string>
+    >('GET', `queues/keeping/jobs/${job!.messageId}`);
+    expect(Date.parse(finishedAt)).toBeGreaterThanOrEqual(Date.parse(startedAt));
+    return { id, startedAt, finishedAt };
+  },
+  check: (site, _orders, job, isFresh) =>
+    untilMatches(() => site.call('GET', `queues/keeping/jobs/${job.id}`), {
+      state: 'completed',
+      ...(isFresh && { ...job, result: 7, attempts: 1 }),
+    }),
+};
+
 /** Beside the backlog and the event `delayed`, a message is in each of these states. */
 const queue: Part<Record<'acked' | 'returned' | 'dead' | 'leased' | 'receipt', string>> = {
   async leave(site) {
@@ -253,4 +273,14 @@ const job: Part<{ lease: string | null; result: string[] }> = {
   },
 };
 
-export const deliveries = { streams, queue, outcomes, tenant, retries, deadLetter, files, job };
+export const deliveries = {
+  streams,
+  queue,
+  outcomes,
+  results,
+  tenant,
+  retries,
+  deadLetter,
+  files,
+  job,
+};
