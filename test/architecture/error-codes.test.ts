@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
+import { formerCodes } from '#kafka/contracts/former-codes.js';
 import {
   codesIn,
   documentedCodes,
@@ -18,7 +19,7 @@ describe('docs/errors.md', () => {
     ({ path }) => !path.endsWith('.spec.ts') && !path.includes('/testing/'),
   );
   const page = readFileSync(join(root, 'docs/errors.md'), 'utf8');
-  const used = codesIn(sources);
+  const used = new Set([...codesIn(sources)].filter((code) => !(code in formerCodes)));
   const documented = documentedCodes(page);
 
   it('has every code that the source can answer with', () => {

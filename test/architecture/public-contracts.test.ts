@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 
 import * as s from '#common/json/schema.js';
 import { commandErrors } from '#kafka/contracts/contract.js';
+import { formerCodes } from '#kafka/contracts/former-codes.js';
 import { domainEvents, publicCommands } from '#kafka/contracts/index.js';
 import { asyncApiDocument } from '#platform/api-docs/asyncapi-document.js';
 import { headerSchemas } from '#platform/api-docs/asyncapi-headers.js';
@@ -51,7 +52,9 @@ describe('the public contracts', () => {
   });
 
   it('list only documented errors', () => {
-    const codes = [...commandErrors, ...publicCommands.flatMap(({ errors }) => errors)];
+    const all = [...commandErrors, ...publicCommands.flatMap(({ errors }) => errors)];
+    expect(all).toEqual(expect.arrayContaining(Object.keys(formerCodes)));
+    const codes = all.filter((code) => !(code in formerCodes));
     const page = read('docs/errors.md');
     expect(codes.filter((code) => !page.includes(`### \`${code}\``))).toEqual([]);
   });

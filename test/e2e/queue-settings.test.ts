@@ -113,9 +113,9 @@ describe('the settings of a queue', () => {
     [{ concurrency: 100_001 }, 'REQUEST.INVALID'],
     [{ maxPerSecond: 0 }, 'REQUEST.INVALID'],
     [{ retry: { backoffSeconds: [null] } }, 'REQUEST.INVALID'],
-    [{ retry: { backoffSeconds: [-1] } }, 'SUBSCRIPTIONS.QUEUE_BACKOFF_INVALID'],
-    [{ retry: { backoffSeconds: [0.5] } }, 'SUBSCRIPTIONS.QUEUE_BACKOFF_INVALID'],
-    [{ retry: { backoffSeconds: Array(33).fill(1) } }, 'SUBSCRIPTIONS.QUEUE_BACKOFF_INVALID'],
+    [{ retry: { backoffSeconds: [-1] } }, 'REQUEST.INVALID'],
+    [{ retry: { backoffSeconds: [0.5] } }, 'REQUEST.INVALID'],
+    [{ retry: { backoffSeconds: Array(33).fill(1) } }, 'REQUEST.INVALID'],
     [{ visibilityTimeout: 1 }, 'REQUEST.UNKNOWN_FIELD'],
   ])('cannot be %j', async (queue, code) => {
     const rejected = { status: 400, body: { code } };

@@ -93,7 +93,10 @@ export class RequestInvalid extends errorClass('REQUEST.INVALID', 'invalid') {
 
 /** One field of the request breaks a rule. */
 export class FieldInvalid extends RequestInvalid {
-  constructor(path: string, message: string) {
+  constructor(
+    readonly path: string,
+    message: string,
+  ) {
     super(message, [{ path, message }]);
   }
 }

@@ -42,7 +42,7 @@ export const revokeKey = defineChange({
   replySchema: s.object({ revoked: s.boolean() }),
   twin: ['DELETE /v1/keys/{id}'],
   scopes: ['admin'],
-  errors: ['KEYS.NOT_FOUND'],
+  errors: ['ACCESS.KEY_NOT_FOUND'],
   example: { request: { id: 'checkout' }, reply: { revoked: true } },
 });
 

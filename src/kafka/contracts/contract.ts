@@ -97,6 +97,8 @@ export interface RequestContract<Request, Reply> extends ContractBase {
   readonly needsReply?: true;
   /** How long a command without a reply topic and a deadline stays valid; default 30,000 ms. */
   readonly emitTimeoutMs?: number;
+  /** Only commands list the codes of their errors. */
+  readonly errors?: readonly string[];
   /** Type carriers only; never set. */
   readonly request?: Request;
   readonly reply?: Reply;

@@ -100,8 +100,9 @@ export const putSchedule = defineChange({
     ...eventErrors,
     'AUTH.TENANT_FORBIDDEN',
     'REQUEST.PRECONDITION_FAILED',
-    'SCHEDULES.NOT_FOUND',
-    'SCHEDULES.TOO_MANY',
+    'SCHEDULER.SCHEDULE_INVALID',
+    'SCHEDULER.SCHEDULE_NOT_FOUND',
+    'SCHEDULER.TOO_MANY_SCHEDULES',
   ],
   example: {
     request: { id: shapes.scheduleExample.id, schedule: shapes.scheduleBodyExample },

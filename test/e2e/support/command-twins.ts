@@ -123,9 +123,9 @@ export function describeCommandTwins(
       });
       expect(await read(`subscriptions/${id}/secret`)).toMatchObject({ secrets: [{ secret }] });
       const inUse = await send(deleteTopic, { name, data: 'delete' });
-      expect(inUse.error?.code).toBe('TOPICS.HAS_SUBSCRIPTIONS');
+      expect(inUse.error?.code).toBe('CATALOG.TOPIC_HAS_SUBSCRIPTIONS');
       expect(await send(deleteSubscription, { id })).toEqual({ value: {} });
-      expect((await send(deleteTopic, { name })).error?.code).toBe('TOPICS.DATA_DELETE_REQUIRED');
+      expect((await send(deleteTopic, { name })).error?.code).toBe('CATALOG.DATA_DELETE_REQUIRED');
       expect(await send(deleteTopic, { name, data: 'delete' })).toEqual({ value: {} });
       expect((await millrace().call('GET', `/v1/topics/${name}`)).status).toBe(404);
     });
@@ -148,10 +148,9 @@ export function describeCommandTwins(
         create({ start: 'soon' }),
         create(JSON.parse('{"filter":{"__proto__":{}}}') as object),
         create({ kind: 'queue', queue: { leaseSeconds: 0 } }),
-        create({ kind: 'queue', queue: { retry: { backoffSeconds: [0.5] } } }),
         create({ kind: 'webhook', webhook: { url, retry: { jiter: 0 } } }),
         create({ kind: 'webhook', webhook: { url: 'ftp://x' } }),
-        create({ kind: 'batch', batch: { maxEvents: 0, files: { url: 'ftp://x' } } }),
+        create({ kind: 'batch', batch: { files: { url: 'ftp://x' } } }),
         change({ partitions: 0 }),
         change({ partitons: 2 }),
         [putSubscription, { id: 'NO', subscription: stream }, 'PUT', 'subscriptions/NO', stream],
@@ -173,6 +172,32 @@ export function describeCommandTwins(
         expect([...commandErrors, ...contract.errors]).toContain(error?.code);
       }
       expect((await send(getSubscription, { id: 'a\0' })).error?.code).toBe('REQUEST.INVALID');
+    });
+
+    it('keeps the error codes of 0.2.0 for a field that breaks a rule', async () => {
+      const topic = await millrace().createTopic({ partitions: 1 });
+      const hook = (more: object) => ({ kind: 'webhook', webhook: { url, ...more } });
+      const definitions: Record<string, object> = {
+        BATCH_LIMIT_INVALID: {
+          kind: 'batch',
+          batch: { maxEvents: 0, files: { url: 's3://bucket' } },
+        },
+        QUEUE_BACKOFF_INVALID: { kind: 'queue', queue: { backoffSeconds: [0.5] } },
+        SETTINGS_MISSING: { kind: 'webhook' },
+        SETTINGS_UNEXPECTED: { kind: 'stream', queue: {} },
+        WEBHOOK_BATCH_CONFLICT: hook({ batch: {}, ordering: 'key' }),
+        WEBHOOK_BATCH_INVALID: hook({ batch: { maxEvents: 0 } }),
+        WEBHOOK_SCHEDULE_INVALID: hook({ retry: { scheduleSeconds: [0.5] } }),
+      };
+      for (const [code, definition] of Object.entries(definitions))
+        expect(
+          (
+            await send(
+              createSubscription,
+              JSON.stringify({ subscription: { topic, ...definition } }),
+            )
+          ).error,
+        ).toMatchObject({ code: `SUBSCRIPTIONS.${code}`, kind: 'invalid' });
     });
 
     it('keeps the digits of long numbers in filters and events', async () => {

@@ -85,7 +85,7 @@ describe('a webhook', () => {
       { url, headers: { 'x-a': 1 } },
     ),
     ...bad(
-      'SUBSCRIPTIONS.WEBHOOK_SCHEDULE_INVALID',
+      'REQUEST.INVALID',
       { url, retry: { backoffSeconds: [-1] } },
       { url, retry: { backoffSeconds: [0.5] } },
       { url, retry: { backoffSeconds: [604_801] } },

@@ -13,20 +13,20 @@ import type { SubscriptionInput } from '#kafka/contracts/subscription-shapes.js'
 import { flowSettingsOf, type KindAndSettings } from '#kafka/contracts/subscriptions.contracts.js';
 import { designFlow } from './flow-definition.js';
 import { requirePauses } from './pauses.js';
-import { QueueBackoffInvalid, QueueDelayInvalid } from './subscription.errors.js';
+import { QueueDelayInvalid } from './subscription.errors.js';
 
 /** The default settings. */
 export const queueDefaults: QueueSettings = designQueue(null);
 
 /**
  * Completes a definition with the defaults, in the stored form. `maxAttempts: null` means no limit.
- * @throws QueueBackoffInvalid, FlowControlInvalid
+ * @throws FieldInvalid, FlowControlInvalid
  */
 export function designQueue(input: SubscriptionInput['queue']): QueueSettings {
   const { concurrency, ...plain } = s.withDefaults(queueFields, input);
   const { maxAttempts, backoffSeconds } = s.withDefaults(queueRetrySchema.properties, input?.retry);
   const { backoffEntries, delaySeconds } = queueLimits;
-  requirePauses(backoffSeconds, backoffEntries.maximum, delaySeconds, QueueBackoffInvalid);
+  requirePauses(backoffSeconds, backoffEntries.maximum, delaySeconds, 'queue');
   const renamed = { maxDeliveries: maxAttempts, backoffSeconds, maxOutstanding: concurrency };
   return { ...plain, ...renamed, ...designFlow(input ?? {}) };
 }

@@ -106,16 +106,6 @@ export class SettingsUnexpected extends FieldInvalid {
   }
 }
 
-/** The list of pauses is too long, or has values that are no whole seconds. */
-export class QueueBackoffInvalid extends errorClass(
-  'SUBSCRIPTIONS.QUEUE_BACKOFF_INVALID',
-  'invalid',
-) {
-  constructor(rule: string) {
-    super(`\`retry.backoffSeconds\` ${rule}.`);
-  }
-}
-
 /** A queue's delay, or a pause of its backoff, outlasts the topic's retention. */
 export class QueueDelayInvalid extends errorClass('QUEUES.DELAY_INVALID', 'invalid') {}
 

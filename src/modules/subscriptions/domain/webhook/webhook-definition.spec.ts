@@ -76,7 +76,7 @@ describe("a webhook's definition", () => {
     (backoffSeconds) => {
       expect(() =>
         designWebhook({ url, retry: { maxAttempts: backoffSeconds.length + 1, backoffSeconds } }),
-      ).toThrow(expect.objectContaining({ code: 'SUBSCRIPTIONS.WEBHOOK_SCHEDULE_INVALID' }));
+      ).toThrow(expect.objectContaining({ code: 'REQUEST.INVALID' }));
     },
   );
 });

@@ -15,7 +15,7 @@ import { designOAuth2 } from './oauth2-client.js';
 import { designWebhookBatch } from './webhook-batch.js';
 import { lowerCaseNames, requireHeaders } from './webhook-headers.js';
 import { requireWebhookUrl } from './webhook-url.js';
-import { WebhookCredentialsInvalid, WebhookScheduleInvalid } from './webhook.errors.js';
+import { WebhookCredentialsInvalid } from './webhook.errors.js';
 
 /** The complete delivery settings of a webhook, without its secret. */
 export type WebhookDefinition = s.Infer<typeof webhookDefinitionSchema>;
@@ -29,7 +29,7 @@ export type WebhookInput = Omit<NonNullable<SubscriptionInput['webhook']>, 'url'
 function designRetry(input: WebhookInput['retry']): WebhookDefinition['retry'] {
   const retry = s.withDefaults(webhookRetrySchema.properties, input);
   const { backoffEntries: entries, backoffSeconds: seconds } = webhookLimits;
-  requirePauses(retry.backoffSeconds, entries.maximum, seconds, WebhookScheduleInvalid);
+  requirePauses(retry.backoffSeconds, entries.maximum, seconds, 'webhook');
   return retry;
 }
 
@@ -55,7 +55,7 @@ function requireNoConflict(definition: WebhookDefinition): WebhookDefinition {
 
 /**
  * Completes a definition with the defaults.
- * @throws SettingsMissing, WebhookUrlInvalid, WebhookHeadersInvalid, WebhookScheduleInvalid,
+ * @throws SettingsMissing, WebhookUrlInvalid, WebhookHeadersInvalid, FieldInvalid,
  *   WebhookBatchInvalid, WebhookBatchConflict, WebhookCredentialsInvalid, FlowControlInvalid
  */
 export function designWebhook(input: WebhookInput | null): WebhookDefinition {

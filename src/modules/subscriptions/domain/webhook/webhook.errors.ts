@@ -68,16 +68,6 @@ export class WebhookCredentialsInvalid extends errorClass(
   }
 }
 
-/** The schedule has too many or too long pauses, or values that are no whole seconds. */
-export class WebhookScheduleInvalid extends errorClass(
-  'SUBSCRIPTIONS.WEBHOOK_SCHEDULE_INVALID',
-  'invalid',
-) {
-  constructor(rule: string) {
-    super(`\`retry.backoffSeconds\` ${rule}.`);
-  }
-}
-
 /** A limit of `webhook.batch` is out of range. */
 export class WebhookBatchInvalid extends FieldInvalid {
   constructor(field: string, rule: string) {
