@@ -70,6 +70,24 @@ describe("the client's outbox", () => {
     await expect(box().add(pool, topic, {})).rejects.toThrow('transaction');
   });
 
+  it("adds a queue's job with a delay", async () => {
+    const queue = millrace()
+      .library()
+      .queue(await millrace().createQueue(topic), { topic });
+    const client = await pool.connect();
+    await client.query('BEGIN');
+    const id = await box().addJob(client, queue, 'welcome', { to: 'ada' }, { delaySeconds: 600 });
+    await client.query('COMMIT').finally(() => client.release());
+    relay();
+    await rowsLeft(0);
+    const job = (await eventually(
+      () => queue.get(id),
+      (found) => found?.state === 'delayed',
+    ))!;
+    expect(job).toMatchObject({ eventId: id, type: 'welcome', data: { to: 'ada' } });
+    expect(Date.parse(job.nextAttemptAt!) - Date.parse(job.createdAt!)).toBeCloseTo(600_000, -4);
+  });
+
   it('keeps attributes, bytes and any text', async () => {
     const attributes = { type: 'paid', source: '/shop', subject: 's', tenant: 'acme' };
     await commit(['a1'], { ...attributes, data: '\0', extensions: { region: 'eu' } });

@@ -1,4 +1,5 @@
 import { errorClass } from '#common/errors/millrace-error.js';
+import { FieldInvalid } from '#common/http/request-errors.js';
 
 /** No subscription has this id, or none that the caller may see. */
 export class SubscriptionNotFound extends errorClass('SUBSCRIPTIONS.NOT_FOUND', 'not-found') {
@@ -29,5 +30,15 @@ export class OperationNotFound extends errorClass(
 ) {
   constructor(id: string) {
     super(`There is no operation ${id}.`, { id });
+  }
+}
+
+/** An empty list would claim that nothing has expired. */
+export class ExpiredNotListed extends FieldInvalid {
+  constructor(id: string) {
+    super(
+      'state',
+      `Expired events are gone, so Millrace cannot list them. GET /v1/subscriptions/${id}/gaps has their offsets.`,
+    );
   }
 }

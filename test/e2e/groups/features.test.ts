@@ -17,3 +17,4 @@ import '../unique-jobs.test.js';
 import '../waits.test.js';
 import '../job-list.test.js';
 import '../timelines.test.js';
+import '../states.test.js';

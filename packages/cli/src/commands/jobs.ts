@@ -8,8 +8,7 @@ import { examples, facts, printableLines } from '../text.js';
 
 const LIST = '/v1/queues/{id}/jobs';
 const PATH = `${LIST}/{jobId}` as const;
-const STATES =
-  'waiting, delayed, running, retrying, completed, dead, cancelled, skipped or expired';
+const STATES = 'waiting, delayed, running, retrying, completed, dead, cancelled or skipped';
 
 /** Adds `millrace jobs`. */
 export function addJobs(program: Command, session: () => Session): void {

@@ -139,16 +139,6 @@ export class ListingStore {
     return findKeptEvent(this.dataSource.manager, uid, by);
   }
 
-  /** By partition: the end of the last gap. */
-  async gapEnds(uid: string, topicId: string): Promise<ReadonlyMap<number, number>> {
-    const rows = await this.dataSource.query<{ partition: number; last: number }[]>(
-      `SELECT partition, max(to_offset)::float8 AS last FROM gaps
-       WHERE subscription_uid = $1 AND topic_id = $2 GROUP BY 1`,
-      [uid, topicId],
-    );
-    return new Map(rows.map(({ partition, last }) => [partition, last]));
-  }
-
   /** See `keptRecords`. */
   records(subscriptionUid: string, partition: number, messages: readonly KnownMessage[]) {
     const names = messages.map((each) => ({ ...each, subscriptionUid }));

@@ -24,6 +24,7 @@ import { briefError, startOffsetOf } from '#shared/subscriptions/domain/delivery
 import { provenStatus } from '#shared/subscriptions/domain/proven-status.js';
 import { KindStore } from '#shared/subscriptions/persistence/kind.store.js';
 import { boundsOf } from '#shared/subscriptions/positions/topic-ends.js';
+import { ExpiredNotListed } from '#shared/subscriptions/subscription.errors.js';
 import { decodeListCursor, encodeListCursor, isNewestFirst } from '../domain/job-list.js';
 import { jobEventOf, type JobFacts } from '../domain/job-view.js';
 import { withLive } from '../leasing/core/live-status.js';
@@ -96,12 +97,13 @@ export class ListJobs {
 
   /**
    * @returns the JSON of a page
-   * @throws CursorInvalid, TenantForbidden, ShareUsedUp, OwnerUnavailable, LogUnavailable,
+   * @throws ExpiredNotListed, CursorInvalid, TenantForbidden, ShareUsedUp, OwnerUnavailable, LogUnavailable,
    *   RegistryUnavailable, DatabaseUnavailable, and the errors of `QueueAccess.require`
    */
   async execute(principal: Principal, id: string, request: ListRequest, gone: AbortSignal) {
     const queue = await this.access.require(principal, id);
     tenantFor(principal, request.tenant);
+    if (request.state === 'expired') throw new ExpiredNotListed(id);
     return this.quotas.scan(holderOf(principal), gone, async () => {
       let endsAt = Infinity;
       const isOver = () => gone.aborted || this.clock.monotonicMs() > endsAt;
@@ -161,8 +163,7 @@ export class ListJobs {
     const sought =
       readsLog && isNewestFirst(state) && (await this.store.soughtOffsets(uid, topicId));
     // A seek has skipped only the jobs before its target.
-    const lastOnes =
-      state === 'expired' ? await this.store.gapEnds(uid, topicId) : state === 'skipped' && sought;
+    const lastOnes = state === 'skipped' && sought;
     // The walks start together, but take turns at one connection.
     let loading: ReturnType<ListingStore['records']> = Promise.resolve([]);
     const walks = Array.from(offsets, ([partition, end]) => {

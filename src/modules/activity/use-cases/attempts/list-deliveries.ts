@@ -13,6 +13,7 @@ import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts
 import type { Principal } from '#shared/auth/principal.js';
 import type { RecordView } from '#shared/schema-registry/read-once.js';
 import { startOffsetOf } from '#shared/subscriptions/domain/delivery-status.js';
+import { ExpiredNotListed } from '#shared/subscriptions/subscription.errors.js';
 import { hasType } from '../../domain/fate/event-text.js';
 import { matchResultOf } from '../../domain/fate/match.js';
 import { DeliveryModules } from '../../reading/delivery-modules.js';
@@ -81,6 +82,7 @@ export class ListDeliveries {
       endpoint === undefined
         ? this.subscriptions.webhooksOf(principal, principal.tenant!)
         : [await this.subscriptions.requireWebhook(principal, endpoint)];
+    if (state === 'expired') throw new ExpiredNotListed(endpoint ?? '{id}');
     const most = Math.min(query.limit, MAX_EVENTS[principal.portal ? 'ofCustomer' : 'ofWebhook']);
     const endsAt = this.clock.monotonicMs() + SEARCH_MS;
     const data: Delivery[] = [];

@@ -273,6 +273,7 @@ export class AwaitEvents {
   private async answer(request: WaitsRequest, entries: readonly Entry[]): Promise<void> {
     const { principal, subscription, waitSeconds } = request;
     const inTurn = entries.toSorted((a, b) => a.dueAt - b.dueAt);
+    if (waitSeconds === 0) await this.askOwners(entries);
     const known = await this.outcomesWithoutFate(request, inTurn);
     let fatesLeft = FATES_PER_RESPONSE;
     const until = performance.now() + FATES_WITHIN_MS;
@@ -292,6 +293,12 @@ export class AwaitEvents {
         entry.answer = { finished, outcomes: page.data };
       });
     }
+  }
+
+  /** Lets a look agree with the other views of a job. Without an answer, the stored state counts. */
+  private async askOwners(entries: readonly Entry[]): Promise<void> {
+    const jobs = entries.flatMap(({ wait }) => wait!.unfinishedJobs);
+    for (const [job, status] of await this.modules.statusList(jobs, new Set())) job.correct(status);
   }
 
   /** Reads large results together (ADR 298). It omits the waits whose results must come later. */

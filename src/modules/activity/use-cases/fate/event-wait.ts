@@ -1,6 +1,7 @@
 import { groupBy } from '#common/collections/group-by.js';
 import type { Holder } from '#common/quota/quota.js';
 import {
+  isUnfinished,
   MAX_RESULTS_BYTES,
   type DeliveryStatus,
   type EventPosition,
@@ -92,6 +93,23 @@ export class EventWait {
       return fate;
     });
     return this.needsFate ? undefined : whole;
+  }
+
+  /** The jobs whose owners may know more than their notes, which have only what is stored. */
+  get unfinishedJobs() {
+    return [...this.fates].flatMap(([target, { finished, progress }]) => {
+      if (finished || target.subscription.kind !== 'queue' || this.cut.has(target)) return [];
+      const { position } = this.successors.get(target) ?? this.located;
+      // An end since the note would lack its result.
+      const correct = (status: DeliveryStatus | undefined): void => {
+        if (status && isUnfinished(status.state))
+          this.fates.set(
+            target,
+            subscriptionFate(target, this.checked(target, { ...status, progress }), []),
+          );
+      };
+      return { subscription: target.subscription, position, correct };
+    });
   }
 
   /** Whether the wait includes an outcome. A stream that is only watched never finishes an event. */

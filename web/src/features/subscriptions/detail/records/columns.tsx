@@ -81,7 +81,7 @@ const COLUMNS: (Column<WorkRecord> & { lists?: string[] })[] = [
   { header: 'Worker', lists: ['running'], secondary: true, cell: ({ debug }) => debug?.worker },
   {
     header: 'Created',
-    lists: ['all', 'waiting', 'delayed', 'cancelled', 'skipped', 'expired'],
+    lists: ['all', 'waiting', 'delayed', 'cancelled', 'skipped'],
     secondary: true,
     cell: ({ createdAt }) => ago(createdAt),
   },

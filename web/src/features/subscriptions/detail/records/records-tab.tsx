@@ -12,7 +12,10 @@ import { COUNTED, countText } from '../totals';
 import { REFRESH_MS, useStats, useSubscription } from '../use-subscription';
 import { RecordList, type State } from './record-list';
 
-const LISTED = Object.keys(STATES).filter((state) => state !== 'unknown') as State[];
+/** Of expired events only the offsets remain, which the tab of gaps shows. */
+const LISTED = Object.keys(STATES).filter(
+  (state) => state !== 'unknown' && state !== 'expired',
+) as State[];
 
 /** All but `completed` come from the stats, like the other figures of the page, so that they agree. */
 function useCounts() {
