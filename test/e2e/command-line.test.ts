@@ -463,9 +463,11 @@ sources:
     const topic = await millrace().createTopic({ partitions: 1 });
     const hook = await subscribe(topic, { retry: { maxAttempts: 1 } });
     hook.respond(() => ({ status: 500 }));
-    await publishLabels(millrace(), topic, 'a1');
+    const [letter] = await publishLabels(millrace(), topic, 'a1');
     await hook.waitForDeadLetters(1);
     expect(await must(`dead-letters list ${hook.id}`)).toContain('answered 500');
+    const elsewhere = `${hook.id} ${letter!.messageId} --partition 0 --offset 1`;
+    expect(await must(`dead-letters retry ${elsewhere}`)).toContain('again: 0.');
     expect((await start(`dead-letters retry ${hook.id} --wait`).ended).code).toBe(1);
     hook.respond(() => ({ status: 200 }));
     const [count, next] = (await must(`dead-letters retry ${hook.id} --dry-run`)).split(

@@ -2,6 +2,7 @@ import type { Millrace, Queue, RunningWorker } from '@millrace/client';
 
 import { uniqueName } from '../support/client.js';
 import { eventually } from '../support/eventually.js';
+import { expire } from '../support/expire.js';
 import { useMillrace } from '../support/use-millrace.js';
 
 const millrace = useMillrace();
@@ -88,6 +89,38 @@ describe("a queue's handle", () => {
       () => queue.get(old),
       (job) => job!.result === 'old',
     );
+  });
+
+  it('waits for a retried job that has outlasted its event, for those who may read its queue', async () => {
+    await client.topics.put(name, { partitions: 1, openToTenants: true });
+    const queue = client.queue(name, { tenant: 'acme', retry: { maxAttempts: 1 } });
+    const other = client.queue(`${name}-other`, { topic: name, tenant: 'globex' });
+    await other.ensure();
+    let runs = 0;
+    work(queue, () => (++runs === 1 ? Promise.reject(new Error('No.')) : 'secret'));
+    const { id } = await queue.add('a', 1);
+    await expect(queue.result(id)).rejects.toThrow('No.');
+    await expire(name, 1);
+    await eventually(
+      () => millrace().must('GET', `/v1/topics/${name}/events/0/0/deliveries`),
+      (fate) => fate['messageId'] === null,
+    );
+    await queue.retry(id);
+
+    const resultFor = async (rights: Parameters<typeof withKey>[0], from = name) =>
+      (await withKey(rights)).queue(from).result(id);
+    expect(await resultFor({ scopes: ['consume'], tenant: 'acme' })).toBe('secret');
+    expect(await resultFor({ scopes: ['consume', 'manage'], tenant: 'acme' })).toBe('secret');
+    expect(await resultFor({ scopes: ['consume', 'publish'] })).toBe('secret');
+    const stranger: Parameters<typeof withKey>[0] = {
+      scopes: ['consume', 'manage'],
+      tenant: 'globex',
+    };
+    await expect(resultFor(stranger)).rejects.toMatchObject({ status: 404 });
+    await expect(resultFor(stranger, other.id)).rejects.toMatchObject({
+      code: expect.stringMatching(/VALUE_DROPPED|JOB_FAILED/),
+    });
+    await expect(resultFor({ scopes: ['publish'] })).rejects.toMatchObject({ status: 404 });
   });
 
   it('tells no value from a value that is not kept', async () => {

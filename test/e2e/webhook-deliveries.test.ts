@@ -111,6 +111,50 @@ describe("a webhook's deliveries", () => {
     expect(await hook.deliveries(`group=${id}`)).toMatchObject(named('b1'));
   });
 
+  it('are deleted only by position if two dead ones share an id', async () => {
+    const topic = await newTopic();
+    const hook = await subscribe(topic, { retry: NEVER });
+    hook.respond(() => ({ status: 422 }));
+    const { messageId } = await millrace().publish(topic, 'a1', { id: 'same' });
+    await millrace().publish(topic, 'b1', { id: 'same' });
+    await hook.waitForDeadLetters(2);
+    const letter = `${hook.path}/dead-letters/${messageId}`;
+    const older = `${letter}?partition=0&offset=0`;
+    const post = (path: string, fields: object) =>
+      millrace().call('POST', `${hook.path}/${path}`, { json: { ids: [messageId], ...fields } });
+
+    const refused = { status: 409, body: { code: 'SUBSCRIPTIONS.DEAD_LETTER_AMBIGUOUS' } };
+    expect(await millrace().call('DELETE', letter)).toMatchObject(refused);
+    expect(await post('dead-letters/delete', {})).toMatchObject(refused);
+    expect(await get(older)).toMatchObject({ event: { data: 'a1' } });
+    expect(await millrace().call('DELETE', older)).toMatchObject({ status: 204 });
+    expect(await millrace().call('DELETE', older)).toMatchObject({ status: 404 });
+    expect(await get(letter)).toMatchObject({ event: { data: 'b1' } });
+    for (const [path, state] of [['dead-letters/delete'], ['retry', 'dead']] as const) {
+      const at = { state, dryRun: true, partition: 0, offset: 1 };
+      expect(await post(path, at)).toMatchObject({ body: { total: 1 } });
+      expect(await post(path, { ...at, offset: 0 })).toMatchObject({ body: { total: 0 } });
+      expect(await post(path, { ...at, ids: ['other'] })).toMatchObject({ body: { total: 0 } });
+      expect(await post(path, { ...at, ids: ['a', 'b'] })).toMatchObject({ status: 400 });
+    }
+  });
+
+  it("are resent through the webhook's handle, which also rotates the secret", async () => {
+    const topics = [await newTopic(), await newTopic()];
+    const hook = await subscribe(topics[0]!, {}, { topic: undefined, topics });
+    const webhook = millrace().library().webhook(hook.id);
+    const { messageId } = await millrace().publish(topics[1]!, 'a1');
+    await untilMatches(() => webhook.get(messageId), { state: 'completed' });
+    const delivery = (await webhook.get(messageId))!;
+    expect(await webhook.get({ ...delivery, partition: 9 })).toBeNull();
+
+    const [former, rotated] = [await webhook.secret(), await webhook.rotateSecret()];
+    expect(rotated).not.toBe(former);
+    expect(await webhook.secret()).toBe(rotated);
+    expect(await webhook.resend(delivery)).toMatchObject({ total: 1 });
+    await untilMatches(async () => hook.taken, ['a1', 'a1']);
+  });
+
   it("are found and resent by id in any topic, but never another tenant's", async () => {
     const topics = [await newTopic(), await newTopic()];
     const hook = await subscribe(topics[0]!, {}, { topic: undefined, topics, tenant: 'acme' });

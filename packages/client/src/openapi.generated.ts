@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: c51c9e0354af11ccb7b7c053ed9987c8a32abb6719d2a67e7a7e443d52804a19
+ * Source: 21b64e0d97a6b504b02aff8948031aa6e1d00d5c8495a03d9f4b45d18d9e881a
  */
 export interface paths {
     "/livez": {
@@ -1343,7 +1343,7 @@ export interface paths {
         post?: never;
         /**
          * Delete a dead letter
-         * @description Deletes it permanently. The topic does not change.
+         * @description Deletes it permanently. The topic does not change. If several have this id, it needs `partition` and `offset`.
          */
         delete: operations["SubscriptionDeadLettersController_delete"];
         options?: never;
@@ -3589,6 +3589,10 @@ export interface components {
             dryRun?: boolean | null;
             /** @description Carries out a dry run. Send it without other fields. */
             confirmation?: string;
+            /** @description See `offset`. */
+            partition?: number;
+            /** @description With `partition`, it chooses among the duplicates of one id. */
+            offset?: number;
             /** @description Only those with these message ids. */
             ids?: string[];
             /** @description Only those of the failure group with this id. */
@@ -3601,16 +3605,16 @@ export interface components {
             dryRun?: boolean | null;
             /** @description Carries out a dry run. Send it without other fields. */
             confirmation?: string;
+            /** @description See `offset`. */
+            partition?: number;
+            /** @description With `partition`, it chooses among the duplicates of one id. */
+            offset?: number;
             /** @description Message ids, or the publisher's own ids. */
             ids?: string[];
             /** @description The source of own ids. Default: `/topics/{topic}`. */
             source?: string;
             /** @description The tenant of own ids. Default: the subscription's. */
             tenant?: string;
-            /** @description See `offset`. */
-            partition?: number;
-            /** @description With `partition`, it chooses among the duplicates of one id. */
-            offset?: number;
             /**
              * @description Required without `ids`. `filter` and `dryRun` need `dead`.
              * @enum {string}
@@ -11884,7 +11888,12 @@ export interface operations {
     };
     SubscriptionDeadLettersController_get: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description See `offset`. */
+                partition?: number;
+                /** @description With `partition`, it chooses among the duplicates of one id. */
+                offset?: number;
+            };
             header?: never;
             path: {
                 /** @example mail */
@@ -11948,7 +11957,12 @@ export interface operations {
     };
     SubscriptionDeadLettersController_delete: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description See `offset`. */
+                partition?: number;
+                /** @description With `partition`, it chooses among the duplicates of one id. */
+                offset?: number;
+            };
             header?: never;
             path: {
                 /** @example mail */

@@ -82,7 +82,7 @@ export type PageRequest = s.Infer<typeof pageRequest>;
 const at = s.optional(s.closed({ partition: naturalNumber, offset: naturalNumber }));
 
 /** A request about one dead letter. */
-const deadLetterRequest = aboutSubscription({ id: s.string() });
+const deadLetterRequest = aboutSubscription({ id: s.string(), at });
 export type DeadLetterRequest = s.Infer<typeof deadLetterRequest>;
 
 /** For the audit log. The module that makes the change publishes it in the same transaction. */
@@ -99,7 +99,7 @@ export type OperationRequest = s.Infer<typeof operationRequest>;
 const group = s.optional(groupIdSchema);
 
 /** Selects dead letters to delete; empty: all. */
-const letterChoice = s.closed({ ids: s.optional(s.array(s.string())), group });
+const letterChoice = s.closed({ ids: s.optional(s.array(s.string())), at, group });
 export type LetterChoice = s.Infer<typeof letterChoice>;
 
 /** The chosen letters as a count saw them. Here, `ids` are those of rows, not of messages. */

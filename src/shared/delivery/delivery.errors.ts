@@ -11,6 +11,17 @@ export class DeliveryDeadLetterNotFound extends errorClass(
   }
 }
 
+/** A deletion cannot be undone, so it does not guess which of several duplicates is meant. */
+export class DeadLetterAmbiguous extends errorClass(
+  'SUBSCRIPTIONS.DEAD_LETTER_AMBIGUOUS',
+  'conflict',
+) {
+  constructor(id: string) {
+    const message = `Several dead letters have the id ${id}. Delete each by itself, with its \`partition\` and \`offset\`.`;
+    super(message, { id });
+  }
+}
+
 /** The event does not fit into a reply over Kafka. The topic may still have it. */
 export class DeadLetterTooLarge extends errorClass(
   'SUBSCRIPTIONS.DEAD_LETTER_TOO_LARGE',

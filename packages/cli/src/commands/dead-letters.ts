@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 
 import { finish } from '../operation.js';
+import { atLeast } from '../values.js';
 import { keyCellOf } from '../payload.js';
 import type { Session } from '../session.js';
 import { examples, facts, printableLines } from '../text.js';
@@ -23,10 +24,14 @@ export function addDeadLetters(program: Command, session: () => Session): void {
   deadLetters
     .command('show <subscription> <id>')
     .description("show one with its event, and a queue's worker and stack trace")
-    .action((id, messageId) => show(session(), { id, messageId }));
+    .option('--partition <number>', 'see --offset', atLeast(0))
+    .option('--offset <number>', 'with --partition, choose among duplicates of one id', atLeast(0))
+    .action((id, messageId, position) => show(session(), { id, messageId }, position));
   deadLetters
     .command('retry <subscription> [ids...]')
     .description('send all or the named ones again')
+    .option('--partition <number>', 'see --offset', atLeast(0))
+    .option('--offset <number>', 'with --partition, choose among duplicates of one id', atLeast(0))
     .option('--wait', 'wait until each is delivered or is a dead letter again')
     .option('--dry-run', 'count them without sending')
     .option('--confirm <confirmation>', 'send those that a dry run has counted, and no others')
@@ -38,6 +43,8 @@ const list = (session: Session, subscription: string) =>
     (query) => session.request('GET', PATH, { params: { id: subscription }, query }),
     ({ id, deadAt, type, attempts, error, moveError, ...letter }) => ({
       id,
+      partition: letter.partition,
+      offset: letter.offset,
       deadAt,
       type,
       key: keyCellOf(letter),
@@ -46,23 +53,35 @@ const list = (session: Session, subscription: string) =>
     }),
   );
 
-async function show(session: Session, params: { id: string; messageId: string }) {
-  const letter = await session.request('GET', `${PATH}/{messageId}`, { params });
+interface Position {
+  readonly partition?: number;
+  readonly offset?: number;
+}
+
+async function show(session: Session, params: { id: string; messageId: string }, query: Position) {
+  const letter = await session.request('GET', `${PATH}/{messageId}`, { params, query });
   const { deadAt, attempts, error, debug, event } = letter;
   const text = facts({ deadAt, attempts, error: error.message, worker: debug?.worker, event });
   await session.show(letter, debug?.stack ? `${text}\n\n${printableLines(debug.stack)}` : text);
 }
 
-interface RetryOptions {
+interface RetryOptions extends Position {
   readonly wait?: boolean;
   readonly dryRun?: boolean;
   readonly confirm?: string;
 }
 
 async function retry(session: Session, id: string, ids: string[], options: RetryOptions) {
-  const { wait, dryRun, confirm: confirmation } = options;
+  const { wait, dryRun, partition, offset, confirm: confirmation } = options;
   const state = confirmation === undefined ? ('dead' as const) : undefined;
-  const body = { state, ids: ids.length === 0 ? undefined : ids, dryRun, confirmation };
+  const body = {
+    state,
+    ids: ids.length === 0 ? undefined : ids,
+    partition,
+    offset,
+    dryRun,
+    confirmation,
+  };
   const answer = await session.request('POST', '/v1/subscriptions/{id}/retry', {
     params: { id },
     body,

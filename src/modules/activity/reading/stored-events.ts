@@ -37,8 +37,16 @@ export class StoredEvents {
     return (await this.reader(principal, topic, [chosen]))(chosen);
   }
 
-  /** Returns `require` for the events in `all`. Call it in the log's order, so that they share reads. */
-  async reader(principal: Principal, topic: string, all: readonly ChosenEvent[]) {
+  /**
+   * Returns `require` for the events in `all`. Call it in the log's order, so that they share reads.
+   * @param allowsLost whether a tenant also gets a lost event, which is only a position
+   */
+  async reader(
+    principal: Principal,
+    topic: string,
+    all: readonly ChosenEvent[],
+    allowsLost = false,
+  ) {
     const description = await this.log.admin.describeTopic(topic);
     if (description === undefined) throw new TopicNotFound(topic);
     const existing = all.filter(({ partition }) => partition < description.partitions.length);
@@ -47,7 +55,7 @@ export class StoredEvents {
       if (partition >= description.partitions.length) throw new EventNotFound();
       const position = { topic, topicId: description.id, partition, offset };
       const record = await recordAt(position);
-      if (record === undefined && principal.tenant === null)
+      if (record === undefined && (allowsLost || principal.tenant === null))
         return { position, event: null, record };
       const event = record && (await readOnce(this.decoder, record, principal));
       if (record === undefined || event === undefined) throw new EventNotFound();

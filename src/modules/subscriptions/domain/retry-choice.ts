@@ -1,4 +1,5 @@
 import { isMessageId, messageId } from '#common/events/message-id.js';
+import { chosenPosition } from '#common/http/chosen-position.js';
 import { RequestInvalid } from '#common/http/request-errors.js';
 import type { FilterExpression } from '#kafka/contracts/subscriptions.contracts.js';
 import { ChoiceInvalid } from './subscription.errors.js';
@@ -30,10 +31,16 @@ export function requireClearChoice(choice: RetryChoice): void {
     throw new RequestInvalid('Give `ids`, or set `state` to "retrying" or "dead".');
   if (!ids && (source ?? tenant) !== undefined)
     throw new RequestInvalid('`source` and `tenant` need `ids`. To select by them, use `filter`.');
-  if (choice.offset !== undefined && ids?.length !== 1)
-    throw new RequestInvalid('`partition` and `offset` need exactly one id in `ids`.');
   if ((filter || dryRun) && state !== 'dead')
     throw new RequestInvalid('`filter` and `dryRun` are for dead letters. Set `state` to "dead".');
+}
+
+/** The position that chooses among the duplicates of a single id, if any. @throws RequestInvalid */
+export function positionOfId(choice: Pick<RetryChoice, 'ids' | 'partition' | 'offset'>) {
+  const at = chosenPosition(choice);
+  if (at && choice.ids?.length !== 1)
+    throw new RequestInvalid('`partition` and `offset` need exactly one id in `ids`.');
+  return at;
 }
 
 /** The message ids that a choice names; null: it has no `ids`. An own id has one in each topic. */

@@ -3,6 +3,7 @@ import { ApiResponse, ApiTags } from '@nestjs/swagger';
 import type { FastifyReply } from 'fastify';
 
 import type { Page } from '#common/collections/paging.js';
+import { chosenPosition } from '#common/http/chosen-position.js';
 import { PageQuery } from '#common/http/page-query.js';
 import * as s from '#common/json/schema.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
@@ -23,6 +24,7 @@ import {
   deadLetterWithEventSchema,
   DeleteLettersBody,
   failedExample,
+  LetterQuery,
   deadLetterCountSchema,
   type DeadLetterWithEventView,
   type DeadLetterCountView,
@@ -75,8 +77,14 @@ export class SubscriptionDeadLettersController {
     @CurrentPrincipal() principal: Principal,
     @Param('id') id: string,
     @Param('messageId') messageId: string,
+    @Query() query: LetterQuery,
   ): Promise<DeadLetterWithEventView> {
-    const { deadLetter, ...more } = await this.deadLetters.get(principal, id, messageId);
+    const { deadLetter, ...more } = await this.deadLetters.get(
+      principal,
+      id,
+      messageId,
+      chosenPosition(query),
+    );
     return { ...deadLetter, ...more };
   }
 
@@ -85,14 +93,16 @@ export class SubscriptionDeadLettersController {
   @RequireScope('manage')
   @Explain({
     summary: 'Delete a dead letter',
-    description: 'Deletes it permanently. The topic does not change.',
+    description:
+      'Deletes it permanently. The topic does not change. If several have this id, it needs `partition` and `offset`.',
   })
   async delete(
     @CurrentPrincipal() principal: Principal,
     @Param('id') id: string,
     @Param('messageId') messageId: string,
+    @Query() query: LetterQuery,
   ): Promise<void> {
-    await this.deadLetters.delete(principal, id, messageId);
+    await this.deadLetters.delete(principal, id, messageId, chosenPosition(query));
   }
 
   @Post('delete')

@@ -9,7 +9,7 @@ import {
   ValidateNested,
 } from 'class-validator';
 
-import { bodyOf, OptionalField } from '#common/http/fields.js';
+import { bodyOf, OptionalField, QueryInteger } from '#common/http/fields.js';
 import * as s from '#common/json/schema.js';
 import {
   deadLetterSchema,
@@ -54,8 +54,25 @@ class TwoStepBody extends bodyOf({
   confirmation: s.optional(s.string('Carries out a dry run. Send it without other fields.')),
 }) {}
 
+/** Query of GET and DELETE …/dead-letters/{messageId}. */
+export class LetterQuery {
+  @QueryInteger(PARTITION)
+  readonly partition?: number;
+
+  @QueryInteger(OFFSET)
+  readonly offset?: number;
+}
+
+class ChoiceBody extends TwoStepBody {
+  @OptionalField(s.integer(PARTITION))
+  readonly partition?: number;
+
+  @OptionalField(s.integer(OFFSET))
+  readonly offset?: number;
+}
+
 /** Body of POST …/dead-letters/delete. */
-export class DeleteLettersBody extends TwoStepBody {
+export class DeleteLettersBody extends ChoiceBody {
   @ChosenIds('Only those with these message ids.')
   readonly ids?: string[];
 
@@ -67,7 +84,7 @@ export class DeleteLettersBody extends TwoStepBody {
 }
 
 /** Body of POST …/retry. It needs `ids`, `state` or `confirmation`. */
-export class RetryChoiceBody extends TwoStepBody {
+export class RetryChoiceBody extends ChoiceBody {
   @ChosenIds("Message ids, or the publisher's own ids.")
   readonly ids?: string[];
 
@@ -86,12 +103,6 @@ export class RetryChoiceBody extends TwoStepBody {
     }),
   )
   readonly tenant?: string;
-
-  @OptionalField(s.integer(PARTITION))
-  readonly partition?: number;
-
-  @OptionalField(s.integer(OFFSET))
-  readonly offset?: number;
 
   @OptionalField(
     s.choice(retryStates, 'Required without `ids`. `filter` and `dryRun` need `dead`.'),

@@ -2,6 +2,7 @@ import { Injectable } from '@nestjs/common';
 
 import type { LetterChoice } from '#kafka/contracts/delivery-requests.js';
 import type {
+  ChosenEvent,
   DeadLetterWithEvent,
   OperationState,
   RedriveCount,
@@ -10,6 +11,7 @@ import { withVisibleDebugInfo } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { newOperationId } from '#shared/subscriptions/domain/operation.js';
 import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
+import { positionOfId } from '../domain/retry-choice.js';
 import { ChoiceInvalid } from '../domain/subscription.errors.js';
 import type { Subscription } from '../domain/subscription.js';
 import {
@@ -22,7 +24,7 @@ import { DeliveryKinds } from '../kinds/delivery-kinds.js';
 import { AskDelivery } from './ask-delivery.js';
 import { ReadSubscriptions } from './read-subscriptions.js';
 
-interface DeletionChoice extends LetterChoice, TwoSteps {
+interface DeletionChoice extends Omit<LetterChoice, 'at'>, Partial<ChosenEvent>, TwoSteps {
   readonly all?: boolean;
 }
 
@@ -37,8 +39,13 @@ export class ManageDeadLetters {
   ) {}
 
   /** Returns a dead letter with its event. @throws the errors of AskDelivery */
-  async get(principal: Principal, id: string, messageId: string): Promise<DeadLetterWithEvent> {
-    const request = { id: messageId };
+  async get(
+    principal: Principal,
+    id: string,
+    messageId: string,
+    at?: ChosenEvent,
+  ): Promise<DeadLetterWithEvent> {
+    const request = { id: messageId, at };
     const found = await this.askDelivery.execute(principal, id, 'deadLetter', request);
     // As for a topic's events, only the operator sees the headers that applications add.
     const headers = principal.tenant === null ? found.headers : [];
@@ -54,12 +61,18 @@ export class ManageDeadLetters {
    * Asks the module of a subscription's kind to delete a dead letter, and to record who did it.
    * @throws SubscriptionNotFound, UnsupportedByKind, RequestTimedOut, RemoteError
    */
-  async delete(principal: Principal, id: string, messageId: string): Promise<void> {
+  async delete(
+    principal: Principal,
+    id: string,
+    messageId: string,
+    at?: ChosenEvent,
+  ): Promise<void> {
     const subscription = await this.subscriptions.get(principal, id);
     const subject = subjectOf('subscription', subscription);
     await this.kinds.ask(subscription.kind, 'deleteDeadLetter', {
       subscriptionUid: subscription.uid,
       id: messageId,
+      at,
       audit: auditEntry(principal, 'dead-letter.deleted', subject, { messageId }),
     });
   }
@@ -88,11 +101,12 @@ export class ManageDeadLetters {
     return this.kinds.ask(kind, 'deleteDeadLetters', { subscriptionUid: uid, ...plan, audit });
   }
 
-  private async planDeletion({ uid, kind }: Subscription, { ids, group, all }: DeletionChoice) {
+  private async planDeletion({ uid, kind }: Subscription, choice: DeletionChoice) {
+    const { ids, group, all } = choice;
     // A script that has lost its group must not delete all dead letters.
     if ([ids, group, all].filter(Boolean).length !== 1)
       throw new ChoiceInvalid('`ids`, `group` or `"all": true`');
-    const request = { subscriptionUid: uid, ids, group };
+    const request = { subscriptionUid: uid, ids, at: positionOfId(choice), group };
     const letters = await this.kinds.ask(kind, 'countDeletion', request);
     return { operationId: newOperationId(kind), letters };
   }

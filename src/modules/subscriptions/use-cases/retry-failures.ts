@@ -1,7 +1,6 @@
 import { Injectable } from '@nestjs/common';
 
 import { compileFilter } from '#common/events/filter/compile-filter.js';
-import { chosenPosition } from '#common/http/chosen-position.js';
 import type { RedriveRequest } from '#kafka/contracts/delivery-requests.js';
 import type { OperationState, RedriveCount } from '#kafka/contracts/delivery-shapes.js';
 import { readTopics } from '#kafka/contracts/subscription-topics.js';
@@ -9,7 +8,12 @@ import { tenantFor } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { newOperationId } from '#shared/subscriptions/domain/operation.js';
 import { operationEntry } from '#shared/telemetry/audit/audit-entry.js';
-import { messageIdsOf, requireClearChoice, type RetryChoice } from '../domain/retry-choice.js';
+import {
+  messageIdsOf,
+  positionOfId,
+  requireClearChoice,
+  type RetryChoice,
+} from '../domain/retry-choice.js';
 import { ConfirmationOutdated } from '../domain/subscription.errors.js';
 import type { Subscription } from '../domain/subscription.js';
 import {
@@ -51,7 +55,7 @@ export class RetryFailures {
     const { state, group, filter = null, dryRun } = choice;
     const tenant = tenantFor(principal, choice.tenant) ?? subscription.tenant ?? undefined;
     const ids = messageIdsOf({ ...choice, tenant }, readTopics(subscription));
-    const at = chosenPosition(choice);
+    const at = positionOfId(choice);
     if (state !== 'dead') {
       const request = { messageIds: ids, at, group, withDead: state === undefined };
       return this.askDelivery.start(principal, id, 'retry', request);

@@ -71,8 +71,8 @@ export function deliveryHandlers(requests: DeliveryRequests): Type {
     }
 
     @HandlesRequest(requests.countDeletion)
-    countDeletion(@Payload() { subscriptionUid, ids, group }: AboutSubscription & LetterChoice) {
-      return this.deletions.count(subscriptionUid, { ids, group });
+    countDeletion(@Payload() { subscriptionUid, ...choice }: AboutSubscription & LetterChoice) {
+      return this.deletions.count(subscriptionUid, choice);
     }
 
     @HandlesRequest(requests.deleteDeadLetters)

@@ -19,6 +19,7 @@ import {
   type SubscriptionOffset,
 } from '#shared/subscriptions/persistence/offset-history.js';
 import type { KeptRecord } from '../core/checkpoint.js';
+import { DeadLetterAmbiguous } from '../delivery.errors.js';
 import { shareFloorsOfLanes } from './floors.js';
 import { RECORD_COLUMNS, recordOf, type RecordColumns } from './kept-records.js';
 import { PASSED, WITH_POSITIONS } from './lane-positions.js';
@@ -124,13 +125,28 @@ export class DeadLetterStore {
     messageIds: readonly string[],
     at?: ChosenEvent,
   ): Promise<readonly string[]> {
-    const rows = await this.dataSource.query<{ id: string }[]>(
-      `SELECT DISTINCT ON (${MESSAGE_ID}) id FROM pending_records
+    return (await this.named(subscriptionUid, messageIds, at)).map(({ id }) => id);
+  }
+
+  /** Like `rowIds`, but each id must name one event. @throws DeadLetterAmbiguous */
+  async exactRowIds(uid: string, messageIds: readonly string[], at?: ChosenEvent) {
+    const rows = await this.named(uid, messageIds, at);
+    const shared = rows.find(({ isShared }) => isShared);
+    if (shared) throw new DeadLetterAmbiguous(shared.messageId);
+    return rows.map(({ id }) => id);
+  }
+
+  private named(subscriptionUid: string, messageIds: readonly string[], at?: ChosenEvent) {
+    return this.dataSource.query<{ id: string; messageId: string; isShared: boolean }[]>(
+      `SELECT DISTINCT ON (${MESSAGE_ID}) id, ${MESSAGE_ID} AS "messageId",
+         min(ARRAY[partition, "offset"]) OVER copies
+           <> max(ARRAY[partition, "offset"]) OVER copies AS "isShared"
+       FROM pending_records
        WHERE subscription_uid = $1 AND state = 'dead' AND ${IS_NAMED}
+       WINDOW copies AS (PARTITION BY ${MESSAGE_ID})
        ORDER BY ${MESSAGE_ID}, record_timestamp DESC NULLS LAST, "offset" DESC`,
       [subscriptionUid, messageIds.filter(isMessageId), at?.partition, at?.offset],
     );
-    return rows.map(({ id }) => id);
   }
 
   /** One of a subscription's dead letters. */

@@ -55,9 +55,9 @@ export class DeleteDeadLetters {
     });
   }
 
-  /** Counts letters for `start`. @throws SubscriptionNotFound, TransportUnavailable, DatabaseUnavailable */
-  async count(uid: string, choice: LetterChoice): Promise<CountedDeletion> {
-    const ids = choice.ids && (await this.deadLetters.rowIds(uid, choice.ids));
+  /** Counts letters for `start`. @throws DeadLetterAmbiguous, SubscriptionNotFound, TransportUnavailable, DatabaseUnavailable */
+  async count(uid: string, { at, ...choice }: LetterChoice): Promise<CountedDeletion> {
+    const ids = choice.ids && (await this.deadLetters.exactRowIds(uid, choice.ids, at));
     return this.store.count(uid, topicsOf(await this.directory.require(uid)), { ...choice, ids });
   }
 

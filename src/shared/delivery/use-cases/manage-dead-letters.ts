@@ -67,12 +67,10 @@ export class ManageDeadLetters {
    * @throws DeliveryDeadLetterNotFound, DeadLetterTooLarge, SubscriptionNotFound, RegistryUnavailable,
    *   DatabaseUnavailable
    */
-  async find({ subscriptionUid, id }: DeadLetterRequest): Promise<DeadLetterWithEvent> {
-    const found = await this.deadLetters.find(
-      subscriptionUid,
-      await this.rowId(subscriptionUid, id),
-    );
-    if (found === undefined) throw new DeliveryDeadLetterNotFound(id);
+  async find({ subscriptionUid, id, at }: DeadLetterRequest): Promise<DeadLetterWithEvent> {
+    const [rowId] = await this.deadLetters.rowIds(subscriptionUid, [id], at);
+    const found = rowId && (await this.deadLetters.find(subscriptionUid, rowId));
+    if (!found) throw new DeliveryDeadLetterNotFound(id);
     const { summary, position, record, debug } = found;
     const delivered = await this.asDelivered(subscriptionUid, ReadEvent.at(record, position));
     const event = toJsonEvent(delivered);
@@ -80,12 +78,6 @@ export class ManageDeadLetters {
     if (!fitsReply({ event, headers })) throw new DeadLetterTooLarge(id, position);
     const topic = this.namesTopics(subscriptionUid) && { topic: position.topic };
     return { deadLetter: { ...shown(summary), ...topic }, event, headers, debug };
-  }
-
-  private async rowId(subscriptionUid: string, messageId: string): Promise<string> {
-    const [rowId] = await this.deadLetters.rowIds(subscriptionUid, [messageId]);
-    if (rowId === undefined) throw new DeliveryDeadLetterNotFound(messageId);
-    return rowId;
   }
 
   private namesTopics(subscriptionUid: string): boolean {
@@ -104,12 +96,12 @@ export class ManageDeadLetters {
 
   /**
    * Deletes a dead letter for good.
-   * @throws DeliveryDeadLetterNotFound, DatabaseUnavailable
+   * @throws DeliveryDeadLetterNotFound, DeadLetterAmbiguous, DatabaseUnavailable
    */
-  async delete({ subscriptionUid, id, audit }: DeadLetterDeletion): Promise<void> {
+  async delete({ subscriptionUid, id, at, audit }: DeadLetterDeletion): Promise<void> {
     const onRemoved = audit && recording(this.unitOfWork, audit);
-    const rowId = await this.rowId(subscriptionUid, id);
-    if (!(await this.deadLetters.remove(subscriptionUid, rowId, onRemoved)))
+    const [rowId] = await this.deadLetters.exactRowIds(subscriptionUid, [id], at);
+    if (!rowId || !(await this.deadLetters.remove(subscriptionUid, rowId, onRemoved)))
       throw new DeliveryDeadLetterNotFound(id);
   }
 }

@@ -3,6 +3,7 @@ import { Chip, EventLink } from '../../components';
 import { nounsOf } from '../subscriptions/kinds';
 import { SubscriptionTitle } from '../subscriptions/title';
 import { CancelButton } from './cancel-button';
+import { placeText } from './event-name';
 import { meaningOf, STATES } from './fate-words';
 import { MatchReason } from './match-reason';
 import type { EventPosition, SubscriptionFate } from './queries';
@@ -37,7 +38,10 @@ function Causes({ row, messageId, position }: RowProps) {
         <Link
           to={`/subscriptions/$id/${many}`}
           params={params}
-          search={{ state: 'dead', letter: messageId ?? undefined }}
+          search={{
+            state: 'dead',
+            letter: messageId ? `${messageId}~${placeText(position)}` : undefined,
+          }}
         >
           Open the dead {one}
         </Link>

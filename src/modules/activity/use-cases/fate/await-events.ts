@@ -258,6 +258,7 @@ export class AwaitEvents {
         principal,
         topic,
         inLogOrder.map(({ at }) => at!),
+        subscription,
       );
       for (const entry of inLogOrder)
         await alone(entry, async () => {
@@ -323,9 +324,11 @@ export class AwaitEvents {
     return new Map(chosen.map((entry) => [entry, entry.wait!.outcomesWith(statuses)]));
   }
 
-  private wholeFate({ principal, topic, gone }: WaitsRequest, { asked, at, wait }: Entry) {
+  private wholeFate(request: WaitsRequest, { asked, at, wait }: Entry) {
+    const { principal, topic, gone } = request;
     return this.quotas.scan(holderOf(principal), gone, async () => {
-      const { stored } = await this.getFate.locate(principal, topic, at!, asked);
+      const find = await this.getFate.finder(principal, topic, [at!], request.subscription);
+      const { stored } = await find(at!, asked.messageId);
       const fates: SubscriptionFate[] = [];
       for (const [{ position }, targets] of wait!.byEvent) {
         const subscriptions = targets.map(({ subscription }) => subscription);

@@ -152,11 +152,15 @@ export class GetFate {
     return (await this.finder(principal, topic, [chosen]))(chosen, query.messageId);
   }
 
-  /** Returns `locate` for several events: see `StoredEvents.reader`. */
-  async finder(principal: Principal, topic: string, all: readonly ChosenEvent[]) {
+  /**
+   * Returns `locate` for several events: see `StoredEvents.reader`.
+   * @param only the ids, separated by commas, of the only subscriptions whose fates will be shown
+   */
+  async finder(principal: Principal, topic: string, all: readonly ChosenEvent[], only?: string) {
     const { uid } = await this.topics.require(principal, topic);
+    const allowsLost = only !== undefined && this.readsQueues(principal, only.split(','));
     const [read] = await Promise.all([
-      this.events.reader(principal, topic, all),
+      this.events.reader(principal, topic, all, allowsLost),
       this.table.caughtUp(),
     ]);
     return async (chosen: ChosenEvent, claimedId: string | undefined): Promise<FoundEvent> => {
@@ -165,10 +169,22 @@ export class GetFate {
       const id = stored.event && messageId(topic, stored.event);
       // Another event can take the offset, after a truncation or in a new topic of the same name.
       if (id !== null && id !== (claimedId ?? id)) throw new EventNotFound();
+      if (id === null && allowsLost) return { uid, stored };
       const isPublisher = id && hasScope(principal, 'publish') && mayPublishTo(principal, topic);
       if (!hasScope(principal, 'manage') && !isPublisher) throw new EventNotFound();
       return { uid, stored };
     };
+  }
+
+  /**
+   * Whether a key may read every job of these queues. Then it may wait for one that has outlasted
+   * its event: a queue stores only its own results, and a tenant's queue has only that tenant's jobs.
+   */
+  private readsQueues(principal: Principal, ids: readonly string[]): boolean {
+    return (
+      (hasScope(principal, 'consume') || hasScope(principal, 'manage')) &&
+      ids.every((id) => this.visible.all(principal, { id })[0]?.kind === 'queue')
+    );
   }
 
   /**

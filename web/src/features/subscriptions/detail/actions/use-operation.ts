@@ -24,7 +24,10 @@ export const isOutdated = (error: unknown): boolean =>
   error instanceof MillraceError && error.code === 'SUBSCRIPTIONS.CONFIRMATION_OUTDATED';
 
 /** Ends the pauses of the chosen retries, or of all. Without `dryRun`, the response is an operation. */
-export const retryNow = (id: string, choice: { ids?: string[]; group?: string }) =>
+export const retryNow = (
+  id: string,
+  choice: Pick<Schemas['RetryChoiceBody'], 'ids' | 'partition' | 'offset' | 'group'>,
+) =>
   api('POST', '/v1/subscriptions/{id}/retry', {
     params: { id },
     body: { state: 'retrying', ...choice },

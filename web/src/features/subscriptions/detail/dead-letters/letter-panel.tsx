@@ -15,6 +15,7 @@ import {
   type Closable,
 } from '../../../../components';
 import { EventDetails, Payload, titleOf } from '../../../events/event-content';
+import { readPlace } from '../../../events/event-name';
 import { OpenEventButton } from '../../../events/event-panel';
 import { nounsOf } from '../../kinds';
 import { FaultView } from '../fault';
@@ -55,15 +56,15 @@ function Contents({ letter }: { letter: Letter }) {
 
 function LetterActions({ letter }: { letter: Letter }) {
   const { topic, kind } = useSubscription();
-  const ids = [letter.id];
-  const remove = (close: () => void) => <DeleteLettersDialog ids={ids} onClose={close} />;
+  const choice = { ids: [letter.id], partition: letter.partition, offset: letter.offset };
+  const remove = (close: () => void) => <DeleteLettersDialog {...choice} onClose={close} />;
   return (
     <>
       <OpenEventButton position={{ topic, ...letter }} />
       <DialogButton
         small
         variant="primary"
-        dialog={(close) => <RetryDialog ids={ids} onClose={close} />}
+        dialog={(close) => <RetryDialog {...choice} onClose={close} />}
       >
         Retry
       </DialogButton>
@@ -75,16 +76,17 @@ function LetterActions({ letter }: { letter: Letter }) {
   );
 }
 
-/** One dead letter with its event and its error. */
+/** One dead letter with its event and its error. `id` is its message id, perhaps with `~` and its place. */
 export function LetterPanel(props: Closable & { id: string }) {
   const { id, uid, kind } = useSubscription();
   const { one } = nounsOf(kind);
-  const { id: messageId, onClose } = props;
+  const [messageId = '', place] = props.id.split('~');
   const query = useQuery({
-    queryKey: ['dead-letter', uid, messageId],
+    queryKey: ['dead-letter', uid, props.id],
     queryFn: ({ signal }) =>
       api('GET', '/v1/subscriptions/{id}/dead-letters/{messageId}', {
         params: { id, messageId },
+        query: readPlace(place),
         signal,
       }),
     gcTime: 0,
@@ -96,7 +98,7 @@ export function LetterPanel(props: Closable & { id: string }) {
       subtitle={letter && <Id value={letter.eventId} label="Copy the event's id" />}
       badges={letter && <Chip tone="bad">Dead</Chip>}
       actions={letter && <LetterActions letter={letter} />}
-      onClose={onClose}
+      onClose={props.onClose}
     >
       {hasStatus(query.error, 404) ? (
         <Empty title={`There is no such dead ${one}.`}>It may have been retried or deleted.</Empty>

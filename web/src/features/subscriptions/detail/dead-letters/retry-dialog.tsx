@@ -34,11 +34,10 @@ function Counted({ total }: { total: number }) {
 
 /** Counts dead letters: those in `ids` or `group`, those of a filter, or all. Then it retries the counted ones. */
 export function RetryDialog({
-  ids,
-  group,
   byFilter,
   onClose,
-}: Closable & { ids?: string[]; group?: string; byFilter?: boolean }) {
+  ...choice
+}: Closable & Pick<Body, 'ids' | 'partition' | 'offset' | 'group'> & { byFilter?: boolean }) {
   const { id, status, kind } = useSubscription();
   const [cursor] = useParam('cursor');
   const setParams = useSetParams();
@@ -49,8 +48,7 @@ export function RetryDialog({
     queryFn: () =>
       post(id, {
         state: 'dead',
-        ids,
-        group,
+        ...choice,
         filter: filter.value as Body['filter'],
         dryRun: true,
       }) as Promise<Schemas['DeadLetterCountView']>,

@@ -12,6 +12,8 @@ import { isKeptDead } from './columns';
 /** Without either: all. */
 interface Choice {
   ids?: string[];
+  partition?: number;
+  offset?: number;
   group?: string;
 }
 
@@ -68,14 +70,14 @@ function RunAgain({ job: { partition, offset } }: { job: WorkRecord }) {
 export function RowActions({ record }: { record: WorkRecord }) {
   const { id, kind } = useSubscription();
   const { can } = useSession();
-  const { state, reason } = record;
-  const ids = [record.id];
+  const { state, reason, partition, offset } = record;
+  const row = { ids: [record.id], partition, offset };
   const isJob = (...states: WorkRecord['state'][]) => kind === 'queue' && states.includes(state);
   return (
     <div className="failure-actions">
-      {isKeptDead(record) && <DeadActions ids={ids} />}
-      {state === 'retrying' && <RunNow label="Retry now" ids={ids} />}
-      {state === 'delayed' && <RunNow label="Run now" ids={ids} />}
+      {isKeptDead(record) && <DeadActions {...row} />}
+      {state === 'retrying' && <RunNow label="Retry now" {...row} />}
+      {state === 'delayed' && <RunNow label="Run now" {...row} />}
       {isJob('waiting', 'delayed', 'running', 'retrying') && can('consume') && (
         <CancelJob queue={id} job={record} />
       )}

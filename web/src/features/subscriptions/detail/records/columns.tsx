@@ -45,7 +45,11 @@ function Title({ record }: { record: WorkRecord }) {
   return (
     <>
       <div className="record-title">
-        <PanelLink {...(isKeptDead(record) ? { param: 'letter', value: record.id } : panel)}>
+        <PanelLink
+          {...(isKeptDead(record)
+            ? { param: 'letter', value: `${record.id}~${placeText(record)}` }
+            : panel)}
+        >
           <EventName type={record.type || null} id={record.eventId} />
         </PanelLink>
       </div>

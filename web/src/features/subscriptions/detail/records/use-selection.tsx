@@ -23,6 +23,7 @@ export function useSelection(present: readonly WorkRecord[], keyOf: (row: WorkRe
       />
     ),
   };
+  const { partition, offset } = (chosen.length === 1 && chosen[0]) || {};
   const bar = (
     <div className="spread small">
       <Checkbox
@@ -31,7 +32,7 @@ export function useSelection(present: readonly WorkRecord[], keyOf: (row: WorkRe
         onChange={(on) => setTicked(on ? present.map(keyOf) : [])}
       />
       <div className="row">
-        <DeadActions which="selected" ids={chosen.map(({ id }) => id)} />
+        <DeadActions which="selected" ids={chosen.map(({ id }) => id)} {...{ partition, offset }} />
       </div>
     </div>
   );
