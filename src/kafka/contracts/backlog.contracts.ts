@@ -14,7 +14,7 @@ export interface Backlog {
   readonly lag: number;
   /** The undelivered events in each of its topics, in their order, as its gauge counts them. */
   readonly byTopic: readonly number[];
-  /** Scheduled retries and parked events. */
+  /** Retries, and the events that wait behind them. */
   readonly waiting: number;
   readonly deadLetters: number;
   /** Null: there was never anything to report. */

@@ -36,7 +36,7 @@ const concern = s.object({
   health: healthSchema,
   failed: flow.failed,
   ...backlog,
-  waiting: s.integer('Scheduled retries and parked events.'),
+  waiting: s.integer('Retries, and the events that wait behind them.'),
 });
 
 const top = <Item>(item: s.Schema<Item>, description: string) =>
