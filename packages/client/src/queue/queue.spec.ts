@@ -29,7 +29,12 @@ describe("while a queue's handle checks its queue", () => {
       data.n += 1;
       return millrace.queue('mail').add('a', data, { signal });
     };
-    const adding = [add(new AbortController().signal), add(), add()];
+    const adding = [
+      add(new AbortController().signal),
+      add(),
+      add(),
+      millrace.queue('mail').ensure(),
+    ];
     open();
     await Promise.all(adding);
     await add();

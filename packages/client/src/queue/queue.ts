@@ -14,7 +14,7 @@ import { Worker } from '../work/worker.js';
 import { conflict, ensureQueue, ID_TAKEN, type QueueSettings } from './ensure-queue.js';
 import { followJob, hasEnded, JOB, type FollowOptions } from './follow-job.js';
 import { eventOfJob, type Job, type JobOptions, type JobType } from './job.js';
-import { once } from './once.js';
+import { shared } from './shared.js';
 
 /** A job that Millrace has stored. */
 export interface AddedJob {
@@ -31,6 +31,12 @@ const REMEMBERED_JOBS = 20_000;
 /** By message id. All handles share it, so that its size does not grow with their number. */
 const recentJobs = new Map<string, Published>();
 
+/** A key that may not create the queue, or not see it, may still publish to its topic. */
+const unlessForbidden = (error: MillraceError) => {
+  if (error?.status === 403 || error?.code === ID_TAKEN) return {};
+  throw error;
+};
+
 /**
  * One queue: add jobs, work on them, and see what became of them. See `Millrace.queue`.
  * @typeParam Jobs maps job types to their data. Only the compiler checks it.
@@ -40,6 +46,11 @@ export class Queue<Jobs = AnyEvents> extends Handle<Job<Jobs>, Filter> {
   readonly topic: string;
   readonly #connection: Connection;
   readonly #publisher: Publisher;
+  readonly #ensure = shared((signal) =>
+    ensureQueue(this.#connection, this.id, this.settings, signal),
+  );
+  /** What the first `add` has learnt about the queue. */
+  #found?: { topic?: string; tenant?: string | null };
 
   constructor(
     connection: Connection,
@@ -66,7 +77,7 @@ export class Queue<Jobs = AnyEvents> extends Handle<Job<Jobs>, Filter> {
     const event = eventOfJob(this.settings, type, data, options);
     const call = { signal, idempotencyKey };
     const published = await this.#publisher.publish(this.topic, event, call, async () => {
-      const { topic, tenant } = await this.#ensureOnce(signal);
+      const { topic, tenant } = (this.#found ??= await this.#ensure(signal).catch(unlessForbidden));
       // The queue would never get this job.
       if (topic && topic !== this.topic) throw conflict(this.id, `topic "${topic}"`);
       if (tenant && tenant !== event.tenant) throw conflict(this.id, `tenant "${tenant}"`);
@@ -161,14 +172,6 @@ export class Queue<Jobs = AnyEvents> extends Handle<Job<Jobs>, Filter> {
    * and `work` do that too.
    */
   async ensure(options: CallOptions = {}): Promise<void> {
-    await ensureQueue(this.#connection, this.id, this.settings, known(options, 'signal').signal);
+    await this.#ensure(known(options, 'signal').signal);
   }
-
-  /** A key that may not create the queue, or not see it, may still publish to its topic. */
-  readonly #ensureOnce = once<{ topic?: string; tenant?: string | null }>((signal) =>
-    ensureQueue(this.#connection, this.id, this.settings, signal).catch((error: MillraceError) => {
-      if (error.status === 403 || error.code === ID_TAKEN) return {};
-      throw error;
-    }),
-  );
 }
