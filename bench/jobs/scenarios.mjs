@@ -166,7 +166,7 @@ export const scenarios = {
   backlog: {
     systems: [...BUILDS, 'graphile', 'floor'],
     measure: backlog(64),
-    rows: [rate('a backlog, concurrency 64', { graphile: 1.5 })],
+    rows: [rate('a backlog, concurrency 64', { graphile: 1.5, before: 0.95 })],
   },
   'wide-backlog': {
     systems: [...BUILDS, 'graphile', 'floor'],
