@@ -21,7 +21,8 @@ export class Webhook extends Handle<Delivery> {
 
   /** Sends an event again with the same message id, also after a success. */
   async resend(ref: Ref, options?: CallOptions): Promise<Operation> {
-    const body = { ids: [(await this.find(ref, options)).id] };
+    const { topic, partition, offset } = await this.find(ref, options);
+    const body = { events: [{ topic, partition, offset }] };
     return this.call('POST', `${SUBSCRIPTION}/resend`, options, { body });
   }
 

@@ -86,7 +86,7 @@ export class Queue<Jobs = AnyEvents> extends Handle<Job<Jobs>, Filter> {
     if (recentJobs.size === REMEMBERED_JOBS) recentJobs.clear();
     // Your own id may get a newer duplicate, which only a search finds.
     if (!options.id) recentJobs.set(id, published);
-    return duplicate ? { id, duplicate } : { id };
+    return { id, duplicate };
   }
 
   /**
