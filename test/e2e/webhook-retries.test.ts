@@ -214,9 +214,9 @@ describe('a webhook whose receiver hangs', () => {
       await publish(1);
       await other.takes(120);
       expect(slow.arrived).toHaveLength(4);
-      await slow.shows(({ pending, partitions }) => {
+      await slow.shows(({ running, partitions }) => {
         const behind = partitions.some((each) => each.behind?.reason === 'full');
-        return pending === 4 && behind;
+        return running === 4 && behind;
       });
       await publish(21);
       await other.takes(240);

@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: 21b64e0d97a6b504b02aff8948031aa6e1d00d5c8495a03d9f4b45d18d9e881a
+ * Source: 4d737bdb4d8f8c3151777fa1f9e6d2976cf3c99015af2121d29b10d5ff31842a
  */
 export interface paths {
     "/livez": {
@@ -13774,7 +13774,7 @@ export interface operations {
                                 lag?: number;
                                 /** @description Dead letters that exist now. */
                                 deadLetters: number;
-                                /** @description Scheduled retries and parked events. */
+                                /** @description Retries, and the events that wait behind them. */
                                 waiting: number;
                             }[];
                         };
@@ -13799,7 +13799,7 @@ export interface operations {
                                 lag?: number;
                                 /** @description Dead letters that exist now. */
                                 deadLetters: number;
-                                /** @description Scheduled retries and parked events. */
+                                /** @description Retries, and the events that wait behind them. */
                                 waiting: number;
                             }[];
                         };
@@ -13824,7 +13824,7 @@ export interface operations {
                                 lag?: number;
                                 /** @description Dead letters that exist now. */
                                 deadLetters: number;
-                                /** @description Scheduled retries and parked events. */
+                                /** @description Retries, and the events that wait behind them. */
                                 waiting: number;
                             }[];
                         };

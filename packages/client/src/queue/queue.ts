@@ -24,6 +24,7 @@ export interface AddedJob {
   readonly duplicate?: true;
 }
 
+type Found = Readonly<{ topic?: string; tenant?: string | null }>;
 type Filter = Readonly<{ tenant?: string; key?: string }>;
 
 /** `result` needs no search for up to this many of the newest jobs. */
@@ -32,7 +33,7 @@ const REMEMBERED_JOBS = 20_000;
 const recentJobs = new Map<string, Published>();
 
 /** A key that may not create the queue, or not see it, may still publish to its topic. */
-const unlessForbidden = (error: MillraceError) => {
+const unlessForbidden = (error: MillraceError): Found => {
   if (error?.status === 403 || error?.code === ID_TAKEN) return {};
   throw error;
 };
@@ -50,7 +51,7 @@ export class Queue<Jobs = AnyEvents> extends Handle<Job<Jobs>, Filter> {
     ensureQueue(this.#connection, this.id, this.settings, signal),
   );
   /** What the first `add` has learnt about the queue. */
-  #found?: { topic?: string; tenant?: string | null };
+  #found?: Found;
 
   constructor(
     connection: Connection,

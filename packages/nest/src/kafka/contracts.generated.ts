@@ -338,7 +338,7 @@ export interface components {
                     readonly oldestAgeSeconds: number;
                     /** @description With `outcomeTopic`: outcomes that it does not have yet. */
                     readonly unsentOutcomes?: number;
-                    /** @description Events that wait for `perTenant` or `perKey`. In a queue, they are part of `ready`. */
+                    /** @description Events that wait for `perTenant` or `perKey`. They are among the waiting ones. */
                     readonly limited?: number;
                     /** @description The 20 tenants and keys with the most such events, as of about a second ago. */
                     readonly limitedGroups?: readonly {
