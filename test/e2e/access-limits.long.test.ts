@@ -32,6 +32,8 @@ const CLOSED = [
   'AUTH.TOPIC_FORBIDDEN',
   'AUTH.SUBSCRIPTION_FORBIDDEN',
   'TOPICS.READ_ONLY_FOR_TENANTS',
+  // The same refusal over Kafka.
+  'CATALOG.READ_ONLY_FOR_TENANTS',
 ];
 
 /** The number of another tenant's events. No setting or limit is a multiple of it. */

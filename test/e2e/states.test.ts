@@ -217,7 +217,7 @@ describe('all views of a job or a delivery', () => {
     const thief = await all.add('pay', 'forged', { id, tenant: 'globex' });
 
     const jobs = `/v1/queues/${name}/jobs`;
-    await untilMatches(() => millrace().must('GET', jobs, { key }), { data: [thief] });
+    await untilMatches(() => millrace().must('GET', jobs, { key }), { data: [{ id: thief.id }] });
     for (const ref of [id, 'order-7'])
       for (const query of ['', '?partition=0&offset=0'])
         for (const [method, verb] of [

@@ -160,7 +160,7 @@ describe('a dead letter of a webhook', () => {
     subscription.respond(allWork);
     await subscription.turn('pause');
     const done = subscription.operate('retry', { state: 'dead' });
-    await subscription.shows(({ running, retrying }) => running + retrying === 2);
+    await subscription.shows(({ waiting, dead }) => waiting === 2 && dead === 0);
     await publishLabels(millrace(), topic, 'b1');
     await witness.takes(1);
     expect(subscription.taken).toEqual([]);
@@ -184,7 +184,8 @@ describe('a dead letter of a webhook', () => {
     await subscription.waitForDeadLetters(2);
     const path = `${subscription.path}/dead-letters/${deadLetters[0]!.id}`;
     expect(await millrace().must('GET', path)).toMatchObject({ offset: 1 });
-    await millrace().must('DELETE', path);
+    expect((await millrace().call('DELETE', path)).status).toBe(409);
+    await millrace().must('DELETE', `${path}?partition=0&offset=1`);
     expect(await subscription.deadLetters()).toMatchObject([{ offset: 0 }]);
   });
 

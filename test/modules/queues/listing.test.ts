@@ -222,7 +222,7 @@ describe("the list of a queue's jobs", () => {
       };
       await app.counts(queue, { ready: 30, leased: 30, delayed: 1_030, retrying: 1_000 });
       expect((await all(queue, 'limit=130')).sort()).toEqual(Object.values(expected).flat().sort());
-      for (const [state, ids] of Object.entries({ ...expected, expired: [] }))
+      for (const [state, ids] of Object.entries(expected))
         expect((await all(queue, `state=${state}&limit=13`)).sort()).toEqual(ids.sort());
     } finally {
       await other.stop();

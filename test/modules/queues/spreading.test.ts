@@ -91,7 +91,7 @@ describe('a queue with three owners', () => {
       expect(await Promise.all(calls)).toMatchObject([
         { results },
         { messages: [] },
-        { leased: 90 },
+        { running: 90 },
       ]);
     }
     await stopping;

@@ -60,6 +60,11 @@ const floorAmong =
       ({ topic = at.topic, partition }) => topic === at.topic && partition === at.partition,
     )?.committedOffset ?? Number.MAX_SAFE_INTEGER;
 
+/** A request keeps its first floors. One that rose between the rows and the log would hide events. */
+interface Seen {
+  first?: WaitingPage;
+}
+
 /** Lists the deliveries of a webhook or a customer, also those that have had no attempt (ADR 313). */
 @Injectable()
 export class ListDeliveries {
@@ -86,12 +91,18 @@ export class ListDeliveries {
     const most = Math.min(query.limit, MAX_EVENTS[principal.portal ? 'ofCustomer' : 'ofWebhook']);
     const endsAt = this.clock.monotonicMs() + SEARCH_MS;
     const data: Delivery[] = [];
+    const seen: Seen = {};
     for (let { cursor } = query; ;) {
-      const page = await this.candidates(principal, webhooks, {
-        ...query,
-        cursor,
-        limit: most - data.length,
-      });
+      const page = await this.candidates(
+        principal,
+        webhooks,
+        {
+          ...query,
+          cursor,
+          limit: most - data.length,
+        },
+        seen,
+      );
       const all = await this.describe.execute(page.data, READ_ATTEMPTS);
       data.push(...all.filter(({ record }) => record.state === (state ?? record.state)));
       const isPartial =
@@ -103,11 +114,11 @@ export class ListDeliveries {
     }
   }
 
-  private candidates(principal: Principal, webhooks: Webhooks, query: DeliveryQuery) {
+  private candidates(principal: Principal, webhooks: Webhooks, query: DeliveryQuery, seen: Seen) {
     const { state, group, q, from, to } = query;
     const viewer = principal.portal ? principal : webhooks[0]!;
     if (group !== undefined) return this.fromRows(webhooks, query);
-    if (state === 'waiting' && !principal.portal) return this.waiting(webhooks[0]!, query);
+    if (state === 'waiting' && !principal.portal) return this.waiting(webhooks[0]!, query, seen);
     const hasRows = state !== 'waiting' && rowStates.some((each) => each === state);
     return hasRows && (q ?? from ?? to) === undefined
       ? this.fromRows(webhooks, query)
@@ -118,12 +129,13 @@ export class ListDeliveries {
   private async waiting(
     webhook: SubscriptionState,
     query: DeliveryQuery,
+    seen: Seen,
   ): Promise<Result<FoundDelivery>> {
     const { cursor = null, limit } = query;
     const isInLog = cursor?.startsWith(IN_LOG);
     const asked = isInLog ? { limit: 1, after: null } : { limit, after: cursor };
     const rows = await this.modules.rows(webhook, { ...asked, only: { state: 'waiting' } });
-    const floorOf = floorAmong(rows);
+    const floorOf = floorAmong((seen.first ??= rows));
     if (isInLog) {
       const resumed = { ...query, cursor: cursor!.slice(IN_LOG.length) || undefined };
       const page = await this.fromLog(webhook, [webhook], resumed, floorOf);
@@ -135,7 +147,7 @@ export class ListDeliveries {
         rows.waiting.filter((row) => row.offset < floorOf(row)),
         query,
       ),
-      nextCursor: rows.next ?? (rows.partitions.length > 0 ? IN_LOG : null),
+      nextCursor: rows.next ?? (seen.first.partitions.length > 0 ? IN_LOG : null),
       isPartial: rows.offlinePartitions !== undefined,
     };
   }
