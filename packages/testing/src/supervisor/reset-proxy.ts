@@ -11,9 +11,11 @@ import { pipeline } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-const ROUTE = /^\/v1\/(?:queues|streams)\/([^/]+)\/(\w+)/;
+const ROUTE = /^\/v1\/(?:queues|streams|subscriptions(?=.*\/compare$))\/([^/]+)\/(\w+)/;
 const SETTLING = ['ack', 'nack', 'reject', 'release'];
 const READING = ['receive', 'events'];
+/** A worker makes these calls before it creates its queue, and until that is ready. */
+const CHECKING = ['compare', 'peek'];
 /** A test often ends while a handler runs. A reset gives it this long to publish and finish. */
 const GRACE_MS = 1_000;
 /** A worker that has found its queue missing gets this long to create and read it. */
@@ -46,7 +48,7 @@ export class ResetProxy {
   private readonly open = new Set<Call>();
   /** The queue of each receipt without a result. A stream without a commit is its own key. */
   private readonly busy = new Map<string, string>();
-  /** When a peek last missed a queue. A worker peeks before it creates its queue. */
+  /** When a check last missed a queue. */
   private readonly missedAt = new Map<string, number>();
   /** The queues of workers that have several. Such a worker leaves a queue alone until its turn. */
   private readonly watched = new Set<string>();
@@ -71,7 +73,7 @@ export class ResetProxy {
   /** The queues that a worker may be creating. A test cannot await that part of `work`. */
   comingQueues(): string[] {
     const missed = [...this.missedAt].filter(([, at]) => performance.now() < at + CREATION_MS);
-    return [...missed.map(([id]) => id), ...this.calls('peek').map(({ id }) => id)];
+    return [...missed.map(([id]) => id), ...this.calls(...CHECKING).map(({ id }) => id)];
   }
 
   /**
@@ -158,7 +160,8 @@ export class ResetProxy {
 
   /** Notes the work that a response gives to a worker or a reader. */
   private observe({ id, verb }: Call, answer: IncomingMessage): void {
-    if (verb === 'peek' && answer.statusCode === 404) this.missedAt.set(id, performance.now());
+    if (CHECKING.includes(verb) && answer.statusCode === 404)
+      this.missedAt.set(id, performance.now());
     if (verb === 'events')
       answer.on('data', (part) => part.includes('"specversion"') && this.busy.set(id, id));
     if (verb !== 'receive' || answer.statusCode !== 200) return;
