@@ -190,7 +190,11 @@ function failedWebhook(list: 'waiting' | 'dead-letters', unsent: readonly string
         const webhook = { url: receiver.url, ordering: 'key', retry };
         await site.subscribe(id, 'webhook', { webhook });
         await receiver.received(orders.length - unsent.length + 1);
-        await untilMatches(() => unsentIds(site), idsOf(among(orders)));
+        // The list of deliveries needs `activity`, which may be off here.
+        await untilMatches(() => site.call('GET', `${path}/stats`), {
+          [waits ? 'pending' : 'dead']: among(orders).length,
+          running: 0,
+        });
         await site.call('POST', `${path}/pause`);
         const found = await site.call<{ secrets: { secret: string }[] }>('GET', `${path}/secret`);
         return found.secrets[0]!.secret;
