@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: 4d737bdb4d8f8c3151777fa1f9e6d2976cf3c99015af2121d29b10d5ff31842a
+ * Source: 4bb5da58c5e434cb2f606b3fb740de9b6ed9e818ef5ec81f3b72babb59150f02
  */
 export interface paths {
     "/livez": {
@@ -2225,8 +2225,8 @@ export interface paths {
         get?: never;
         put?: never;
         /**
-         * Return untouched messages
-         * @description The delivery does not count. The messages return at once, or with `unhandledSeconds` after a pause.
+         * Return or snooze messages
+         * @description The delivery does not count. The messages return at once, or with `delaySeconds` or `unhandledSeconds` after a pause. They keep their `progress`.
          */
         post: operations["QueuesController_release"];
         delete?: never;
@@ -3743,13 +3743,13 @@ export interface components {
         };
         NackBody: {
             receipts: string[];
-            /** @description For `nack`: how long the messages wait. Default: the queue's `retry.backoffSeconds`. */
+            /** @description How long the messages wait, within 7 days and their retention. For `nack`, the default is their backoff. For `release`, it is a snooze, and a longer one makes dead letters. */
             delaySeconds?: number;
             /** @description For `nack`, `reject` and `unhandledSeconds`: why the messages failed. Attempts, jobs and dead letters show it. */
             reason?: string;
             /** @description For `nack` and `reject`: the error's stack trace. Attempts and dead letters show its first 4000 characters to the operator. */
             stack?: string;
-            /** @description For `extend`, `nack` and `reject`: how far the work is, as up to 1 KiB of JSON. */
+            /** @description For all but `ack`: how far the work is, as up to 1 KiB of JSON. */
             progress?: unknown;
             /** @description Instead of `reason`: one for each receipt. */
             reasons?: string[];
@@ -3758,6 +3758,10 @@ export interface components {
         };
         ReceiptsBody: {
             receipts: string[];
+            /** @description How long the messages wait, within 7 days and their retention. For `nack`, the default is their backoff. For `release`, it is a snooze, and a longer one makes dead letters. */
+            delaySeconds?: number;
+            /** @description For all but `ack`: how far the work is, as up to 1 KiB of JSON. */
+            progress?: unknown;
             /** @description For `nack`, `reject` and `unhandledSeconds`: why the messages failed. Attempts, jobs and dead letters show it. */
             reason?: string;
             /** @description For `release`: the worker has no handler for the messages. They return after a pause. If their first such release is this long ago, they become dead letters with `reason`. */
@@ -3767,7 +3771,7 @@ export interface components {
             receipts: string[];
             /** @description For `extend`: how long the leases last from now on. Default: the queue's setting. */
             leaseSeconds?: number;
-            /** @description For `extend`, `nack` and `reject`: how far the work is, as up to 1 KiB of JSON. */
+            /** @description For all but `ack`: how far the work is, as up to 1 KiB of JSON. */
             progress?: unknown;
         };
         RejectBody: {
@@ -3776,7 +3780,7 @@ export interface components {
             reason?: string;
             /** @description For `nack` and `reject`: the error's stack trace. Attempts and dead letters show its first 4000 characters to the operator. */
             stack?: string;
-            /** @description For `extend`, `nack` and `reject`: how far the work is, as up to 1 KiB of JSON. */
+            /** @description For all but `ack`: how far the work is, as up to 1 KiB of JSON. */
             progress?: unknown;
             /** @description Instead of `reason`: one for each receipt. */
             reasons?: string[];

@@ -153,7 +153,12 @@ export interface Demand {
  */
 export type Settlement =
   | { readonly verb: 'ack' }
-  | { readonly verb: 'release' }
+  | {
+      readonly verb: 'release';
+      /** Set for a snooze: the event returns after this time. */
+      readonly delayMs?: number;
+      readonly progress?: string;
+    }
   | {
       readonly verb: 'nack';
       /** Set if the worker has no handler: the event waits this long for one, without an attempt. */
@@ -169,7 +174,7 @@ export type Settlement =
       readonly reason: string;
       readonly stack?: string | undefined;
       readonly progress?: string;
-      /** The error code, if the owner itself rejects a message that no worker has seen. */
+      /** The error code, if Millrace itself rejects the message. */
       readonly ownCode?: string;
     };
 

@@ -228,7 +228,7 @@ export const receiveMessages = defineCommand<ReceiveRequest & { readonly id: str
 export const settleFields = {
   receipts: s.array(s.string(), { minItems: 1, maxItems: queueLimits.messages.maximum }),
   progress: s.optional(
-    s.anyValue('For `extend`, `nack` and `reject`: how far the work is, as up to 1 KiB of JSON.'),
+    s.anyValue('For all but `ack`: how far the work is, as up to 1 KiB of JSON.'),
   ),
   result: s.optional(
     s.anyValue(
@@ -249,8 +249,8 @@ export const settleFields = {
     ),
   ),
   delaySeconds: optionalInteger(
-    queueLimits.delaySeconds,
-    "For `nack`: how long the messages wait. Default: the queue's `retry.backoffSeconds`.",
+    { minimum: 0 },
+    'How long the messages wait, within 7 days and their retention. For `nack`, the default is their backoff. For `release`, it is a snooze, and a longer one makes dead letters.',
   ),
   leaseSeconds: optionalInteger(
     queueLimits.leaseSeconds,

@@ -512,7 +512,7 @@ export interface components {
                     /** @enum {string} */
                     readonly verb: "ack" | "nack" | "release" | "extend" | "reject";
                     readonly receipts: readonly string[];
-                    /** @description For `extend`, `nack` and `reject`: how far the work is, as up to 1 KiB of JSON. */
+                    /** @description For all but `ack`: how far the work is, as up to 1 KiB of JSON. */
                     readonly progress?: unknown;
                     /** @description For `ack` with one receipt: up to 64 KiB of JSON, which the queue keeps for `resultSeconds`. */
                     readonly result?: unknown;
@@ -523,7 +523,7 @@ export interface components {
                         /** @description Why the worker cannot send the value. */
                         readonly error?: string;
                     }[];
-                    /** @description For `nack`: how long the messages wait. Default: the queue's `retry.backoffSeconds`. */
+                    /** @description How long the messages wait, within 7 days and their retention. For `nack`, the default is their backoff. For `release`, it is a snooze, and a longer one makes dead letters. */
                     readonly delaySeconds?: number;
                     /** @description For `extend`: how long the leases last from now on. Default: the queue's setting. */
                     readonly leaseSeconds?: number;

@@ -92,10 +92,31 @@ export function pauseProblem(
   ageMs: number,
   retentionSeconds: number | undefined,
 ): string | undefined {
-  if (retentionSeconds === undefined || retentionSeconds < 0) return undefined;
-  const leftSeconds = Math.max(0, Math.floor(retentionSeconds - ageMs / 1_000));
+  const leftSeconds = secondsLeft(ageMs, retentionSeconds);
   if (delaySeconds <= leftSeconds) return undefined;
   return `\`delaySeconds\` is ${delaySeconds}, but the topic keeps this event for only ${leftSeconds} s more. The lease goes on. Shorten the delay, or reject the message.`;
+}
+
+function secondsLeft(ageMs: number, retentionSeconds = -1): number {
+  return retentionSeconds < 0
+    ? Infinity
+    : Math.max(0, Math.floor(retentionSeconds - ageMs / 1_000));
+}
+
+/**
+ * Turns a snooze that its event may not outlast into a dead letter, which keeps the event. A refusal
+ * would only make the handler snooze again. For the parameters, see `pauseProblem`.
+ */
+export function checkedSnooze(
+  snooze: Settlement & { verb: 'release' },
+  ageMs: number,
+  retentionSeconds: number | undefined,
+): Settlement {
+  const seconds = (snooze.delayMs ?? 0) / 1_000;
+  const most = Math.min(secondsLeft(ageMs, retentionSeconds), queueLimits.delaySeconds.maximum);
+  if (seconds <= most) return snooze;
+  const reason = `The job was snoozed for ${seconds} s, but could wait for only ${most} s. A snooze must end within 7 days, and before the topic's retention removes the event.`;
+  return { verb: 'reject', ownCode: DELAY_INVALID, reason, progress: snooze.progress };
 }
 
 /** Converts a time that a worker may have left out. */
@@ -116,19 +137,23 @@ export function settlementOf({
   stack,
   unhandledSeconds,
 }: SettleRequest): Settlement {
+  const report = { stack: keptStack(stack), progress: progressOf(progress) };
   if (unhandledSeconds != null) {
     if (verb !== 'release') throw new RequestInvalid('Only `release` takes `unhandledSeconds`.');
+    if (delaySeconds != null)
+      throw new RequestInvalid('Give `delaySeconds` or `unhandledSeconds`, not both.');
     // Like a nack, it makes the message wait.
     const unhandledMs = unhandledSeconds * 1_000;
-    return { verb: 'nack', delayMs: null, reason: reason ?? undefined, unhandledMs };
+    return { verb: 'nack', delayMs: null, reason: reason ?? undefined, unhandledMs, ...report };
   }
-  const report = { stack: keptStack(stack), progress: progressOf(progress) };
   if (verb === 'nack')
     return { verb, delayMs: millisecondsOf(delaySeconds), reason: reason ?? undefined, ...report };
   if (verb === 'extend')
     return { verb, leaseMs: millisecondsOf(leaseSeconds), progress: report.progress };
   if (verb === 'reject')
     return { verb, reason: reason ?? 'The worker rejected the message.', ...report };
+  if (verb === 'release')
+    return { verb, delayMs: millisecondsOf(delaySeconds) ?? undefined, progress: report.progress };
   return { verb };
 }
 

@@ -125,12 +125,13 @@ export class QueuesController {
   }
 
   @Post('release')
+  @KeepDigits()
   @HttpCode(200)
   @RequireScope('consume')
   @Explain({
-    summary: 'Return untouched messages',
+    summary: 'Return or snooze messages',
     description:
-      'The delivery does not count. The messages return at once, or with `unhandledSeconds` after a pause.',
+      'The delivery does not count. The messages return at once, or with `delaySeconds` or `unhandledSeconds` after a pause. They keep their `progress`.',
     request: { receipts },
     response,
   })

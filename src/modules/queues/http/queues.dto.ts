@@ -57,6 +57,8 @@ export class AckBody extends bulkBodyOf({ receipts, result, results }) {}
 /** Body of POST /v1/queues/{id}/release. */
 export class ReceiptsBody extends bulkBodyOf({
   receipts,
+  delaySeconds,
+  progress,
   reason,
   unhandledSeconds: settleFields.unhandledSeconds,
 }) {}

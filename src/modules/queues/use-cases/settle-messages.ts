@@ -20,7 +20,12 @@ import { InjectStateTable } from '#kafka/transport/tokens.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { OwnerUnavailable } from '#shared/subscriptions/queue-owners/owner.js';
 import type { RemoteOwner } from '#shared/subscriptions/queue-owners/remote-owner.js';
-import { pauseProblem, settlementOf, ownSettlementsOf } from '../domain/queue-policy.js';
+import {
+  checkedSnooze,
+  pauseProblem,
+  settlementOf,
+  ownSettlementsOf,
+} from '../domain/queue-policy.js';
 import {
   DelayInvalid,
   LeasedAgain,
@@ -90,13 +95,17 @@ export class SettleMessages {
     const kept = keepsResults(queue) ? ackResults : undefined;
     const retentionSeconds = this.topics.get(topicUid)?.retentionSeconds;
     const delaySeconds = request.delaySeconds ?? 0;
-    const problem = delayProblem(delaySeconds, retentionSeconds);
+    const settlement = settlementOf(request);
+    const isSnooze = settlement.verb === 'release' && delaySeconds > 0;
+    const problem = isSnooze ? undefined : delayProblem(delaySeconds, retentionSeconds);
     if (problem !== undefined) throw new DelayInvalid(`\`delaySeconds\` ${problem}`);
     const now = this.clock.now().getTime();
     const own = ownSettlementsOf(request);
     const checked = this.receipts.read(uid, request.receipts).map((receipt, index) => {
       if (receipt === undefined) return new ReceiptInvalid();
       const ageMs = receipt.timestamp < 0 ? 0 : now - receipt.timestamp;
+      if (isSnooze)
+        return { ...receipt, settlement: checkedSnooze(settlement, ageMs, retentionSeconds) };
       const tooLong = pauseProblem(delaySeconds, ageMs, retentionSeconds);
       if (tooLong !== undefined) return new DelayInvalid(tooLong);
       return kept || own
@@ -104,7 +113,7 @@ export class SettleMessages {
         : receipt;
     });
     const valid = checked.filter((each): each is DetailedReceipt => !(each instanceof Error));
-    const results = await this.settle(uid, valid, settlementOf(request));
+    const results = await this.settle(uid, valid, settlement);
     if (request.verb === 'ack' && keepsResults(queue) && results.includes('done'))
       this.sweep.added(valid.reduce((sum, { result = null }) => sum + bytesOf(result ?? {}), 0));
     let next = 0;

@@ -83,7 +83,7 @@ export interface LeaseId {
 export interface EndedLease {
   readonly id: LeaseId;
   /** `receive`: the worker asked for a lease of no time. */
-  readonly by: 'expiry' | 'nack' | 'receive';
+  readonly by: 'expiry' | 'nack' | 'receive' | 'snooze';
   /** The delivery had these counts before the lease ended. */
   readonly attempts: number;
   readonly expiredLeases: number;

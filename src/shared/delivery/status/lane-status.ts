@@ -157,7 +157,8 @@ function waitingStatus({ policy, now }: LaneQuestion, waiting: EventPendingRecor
   if (waiting.isLeased) return { state: 'leased', until, cancelling: waiting.lease?.cancelled };
   // After its backoff, a job waits for a worker like any other. Lists and counts have this rule too.
   if (policy.keepsDueTimes && Date.parse(until) <= now) return { state: 'due' };
-  if (waiting.attempts > 0 || waiting.pause !== null) return { state: 'retrying', until };
+  const hasFailed = waiting.attempts > 0 || (policy.keepsDueTimes && waiting.error);
+  if (hasFailed || waiting.pause !== null) return { state: 'retrying', until };
   return Date.parse(until) > now ? { state: 'delayed', until } : { state: 'due' };
 }
 

@@ -55,7 +55,9 @@ export class QueueDelivery extends Delivery {
   }
 
   override get isRetry(): boolean {
-    return this.attempts > 0 || this.unhandledSince !== undefined;
+    return (
+      this.attempts > 0 || this.unhandledSince !== undefined || this.endedLease?.by === 'snooze'
+    );
   }
 
   /** Notes the place of a failure. A retry does not keep the whole stack, which is large. */

@@ -89,6 +89,8 @@ export class UniqueJobs implements LaneRule {
   private isUntried(job: Delivery): boolean {
     const { isWaiting, keepsOrder, attempts, endedLease, unhandledSince } = ofQueue(job);
     const isIdle = !endedLease || (endedLease.by === 'nack' && unhandledSince !== undefined);
+    // Its successor would not get its progress, so it finishes the work that it has begun.
+    if (ofQueue(job).progress !== undefined) return false;
     const isDebounced = this.parts.rules.schedules(job);
     return isWaiting && keepsOrder && attempts === 0 && isIdle && !isDebounced;
   }

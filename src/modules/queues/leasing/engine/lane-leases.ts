@@ -294,6 +294,15 @@ export class LaneLeases {
     this.lane.putBack(delivery, moment.now);
   }
 
+  /** Like `release`, but the message has run: it waits for `delayMs`, and has used its rate's tokens. */
+  snooze(delivery: QueueDelivery, delayMs: number, moment: Moment): SettleResult {
+    delivery.unhandledSince = undefined;
+    delivery.noteEnd('snooze');
+    this.entryOf(delivery, moment)?.record('released');
+    this.lane.outcomes.snooze(delivery, moment.now + delayMs);
+    return 'done';
+  }
+
   /** Logs a failed load, unless its cause is known and logged elsewhere. */
   warn(offset: number, error: unknown): false {
     const what = `Offset ${offset} of ${this.lane.subscriptionUid}`;

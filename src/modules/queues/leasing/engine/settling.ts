@@ -268,6 +268,8 @@ function change(
       leases.lane.lease(delivery, id, moment.now, settlement.leaseMs ?? leases.policy().leaseMs);
       return id.cancelled ? 'cancelled' : 'done';
     case 'release':
+      if (settlement.delayMs !== undefined)
+        return leases.snooze(delivery, settlement.delayMs, moment);
       leases.release(delivery, moment);
       delivery.undoHandOut();
       return 'done';
@@ -283,6 +285,7 @@ function mayChangeLate(
 ): boolean {
   // Otherwise the message is blocked behind its key, on its way to a worker, or ending.
   if (state !== 'retrying' && state !== 'ready') return false;
+  if (by === 'snooze') return false;
   const { verb } = settlement;
   // Only Millrace may reject late: a lease of 0 seconds has ended before a transform can fail.
   if (verb === 'reject') return settlement.ownCode !== undefined;

@@ -67,10 +67,21 @@ export class LaneOutcomes {
     this.fail(delivery, counts);
     delivery.error = error;
     delivery.beginPause(pause, this.now());
+    this.waitWithKey(delivery, pause.due);
+  }
+
+  /** Lets a running delivery wait like a retry, without a failure. Like a delay, it has no `pause`. */
+  snooze(delivery: Delivery, due: number): void {
+    this.fail(delivery, false);
+    delivery.reschedule(due, this.now());
+    this.waitWithKey(delivery, due);
+  }
+
+  private waitWithKey(delivery: Delivery, due: number): void {
     const followers = this.order.followers(delivery);
     if (delivery.requestedRetry?.state === 'running')
       this.endRequestedRetries([delivery, ...followers]);
-    this.order.wait(delivery, pause.due);
+    this.order.wait(delivery, due);
     this.rows.keep(delivery);
     for (const follower of followers) this.rows.park(follower);
   }

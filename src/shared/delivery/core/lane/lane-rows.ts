@@ -32,7 +32,7 @@ export class LaneRows {
   /** Stores the delivery with the next checkpoint, in its state at that time. */
   keep(delivery: Delivery): void {
     this.count(delivery);
-    if (delivery.error !== null) this.unpin(delivery);
+    if (delivery.error !== null || delivery.isRetry) this.unpin(delivery);
     this.journal.write(delivery);
   }
 

@@ -1,0 +1,97 @@
+import type { Demand, Settlement } from '#kafka/contracts/lease-shapes.js';
+import { TOPIC_ID } from '#shared/delivery/engine/testing/engine-simulation.js';
+import { eventually } from '../../../../../test/support/eventually.js';
+import type { LeasedRun } from './lane-leases.js';
+import { eventsOf, runsOf } from './testing/leased-event.js';
+import { QueueSimulation } from './testing/queue-simulation.js';
+
+const MINUTE_MS = 60_000;
+const SNOOZE = { verb: 'release', delayMs: MINUTE_MS } as const;
+
+let queue: QueueSimulation;
+afterEach(() => queue.kill());
+
+const publish = (job: object) =>
+  queue.publish({ key: 'k', type: 'a', delayMs: 0, bytes: 10, ...job });
+const rowOf = (offset: number) => queue.store.model.row(TOPIC_ID, offset);
+const offsetsOf = (runs: readonly LeasedRun[]) => eventsOf(runs).map(({ offset }) => offset);
+
+async function start(policy: Partial<QueueSimulation['policy']>, jobs: object[]) {
+  const schedule = { pausesMs: [0], jitter: 0 };
+  const limits = { maxDeliveries: 1, maxOutstanding: 20, maxPerSecond: null };
+  queue = new QueueSimulation(
+    { ordered: false, schedule, leaseMs: 3_000, ...limits, ...policy },
+    10,
+  );
+  queue.brakeAfter = 10;
+  for (const job of jobs) publish(job);
+  await queue.takeOver();
+}
+async function receive(demand?: Partial<Demand>) {
+  queue.owner.subscriber.pump();
+  await queue.owner.save();
+  const usual = { maxEvents: 1, maxBytes: 90_000, waitMs: 0, leaseMs: null };
+  return queue.owner.subscriber.receive({ ...usual, ...demand });
+}
+const next = (demand?: Partial<Demand>) =>
+  eventually(
+    () => receive(demand),
+    ({ length }) => length > 0,
+  );
+const settle = (runs: readonly LeasedRun[], settlement: Settlement) =>
+  queue.owner.subscriber.settle(runsOf(eventsOf(runs)), settlement);
+
+async function restartAfter(ms: number) {
+  await queue.owner.save();
+  await queue.kill();
+  queue.now += ms;
+  await queue.takeOver();
+}
+
+describe('a snoozed job', () => {
+  it('keeps its attempt, its progress and its key through restarts', async () => {
+    await start({ ordered: true }, [{}, {}]);
+    let runs = await next();
+    for (const progress of ['1', '2', '3']) {
+      expect(await settle(runs, { ...SNOOZE, progress })).toEqual(['done']);
+      expect(await settle(runs, { verb: 'extend', leaseMs: 1 })).toEqual(['ended']);
+      await restartAfter(MINUTE_MS - 1);
+      expect(await receive()).toEqual([]);
+      queue.now += 1;
+      runs = await next();
+      expect(runs).toMatchObject([{ deliveryCount: 1, progress }]);
+      expect(offsetsOf(runs)).toEqual([0]);
+    }
+  });
+
+  it.each([false, true])('leaves memory, and is no failure (ordered: %s)', async (ordered) => {
+    const jobs = Array.from({ length: 40 }, (_, at) => ({ key: `${at}` }));
+    await start({ ordered }, jobs);
+    for (const _ of jobs) await settle(await next(), { ...SNOOZE, progress: '1' });
+    expect(rowOf(20)).toMatchObject({ state: 'delayed', attempts: 0 });
+    expect(await queue.owner.subscriber.counts()).toMatchObject({ delayed: 40, retrying: 0 });
+    await restartAfter(MINUTE_MS);
+    for (const _ of jobs) {
+      const runs = await next();
+      expect(runs).toMatchObject([{ deliveryCount: 1, progress: '1' }]);
+      await settle(runs, { verb: 'ack' });
+    }
+  });
+
+  it.each([SNOOZE, { verb: 'release', progress: '1' } as const])(
+    'finishes before its newest duplicate after %j',
+    async (settlement) => {
+      await start({}, [{ isUnique: true }]);
+      await settle(await next(), settlement);
+      publish({ isUnique: true });
+      publish({ isUnique: true });
+      await restartAfter(MINUTE_MS);
+      await queue.owner.subscriber.counts();
+      for (const offset of [0, 2]) {
+        const runs = await next({ maxEvents: 3 });
+        expect(offsetsOf(runs)).toEqual([offset]);
+        await settle(runs, { verb: 'ack' });
+      }
+    },
+  );
+});
