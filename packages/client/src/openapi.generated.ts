@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: 4bb5da58c5e434cb2f606b3fb740de9b6ed9e818ef5ec81f3b72babb59150f02
+ * Source: c17896e575221509ddf152f1dc1eaadef29980087f4b76eee12d2dcf1aba3ddf
  */
 export interface paths {
     "/livez": {
@@ -5697,6 +5697,8 @@ export interface components {
             version?: string;
             /** @description The attempts that have begun. Null: unknown. */
             attempts: number | null;
+            /** @description The limit that applies: its own, or the queue's. Null: none. */
+            maxAttempts: number | null;
             /**
              * Format: date-time
              * @description When its newest attempt began.
@@ -16929,6 +16931,7 @@ export interface operations {
                      *           "state": "running",
                      *           "reason": null,
                      *           "attempts": 1,
+                     *           "maxAttempts": 10,
                      *           "createdAt": "2026-03-02T09:30:00.000Z",
                      *           "startedAt": "2026-03-02T09:30:30.000Z",
                      *           "finishedAt": null,
@@ -17004,6 +17007,7 @@ export interface operations {
                      *       "state": "running",
                      *       "reason": null,
                      *       "attempts": 1,
+                     *       "maxAttempts": 10,
                      *       "createdAt": "2026-03-02T09:30:00.000Z",
                      *       "startedAt": "2026-03-02T09:30:30.000Z",
                      *       "finishedAt": null,
@@ -17073,6 +17077,7 @@ export interface operations {
                      *       "state": "running",
                      *       "reason": "cancelling",
                      *       "attempts": 1,
+                     *       "maxAttempts": 10,
                      *       "createdAt": "2026-03-02T09:30:00.000Z",
                      *       "startedAt": "2026-03-02T09:30:30.000Z",
                      *       "finishedAt": null,

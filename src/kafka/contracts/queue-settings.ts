@@ -1,4 +1,5 @@
 /** The settings in a queue's definition. This is no contract. */
+import { retryLimits } from '#common/events/retry-options.js';
 import * as s from '#common/json/schema.js';
 import { TOPIC_NAME } from './catalog.contracts.js';
 import { flowFields } from './flow-settings.js';
@@ -15,9 +16,9 @@ const SEVEN_DAYS = 604_800;
 /** Limits of a queue's settings and its workers' requests, the same for REST and Kafka. */
 export const queueLimits = {
   leaseSeconds: { minimum: 1, maximum: TWELVE_HOURS },
-  maxAttempts: { minimum: 1, maximum: 1_000 },
+  maxAttempts: { minimum: 1, maximum: retryLimits.attempts },
   delaySeconds: { minimum: 0, maximum: SEVEN_DAYS },
-  backoffEntries: { minimum: 0, maximum: 32 },
+  backoffEntries: { minimum: 0, maximum: retryLimits.pauses },
   concurrency: { minimum: 1, maximum: 100_000 },
   maxPerSecond: { minimum: 0.01, maximum: 10_000 },
   resultSeconds: { minimum: 1, maximum: SEVEN_DAYS },

@@ -15,6 +15,9 @@ import {
 } from './domain/accept-event.js';
 import type { TopicRules } from './topic-rules.js';
 
+/** The `keyUid` with which the scheduler publishes due events. */
+export const SCHEDULER_KEY = 'scheduler';
+
 /** An entry that its topic accepts, or may have accepted earlier. */
 export interface CheckedEntry {
   readonly accepted: AcceptedEvent;
@@ -59,7 +62,8 @@ export function entryChecker(rules: TopicRules, topic: TopicState, join = eventO
     if (topicUid !== topic.uid) return new TopicNotFound(topic.name);
     if (admission?.tenant !== principal.tenant)
       admission = rules.admission(topic, principal.tenant);
-    const open = fitsSchema ? { ...admission, schemas: undefined } : admission;
+    let open = fitsSchema ? { ...admission, schemas: undefined } : admission;
+    if (principal.keyUid === SCHEDULER_KEY) open = { ...open, wasScheduled: true };
     return orRefusal(() => checkEvent(join(entry.event, payload), open));
   };
 }

@@ -3,6 +3,7 @@ import type { CloudEvent } from '#common/events/cloud-event.js';
 import { writeData } from '#common/events/codec/write-event.js';
 import { keyFieldsOf } from '#common/events/event-key.js';
 import { recordTime } from '#common/events/record-time.js';
+import { retryOptionsOf, type RetryOptions } from '#common/events/retry-options.js';
 import { JsonWriter } from '#common/json/json-writer.js';
 import * as s from '#common/json/schema.js';
 import {
@@ -48,6 +49,9 @@ export const jobSchema = s.named('JobView', {
   data_base64: s.optional(s.string('Replaces `data` if that is neither JSON nor text.')),
   ...progressFields,
   attempts: s.nullable(s.integer('The attempts that have begun. Null: unknown.')),
+  maxAttempts: s.nullable(
+    s.integer("The limit that applies: its own, or the queue's. Null: none."),
+  ),
   startedAt: s.nullable(s.time('When its newest attempt began.')),
   finishedAt: s.nullable(s.time()),
   nextAttemptAt: s.nullable(s.time('When its delay or its backoff ends.')),
@@ -62,6 +66,7 @@ export type JobView = s.Infer<typeof jobSchema>;
 export interface JobEvent {
   readonly names: s.ObjectOf<typeof nameFields>;
   readonly position: EventPosition;
+  readonly retry?: RetryOptions | undefined;
   /** `,"data":…` with the exact bytes, which may be nested too deeply to parse; or empty. */
   readonly dataJson: string;
 }
@@ -85,5 +90,5 @@ export function jobEventOf(
   const out = new JsonWriter();
   writeData(out, shapeFor(queue, event));
   const names = { id, eventId, source, tenant, type, ...keyFieldsOf(event), createdAt };
-  return { names, position, dataJson: out.take().toString() };
+  return { names, position, retry: retryOptionsOf(event), dataJson: out.take().toString() };
 }

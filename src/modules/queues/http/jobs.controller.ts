@@ -37,6 +37,7 @@ const example: JobView = {
   state: 'running',
   reason: null,
   attempts: 1,
+  maxAttempts: 10,
   createdAt: sample.at,
   startedAt: sample.later,
   finishedAt: null,

@@ -1,6 +1,7 @@
 /** Decides what a caller sees of a job. Pure. */
 import { hash } from 'node:crypto';
 
+import { maxAttemptsOf } from '#common/events/retry-options.js';
 import { stringifyKeepingDigits } from '#common/json/long-numbers.js';
 import { debugInfoOf } from '#kafka/contracts/delivery-shapes.js';
 import { isUnfinished, type DeliveryStatus } from '#kafka/contracts/delivery-status.js';
@@ -38,6 +39,8 @@ export function showJob(principal: Principal, queue: SubscriptionState, job: Job
   const isHidden = isWithheld(principal, status);
   const seesData = hasScope(principal, 'consume') && !isHidden;
   const seesDebug = hasScope(principal, 'manage') && principal.tenant === null;
+  const ofQueue = queue.kind === 'queue' ? queue.settings.maxDeliveries : null;
+  const maxAttempts = maxAttemptsOf(job.retry, ofQueue ?? Infinity);
   const json = stringifyKeepingDigits({
     ...job.names,
     ...(isHidden && { key: null, keyBase64: undefined }),
@@ -46,6 +49,7 @@ export function showJob(principal: Principal, queue: SubscriptionState, job: Job
     offset,
     ...shown,
     attempts: attempts ?? (isUnfinished(status.state) ? 0 : null),
+    maxAttempts: maxAttempts === Infinity ? null : maxAttempts,
     startedAt,
     finishedAt,
     nextAttemptAt: shown.state === 'delayed' || shown.state === 'retrying' ? until : null,

@@ -1,6 +1,7 @@
 import type { CloudEvent } from '#common/events/cloud-event.js';
 import { parseJsonEventBytes } from '#common/events/codec/json-format.js';
 import type { EventData } from '#common/events/event-data.js';
+import { CAPPED, cappedFor } from '#common/events/retry-options.js';
 import { FieldInvalid } from '#common/http/request-errors.js';
 import { membersOf } from '#common/json/json-members.js';
 import type { Schedule } from './schedule.js';
@@ -39,6 +40,12 @@ export function withData(event: Buffer, data: EventData | undefined): Buffer {
       `"data":${data.kind === 'json' ? data.bytes.toString() : JSON.stringify(data.value)}`,
     );
   return Buffer.from(`{${members.join(',')}}`);
+}
+
+/** A schedule's event, with the mark that `cappedFor` gives one of its runs. */
+export function cappedTemplate(keyTenant: string | null, event: Buffer, run: CloudEvent): Buffer {
+  if (cappedFor(keyTenant, run) === run) return event;
+  return Buffer.from(`${event.toString().slice(0, -1)},"${CAPPED}":true}`);
 }
 
 /** The error of a run that could not become a scheduled event. */

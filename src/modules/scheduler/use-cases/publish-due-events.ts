@@ -5,6 +5,7 @@ import { CLOCK, type Clock } from '#common/time/clock.js';
 import { incidentReported } from '#kafka/contracts/incidents.contracts.js';
 import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
+import { SCHEDULER_KEY } from '#shared/publishing/check-entry.js';
 import { IngestClient, isFinal, isRateLimited } from '#shared/publishing/ingest-client.js';
 import { SchedulerMetrics } from '../dispatching/scheduler-metrics.js';
 import {
@@ -128,7 +129,7 @@ export class PublishDueEvents {
       .publish({
         topic,
         topicUid: due.topicUid,
-        principal: { keyUid: 'scheduler', tenant: event.tenant ?? null, publishTopics: null },
+        principal: { keyUid: SCHEDULER_KEY, tenant: event.tenant ?? null, publishTopics: null },
         event,
         deduplication: { key: due.uid, windowSeconds: DEDUPLICATION_SECONDS, exclusive: true },
       })

@@ -15,7 +15,7 @@ import type { Principal } from '#shared/auth/principal.js';
 import { IngestClient } from '#shared/publishing/ingest-client.js';
 import { TenantFence } from '#shared/auth/tenant-fence/tenant-fence.js';
 import { requireUnambiguous } from '../domain/cron.js';
-import { eventOfRun, requireTemplate, sourceOfRuns } from '../domain/run-event.js';
+import { cappedTemplate, eventOfRun, requireTemplate, sourceOfRuns } from '../domain/run-event.js';
 import { requireRunRule } from '../domain/run-times.js';
 import { TooManySchedules } from '../domain/scheduler.errors.js';
 import {
@@ -76,7 +76,7 @@ export class PutSchedule {
     { ifMatch, dryRun }: PutOptions,
   ): Promise<{ readonly schedule: ShownSchedule; readonly created: boolean }> {
     const name = nameFor(principal, requested);
-    const { topicUid } = await this.check(principal, name, definition);
+    const checked = await this.check(principal, name, definition);
     const put = async (transaction: UnitOfWorkTransaction) => {
       const { manager } = transaction;
       await this.fence.pass(manager, [name.tenant]);
@@ -84,8 +84,8 @@ export class PutSchedule {
       requireIfMatch(ifMatch, present && visible(principal, name.id, present));
       if (definition.everySeconds === null) requireUnambiguous(definition.cron);
       const steps = await (present === undefined
-        ? this.create(transaction, principal, name, { ...definition, topicUid })
-        : this.change(transaction, principal, present, { ...definition, topicUid }));
+        ? this.create(transaction, principal, name, checked)
+        : this.change(transaction, principal, present, checked));
       const stored = await this.store.find(name, manager);
       return { steps, stored: stored!, created: present === undefined };
     };
@@ -110,12 +110,17 @@ export class PutSchedule {
     requireTemplate(definition.event);
     const event = eventOfRun({ ...name, ...definition }, now);
     requireUsableNames(event);
-    return this.ingest.check({
+    const { topicUid } = await this.ingest.check({
       topic,
       principal,
       event,
       ownSource: sourceOfRuns(name),
     });
+    return {
+      ...definition,
+      topicUid,
+      event: cappedTemplate(principal.tenant, definition.event, event),
+    };
   }
 
   private async create(

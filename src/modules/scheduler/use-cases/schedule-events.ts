@@ -8,6 +8,7 @@ import { keyedIfUnique } from '#common/events/event-key.js';
 import { EventError } from '#common/events/event.errors.js';
 import { requireUnreserved } from '#common/events/reserved-sources.js';
 import { TenantDeleted } from '#common/events/tenant.errors.js';
+import { cappedFor } from '#common/events/retry-options.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { DeadlinePassed } from '#kafka/transport/transport.errors.js';
 import { requirePublishing } from '#shared/auth/permissions.js';
@@ -155,7 +156,7 @@ export class ScheduleEvents {
     const admission = this.rules.admission(state, principal.tenant);
     const entries = events.map((sent, index) => {
       try {
-        const given = keyedIfUnique(sent);
+        const given = keyedIfUnique(cappedFor(principal.tenant, sent));
         const timing = times[index] || !usual ? timingOf(times[index] ?? {}, now) : usual;
         requireUsableNames(given);
         requireUnreserved(given);

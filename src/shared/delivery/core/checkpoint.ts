@@ -1,4 +1,5 @@
 /** The engine stores this state, and loads it when it acquires a partition. Times are Unix ms. */
+import type { RetryOptions } from '#common/events/retry-options.js';
 import type { RecordHeader } from '#kafka/client/event-log.js';
 import type { Gap } from '#kafka/client/position.js';
 import type {
@@ -73,6 +74,8 @@ export interface LeaseId {
   readonly number: number;
   /** The name of the worker that holds the lease. */
   readonly worker?: string | undefined;
+  /** The events' own options. A lease may end while their records are not in memory. */
+  readonly retry?: RetryOptions | undefined;
   /** A user has cancelled the event. It ends with this lease. */
   readonly cancelled?: true;
   /** Only in a row: since when the event's workers have had no handler for it. */

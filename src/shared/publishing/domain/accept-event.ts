@@ -8,6 +8,7 @@ import { needsOpaque, OPAQUE } from '#common/events/registry/opaque.js';
 import { requireUnreserved } from '#common/events/reserved-sources.js';
 import { TenantRequired } from '#common/events/tenant-rule.js';
 import { TenantDeleted } from '#common/events/tenant.errors.js';
+import { cappedFor, checkRetryOptions } from '#common/events/retry-options.js';
 import { BatchTooLarge, DelayInvalid, EventTooLarge, TenantMismatch } from './admission.errors.js';
 import { checkSchema, type EventFault, type SchemaRules } from './check-schema.js';
 
@@ -15,6 +16,8 @@ import { checkSchema, type EventFault, type SchemaRules } from './check-schema.j
 export interface Admission {
   /** The key's tenant; null if the key may publish for any tenant. */
   readonly tenant: string | null;
+  /** Whether `tenant` is only the event's. The scheduler has applied `cappedFor` with the key's. */
+  readonly wasScheduled?: boolean;
   /** Whether the topic refuses an event that has no tenant, or an empty one. */
   readonly requireTenant?: boolean | undefined;
   /** Whether the topic refuses every event, because its readers would ignore the attributes. */
@@ -61,19 +64,21 @@ const completed = (event: CloudEvent, { tenant, receivedAt }: Admission): CloudE
 
 /**
  * Accepts an event: sets the key's tenant and, if it is missing, the time. Checks the tenant,
- * the key, the delay, the schema and the size.
+ * the key, the job's options, the schema and the size.
  * @throws HeadersIgnored, TenantMismatch, TenantRequired, TenantDeleted, AttributeInvalid,
  * DelayInvalid, SchemaMissing, SchemaMismatch, EventTooLarge
  */
 export const acceptEvent = (event: CloudEvent, admission: Admission): AcceptedEvent => {
   const { schemas, maxEventBytes } = admission;
   if (admission.ignoresHeaders) throw new HeadersIgnored();
-  const accepted = completed(keyedIfUnique(event), admission);
+  const capped = admission.wasScheduled ? event : cappedFor(admission.tenant, event);
+  const accepted = completed(keyedIfUnique(capped), admission);
   if (admission.requireTenant && !accepted.tenant)
     throw new TenantRequired('The topic requires a tenant, and the event has none.');
   if (accepted.tenant !== undefined && admission.isDeleted?.(accepted.tenant))
     throw TenantDeleted.of(accepted.tenant);
   checkKey(accepted);
+  checkRetryOptions(accepted, admission.retentionSeconds);
   const delay = ownDelayOf(accepted, admission.retentionSeconds);
   if (typeof delay === 'string') throw new DelayInvalid(delay);
   const fault = schemas && checkSchema(accepted, schemas);

@@ -1,3 +1,4 @@
+import type { RetryOptions } from '#common/events/retry-options.js';
 import type { AttemptFault, DebugInfo } from '#kafka/contracts/delivery-shapes.js';
 import type {
   EndedLease,
@@ -31,6 +32,8 @@ export class QueueDelivery extends Delivery {
   private leaseBefore: LeaseId | null = null;
   /** The lease that a late `extend` or `nack` may still change; null: there is none. */
   endedLease: EndedLease | null = null;
+  /** Its event's own options. They are known once it is about to be leased. */
+  retry: RetryOptions | undefined = undefined;
   /** How many of the failed attempts were leases that expired. */
   expiredLeases = 0;
   /** When the lease of the first attempt began, in Unix milliseconds; null: unknown. */
@@ -90,6 +93,7 @@ export class QueueDelivery extends Delivery {
       this.expiredLeases = stored.expiredLeases ?? 0;
     this.firstDeliveredAt = stored.firstDeliveredAt ?? null;
     this.progress = stored.progress;
+    this.retry = (stored.lease ?? stored.endedLease?.id)?.retry;
     this.endedLease = stored.endedLease ?? null;
     if (stored.state !== 'redrive')
       this.unhandledSince = (stored.lease ?? stored.endedLease?.id)?.unhandledSince;

@@ -1,9 +1,14 @@
-import { backoffAfter, comesAlone } from './redelivery.js';
+import { backoffOf, isLastAttempt, type RedeliveryRules, comesAlone } from './redelivery.js';
 
 const rules = (maxDeliveries: number, pausesMs = [1_000, 5_000]) => ({
   schedule: { pausesMs, jitter: 0.2 },
   maxDeliveries,
 });
+
+function backoffAfter(queue: RedeliveryRules, failed: number, random: number) {
+  const message = { attempts: failed - 1, expiredLeases: 0 };
+  return isLastAttempt(message, queue) ? undefined : backoffOf(message, queue, random);
+}
 
 describe('the backoff of a queue', () => {
   it('repeats its last pause until the deliveries are used up', () => {
@@ -31,5 +36,17 @@ describe('a message', () => {
     const attempts = count - 1;
     expect(comesAlone({ attempts, expiredLeases: expiredLeases - 1 }, rules(max))).toBe(false);
     expect(comesAlone({ attempts, expiredLeases }, rules(max))).toBe(true);
+  });
+});
+
+describe("a job's own backoff", () => {
+  it.each([
+    [undefined, [2_000, 3_000, 3_000]],
+    [true, [2_000, 5_000, 5_000]],
+  ] as const)("replaces the queue's, or only lengthens it (capped: %s)", (isCapped, pauses) => {
+    const job = { expiredLeases: 0, retry: { backoffSeconds: [2, 3], isCapped } };
+    expect([0, 1, 2].map((attempts) => backoffOf({ ...job, attempts }, rules(9), 0))).toEqual(
+      pauses,
+    );
   });
 });

@@ -1,4 +1,5 @@
 /** When and how a message returns to the workers of a queue. Pure. */
+import { maxAttemptsOf } from '#common/events/retry-options.js';
 import type { RetrySchedule } from '#shared/delivery/core/retry-schedule.js';
 import type { QueueDelivery } from './queue-delivery.js';
 
@@ -15,35 +16,35 @@ export interface RedeliveryRules {
 /** One expired lease is no sign of a bad message: every killed worker causes one. */
 const EXPIRIES_BEFORE_ALONE = 2;
 
-/**
- * The pause after a failed delivery, in milliseconds; undefined: the deliveries are used up.
- * @param failed deliveries, with this one
- * @param random 0 to 1
- */
-export function backoffAfter(
-  { schedule: { pausesMs, jitter }, maxDeliveries }: RedeliveryRules,
-  failed: number,
+type Message = Pick<QueueDelivery, 'attempts' | 'expiredLeases'> &
+  Partial<Pick<QueueDelivery, 'retry'>>;
+
+/** Whether a failure of its running or next attempt makes a message a dead letter. */
+export const isLastAttempt = ({ attempts, retry }: Message, rules: RedeliveryRules): boolean =>
+  attempts + 1 >= maxAttemptsOf(retry, rules.maxDeliveries);
+
+/** The pause after a message's running attempt, in milliseconds. @param random 0 to 1 */
+export function backoffOf(
+  { attempts, retry }: Message,
+  { schedule: { pausesMs, jitter } }: RedeliveryRules,
   random: number,
-): number | undefined {
-  if (failed >= maxDeliveries) return undefined;
-  const pauseMs = pausesMs[failed - 1] ?? pausesMs.at(-1) ?? 0;
-  return Math.round(pauseMs * (1 + jitter * random));
+): number {
+  const pauseIn = (pauses: readonly number[]): number => pauses[attempts] ?? pauses.at(-1) ?? 0;
+  const ofQueue = pauseIn(pausesMs);
+  const wanted = retry?.backoffSeconds ? pauseIn(retry.backoffSeconds) * 1_000 : ofQueue;
+  return Math.round(Math.max(wanted, retry?.isCapped ? ofQueue : 0) * (1 + jitter * random));
 }
 
 /**
  * Whether a message is suspected of crashing workers, and so gets a response to itself. On its last
  * delivery one expiry is enough, because a second crash would make it a dead letter.
  */
-export const comesAlone = (
-  { attempts, expiredLeases }: Pick<QueueDelivery, 'attempts' | 'expiredLeases'>,
-  { maxDeliveries }: RedeliveryRules,
-): boolean => expiredLeases >= (attempts + 1 < maxDeliveries ? EXPIRIES_BEFORE_ALONE : 1);
+export const comesAlone = (message: Message, rules: RedeliveryRules): boolean =>
+  message.expiredLeases >= (isLastAttempt(message, rules) ? 1 : EXPIRIES_BEFORE_ALONE);
 
 /**
  * Whether a message may wait in a worker, and others behind it. A crash there costs each of them a
  * delivery. So it must have one to spare, and must not have been in a crash before.
  */
-export const mayPrefetch = (
-  { attempts, expiredLeases }: Pick<QueueDelivery, 'attempts' | 'expiredLeases'>,
-  { allowsPrefetch = false, maxDeliveries }: RedeliveryRules,
-): boolean => allowsPrefetch && expiredLeases === 0 && attempts + 1 < maxDeliveries;
+export const mayPrefetch = (message: Message, rules: RedeliveryRules): boolean =>
+  rules.allowsPrefetch === true && message.expiredLeases === 0 && !isLastAttempt(message, rules);

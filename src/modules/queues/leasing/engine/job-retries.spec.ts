@@ -6,6 +6,7 @@ import { eventsOf, runsOf } from './testing/leased-event.js';
 import { QueueSimulation } from './testing/queue-simulation.js';
 
 const MINUTE_MS = 60_000;
+const NACK = { verb: 'nack', delayMs: null } as const;
 const SNOOZE = { verb: 'release', delayMs: MINUTE_MS } as const;
 
 let queue: QueueSimulation;
@@ -94,4 +95,55 @@ describe('a snoozed job', () => {
       }
     },
   );
+});
+
+describe("a job's own options", () => {
+  it('apply to a lease that ends at a new owner, which lacks the record', async () => {
+    const extensions = { maxattempts: 3, backoffseconds: '60,120' };
+    await start({}, [{ extensions, bytes: 5_000, isUnique: true }]);
+    for (const pauseMs of [MINUTE_MS, 2 * MINUTE_MS]) {
+      const runs = await next();
+      await restartAfter(0);
+      expect(await settle(runs, NACK)).toEqual(['done']);
+      expect(rowOf(0)?.due).toBe(queue.now + pauseMs);
+      await restartAfter(pauseMs);
+    }
+    await settle(await next(), NACK);
+    expect(rowOf(0)).toMatchObject({ state: 'dead', attempts: 3 });
+  });
+
+  it('apply after its retry has left memory', async () => {
+    const extensions = { maxattempts: 2, backoffseconds: 60 };
+    const jobs = Array.from({ length: 5 }, () => ({ extensions }));
+    await start({ maxDeliveries: 9 }, jobs);
+    for (const _ of jobs) await settle(await next(), NACK);
+    expect(rowOf(3)?.state).toBe('delayed');
+    await restartAfter(MINUTE_MS);
+    for (const _ of jobs) expect(await next()).toMatchObject([{ isLast: true }]);
+  });
+
+  it('divide runs, and count only if they are valid', async () => {
+    await start(
+      {},
+      [2, 'many', 2].map((maxattempts) => ({ extensions: { maxattempts } })),
+    );
+    await queue.owner.subscriber.counts();
+    expect((await next({ maxEvents: 3 })).map(({ isLast }) => isLast)).toEqual([
+      false,
+      true,
+      false,
+    ]);
+  });
+
+  it('keep its last delivery out of prefetch', async () => {
+    await start({ maxDeliveries: 9, allowsPrefetch: true }, [
+      {},
+      {},
+      { extensions: { maxattempts: 1 } },
+      {},
+    ]);
+    await queue.owner.subscriber.counts();
+    for (const offsets of [[0, 1], [2], [3]])
+      expect(offsetsOf(await next({ prefetch: 5 }))).toEqual(offsets);
+  });
 });

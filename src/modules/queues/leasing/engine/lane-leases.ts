@@ -1,3 +1,5 @@
+import { isDeepStrictEqual } from 'node:util';
+
 import type { Clock } from '#common/time/clock.js';
 import type { TopicOffsets } from '#kafka/client/event-log.js';
 import { debugInfoOf } from '#kafka/contracts/delivery-shapes.js';
@@ -16,7 +18,7 @@ import type { FailureBrake } from '../core/failure-brake.js';
 import { EXPIRED, EXPIRED_ALONE, NO_HANDLER, NO_LEASE, type Failure } from '../core/failures.js';
 import { LeasingLane } from '../core/leasing-lane.js';
 import type { QueueDelivery } from '../core/queue-delivery.js';
-import { backoffAfter, comesAlone, mayPrefetch } from '../core/redelivery.js';
+import { backoffOf, comesAlone, isLastAttempt, mayPrefetch } from '../core/redelivery.js';
 import type { UnhandledPauses } from '../core/unhandled-pauses.js';
 import { LaneResults } from './lane-results.js';
 
@@ -61,6 +63,7 @@ function nextNumber(owner: SubscriberLane['owner']): number {
 
 const fitOneRun = (one: QueueDelivery, other: QueueDelivery): boolean =>
   one.attempts === other.attempts &&
+  (one.retry === other.retry || isDeepStrictEqual(one.retry, other.retry)) &&
   one.progress === other.progress &&
   one.rowHasRecord === other.rowHasRecord &&
   one.topicId === other.topicId;
@@ -231,8 +234,8 @@ export class LaneLeases {
     isLogged = false,
   ): SettleResult | Promise<SettleResult> {
     delivery.unhandledSince = undefined;
-    const pauseMs = backoffAfter(this.policy(), delivery.attempts + 1, Math.random());
-    if (pauseMs === undefined) return this.deadLetter(delivery, failure);
+    if (isLastAttempt(delivery, this.policy())) return this.deadLetter(delivery, failure);
+    const pauseMs = backoffOf(delivery, this.policy(), Math.random());
     if (!isLogged) {
       this.brake.failed(delivery);
       this.countFailure(delivery, failure);
@@ -325,7 +328,7 @@ export class LaneLeases {
     const first = deliveries[0]!;
     const { topicId, attempts, rowHasRecord: isKept } = first;
     const id = { seek: this.lane.position.seek, ownerEpoch, number: nextNumber(this.owned.owner) };
-    const lease = { worker, ...id };
+    const lease = { worker, retry: first.retry, ...id };
     // Get the events before `lane.lease`, which takes large records out of memory.
     const events = deliveries.map((delivery) => this.owned.eventOf(delivery));
     if (attempts === 0) for (const { record } of deliveries) this.owned.decoding.handedOut(record);
@@ -334,7 +337,7 @@ export class LaneLeases {
     const name = { incarnation, topicId, partition: partitionName.partition, ...id };
     const policy = this.policy();
     const care = {
-      isLast: attempts + 1 >= policy.maxDeliveries,
+      isLast: isLastAttempt(first, policy),
       progress: first.progress,
       alone: comesAlone(first, policy),
       mayPrefetch: deliveries.every((delivery) => mayPrefetch(delivery, policy)),
@@ -348,7 +351,7 @@ export class LaneLeases {
   private endAtOnce(deliveries: readonly QueueDelivery[], id: LeaseId): void {
     const { moment } = this;
     for (const delivery of deliveries) {
-      if (delivery.attempts + 1 >= this.policy().maxDeliveries) {
+      if (isLastAttempt(delivery, this.policy())) {
         this.lane.lease(delivery, id, moment.now, LAST_LEASE_MS);
         continue;
       }

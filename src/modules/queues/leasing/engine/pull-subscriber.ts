@@ -48,7 +48,7 @@ import {
 import { QueueLanes } from './queue-lanes.js';
 import { CATCH_UP_MS, CHECK_AGAIN_MS, ReadDemand } from './read-demand.js';
 import { Settling, type SettlingServices } from './settling.js';
-import { loadRecords, type Taken } from './taken.js';
+import { applyOptions, loadRecords, type Taken } from './taken.js';
 import type { TopicEndServices } from './topic-end.js';
 
 /** Services that all subscribers with workers share. */
@@ -510,7 +510,7 @@ export class PullSubscriber extends Subscriber {
 
   private async give(
     taken: readonly Taken[],
-    { leaseMs, maxBytes, worker }: Demand,
+    { leaseMs, maxBytes, maxEvents, worker }: Demand,
     signal?: AbortSignal,
   ): Promise<readonly LeasedRun[]> {
     const count = taken.reduce((sum, { deliveries }) => sum + deliveries.length, 0);
@@ -523,7 +523,7 @@ export class PullSubscriber extends Subscriber {
     if (isBulk && !mustStore) await this.services.bulk.turn();
     const failed = await loadRecords(taken, maxBytes);
     const tokens = this.takeShared(count);
-    let allowed = tokens ? await tokens : count;
+    let allowed = Math.min(tokens ? await tokens : count, applyOptions(taken, maxEvents));
     const { now } = this;
     const mono = this.services.clock.monotonicMs();
     const isWanted = !signal?.aborted && this.gate.stillAllows(mono, now);

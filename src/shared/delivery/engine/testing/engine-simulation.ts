@@ -40,6 +40,7 @@ function checkIdleLanes(engine: DeliveryEngine): void {
 export interface SimulatedEvent {
   /** Whether `key` is a unique key. */
   readonly isUnique?: boolean;
+  readonly extensions?: CloudEvent['extensions'];
   readonly key: string | undefined;
   readonly tenant?: string | undefined;
   readonly type: string;
@@ -104,13 +105,22 @@ export abstract class EngineSimulation<Kind extends Subscriber> {
 
   protected abstract createSubscriber(state: SubscriptionState, services: SubscriberServices): Kind;
 
-  publish({ key, tenant, type, delayMs, bytes, schema = 0, isUnique }: SimulatedEvent): void {
+  publish({
+    key,
+    tenant,
+    type,
+    delayMs,
+    bytes,
+    schema = 0,
+    isUnique,
+    extensions,
+  }: SimulatedEvent): void {
     const offset = this.records.length;
     const attributes = { id: String(offset), source: '/', type, partitionkey: key, tenant };
     const record = toRecord({
       specversion: '1.0',
       ...attributes,
-      extensions: { delay: delayMs, schema, ...(isUnique && { uniquekey: key! }) },
+      extensions: { ...extensions, delay: delayMs, schema, ...(isUnique && { uniquekey: key! }) },
     });
     this.records.push(recordAt(offset, { ...record, ...PARTITION, timestamp: this.now, bytes }));
     this.appends.emit('append');
