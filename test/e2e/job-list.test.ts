@@ -37,7 +37,7 @@ describe("the list of a queue's jobs", () => {
     const ended = { ...ran, finishedAt: expect.any(String) };
     const all = await list();
     expect(all).toMatchObject([
-      { eventId: 'e', state: 'cancelled', startedAt: null },
+      { eventId: 'e', state: 'cancelled', startedAt: null, finishedAt: expect.any(String) },
       { eventId: 'd', state: 'running', ...ran, finishedAt: null },
       { eventId: 'c', state: 'retrying', ...ran, nextAttemptAt: expect.any(String) },
       { eventId: 'b', state: 'dead', ...ended },

@@ -94,6 +94,25 @@ const results: Part<{ id: string; startedAt: string; finishedAt: string }> = {
     }),
 };
 
+/** A cancelled job has the time of its end. */
+const cancellation: Part<{ id: string; finishedAt: string }> = {
+  async leave(site) {
+    await site.subscribe('cancelling', 'queue');
+    await untilMatches(() => site.call('GET', 'queues/cancelling/stats'), { running: 0 });
+    const { data } = await site.call<{ data: { id: string }[] }>('GET', 'queues/cancelling/jobs');
+    const { id } = data[0]!;
+    const path = `queues/cancelling/jobs/${id}/cancel`;
+    const { finishedAt } = await site.call<{ finishedAt: string }>('POST', path);
+    expect(finishedAt).not.toBeNull();
+    return { id, finishedAt };
+  },
+  check: (site, _orders, job) =>
+    untilMatches(() => site.call('GET', `queues/cancelling/jobs/${job.id}`), {
+      ...job,
+      state: 'cancelled',
+    }),
+};
+
 /** Beside the backlog and the event `delayed`, a message is in each of these states. */
 const queue: Part<Record<'acked' | 'returned' | 'dead' | 'leased' | 'receipt', string>> = {
   async leave(site) {
@@ -282,6 +301,7 @@ export const deliveries = {
   queue,
   outcomes,
   results,
+  cancellation,
   tenant,
   retries,
   deadLetter,

@@ -33,9 +33,10 @@ const needsLog = ({ state, attempts, startedAt }: DeliveryStatus): boolean =>
 function withLogged(known: DeliveryStatus, { status, ...run }: Logged): DeliveryStatus {
   if (known.attempts !== undefined)
     return known.attempts === run.attempts ? { ...known, startedAt: run.startedAt } : known;
-  if (status === LAST_ATTEMPTS[known.state]) return { ...known, ...run };
+  if (status === LAST_ATTEMPTS[known.state])
+    return { ...known, ...run, finishedAt: known.finishedAt ?? run.finishedAt };
   // Only a cancelled job can end between two attempts.
-  return known.state === 'cancelled' ? { ...known, ...run, finishedAt: undefined } : known;
+  return known.state === 'cancelled' ? { ...known, ...run, finishedAt: known.finishedAt } : known;
 }
 
 /** Writes jobs for a response. The attempt log has the times and attempts that no row has. */

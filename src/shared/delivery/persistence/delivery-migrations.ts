@@ -20,6 +20,7 @@ import { ReportConditions1798588800099 } from './migrations/1798588800099-report
 import { StoreTimesWithResults1798588800100 } from './migrations/1798588800100-store-times-with-results.js';
 import { MarkSlowRequests1798588800110 } from './migrations/1798588800110-mark-slow-requests.js';
 import { IndexDeadLettersByMessage1798588800120 } from './migrations/1798588800120-index-dead-letters-by-message.js';
+import { StoreCancellationTimes1798588800150 } from './migrations/1798588800150-store-cancellation-times.js';
 
 /** The migrations of the engine's tables. */
 export const deliveryMigrations = [
@@ -43,4 +44,5 @@ export const deliveryMigrations = [
   StoreTimesWithResults1798588800100,
   MarkSlowRequests1798588800110,
   IndexDeadLettersByMessage1798588800120,
+  StoreCancellationTimes1798588800150,
 ];

@@ -34,6 +34,12 @@ export const EARLY_END = `(
     AND (x.seek = l.seek OR asked."offset" < history.sought_offset)
   ORDER BY x.seek DESC LIMIT 1)`;
 
+/** SQL: when the event `asked` was last cancelled. A seek's copy of a cancellation has no time. */
+export const CANCELLED_AT = `(
+  SELECT max((x.cancelled_ms -> asked."offset"::text)::float8) FROM early_ends x
+  WHERE x.subscription_uid = asked.uid AND x.topic_id = asked.topic_id
+    AND x.partition = asked.partition AND x.block = asked."offset" / ${BLOCK})`;
+
 /** SQL: the early ends `x` in the partition of a floor `f`. */
 export const EARLY_ENDS_OF_FLOOR = `early_ends x
   WHERE x.partition = f.partition AND x.topic_id = f.topic_id`;
@@ -75,20 +81,27 @@ export async function storeEarlyEnds(
   const ends = checkpoints.flatMap(({ topic, partition, earlyEnds = [] }) =>
     earlyEnds.map((end) => ({ ...end, topic, partition })),
   );
-  await insertEnds(manager, ends);
+  await insertEnds(manager, ends, { areNew: true });
 }
 
-async function insertEnds(manager: EntityManager, ends: readonly StoredEnd[]): Promise<void> {
+async function insertEnds(
+  manager: EntityManager,
+  ends: readonly StoredEnd[],
+  { areNew }: { readonly areNew: boolean },
+): Promise<void> {
   if (ends.length === 0) return;
   await manager.query(
     `INSERT INTO early_ends AS x
      SELECT subscription_uid, topic_id, partition, "offset" / ${BLOCK}, seek,
-       jsonb_object_agg("offset", cause)
+       jsonb_object_agg("offset", cause),
+       coalesce(jsonb_object_agg("offset", round(extract(epoch FROM now()) * 1000))
+         FILTER (WHERE $7 AND cause = '"cancelled"'), '{}')
      FROM unnest($1::uuid[], $2::text[], $3::int[], $4::bigint[], $5::text[], $6::jsonb[])
        AS n (subscription_uid, topic_id, partition, "offset", topic, cause),
        LATERAL (SELECT seek FROM ${lanesAt('n')} AS l WHERE l.topic = n.topic) AS lane GROUP BY 1, 2, 3, 4, 5
-     ON CONFLICT ON CONSTRAINT early_ends_pkey DO UPDATE SET causes = x.causes || excluded.causes`,
-    [...columnsOf(ends, ...NAME, 'topic'), ends.map(({ cause }) => JSON.stringify(cause))],
+     ON CONFLICT ON CONSTRAINT early_ends_pkey DO UPDATE SET causes = x.causes || excluded.causes,
+       cancelled_ms = x.cancelled_ms || excluded.cancelled_ms`,
+    [...columnsOf(ends, ...NAME, 'topic'), ends.map(({ cause }) => JSON.stringify(cause)), areNew],
   );
 }
 
@@ -141,7 +154,7 @@ export async function restoreEnds(
   ends: readonly StoredEnd[],
 ): Promise<void> {
   for (const part of chunksOf(ends)) {
-    await insertEnds(manager, part);
+    await insertEnds(manager, part, { areNew: false });
     await manager.query(
       `INSERT INTO pending_records
          (subscription_uid, topic_id, partition, "offset", topic, state, attempts)

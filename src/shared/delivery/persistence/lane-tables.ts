@@ -4,7 +4,7 @@ import type { KindTables } from '#shared/subscriptions/kind-adapter.js';
 import { deleteFrom } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
 import { columnWithoutSeek, IS_SENDING, stateIn, WAITS_IN_MEMORY } from '../core/stored-states.js';
 import { removePending } from './delayed.store.js';
-import { EARLY_END, removeEarlyEnds, successors } from './early-ends.js';
+import { CANCELLED_AT, EARLY_END, removeEarlyEnds, successors } from './early-ends.js';
 import { FLOOR_POSITIONS, LANE_POSITIONS, OFF_THE_FLOOR } from './lane-positions.js';
 import { AWAITED_LIMIT, LIMIT_FACTS } from './limit-reports.js';
 import { owedOutcomes } from './outcomes.js';
@@ -216,7 +216,8 @@ const BUSY = `
 /** The floors, pending records and failures of webhooks and queues, for the subscription kit. */
 export const laneTables: KindTables = {
   status: {
-    columns: `${LANE}, ${AWAITED_LIMIT}, ${PENDING}, ${RESULT}, ${EARLY_END} AS "earlyEnd"`,
+    columns: `${LANE}, ${AWAITED_LIMIT}, ${PENDING}, ${RESULT}, ${EARLY_END} AS "earlyEnd",
+      ${CANCELLED_AT} AS "cancelledAt"`,
     joins: JOINS,
   },
 

@@ -48,6 +48,8 @@ export interface LaneStatusRow extends StatusRow {
     readonly hasSettled: boolean;
   } | null;
   readonly earlyEnd?: EarlyCause | null;
+  /** Unix milliseconds. Version 0.2.0 did not store it. */
+  readonly cancelledAt?: number | null;
   /** The result of the event's newest ack, or with `failed` its last error, until it expires. */
   readonly result?: Readonly<
     {
@@ -173,7 +175,8 @@ function offsetStatus(question: LaneQuestion, row: LaneStatusRow): DeliveryStatu
   const heldBy = lane?.reason ? holdsByReason[lane.reason] : undefined;
   // A requested seek skips nothing yet, because a running attempt may still succeed.
   if (position.offset >= (requestedSeek ?? Infinity)) return { state: 'pending', heldBy };
-  if (row.earlyEnd === 'cancelled') return { state: 'cancelled' };
+  if (row.earlyEnd === 'cancelled')
+    return { state: 'cancelled', finishedAt: recordTime(row.cancelledAt ?? -1) };
   if (row.earlyEnd != null) return { state: 'superseded', supersededByOffset: row.earlyEnd };
   if (isBeforeStart(subscription, position, row)) return { state: 'skipped' };
   if (question.isInFlood) return { state: 'pending', heldBy: heldBy ?? 'backlog' };

@@ -177,6 +177,19 @@ describe('the outcome of a passed event', () => {
     expect(await states(2, 4, 6, 7, 70_000)).toBe('superseded pending cancelled pending cancelled');
   });
 
+  it('keeps the time of its cancellation through a neighbour and a seek', async () => {
+    const { uid, at, reach, seek } = await subscribe();
+    const named = (offset: number) => ({ ...at, subscriptionUid: uid, offset });
+    const store = new KindStore(schema.dataSource, laneTables);
+    const read = async () => ((await store.statusRows([named(2)]))[0] as LaneStatusRow).cancelledAt;
+    await reach(5, { earlyEnds: [{ ...named(2), cause: 'cancelled' }] });
+    const time = await read();
+    expect(time).toBeGreaterThan(0);
+    await reach(5, { earlyEnds: [{ ...named(3), cause: 'cancelled' }] });
+    await seek(5, 1);
+    expect(await read()).toBe(time);
+  });
+
   it('leads through a chain of successors in large steps', async () => {
     const { uid, at, reach } = await subscribe();
     const named = (offset: number) => ({ ...at, subscriptionUid: uid, offset });
