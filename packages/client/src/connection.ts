@@ -8,7 +8,7 @@ import {
 } from './errors.js';
 import { connectionFailed, errorOf, isShuttingDown, unexpectedResponse } from './request-errors.js';
 import { clockMs } from './runtime.js';
-import { onAbort, sleep } from './signals.js';
+import { after, onAbort, silence, sleep } from './signals.js';
 import { fetchOnce, transportFor, type Fetch, type Outgoing, type Reply } from './transport.js';
 
 /** A failed attempt that the client is about to repeat. */
@@ -143,24 +143,24 @@ export class Connection {
   async attempt<Result>(call: Call): Promise<Result> {
     const { signal, timeoutMs = 30_000 } = call;
     signal?.throwIfAborted();
-    let timer: ReturnType<typeof setTimeout> | undefined;
+    let clear: (() => void) | undefined;
     let stopListening: (() => void) | undefined;
     try {
       return await new Promise<Result>((resolve, reject) => {
         const read = (reply: Reply) => void this.#bodyOf<Result>(reply).then(resolve, reject);
         const cancel = transportFor(this.#fetch)(this.#outgoing(call), read, reject);
         const giveUp = () => {
-          reject(new Error(`no data for ${timeoutMs / 1000} s`));
+          reject(silence(timeoutMs));
           cancel();
         };
-        timer = setTimeout(giveUp, timeoutMs);
+        clear = after(timeoutMs, giveUp);
         stopListening = onAbort(signal, giveUp);
       });
     } catch (error) {
       signal?.throwIfAborted();
       throw connectionFailed(this.url, error);
     } finally {
-      clearTimeout(timer);
+      clear?.();
       stopListening?.();
     }
   }

@@ -31,15 +31,24 @@ export const onAbort = (signal: AbortSignal | undefined, callback: () => void): 
   return () => void waiting.delete(callback);
 };
 
+/**
+ * Calls back after the time. It waits for 24 days at most, because a longer timer would fire at once.
+ * @returns a function that cancels the callback
+ */
+export const after = (ms: number, callback: () => void): (() => void) => {
+  const timer = setTimeout(callback, Math.min(ms, 2 ** 31 - 1));
+  return () => clearTimeout(timer);
+};
+
 /** Resolves after the time, or as soon as the signal aborts. */
 export const sleep = (ms: number, signal?: AbortSignal): Promise<void> =>
   new Promise((resolve) => {
-    const timer = setTimeout(() => {
+    const clear = after(ms, () => {
       cancel();
       resolve();
-    }, ms);
+    });
     const cancel = onAbort(signal, () => {
-      clearTimeout(timer);
+      clear();
       resolve();
     });
   });
@@ -64,15 +73,8 @@ export const abortable = <T>(work: Promise<T>, signal?: AbortSignal): Promise<T>
   });
 
 /** Awaits work that ends with the controller's signal, and aborts it if it takes too long. */
-export const within = async <T>(
-  ms: number,
-  limit: AbortController,
-  work: Promise<T>,
-): Promise<T> => {
-  const timer = setTimeout(() => limit.abort(new Error(`no data for ${ms / 1000} s`)), ms);
-  try {
-    return await work;
-  } finally {
-    clearTimeout(timer);
-  }
-};
+export const within = <T>(ms: number, limit: AbortController, work: Promise<T>): Promise<T> =>
+  work.finally(after(ms, () => limit.abort(silence(ms))));
+
+/** The error for a peer that has not answered for this long. */
+export const silence = (ms: number): Error => new Error(`no data for ${ms / 1000} s`);

@@ -3,7 +3,7 @@ import { requireThat } from './errors.js';
 import { isString, known } from './options.js';
 import { request, type ResponseOf } from './request.js';
 import { clockMs } from './runtime.js';
-import { onAbort, sleep } from './signals.js';
+import { after, onAbort, sleep } from './signals.js';
 import { waitTimeout } from './wait-for.js';
 
 const PATH = '/v1/timelines/{correlationId}';
@@ -111,7 +111,7 @@ export const waitForTimeline = async (
   };
   const stop = new AbortController();
   const [began, ms] = [clockMs(), timeoutSeconds * 1000];
-  const timer = setTimeout(() => stop.abort(timedOut()), Math.min(ms + GRACE_MS, 2 ** 31 - 1));
+  const clear = after(ms + GRACE_MS, () => stop.abort(timedOut()));
   const cancel = onAbort(signal, () => stop.abort(signal!.reason));
   try {
     for (let round = 1; ; round += 1) {
@@ -121,7 +121,7 @@ export const waitForTimeline = async (
       await sleep(Math.min(round * 50, 1_000), stop.signal);
     }
   } finally {
-    clearTimeout(timer);
+    clear();
     cancel();
   }
 };

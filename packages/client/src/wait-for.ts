@@ -2,7 +2,7 @@ import type { Connection } from './connection.js';
 import { MillraceError, requireThat, type ErrorFacts } from './errors.js';
 import type { Published } from './events.js';
 import type { Scheduled } from './publisher.js';
-import { onAbort } from './signals.js';
+import { after, onAbort } from './signals.js';
 import { gatherWait, type Answer } from './wait-sender.js';
 
 /** The time for the last response, which says what is unfinished. */
@@ -112,10 +112,6 @@ export const waitFor = <Result>(
     const scheduledAs =
       isScheduled && eventId ? { id, source, tenant: tenant ?? undefined } : undefined;
     const event = { partition, offset, messageId, scheduledAs };
-    const after = (ms: number, then: () => void) => {
-      const timer = setTimeout(then, Math.min(ms, 2 ** 31 - 1));
-      cleanUps.push(() => clearTimeout(timer));
-    };
     const onAnswer = (last: Answer) =>
       last.finished
         ? resolve(finishedWith(last.outcomes) as Finished<Result>)
@@ -124,8 +120,11 @@ export const waitFor = <Result>(
       const wait = { event, onAnswer, onError: reject };
       leave?.();
       leave = gatherWait(connection, { topic, subscriptions, isScheduled, isLast }, wait);
-      if (isLast) after(GRACE_MS, () => reject(timedOut(timeoutSeconds)));
-      else after(timeoutSeconds * 1000, () => ask(true));
+      cleanUps.push(
+        isLast
+          ? after(GRACE_MS, () => reject(timedOut(timeoutSeconds)))
+          : after(timeoutSeconds * 1000, () => ask(true)),
+      );
     };
     cleanUps.push(onAbort(signal, () => reject(signal!.reason)));
     ask(timeoutSeconds === 0);

@@ -1,20 +1,19 @@
 import { clockMs } from '../runtime.js';
+import { after } from '../signals.js';
 
 /** Deadlines that lie closer together than this share a call. */
 const MIN_PAUSE_MS = 10;
-/** A timer for more than 24 days would fire at once. */
-const MAX_PAUSE_MS = 2 ** 30;
 
 /**
  * One timer for many deadlines. Times are those of `performance.now()`.
  * @param ring handles what is due, and calls `setBy` for each deadline that remains
  */
 export const alarmFor = (ring: () => void) => {
-  let timer: ReturnType<typeof setTimeout> | undefined;
+  let cancel: (() => void) | undefined;
   let ringsAt = Infinity;
 
   const clear = (): void => {
-    clearTimeout(timer);
+    cancel?.();
     ringsAt = Infinity;
   };
 
@@ -23,11 +22,10 @@ export const alarmFor = (ring: () => void) => {
     if (at >= ringsAt) return;
     clear();
     ringsAt = at;
-    const pauseMs = Math.min(MAX_PAUSE_MS, Math.max(MIN_PAUSE_MS, at - clockMs()));
-    timer = setTimeout(() => {
+    cancel = after(Math.max(MIN_PAUSE_MS, at - clockMs()), () => {
       clear();
       ring();
-    }, pauseMs);
+    });
   };
 
   return { setBy, clear };

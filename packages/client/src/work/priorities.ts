@@ -1,5 +1,6 @@
 import type { Connection } from '../connection.js';
 import { clockMs } from '../runtime.js';
+import { after } from '../signals.js';
 import type { Received, Receiver } from './receiver.js';
 
 /** The other queues wait this long for a response. Millrace may first read for 2 s. */
@@ -45,7 +46,7 @@ export class Priorities<Data> {
   readonly #owner: PrioritiesOwner<Data>;
   readonly #queues: QueueState<Data>[];
   readonly #background = new Set<Promise<unknown>>();
-  readonly #reservations = new Set<ReturnType<typeof setTimeout>>();
+  readonly #reservations = new Set<() => void>();
 
   constructor(connection: Connection, receivers: Receiver<Data>[], owner: PrioritiesOwner<Data>) {
     this.#connection = connection;
@@ -72,13 +73,13 @@ export class Priorities<Data> {
    */
   reserve(receiver: Receiver<Data>): () => void {
     const free = (): void => {
-      clearTimeout(timer);
-      if (!this.#reservations.delete(timer)) return;
+      cancel();
+      if (!this.#reservations.delete(free)) return;
       this.#queues.find((each) => each.receiver === receiver)!.isOwedTurn = true;
       this.#owner.onFree();
     };
-    const timer = setTimeout(free, RESERVE_MS);
-    this.#reservations.add(timer);
+    const cancel = after(RESERVE_MS, free);
+    this.#reservations.add(free);
     return free;
   }
 
@@ -95,12 +96,10 @@ export class Priorities<Data> {
       // An empty queue saves up no turns.
       each.pass = Math.max(each.pass, queue.pass);
     }
-    let timer: ReturnType<typeof setTimeout> | undefined;
-    const late = new Promise<'late'>((resolve) => {
-      timer = setTimeout(resolve, PATIENCE_MS + 2 * queue.tookMs, 'late');
+    const received = await new Promise<Received<Data> | undefined | 'late'>((resolve) => {
+      // A failure makes it resolve with undefined.
+      void taking.then(resolve).then(after(PATIENCE_MS + 2 * queue.tookMs, () => resolve('late')));
     });
-    const received = await Promise.race([taking, late]);
-    clearTimeout(timer);
     if (received !== 'late') return received && [receiver, received];
     queue.status = 'late';
     this.#run(taking.then((overdue) => overdue && this.#owner.onResponse(receiver, overdue)));

@@ -1,9 +1,8 @@
-import { requireThat, type Logger } from '../errors.js';
+import { requireThat } from '../errors.js';
 import { isString } from '../options.js';
 import type { Queue } from '../queue/queue.js';
-import type { QueueMessage } from './handler.js';
 
-type Handle = Pick<Queue, 'id' | 'settings' | 'ensure'>;
+type Handle = Pick<Queue, 'id' | 'ensure'>;
 
 /** One queue or several: each a handle, or the name of a queue that exists. */
 export type WorkQueues = string | Handle | readonly (string | Handle)[];
@@ -30,23 +29,4 @@ export const listOf = (queues: WorkQueues, weights?: readonly number[]): WorkQue
     'Give each queue a weight above 0.',
   );
   return list;
-};
-
-/** Warns of an event that the queue's settings cannot apply to, unless `warned` has that warning. */
-export const warnIfUngrouped = (
-  { id, handle }: WorkQueue,
-  { event, key, keyBase64 }: QueueMessage,
-  warned: Set<string>,
-  logger: Logger,
-): void => {
-  const queue = handle?.settings;
-  if (!queue) return;
-  const lacks = (setting: string, what: string): void => {
-    const text = `The queue "${id}" cannot apply ${setting} to events without a ${what}. Publish them with the field ${what}.`;
-    if (!warned.has(text)) logger.warn(text);
-    warned.add(text);
-  };
-  if (queue.perTenant && event.tenant === undefined) lacks('perTenant', 'tenant');
-  if ((queue.perKey || queue.debounce) && (key ?? keyBase64) === undefined)
-    lacks(queue.debounce ? 'debounce' : 'perKey', 'key');
 };

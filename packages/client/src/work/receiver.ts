@@ -2,6 +2,7 @@ import type { Connection } from '../connection.js';
 import type { MillraceError } from '../errors.js';
 import { QUEUE } from '../paths.js';
 import { clockMs, hostAndPid } from '../runtime.js';
+import { after } from '../signals.js';
 import { alarmFor } from './alarm.js';
 import type { QueueMessage } from './handler.js';
 import type { QueueStall, WorkOptions } from './options.js';
@@ -131,7 +132,7 @@ export class Receiver<Data> {
     const waits = carries && this.#canWait && !(this.#wasFull && isWorking);
     this.#isKeeping = carries && !waits;
     const patienceMs = PATIENCE_MS + (waits ? WAIT_WITH_ACKS_SECONDS * 1000 : 0);
-    const patience = carries ? setTimeout(() => this.flush(acks), patienceMs) : undefined;
+    const cancel = carries ? after(patienceMs, () => this.flush(acks)) : undefined;
     try {
       const wait = waits ? WAIT_WITH_ACKS : WAIT;
       const received = await this.#request(max, acks, { ...wait, prefetch });
@@ -146,7 +147,7 @@ export class Receiver<Data> {
       if (carries && (error as MillraceError).status === 400) return { messages: [] };
       throw error;
     } finally {
-      clearTimeout(patience);
+      cancel?.();
     }
   }
 
@@ -156,13 +157,13 @@ export class Receiver<Data> {
     const sendOpen = (): void => {
       for (const pending of acks) if (pending.isOpen) this.settler.send({ verb: 'ack' }, pending);
     };
-    const patience = setTimeout(sendOpen, PATIENCE_MS);
+    const cancel = after(PATIENCE_MS, sendOpen);
     // A request with acks does not wait anyway, and 0 would cost Millrace a request to Kafka.
     const wait = acks.length > 0 ? WAIT : { waitSeconds: 0 };
     try {
       return await this.#request(Math.min(MAX_MESSAGES, max), acks, wait);
     } finally {
-      clearTimeout(patience);
+      cancel();
       sendOpen();
     }
   }
