@@ -16,6 +16,7 @@ const SECRET = `whsec_${Buffer.alloc(32, 7).toString('base64')}`;
 
 /** The second terminal: it knows neither address nor key. */
 const SCRIPT = `
+  import assert from 'node:assert';
   import { once } from 'node:events';
   import { createServer } from 'node:http';
   import { buffer } from 'node:stream/consumers';
@@ -31,6 +32,8 @@ const SCRIPT = `
   const [request, response] = await requested;
   verifyWebhook('${SECRET}', await buffer(request), request.headers);
   response.end();
+  for (const leaseSeconds of [5, 7]) await millrace.queue('exports', { leaseSeconds }).ensure();
+  assert.equal((await millrace.subscriptions.get('exports')).queue.leaseSeconds, 7);
   const done = new AbortController();
   await millrace.work('invoices', ({ event }) => {
     done.abort();

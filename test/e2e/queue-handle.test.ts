@@ -1,4 +1,5 @@
-import type { Millrace, Queue, RunningWorker } from '@millrace/client';
+import { SnoozeMessage, type Millrace, type Queue, type RunningWorker } from '@millrace/client';
+import { setTimeout as sleep } from 'node:timers/promises';
 
 import { uniqueName } from '../support/client.js';
 import { eventually } from '../support/eventually.js';
@@ -47,6 +48,93 @@ describe("a queue's handle", () => {
       ({ completed }) => completed > 0,
     );
     expect(counts).toMatchObject({ waiting: 0, completed: 1, approximate: ['completed'] });
+  });
+
+  it("takes a job's options in one spelling, however it is published", async () => {
+    const queue = client.queue(name);
+    const options = { maxAttempts: 2, backoffSeconds: [0, 1], uniqueKey: 'u', delaySeconds: 0.1 };
+    await queue.add('add', {}, options);
+    await client.publish(name, { type: 'publish', ...options });
+    await client.schedule(name, { type: 'schedule', ...options }, { delaySeconds: 0 });
+    const query = { ...options, type: 'query', backoffSeconds: '0,1' };
+    await client.request('POST', '/v1/topics/{topic}/events', {
+      params: { topic: name },
+      query,
+      body: {},
+    } as never);
+    await client.schedules.put(name, {
+      topic: name,
+      everySeconds: 1,
+      event: { type: 'cron', ...options },
+    });
+    const seen: Record<string, unknown> = {};
+    work(queue, ({ type, attempts, lastDelivery, key, event }) => {
+      if (!lastDelivery) throw new Error('Again.');
+      seen[type] = [attempts, key, event['backoffseconds'], Number(event['delayseconds'])];
+    });
+    await eventually(
+      () => Object.keys(seen).length,
+      (count) => count === 5,
+    );
+    await client.schedules.delete(name);
+    expect(Object.values(seen)).toEqual(Array(5).fill([2, 'u', '0,1', 0.1]));
+  });
+
+  it('holds a job until `runAt`, and names the call for a time beyond the retention', async () => {
+    await client.topics.put(name, { retentionSeconds: 3_600 });
+    const queue = client.queue(name);
+    const runAt = new Date(Date.now() + 600_000);
+    const { id } = await queue.add('t', {}, { runAt });
+    work(queue, () => {});
+    const job = await eventually(
+      () => queue.get(id),
+      (found) => found?.state === 'delayed',
+    );
+    expect(job!.nextAttemptAt).toBe(runAt.toJSON());
+    for (const late of [{ runAt: new Date(Date.now() + 7_200_000) }, { delaySeconds: 7_200 }])
+      await expect(queue.add('t', {}, late)).rejects.toThrow('call schedule()');
+  });
+
+  it('uses no attempt for a snooze or a stop, and keeps the progress', async () => {
+    const queue = client.queue(name, { retry: { maxAttempts: 1 } });
+    const { id } = await queue.add('import', {});
+    let stored: unknown;
+    const first = queue.work(async (job, { progress, signal }) => {
+      if (job.progress === undefined) {
+        progress('snoozed');
+        throw new SnoozeMessage(1);
+      }
+      await progress('awaited');
+      stored = (await queue.get(id))!.progress;
+      void first.close({ graceSeconds: 0 });
+      await sleep(600_000, undefined, { signal }).finally(() => void progress('stopped'));
+    });
+    await first;
+    work(queue, ({ attempts, progress }) => [stored, attempts, progress]);
+    expect(await queue.result(id)).toEqual(['awaited', 1, 'stopped']);
+  });
+
+  it('changes the settings that it names if it is asked to, and its key may', async () => {
+    await client.queue(name, { leaseSeconds: 9, perKey: { concurrency: 1 } }).ensure();
+    const changed = { retry: { maxAttempts: 2 }, perKey: null };
+    const warnings: unknown[] = [];
+    const logger = { warn: (text: string) => warnings.push(text), error() {} };
+    const { key: apiKey } = await client.keys.create({ scopes: ['consume'] });
+    await millrace()
+      .library({ logger, onRetry() {} })
+      .queue(name, changed)
+      .ensure();
+    await millrace()
+      .library({ logger, onRetry() {}, apiKey })
+      .queue(name, { ...changed, update: true })
+      .ensure();
+    expect(warnings).toEqual(Array(2).fill(expect.stringContaining('maxAttempts 10, not 2')));
+    await client.queue(name, { ...changed, update: true }).ensure();
+    expect((await client.subscriptions.get(name)).queue).toMatchObject({
+      ...changed,
+      leaseSeconds: 9,
+      resultSeconds: 3_600,
+    });
   });
 
   it("rejects with the job's error, and gives the new result after a retry", async () => {

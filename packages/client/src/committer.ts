@@ -1,6 +1,7 @@
 import type { Connection } from './connection.js';
 import { messageOf, MillraceError } from './errors.js';
 import { STREAM } from './paths.js';
+import { stringify } from './runtime.js';
 import { sleep, within } from './signals.js';
 
 const COMMIT_EVERY_MS = 500;
@@ -48,7 +49,7 @@ export const committerOf = (connection: Connection, id: string) => {
         method: 'POST',
         path: `${STREAM}/commit`,
         params: { id },
-        body: JSON.stringify({ cursor }),
+        body: stringify({ cursor }),
         signal: limit.signal,
       });
     } catch (error) {

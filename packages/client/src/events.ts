@@ -1,5 +1,7 @@
 import { messageOf, MillraceError } from './errors.js';
+import { asExtension, QUEUE_OPTIONS, unknownField, type QueueOptions } from './job-options.js';
 import { isString } from './options.js';
+import { stringify } from './runtime.js';
 
 /** A delivered message, as the cause of further events. */
 export interface Cause {
@@ -10,7 +12,7 @@ export interface Cause {
 }
 
 /** An event to publish. */
-export interface NewEvent<Data = unknown> {
+export interface NewEvent<Data = unknown> extends QueueOptions {
   /** Default: the topic's name. */
   readonly type?: string;
   /** Anything that `JSON.stringify` accepts, or bytes in a `Uint8Array`. */
@@ -19,11 +21,6 @@ export interface NewEvent<Data = unknown> {
   readonly key?: string;
   /** Replaces `key` if the key is not text. */
   readonly keyBase64?: string;
-  /**
-   * A queue merges waiting jobs with the same tenant, type and `uniqueKey` into the newest, and
-   * never runs two of them at once. It is also the event's `key`.
-   */
-  readonly uniqueKey?: string;
   /** Says that the key is deleted. Such an event has no data. */
   readonly tombstone?: boolean;
   /** Default: a random UUID. The same topic, tenant, source and id give the same message id. */
@@ -126,14 +123,13 @@ const base64 = (bytes: Uint8Array): string =>
   globalThis.Buffer?.from(bytes).toString('base64') ??
   btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(''));
 
-const FIELDS: ReadonlySet<string> = new Set<keyof NewEvent>([
+const FIELDS: readonly string[] = [
   'id',
   'type',
   'source',
   'data',
   'key',
   'keyBase64',
-  'uniqueKey',
   'tombstone',
   'subject',
   'time',
@@ -141,7 +137,10 @@ const FIELDS: ReadonlySet<string> = new Set<keyof NewEvent>([
   'cause',
   'correlationId',
   'extensions',
-]);
+  ...QUEUE_OPTIONS,
+] satisfies (keyof NewEvent)[];
+
+const EXTENSION_NAME = /^(?!data$)[a-z\d]+$/;
 
 /** The options of a call that travel with its event. Millrace does not store them. */
 export interface EventOptions {
@@ -150,8 +149,6 @@ export interface EventOptions {
   readonly delaySeconds?: number;
   readonly replace?: true;
 }
-
-const isOption = (name: string): boolean => /^(publishAt|delaySeconds|idempotencyKey)$/.test(name);
 
 /**
  * Writes an event in the JSON format of CloudEvents.
@@ -175,23 +172,10 @@ export const encodeEvent = (
     tenant,
     extensions,
   } = event;
-  const unknown =
-    Object.keys(event).find((name) => !FIELDS.has(name)) ??
-    (extensions && Object.keys(extensions).find(isOption));
-  if (unknown)
-    throw eventInvalid(
-      isOption(unknown) || unknown === 'replace'
-        ? `"${unknown}" is an option of ${unknown === 'idempotencyKey' ? 'publish' : 'schedule'}(topic, event, options)`
-        : `"${unknown}" is unknown. Put it in "data", or in "extensions" as "${unknown.toLowerCase()}"`,
-    );
-  if (uniqueKey !== undefined) {
-    if (!isString(uniqueKey) || !uniqueKey)
-      throw eventInvalid('"uniqueKey" must be a non-empty string');
-    if (key !== uniqueKey || event.keyBase64 !== undefined)
-      throw eventInvalid('"uniqueKey" is also its key. Set no other key');
-    if (extensions?.['delayseconds'] !== undefined)
-      throw eventInvalid('"uniqueKey" allows no delayseconds. Use schedule() with `replace`');
-  }
+  for (const name of Object.keys(event))
+    if (!FIELDS.includes(name)) throw eventInvalid(unknownField(name));
+  if (uniqueKey !== undefined && (!key || key !== uniqueKey || event.keyBase64 !== undefined))
+    throw eventInvalid('"uniqueKey" is also its key. Set a non-empty string, and no other key');
   if (!isString(key ?? '')) throw eventInvalid('"key" must be a string');
   try {
     const own: Record<string, unknown> = {
@@ -208,15 +192,20 @@ export const encodeEvent = (
     if (kind === 'Uint8Array') own['data_base64'] = base64(data as Uint8Array);
     else if (kind && !(data as Partial<Date>).toJSON) throw new Error(`JSON has no ${kind}`);
     else own['data'] = data;
-    const taken = Object.keys(extensions ?? {}).find((name) => Object.hasOwn(own, name));
-    if (taken) throw new Error(`"${taken}" has its own field and cannot be an extension`);
+    // Millrace would take a name such as `publishAt` for an option.
+    for (const [name, value] of Object.entries(extensions ?? {}))
+      if (Object.hasOwn(own, name) || (value !== undefined && !EXTENSION_NAME.test(name)))
+        throw new Error(
+          `"${name}" cannot be an extension. Use its own field, or a name in a-z and 0-9`,
+        );
     own['partitionkeybase64'] = event.keyBase64;
-    own['uniquekey'] = uniqueKey;
     own['millracetombstone'] = event.tombstone || undefined;
-    const { delayseconds: delay } = Object.assign(own, extensions, options);
-    // CloudEvents has no numbers with fractions.
-    if (typeof delay === 'number' && delay % 1) own['delayseconds'] = delay.toFixed(3);
-    return JSON.stringify(own);
+    Object.assign(own, extensions, options);
+    for (const option of QUEUE_OPTIONS) {
+      const name = option.toLowerCase();
+      own[name] = asExtension(event[option] ?? own[name]);
+    }
+    return stringify(own);
   } catch (error) {
     throw eventInvalid(messageOf(error), error);
   }

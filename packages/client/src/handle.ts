@@ -6,6 +6,9 @@ import { isString, known } from './options.js';
 import { SUBSCRIPTION } from './paths.js';
 import { request, type Method, type ResponseOf } from './request.js';
 
+/** The longest page that Millrace returns. */
+const MAX_PAGE = 500;
+
 type Schemas = components['schemas'];
 
 /** The state of a job or a delivery. */
@@ -103,7 +106,7 @@ export abstract class Handle<Item extends Exclude<Ref, string>, Filter = unknown
     const { signal, limit = 50, ...query }: ListOptions = options ?? {};
     // One request searches only for a limited time, so its page may be short or empty.
     for (const data: Item[] = []; ;) {
-      const call = { query: { ...query, limit: limit - data.length } };
+      const call = { query: { ...query, limit: Math.min(MAX_PAGE, limit - data.length) } };
       const page = await this.call<Page<Item>>('GET', this.#items, { signal }, call);
       query.cursor = page.nextCursor;
       if (data.push(...page.data) >= limit || !query.cursor || page.isPartial)

@@ -51,6 +51,7 @@ export type { Delivery, Webhook } from './webhook.js';
 export {
   RejectMessage,
   RetryMessage,
+  SnoozeMessage,
   type QueueMessage,
   type RunningWorker,
   type WorkContext,

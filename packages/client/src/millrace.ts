@@ -28,6 +28,7 @@ import {
   type RequestOptions,
   type ResponseOf,
 } from './request.js';
+import { stringify } from './runtime.js';
 import { handleEach, subscribe, type StreamHandler } from './subscribe.js';
 import { tail, tailBytes, type TailOptions } from './tail.js';
 import {
@@ -108,7 +109,7 @@ export class Millrace<Events = AnyEvents> {
    * @typeParam Jobs maps job types to their data
    */
   queue<Jobs = Events>(name: string, settings: QueueSettings = {}): Queue<Jobs> {
-    const key = JSON.stringify([name, settings]);
+    const key = stringify([name, settings]);
     return (this.queues[key] ??= new Queue(
       this.connection,
       this.publisher,

@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: c17896e575221509ddf152f1dc1eaadef29980087f4b76eee12d2dcf1aba3ddf
+ * Source: c8f717e2db8acadeb775e1a5b6e3b22a7d9bde5b301dbbc24944e9780ce9ee4a
  */
 export interface paths {
     "/livez": {
@@ -2841,7 +2841,7 @@ export interface components {
             /** @description Instead of `cron`: a run at each multiple of so many seconds since 1970. */
             everySeconds?: number | null;
             topic: string;
-            /** @description A CloudEvent in JSON format, without `id` and `time`: each run has its own. Default `type`: the topic. Default `source`: /schedules/{id}. */
+            /** @description A CloudEvent in JSON format, without `id` and `time`: each run has its own. Default `type`: the topic. Default `source`: /schedules/{id}. It may have the options of a job, such as `maxAttempts` and `uniqueKey`. */
             event: {
                 [key: string]: unknown;
             };
@@ -4366,7 +4366,7 @@ export interface components {
             /** @description Instead of `cron`: a run at each multiple of so many seconds since 1970. */
             everySeconds?: number | null;
             topic: string;
-            /** @description A CloudEvent in JSON format, without `id` and `time`: each run has its own. Default `type`: the topic. Default `source`: /schedules/{id}. */
+            /** @description A CloudEvent in JSON format, without `id` and `time`: each run has its own. Default `type`: the topic. Default `source`: /schedules/{id}. It may have the options of a job, such as `maxAttempts` and `uniqueKey`. */
             event: {
                 [key: string]: unknown;
             };
@@ -10393,7 +10393,9 @@ export interface operations {
                      *       "topic": "orders",
                      *       "tenant": null,
                      *       "conflict": null,
-                     *       "warning": null
+                     *       "warning": null,
+                     *       "patch": null,
+                     *       "isDevelopment": false
                      *     }
                      */
                     "application/json": {
@@ -10404,6 +10406,12 @@ export interface operations {
                         conflict: string | null;
                         /** @description How its filter, transform or settings differ, and how to change them. */
                         warning: string | null;
+                        /** @description The body of a PATCH that changes them, if the key may send it. */
+                        patch: {
+                            [key: string]: unknown;
+                        } | null;
+                        /** @description Whether this is `millrace dev`, where clients send the patch by default. */
+                        isDevelopment: boolean;
                     };
                 };
             };

@@ -31,7 +31,8 @@ describe('a mistake in a call', () => {
     ['"concurency" is unknown', () => millrace.work('q', () => {}, { concurency: 5 } as never)],
     ['Set timeoutSeconds', () => millrace.work('q', () => {}, { timeoutSeconds: 0 })],
     ['"key" is unknown', () => millrace.publish('t', {}, { key: 'k' } as never)],
-    ['an option of schedule', () => millrace.publish('t', { delaySeconds: 5 } as never)],
+    ['options of schedule', () => millrace.publish('t', { publishAt: '' } as never)],
+    ['fields of the event', () => millrace.publish('t', {}, { delaySeconds: 5 } as never)],
     ['Pass a topic and an event', () => millrace.publish({} as never, undefined as never)],
     ['"key" must be a string', () => millrace.publish('t', { key: 42 as never })],
     [
@@ -49,7 +50,7 @@ describe('a mistake in a call', () => {
     ['"from" is unknown', () => millrace.subscribe('s', () => {}, { from: 1 } as never)],
     ['"topic" is unknown', () => mail.work(() => {}, { topic: 't' } as never)],
     ["the job's type", () => mail.add({} as never, {})],
-    ['Set delaySeconds', () => box.addJob(tx, mail, 'a', {}, { delaySeconds: NaN })],
+    ['a number of seconds', () => box.addJob(tx, mail, 'a', {}, { delaySeconds: NaN })],
     ['Pass an id', () => mail.get(undefined as never)],
     ['Pass an id', () => mail.retry(undefined as never)],
     ['"ttl" is unknown', () => mail.result('id', { ttl: 1 } as never)],

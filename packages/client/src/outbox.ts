@@ -5,6 +5,7 @@ import type { Database, Queryable, TableOptions, Transaction } from './database.
 import { requireThat } from './errors.js';
 import type { AnyEvents, NewEventOf } from './event-map.js';
 import { encodeEvent, refuseList, type NewEvent } from './events.js';
+import { IN_EVENT } from './job-options.js';
 import type { Millrace } from './millrace.js';
 import { known, noMore } from './options.js';
 import { checkEvent } from './outbox/check-event.js';
@@ -14,6 +15,7 @@ import { cancellation, scheduling, type CancelOptions } from './outbox/reminders
 import { statementsFor } from './outbox/sql.js';
 import { eventOfJob, type JobOptions, type JobType } from './queue/job.js';
 import type { Queue } from './queue/queue.js';
+import { newId } from './runtime.js';
 import type { Timing } from './timing.js';
 import { withCallersTrace } from './trace.js';
 
@@ -76,10 +78,10 @@ export interface Outbox<Events = AnyEvents> {
  */
 export function encodeCheckedEvent(topic: string, event: NewEvent): { id: string; json: string } {
   refuseList(event);
-  const id = event.id ?? crypto.randomUUID();
+  const id = event.id ?? newId();
   const traced = withCallersTrace({ ...event, time: event.time ?? new Date() });
   const json = encodeEvent(topic, withChain(traced), id);
-  checkEvent(topic, json, event.extensions);
+  checkEvent(topic, json);
   return { id, json };
 }
 
@@ -101,7 +103,7 @@ export function outbox<Client extends Pick<Millrace, 'publish'>>(
     return inside(transaction).query(sql.reminders.add, row);
   };
   const add: Outbox['add'] = async (transaction, topic, event, ...surplus) => {
-    noMore(surplus, ' To publish later, call schedule().');
+    noMore(surplus, IN_EVENT);
     const { id, json } = encodeCheckedEvent(topic, event);
     const key = event.key ?? event.uniqueKey ?? event.keyBase64 ?? null;
     await inside(transaction).query(sql.add, [topic, key, json]);

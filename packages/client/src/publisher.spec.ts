@@ -99,11 +99,6 @@ describe('publish', () => {
     expect(sent).toEqual([batch, batch]);
   });
 
-  it.each(['', 'a b', 'ü', 'a\n', 7, null])('rejects the idempotency key %j', async (key) => {
-    const call = setUp().millrace.publish('t', {}, { idempotencyKey: key as string });
-    await expect(call).rejects.toMatchObject({ code: 'CLIENT.ARGUMENT_INVALID' });
-  });
-
   it("sends another realm's Uint8Array as bytes", async () => {
     const { millrace, sent } = setUp();
     await finish([millrace.publish('t', { data: runInNewContext('Uint8Array.of(1, 2, 3)') })]);
@@ -224,9 +219,24 @@ describe('publish', () => {
     await expect(setUp().millrace.publish('t', list)).rejects.toThrow('one call for each event');
   });
 
-  it('spells an unknown field as an extension', async () => {
-    const event: object = { orderId: 60 };
-    await expect(setUp().millrace.publish('t', event)).rejects.toThrow('as "orderid"');
+  it.each([
+    ['delay', 'Use delaySeconds'],
+    ['attempts', 'Use maxAttempts'],
+    ['backoff', 'Use backoffSeconds'],
+    ['jobId', 'Use uniqueKey or idempotencyKey'],
+    ['deduplication', 'Use uniqueKey'],
+    ['priority', 'Use several queues'],
+    ['repeat', 'Use schedules.put()'],
+    ['removeOnComplete', 'Use retentionSeconds'],
+    ['removeOnFail', 'deleteDeadLetters()'],
+    ['lifo', 'Millrace has no field "lifo"'],
+    ['parent', 'Millrace has no field "parent"'],
+  ])("answers BullMQ's option %s with: %s", async (name, advice) => {
+    await expect(
+      setUp()
+        .millrace.queue('q')
+        .add('t', {}, { [name]: 1 }),
+    ).rejects.toThrow(advice);
   });
 
   it('warns about retries by default, but not about each', async () => {

@@ -8,9 +8,10 @@ import {
   type NewEvent,
   type Published,
 } from './events.js';
+import { IN_EVENT, QUEUE_OPTIONS } from './job-options.js';
 import type { components } from './openapi.generated.js';
 import { isString, known } from './options.js';
-import { isEdge } from './runtime.js';
+import { byteLength, isEdge, newId } from './runtime.js';
 import { GIVES_UP, onAbort, type Attempts } from './signals.js';
 import { timingOf, type Timing } from './timing.js';
 import { TopicSender, type Pending, type Route } from './topic-sender.js';
@@ -61,14 +62,8 @@ type Prepare = () => Promise<void>;
 
 const OPTIONS = ['signal', 'idempotencyKey'] as const;
 
-/** A key must also fit into the header `Idempotency-Key`. Millrace limits its length. */
-const IDEMPOTENCY_KEY = /^[!-~]+$/;
-
 /** The memory that a waiting call takes beside its event, roughly. */
 const CALL_BYTES = 500;
-
-const byteLength = (text: string): number =>
-  globalThis.Buffer?.byteLength(text) ?? new Blob([text]).size;
 
 const bufferFull = () =>
   new MillraceError(
@@ -105,6 +100,7 @@ export class Publisher {
     options: PublishOptions = {},
     prepare?: Prepare,
   ): Promise<Published> {
+    for (const name of QUEUE_OPTIONS) requireThat(!(name in Object(options)), IN_EVENT);
     const { idempotencyKey } = known(options, ...OPTIONS);
     return this.#send('events', topic, event, { idempotencyKey }, options, prepare);
   }
@@ -114,7 +110,7 @@ export class Publisher {
     known(options, ...OPTIONS, 'publishAt', 'delaySeconds', 'replace');
     const { publishAt, delaySeconds, replace } = timingOf(event, options);
     // Without a key, a late retry would fire a second time, or undo a newer call.
-    const { idempotencyKey = replace ? crypto.randomUUID() : undefined } = options;
+    const { idempotencyKey = replace ? newId() : undefined } = options;
     const sent = { idempotencyKey, publishAt, delaySeconds, ...(replace && { replace }) };
     return this.#send('scheduled-events', topic, event, sent, options);
   }
@@ -129,14 +125,9 @@ export class Publisher {
   ): Promise<Result> {
     const { idempotencyKey } = options;
     requireThat(isString(topic) && event, 'Pass a topic and an event: { type, data }.');
-    requireThat(
-      idempotencyKey === undefined ||
-        (isString(idempotencyKey) && IDEMPOTENCY_KEY.test(idempotencyKey)),
-      '"idempotencyKey" must be visible ASCII text without spaces.',
-    );
     // With a key, Millrace makes the id. A random one would give a repeated call another body, which
     // Millrace refuses. The key itself would give a later event the old message id.
-    const id = event.id ?? (idempotencyKey === undefined ? crypto.randomUUID() : undefined);
+    const id = event.id ?? (idempotencyKey === undefined ? newId() : undefined);
     const backlog = (this.#backlog ??= this.#newBacklog());
     let pending: Pending | undefined;
     let heldBytes = 0;

@@ -33,3 +33,13 @@ export const hostAndPid = (): string | undefined => {
 export const outsideContext: <Result>(work: () => Result) => Result =
   hostProcess()?.getBuiltinModule?.('node:async_hooks').AsyncLocalStorage.snapshot() ??
   ((work) => work());
+
+/** The size of a text in UTF-8. */
+export const byteLength = (text: string): number =>
+  globalThis.Buffer?.byteLength(text) ?? new Blob([text]).size;
+
+/** A random UUID. */
+export const newId = (): string => crypto.randomUUID();
+
+/** Those of `JSON`. The client calls them often, and a minifier can shorten only such names. */
+export const { parse: parseJson, stringify } = JSON;

@@ -4,7 +4,7 @@
  */
 import type { Agent, IncomingMessage } from 'node:http';
 
-import { hostProcess } from './runtime.js';
+import { byteLength, hostProcess, parseJson } from './runtime.js';
 
 /** The part of `fetch` that the client uses. */
 export type Fetch = (url: string, init: RequestInit) => Promise<Response>;
@@ -69,7 +69,7 @@ const replyOf = ({ statusCode: status = 0, headers }: IncomingMessage, text: str
   ok: status >= 200 && status < 300,
   status,
   headers: { get: (name) => headers[name] },
-  json: async () => JSON.parse(text),
+  json: async () => parseJson(text),
   text: async () => text,
 });
 
@@ -84,7 +84,7 @@ const overNodeHttp: Transport = ({ url, path, method, headers, body }, onReply, 
     for (const socket of Object.values(agent.freeSockets).flat()) socket?.destroy();
   // Some firewalls refuse a request without it.
   headers['user-agent'] ??= 'node';
-  if (body !== undefined) headers['content-length'] = `${Buffer.byteLength(body)}`;
+  if (body !== undefined) headers['content-length'] = `${byteLength(body)}`;
   const request = http.request({
     agent,
     hostname: host,

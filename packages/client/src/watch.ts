@@ -5,6 +5,7 @@ import type { Message } from './events.js';
 import { linesOf, readLines } from './lines.js';
 import { isString } from './options.js';
 import { STREAM } from './paths.js';
+import { parseJson } from './runtime.js';
 import { abortable } from './signals.js';
 
 /** Options of `watch`. */
@@ -47,7 +48,7 @@ export async function* watch<Data>(
     for await (const lines of readLines(connection, call, signal)) {
       for (const text of linesOf(lines)) {
         if (signal?.aborted) return;
-        const line = JSON.parse(text) as Line<Data>;
+        const line = parseJson(text) as Line<Data>;
         cursor = line.cursor;
         if (line.control === undefined) yield line;
         else await obey(line, id, options, connection.logger);

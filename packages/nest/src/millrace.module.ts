@@ -19,7 +19,13 @@ function nestLogger(): ClientLogger {
 
 /** The client refuses the options that neither it nor the module knows. */
 function createClient(options: MillraceModuleOptions): Millrace {
-  const { workers: _workers, startCheckSeconds: _seconds, webhooks: _webhooks, ...rest } = options;
+  const {
+    workers: _workers,
+    startCheckSeconds: _seconds,
+    graceSeconds: _grace,
+    webhooks: _webhooks,
+    ...rest
+  } = options;
   return new Millrace({ ...rest, logger: rest.logger ?? nestLogger() });
 }
 

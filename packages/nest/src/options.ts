@@ -14,6 +14,11 @@ export interface MillraceModuleOptions extends MillraceOptions {
   readonly workers?: boolean;
   /** How long the start waits for Millrace to confirm the workers' key and queues. Default: 5. */
   readonly startCheckSeconds?: number;
+  /**
+   * How long a shutdown waits for running jobs. Then their signals abort, and they go back to their
+   * queues without using an attempt. Default: 20, since Kubernetes waits for 30. Infinity: no limit.
+   */
+  readonly graceSeconds?: number;
   /** The webhooks that the application receives, by the name that `@VerifyWebhook` gives. */
   readonly webhooks?: Readonly<Record<string, WebhookSettings>>;
 }

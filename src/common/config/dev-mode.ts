@@ -6,6 +6,9 @@ import { Variables, type Environment } from './variables.js';
 
 const LOOPBACK = /^(localhost|127(\.\d+){3}|::1)$/;
 
+/** The token of a provider that is `true`. It exists only under `millrace dev`. */
+export const DEV_MODE = Symbol('DEV_MODE');
+
 /** Whether `millrace dev` has started this process. */
 export const isDevMode = (env: Environment): boolean => new Variables(env).flag('MILLRACE_DEV');
 

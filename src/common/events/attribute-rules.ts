@@ -74,7 +74,7 @@ export const isAttributeName = (name: string): boolean => {
 /** For a name that asks for a later time. As an extension, it would publish the event at once. */
 export const laterAdvice = (name: string): string | undefined =>
   /^(publish_?at|delay_?seconds)$/i.test(name)
-    ? 'To publish later, send the event to /v1/topics/{topic}/scheduled-events, with publishAt or delaySeconds in the query. The extension delayseconds delays only queues.'
+    ? "To publish later, send the event to /v1/topics/{topic}/scheduled-events, with publishAt or delaySeconds in the query. An event's own delaySeconds delays only queues."
     : undefined;
 
 const nameAdvice = (lower: string): string =>

@@ -1,3 +1,4 @@
+import { isTimestamp } from '#common/time/timestamp.js';
 import type { CloudEvent } from './cloud-event.js';
 
 /** The longest time for which a queue holds back a message: 7 days. */
@@ -20,18 +21,51 @@ export function delayProblem(
   return `is ${seconds}, but the topic keeps events for only ${retentionSeconds} s. Shorten the delay, or raise the topic's retentionSeconds.`;
 }
 
+const SCHEDULE_INSTEAD =
+  'To wait longer, call schedule(), or POST /v1/topics/{topic}/scheduled-events.';
+
+/** Unix milliseconds; NaN: the event has no valid `runat`. */
+const runAtOf = ({ extensions: { runat } }: CloudEvent): number =>
+  typeof runat === 'string' && isTimestamp(runat) ? Date.parse(runat) : NaN;
+
 /**
- * The delay that an event asks for with its extension `delayseconds`.
+ * Why an event cannot be published with its `runat`; undefined: it can. Queues ignore such a value,
+ * because the name was free for other uses before 0.3.0.
+ */
+export function runAtProblem(event: CloudEvent): string | undefined {
+  const { runat, delayseconds } = event.extensions;
+  if (runat === undefined) return undefined;
+  if (delayseconds !== undefined) return 'Set either `runAt` or `delaySeconds`.';
+  if (!Number.isNaN(runAtOf(event))) return undefined;
+  return '`runAt` must be a time with its zone, such as 2027-03-01T09:00:00Z.';
+}
+
+/**
+ * The delay that an event asks for with its extension `delayseconds` or `runat`.
+ * @param since returns when the delay begins, in Unix milliseconds
  * @returns seconds; undefined: it has none; text: a sentence that says why it cannot be obeyed
  */
 export function ownDelayOf(
-  { extensions }: CloudEvent,
+  event: CloudEvent,
   retentionSeconds: number | undefined,
+  since: () => number,
 ): number | string | undefined {
-  const value = extensions['delayseconds'];
-  if (value === undefined) return undefined;
-  const problem = SECONDS.test(String(value))
-    ? delayProblem(Number(value), retentionSeconds)
-    : 'must be a number of seconds without a unit, such as 3600.';
-  return problem === undefined ? Number(value) : `\`delayseconds\` ${problem}`;
+  const value = event.extensions['delayseconds'];
+  if (value === undefined) {
+    const runAt = runAtOf(event);
+    if (Number.isNaN(runAt)) return undefined;
+    return checked(
+      'The time until `runAt`',
+      Math.max(0, runAt - since()) / 1_000,
+      retentionSeconds,
+    );
+  }
+  if (SECONDS.test(String(value)))
+    return checked('`delaySeconds`', Number(value), retentionSeconds);
+  return '`delaySeconds` must be a number of seconds without a unit, such as 3600.';
+}
+
+function checked(name: string, seconds: number, retentionSeconds: number | undefined) {
+  const problem = delayProblem(seconds, retentionSeconds);
+  return problem === undefined ? seconds : `${name} ${problem} ${SCHEDULE_INSTEAD}`;
 }

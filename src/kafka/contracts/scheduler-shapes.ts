@@ -94,7 +94,7 @@ const definition = {
   ),
   topic: s.string(),
   event: s.anyObject(
-    'A CloudEvent in JSON format, without `id` and `time`: each run has its own. Default `type`: the topic. Default `source`: /schedules/{id}.',
+    'A CloudEvent in JSON format, without `id` and `time`: each run has its own. Default `type`: the topic. Default `source`: /schedules/{id}. It may have the options of a job, such as `maxAttempts` and `uniqueKey`.',
   ),
 };
 

@@ -1,5 +1,6 @@
 import { Global, Module } from '@nestjs/common';
 
+import { DEV_MODE } from '#common/config/dev-mode.js';
 import {
   subscriptionsState,
   type SubscriptionState,
@@ -15,8 +16,11 @@ import { DevTopics } from './dev-topics.js';
 @Global()
 @Module({
   controllers: [ConsoleLinksController],
-  providers: [{ provide: TopicCreator, useClass: DevTopics }],
-  exports: [TopicCreator],
+  providers: [
+    { provide: TopicCreator, useClass: DevTopics },
+    { provide: DEV_MODE, useValue: true },
+  ],
+  exports: [TopicCreator, DEV_MODE],
 })
 export class DevModule {
   constructor(

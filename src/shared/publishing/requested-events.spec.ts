@@ -87,7 +87,7 @@ describe('the events of a request', () => {
     ['not both', () => read([keyed], {}, header)],
     ['names a whole request', () => read([event], partial, header)],
     ['true or false', () => read([keyed], { partial: '1' })],
-    ['To publish later', () => read([{ ...keyed, delaySeconds: 5 }], {}, {}, false)],
+    ['To publish later', () => read([{ ...keyed, publishAt: 5 }], {}, {}, false)],
     ['at most 1000', () => read([{}, ...Array.from({ length: 1_000 }, () => keyed)], partial)],
   ])('are refused whole: %s', (message, reading) => {
     expect(reading).toThrow(message);

@@ -11,10 +11,9 @@ import {
   type ReceivedEvents,
 } from '#common/events/codec/http-binding.js';
 import { eventOf, type EventReader } from '#common/events/codec/json-format.js';
-import { UNIQUE_KEY } from '#common/events/event-key.js';
 import { EventError, ParameterUnknown } from '#common/events/event.errors.js';
 import { problemOf } from '#common/http/problem.js';
-import { membersOf, type JsonMember } from '#common/json/json-members.js';
+import type { JsonMember } from '#common/json/json-members.js';
 import { requireBatchSize } from './domain/accept-event.js';
 import { IdempotencyKeyInvalid, idempotencyOf, type Idempotency } from './idempotency-key.js';
 
@@ -83,7 +82,6 @@ class OptionReader {
 
   private readonly isOption = ({ name }: JsonMember): boolean =>
     name === 'idempotencyKey' ||
-    name === 'uniqueKey' ||
     (this.rules.isScheduled &&
       (name === 'publishAt' || name === 'delaySeconds' || name === 'replace'));
 
@@ -95,9 +93,6 @@ class OptionReader {
     let time: Record<string, unknown> | undefined;
     for (const member of members) {
       if (!this.isOption(member)) attributes.push(member);
-      // Clients send this spelling, because 0.1.0 refuses it (ADR 308).
-      else if (member.name === 'uniqueKey')
-        attributes.push(...membersOf(Buffer.from(`{"${UNIQUE_KEY}":${member.bytes}}`))!);
       else if (member.name === 'idempotencyKey') key = member.value ?? undefined;
       else if (member.value !== null) (time ??= {})[member.name] = member.value;
     }

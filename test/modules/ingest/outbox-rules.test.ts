@@ -3,7 +3,7 @@ import type { NewEvent } from '@millrace/client';
 import * as fc from 'fast-check';
 
 import { parseJsonEventBytes } from '#common/events/codec/json-format.js';
-import { requireUnreserved } from '#common/events/reserved-sources.js';
+import { acceptAll } from '#shared/publishing/domain/accept-event.js';
 import { MAX_BODY_BYTES } from '#shared/publishing/event-routes.js';
 import { encodeEvent } from '../../../packages/client/src/events.js';
 import { cases } from '../../support/property-cases.js';
@@ -19,9 +19,14 @@ async function add(event: object, topic = 'orders'): Promise<string> {
 
 function isTakenByMillrace(event: NewEvent): boolean {
   try {
-    requireUnreserved(
-      parseJsonEventBytes(Buffer.from(encodeEvent('orders', event, event.id ?? 'a'))),
-    );
+    const read = parseJsonEventBytes(Buffer.from(encodeEvent('orders', event, event.id ?? 'a')));
+    const receivedAt = () => new Date().toJSON();
+    acceptAll([read], false, {
+      tenant: null,
+      maxEventBytes: Infinity,
+      schemas: undefined,
+      receivedAt,
+    });
     return true;
   } catch {
     return false;
@@ -65,7 +70,16 @@ const events = fc.oneof(
       value,
     ),
   }),
-  field('time', time),
+  field('time runAt', time),
+  fc.dictionary(
+    fc.constantFrom('delaySeconds', 'runAt', 'maxAttempts', 'backoffSeconds'),
+    fc.constantFrom<unknown>(
+      ...[0, 1, 0.5, -1, 1_000, 1_001, 604_801, NaN, null, true, '', {}],
+      ...[[], [1, 2], [1, 0.5], [1, 604_801], Array(33).fill(1)],
+      ...[new Date(), new Date(NaN), new Date(Date.now() + 30 * 86_400_000)],
+    ),
+    { maxKeys: 2 },
+  ),
   fc.record({ extensions: field('region r2 dataschema datacontenttype', value) }),
   fc.record({ extensions: field('dataschema', uri) }),
   fc.record({ extensions: field('datacontenttype', mediaType), data }),

@@ -58,11 +58,10 @@ export function addPublish(program: Command, session: () => Session): void {
     )
     .action((topic, json, { wait, waitFor, waitTimeout, ...options }) => {
       const { delay, idempotencyKey, replace, at, in: after, ...attributes } = options;
-      const extensions = delay === undefined ? undefined : { delayseconds: delay };
       const timing = timingOf({ at, in: after });
       if (replace && (timing === undefined || options.id === undefined))
         throw new Failure('usage', '--replace needs --id, and --at or --in.');
-      const event = { ...attributes, extensions };
+      const event = { ...attributes, delaySeconds: delay };
       const waits = (wait ?? waitFor ?? waitTimeout) !== undefined;
       if (waits && (timing !== undefined || json === undefined))
         throw new Failure('usage', '--wait needs one payload as an argument, and no --at or --in.');

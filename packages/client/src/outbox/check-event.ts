@@ -5,10 +5,12 @@
 import { requireThat } from '../errors.js';
 import { eventInvalid, NOT_TEXT } from '../events.js';
 import { isString } from '../options.js';
+import { byteLength, parseJson } from '../runtime.js';
 
 /** Millrace's limit for a request, less the brackets of a batch. */
 const MAX_EVENT_BYTES = 16 * 1024 * 1024 - 2;
 const MAX_DELAY_SECONDS = 604_800;
+const WITHIN = ' within 7 days. For more, call schedule()';
 
 const TOPIC = /^(?!\.\.?$|__|millrace\.)[\w.-]{1,249}$/;
 const RESERVED_SOURCE = /^\/(millrace|schedules|sources|sqs)\//;
@@ -20,13 +22,13 @@ const JSON_TYPE = /^(application\/|text\/|[^;]+\+)json\s*(;|$)/i;
 const DATE_TIME =
   /^(\d{4}-\d\d-\d\d)T([01]\d|2[0-3]):[0-5]\d:([0-5]\d|60)(\.\d+)?(Z|[+-]([01]\d|2[0-3]):[0-5]\d)$/i;
 
-const NAME = String.raw`\w\-.~!$&'()*+,;=%`;
-const SCHEME = String.raw`[A-Za-z][A-Za-z\d+.-]*:`;
-const AUTHORITY = String.raw`//(?:[${NAME}:]*@)?(?:\[[\dA-Fa-f:.]+\]|[${NAME}]*)(?::\d*)?(?=[/?#]|$)`;
-const REST = String.raw`(?:${AUTHORITY}|(?!//))[${NAME}:@/]*(?:\?[${NAME}:@/?]*)?(?:#[${NAME}:@/?]*)?$`;
+const NAME = "\\w\\-.~!$&'()*+,;=%";
+const SCHEME = '[a-z][a-z\\d+.-]*:';
+const AUTHORITY = `//([${NAME}:]*@)?(\\[[\\da-f:.]+\\]|[${NAME}]*)(:\\d*)?(?=[/?#]|$)`;
+const REST = `(${AUTHORITY}|(?!//))[${NAME}:@/?]*(#[${NAME}:@/?]*)?$`;
 
 const isUriAfter = (start: string) => {
-  const pattern = new RegExp(`^${start}${REST}`);
+  const pattern = new RegExp(`^${start}${REST}`, 'i');
   return (text: string) => text !== '' && !/%(?![\da-f]{2})/i.test(text) && pattern.test(text);
 };
 
@@ -37,32 +39,43 @@ export const isDateTime = (text: string): boolean => {
   return day !== undefined && new Date(day).toJSON()?.startsWith(day) === true;
 };
 
-/** An attribute with a fraction must be text. */
-const isDelay = (value: unknown): boolean =>
-  (isString(value) || Number.isInteger(value)) &&
-  /^\d+(\.\d+)?$/.test(String(value)) &&
-  Number(value) <= MAX_DELAY_SECONDS;
+const isDelay = (text: string): boolean => /^\d+(\.\d+)?$/.test(text) && +text <= MAX_DELAY_SECONDS;
 
 type Rule = readonly [description: string, holds: (text: string) => boolean];
 
 const notEmpty: Rule = ['a non-empty string', (text) => text !== ''];
 
-const textRules = new Map<string, Rule>([
-  ...['id', 'type', 'subject', 'partitionkey', 'tenant'].map((name) => [name, notEmpty] as const),
-  ['source', ['a URI-reference, such as /shop', isUriAfter(`(?:${SCHEME}|(?![^/?#]*:))`)]],
-  ['dataschema', ['an absolute URI', isUriAfter(SCHEME)]],
-  ['time', ['a Date or an RFC 3339 date-time', isDateTime]],
-  ['datacontenttype', ['the media type of the data', (text) => MEDIA_TYPE.test(text)]],
-]);
+/** Its prototype is null, because an extension may be named `constructor`. */
+const rules: Readonly<Record<string, Rule | null>> = {
+  __proto__: null,
+  id: notEmpty,
+  type: notEmpty,
+  subject: notEmpty,
+  partitionkey: notEmpty,
+  tenant: notEmpty,
+  source: ['a URI-reference, such as /shop', isUriAfter(`(${SCHEME}|(?![^/?#]*:))`)],
+  dataschema: ['an absolute URI', isUriAfter(SCHEME)],
+  time: ['a Date or an RFC 3339 date-time', isDateTime],
+  datacontenttype: ['the media type of the data', (text) => MEDIA_TYPE.test(text)],
+  delayseconds: [`a number of seconds${WITHIN}`, isDelay],
+  runat: [
+    `a time${WITHIN}`,
+    (text) => isDateTime(text) && Date.parse(text) <= Date.now() + MAX_DELAY_SECONDS * 1000,
+  ],
+  maxattempts: ['from 1 to 1000', (text) => /^([1-9]\d?\d?|1000)$/.test(text)],
+  backoffseconds: [
+    'up to 32 whole numbers',
+    (text) => /^\d+(,\d+){0,31}$/.test(text) && text.split(',').every(isDelay),
+  ],
+};
 
 /** @returns the rule that the value breaks */
 const brokenRule = (name: string, value: unknown): string | undefined => {
-  if (RESERVED_EXTENSION.test(name)) return 'omitted, because only Millrace may set it';
-  if (name === 'source' && isString(value) && RESERVED_SOURCE.test(value))
-    return `your own, because only Millrace may set "${value}"`;
-  if (name === 'delayseconds')
-    return isDelay(value) ? undefined : `a number of seconds from 0 to ${MAX_DELAY_SECONDS}`;
-  const [description, holds] = textRules.get(name) ?? [];
+  if (name === 'source' ? RESERVED_SOURCE.test(`${value}`) : RESERVED_EXTENSION.test(name))
+    return 'your own. Only Millrace may set this one';
+  const [description, holds] = rules[name] ?? [];
+  // Of the attributes with a rule, only these may be numbers.
+  if (description && /(seconds|attempts)$/.test(name)) value = `${value}`;
   if (!isString(value)) {
     const fits = typeof value === 'boolean' || (typeof value === 'number' && value === (value | 0));
     return description ?? (fits ? undefined : 'a string, a boolean or a 32-bit integer');
@@ -80,7 +93,7 @@ const checkData = ({ datacontenttype: type, data, data_base64 }: Record<string, 
   if (!isString(data_base64)) return;
   const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
   try {
-    JSON.parse(utf8.decode(Buffer.from(data_base64, 'base64')));
+    parseJson(utf8.decode(Buffer.from(data_base64, 'base64')));
   } catch (error) {
     throw eventInvalid(`"data" of type ${type} must be JSON in UTF-8`, error);
   }
@@ -89,21 +102,18 @@ const checkData = ({ datacontenttype: type, data, data_base64 }: Record<string, 
 /**
  * Refuses an event that no Millrace can take.
  * @param json the result of `encodeEvent`
- * @param extensions as the caller gave them
  * @throws MillraceError CLIENT.EVENT_INVALID, CLIENT.ARGUMENT_INVALID
  */
-export const checkEvent = (topic: string, json: string, extensions?: object): void => {
+export const checkEvent = (topic: string, json: string): void => {
   requireThat(isString(topic) && TOPIC.test(topic), `No topic can be named "${topic}".`);
-  if (Buffer.byteLength(json) > MAX_EVENT_BYTES) throw eventInvalid('it is larger than 16 MiB');
-  for (const [name, value] of Object.entries(extensions ?? {})) {
-    if (value !== undefined && (!/^[a-z\d]+$/.test(name) || name === 'data'))
-      throw eventInvalid(`"${name}" is no extension name. Use only lower-case a-z and 0-9`);
-  }
-  const event = JSON.parse(json) as Record<string, unknown>;
+  if (byteLength(json) > MAX_EVENT_BYTES) throw eventInvalid('it is larger than 16 MiB');
+  const event = parseJson(json) as Record<string, unknown>;
   const { data: _data, data_base64: _bytes, ...attributes } = event;
   for (const [name, value] of Object.entries(attributes)) {
     const rule = value === null ? undefined : brokenRule(name, value);
     if (rule) throw eventInvalid(`"${name === 'partitionkey' ? 'key' : name}" must be ${rule}`);
   }
+  if (event['runat'] && event['delayseconds'] != null)
+    throw eventInvalid('set runAt or delaySeconds');
   checkData(event);
 };

@@ -2,7 +2,7 @@ import type { Query } from '../database.js';
 import { consoleLogger, requireThat } from '../errors.js';
 import type { Millrace } from '../millrace.js';
 import { known } from '../options.js';
-import { clockMs } from '../runtime.js';
+import { clockMs, newId } from '../runtime.js';
 import { abortable, onAbort, sleep, within } from '../signals.js';
 import { reminderSender } from './reminders.js';
 import { publishRound, type Failure, type Holds, type Send } from './round.js';
@@ -67,7 +67,7 @@ export const relay = async (
   };
 
   const drain = async (table: RelayStatements, send: Send): Promise<void> => {
-    const name = crypto.randomUUID();
+    const name = newId();
     const holds: Holds = new Map();
     /** They are deleted before anything else, so that a failing DELETE cannot repeat them. */
     let published: Row[] = [];

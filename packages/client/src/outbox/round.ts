@@ -2,7 +2,7 @@
 import { messageOf, requireThat, type MillraceError } from '../errors.js';
 import type { NewEvent } from '../events.js';
 import { GIVES_UP, onAbort, within, type Attempts } from '../signals.js';
-import { clockMs, outsideContext } from '../runtime.js';
+import { clockMs, outsideContext, parseJson } from '../runtime.js';
 import type { Reminder } from './reminders.js';
 import type { Row } from './sql.js';
 
@@ -42,7 +42,7 @@ const codeOf = (error: unknown): string => String((error as MillraceError | unde
 const isOverRate = (error: unknown): boolean => codeOf(error) === 'INGEST.TENANT_RATE_EXCEEDED';
 
 const decode = (json: string): NewEvent => {
-  const stored = JSON.parse(json);
+  const stored = parseJson(json);
   // Somebody has edited the row. `publish` would make up what is missing.
   requireThat(stored?.id, 'The row has no CloudEvent with an id.');
   const { specversion: _, partitionkey: key, data_base64: bytes, ...event } = stored;

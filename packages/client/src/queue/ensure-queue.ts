@@ -8,14 +8,19 @@ import { sleep } from '../signals.js';
 type Definition = components['schemas']['PutSubscriptionBody'];
 
 /**
- * The settings with which a missing queue is created. An existing one never changes: you get a
- * warning if it differs. By default, `topic` is the queue's name, `start` is `earliest`, and
+ * The settings with which a missing queue is created. By default, `topic` is the queue's name, `start` is `earliest`, and
  * `resultSeconds` is an hour.
  */
 export type QueueSettings = Partial<
   Pick<Definition, 'topic' | 'start' | 'filter' | 'transform' | 'tenant' | 'allTenants'>
 > &
-  NonNullable<Definition['queue']>;
+  NonNullable<Definition['queue']> & {
+    /**
+     * Whether these settings also change an existing queue, if the key has the scope `manage`.
+     * Otherwise you get a warning if it differs. Default: only under `millrace dev`.
+     */
+    readonly update?: boolean;
+  };
 
 const NO_SUBSCRIPTION = 'SUBSCRIPTIONS.NOT_FOUND';
 const NO_TOPIC = 'CATALOG.TOPIC_NOT_FOUND';
@@ -39,7 +44,16 @@ export const conflict = (id: string, has: string): MillraceError =>
 export const ensureQueue = async (
   connection: Connection,
   id: string,
-  { topic, start = 'earliest', filter, transform, tenant, allTenants, ...queue }: QueueSettings,
+  {
+    topic,
+    start = 'earliest',
+    filter,
+    transform,
+    tenant,
+    allTenants,
+    update,
+    ...queue
+  }: QueueSettings,
   signal?: AbortSignal,
 ): Promise<{ topic: string; tenant: string | null }> => {
   const { route, withBody } = routesOf(connection);
@@ -85,7 +99,9 @@ export const ensureQueue = async (
     if (!found) await create().catch(explain);
     else if (found.conflict) throw conflict(id, found.conflict);
     else if (await isReady()) {
-      if (found.warning) connection.logger.warn(found.warning);
+      if (found.patch && (update ?? found.isDevelopment) === true)
+        await withBody('PATCH', SUBSCRIPTION)(id, found.patch, options);
+      else if (found.warning) connection.logger.warn(found.warning);
       return found;
     }
     if (round < QUIET_ROUNDS) await sleep(round * 50, signal);

@@ -13,21 +13,15 @@ export type Job<Jobs = AnyEvents> = Omit<components['schemas']['JobView'], 'type
   { [Type in JobType<Jobs>]: { type: Type; data: Jobs[Type] } }[JobType<Jobs>];
 
 /** The options of one job, for a queue's `add` and for the outbox. */
-export interface JobOptions extends Omit<NewEvent, 'type' | 'data' | 'tombstone'> {
-  /** How long the job waits before its first attempt. Default: the queue's setting. */
-  readonly delaySeconds?: number;
-}
+export type JobOptions = Omit<NewEvent, 'type' | 'data' | 'tombstone'>;
 
 /** The event that carries a job. @throws MillraceError CLIENT.ARGUMENT_INVALID */
 export const eventOfJob = (
   { tenant }: { readonly tenant?: string | null },
   type: string,
   data: unknown,
-  { delaySeconds, ...fields }: JobOptions = {},
+  fields: JobOptions = {},
 ): NewEvent => {
   requireThat(isString(type), "Pass the job's type, and then its data.");
-  const event = { ...fields, tenant: fields.tenant ?? tenant ?? undefined, type, data };
-  if (delaySeconds === undefined) return event;
-  requireThat(Number.isFinite(delaySeconds), 'Set delaySeconds to a number.');
-  return { ...event, extensions: { ...event.extensions, delayseconds: delaySeconds } };
+  return { ...fields, tenant: fields.tenant ?? tenant ?? undefined, type, data };
 };

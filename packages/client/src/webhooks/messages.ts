@@ -1,4 +1,5 @@
 import type { CloudEvent, MessageKey } from '../events.js';
+import { parseJson } from '../runtime.js';
 
 /** An event of a webhook. The payload `standard` has only type, time, key, chain and data. */
 export type WebhookEvent<Data = unknown> = Partial<CloudEvent<Data>> &
@@ -24,7 +25,7 @@ export const messageWith = (messageId: string, event: WebhookEvent): WebhookMess
  * @param chain the header `webhook-correlation-id`
  */
 export const jsonMessages = (messageId: string, text: string, chain?: string): WebhookMessage[] => {
-  const json = JSON.parse(text);
+  const json = parseJson(text);
   // The signature covers the id, but not the content type.
   if (messageId.startsWith('batch_'))
     return (json as CloudEvent[]).map((event) =>
@@ -63,7 +64,7 @@ const dataOf = (contentType: string, text: string): unknown => {
   if (!/[/+]json\s*(;|$)/i.test(contentType))
     return /^text\/|[/+-](xml|yaml|urlencoded)\s*(;|$)/i.test(contentType) ? text : undefined;
   try {
-    return JSON.parse(text);
+    return parseJson(text);
   } catch {
     // Other programs can write anything to Kafka. The handler gets it as bytes.
     return undefined;

@@ -1,5 +1,5 @@
 import { isString } from '../options.js';
-import { REJECTED, RETRY_REQUESTED, type RetryMessage } from './handler.js';
+import { REJECTED, RETRY_REQUESTED, SNOOZED, type RetryMessage } from './handler.js';
 import type { Settlement } from './settler.js';
 
 /** Millrace allows 1,000 characters. The innermost cause gets two halves, and the other errors less. */
@@ -65,6 +65,7 @@ export const settlementFor = (thrown: unknown): Settlement => {
     stacks.map((each) => each.slice(0, STACK_LENGTH / stacks.length)).join('\nCaused by: ') ||
     undefined;
   const { code, delaySeconds } = (thrown ?? {}) as Partial<RetryMessage>;
+  if (code === SNOOZED) return { verb: 'release', delaySeconds };
   if (code === REJECTED) return { verb: 'reject', reason, stack };
   return { verb: 'nack', reason, stack, ...(code === RETRY_REQUESTED && { delaySeconds }) };
 };

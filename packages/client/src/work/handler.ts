@@ -38,8 +38,17 @@ export interface WorkContext<Events = AnyEvents> {
   readonly signal: AbortSignal;
   /** The id of the message's queue. */
   readonly queue: string;
-  /** Reports up to 1 KiB of JSON. Call it at any rate: the worker sends only the newest value. */
-  readonly progress: (value: unknown) => void;
+  /**
+   * Aborts when the worker begins to stop. A handler that then throws its reason gives the job back,
+   * and uses no attempt.
+   */
+  readonly stopping: AbortSignal;
+  /**
+   * Reports up to 1 KiB of JSON. Call it at any rate: the worker sends only the newest value. If you
+   * await it, it is sent at once, and gives true when it is stored. It never rejects: false means
+   * that the value was refused, or that the lease has ended.
+   */
+  readonly progress: (value: unknown) => PromiseLike<boolean>;
   /**
    * Like the client's `publish`, with this message as the cause and in its trace, wherever you call
    * it: also in a callback of a rate limiter or an emitter that several jobs share.
@@ -60,7 +69,13 @@ export interface RunningWorker extends Promise<void> {
    */
   setConcurrency(concurrency: number): void;
   /** Takes no further job, and settles like the worker when the running ones have ended. */
-  close(): Promise<void>;
+  close(options?: {
+    /**
+     * After this time, the handlers' signals abort. A handler that then throws gives its job back with
+     * its progress, and uses no attempt. One that still runs 2 s later loses its lease. Default: no limit.
+     */
+    readonly graceSeconds?: number;
+  }): Promise<void>;
 }
 
 /** The code of `RejectMessage`. The class differs between `import` and `require`. */
@@ -68,8 +83,9 @@ export const REJECTED = 'CLIENT.MESSAGE_REJECTED';
 
 /** A handler throws this to make its message a dead letter at once. */
 export class RejectMessage extends MillraceError {
-  constructor(reason: string) {
-    super(REJECTED, reason || 'The handler gave no reason.');
+  /** @param options `cause`: the dead letter keeps this error's message and stack */
+  constructor(reason: string, options?: { readonly cause?: unknown }) {
+    super(REJECTED, reason || 'The handler gave no reason.', options);
   }
 }
 
@@ -94,8 +110,19 @@ export class RetryMessage extends MillraceError {
     );
     requireThat(
       Number.isFinite(delaySeconds) && delaySeconds >= 0,
-      `Pass RetryMessage a number of seconds, not ${delaySeconds}.`,
+      `Pass a number of seconds, not ${delaySeconds}.`,
     );
     this.delaySeconds = Math.ceil(delaySeconds);
   }
+}
+
+/** The code of `SnoozeMessage`. */
+export const SNOOZED = 'CLIENT.MESSAGE_SNOOZED';
+
+/**
+ * A handler throws this to get its message again later, without using an attempt. It is no failure.
+ * A message whose event would expire first becomes a dead letter.
+ */
+export class SnoozeMessage extends RetryMessage {
+  override readonly code = SNOOZED;
 }

@@ -1,5 +1,5 @@
 import { MillraceError } from '../errors.js';
-import { clockMs } from '../runtime.js';
+import { clockMs, parseJson } from '../runtime.js';
 import type { QueueMessage, WorkContext } from './handler.js';
 import { jsonOf, valueDropped } from './result.js';
 import type { Pending, Settler } from './settler.js';
@@ -59,6 +59,11 @@ export class Lease {
   /** The newest valid progress. The extension that carries it may still be unsent. */
   #lastProgress: unknown;
   #hasDroppedProgress = false;
+  #isNewestDropped = false;
+  /** Resolves when the newest extension has its answer, or the lease ends. */
+  #extended: Promise<void> | undefined;
+  #onExtended: (() => void) | undefined;
+  #stopping: AbortController | undefined;
   #state: 'running' | 'ended' | 'lost' = 'running';
 
   /**
@@ -83,9 +88,14 @@ export class Lease {
     return checkedBy(this.#controller.signal, () => this.isLost);
   }
 
+  /** Tells the handler of the worker's stop. Node would warn of many listeners on a shared signal. */
+  get stopping(): AbortController {
+    return (this.#stopping ??= new AbortController());
+  }
+
   /** Whether it has run out, or Millrace has refused to extend it. */
   get isLost(): boolean {
-    if (clockMs() >= this.#endsAt) this.#lose();
+    if (clockMs() >= this.#endsAt) this.lose();
     return this.#state === 'lost';
   }
 
@@ -98,15 +108,26 @@ export class Lease {
   /** Asks for an extension if a third of the lease may have passed. @returns whether it needs one */
   extendIfDue(now: number): boolean {
     if (now < this.#extendAt || this.isLost || this.#state === 'ended') return false;
-    if (!this.#extension?.isOpen) this.#extend(this.#takeProgress());
+    if (!this.#extension?.isOpen) this.#extend();
     return true;
   }
 
   /** Lets the next extension come early, and carry this value. */
-  report(progress: unknown): void {
+  report(progress: unknown): PromiseLike<boolean> {
     const isPlanned = this.#progress !== undefined;
     this.#progress = progress;
     if (!isPlanned) this.#holder.onChange(this);
+    // Unlike a promise, this learns whether the handler waits. Only then is a request worth it.
+    // oxlint-disable-next-line no-thenable
+    return { then: (onStored) => this.#store().then(onStored) };
+  }
+
+  /** Sends the progress after the extension that is under way. @returns whether it is stored */
+  async #store(): Promise<boolean> {
+    await this.#extended;
+    if (this.#progress !== undefined) this.extendIfDue(Infinity);
+    await this.#extended;
+    return this.#state === 'running' && !this.#isNewestDropped;
   }
 
   /** The progress to save with a failure; undefined: the handler has reported none. */
@@ -119,13 +140,19 @@ export class Lease {
   end(): void {
     if (this.#state === 'running') this.#state = 'ended';
     if (this.#extension) this.#extension.isOpen = false;
+    this.#onExtended?.();
+  }
+
+  /** Aborts the signal. The lease goes on, so the next job of its key waits for the handler's end. */
+  abort(reason: MillraceError): void {
+    this.revokedBy ??= reason;
+    this.#controller?.abort(reason);
   }
 
   /** Stops extending, and aborts the signal. */
   revoke(reason: MillraceError): void {
     this.end();
-    this.revokedBy ??= reason;
-    this.#controller?.abort(reason);
+    this.abort(reason);
     this.#holder.onRevoked(reason, this.#message);
   }
 
@@ -137,20 +164,27 @@ export class Lease {
     );
   }
 
-  #extend(progress: unknown): void {
+  #extend(): void {
+    const progress = this.#takeProgress();
+    this.#extended = new Promise((resolve) => (this.#onExtended = resolve));
     const { receipt, leaseSeconds } = this.#message;
     this.#extension = {
       receipt,
       isOpen: true,
       resolve: (sentAt, { cancelled }) => {
-        this.#countFrom(sentAt);
-        if (cancelled) this.#cancel();
+        this.#since = sentAt;
+        this.#endsAt = sentAt + this.#lengthMs;
+        this.#holder.onChange(this);
+        this.#onExtended!();
+        if (cancelled)
+          this.abort(new MillraceError('CLIENT.JOB_CANCELLED', 'The job was cancelled.'));
       },
       reject: (error) => {
         if (progress === undefined || (error as MillraceError).status !== 400)
-          return this.#lose(error);
+          return this.lose(error);
         this.#dropProgress(error);
-        this.#extend(undefined);
+        this.#onExtended!();
+        this.#extend();
       },
     };
     this.#holder.settler.send({ verb: 'extend', leaseSeconds, progress }, this.#extension);
@@ -162,13 +196,15 @@ export class Lease {
     this.#progress = undefined;
     try {
       if (progress === undefined) return undefined;
-      return (this.#lastProgress = JSON.parse(jsonOf(progress, MAX_PROGRESS_BYTES)));
+      this.#isNewestDropped = false;
+      return (this.#lastProgress = parseJson(jsonOf(progress, MAX_PROGRESS_BYTES)));
     } catch (error) {
       return this.#dropProgress(error);
     }
   }
 
   #dropProgress(error: unknown): void {
+    this.#isNewestDropped = true;
     if (this.#hasDroppedProgress) return;
     this.#hasDroppedProgress = true;
     this.#holder.onError(
@@ -177,19 +213,8 @@ export class Lease {
     );
   }
 
-  /** The lease goes on, so the next job of its key waits until the handler has ended. */
-  #cancel(): void {
-    this.revokedBy ??= new MillraceError('CLIENT.JOB_CANCELLED', 'The job was cancelled.');
-    this.#controller?.abort(this.revokedBy);
-  }
-
-  #countFrom(since: number): void {
-    this.#since = since;
-    this.#endsAt = since + this.#lengthMs;
-    this.#holder.onChange(this);
-  }
-
-  #lose(cause?: unknown): void {
+  /** Lets it run out, and tells the handler and the holder. */
+  lose(cause?: unknown): void {
     if (this.#state !== 'running') return;
     this.#state = 'lost';
     this.revoke(leaseLost(cause));
@@ -198,19 +223,28 @@ export class Lease {
 }
 
 /**
- * A handler's second argument. `signal` is an own property, so that a copy has it too. All share one
- * getter: a getter for each message would keep that message in memory until a full garbage collection.
+ * A handler's second argument. The signals are own properties, so that a copy has them. All share
+ * their getters: a getter for each message would keep that message in memory until a full garbage collection.
  */
 export class HandlerContext {
-  static readonly #signal = {
-    enumerable: true,
-    get(this: HandlerContext): AbortSignal {
-      return this.#lease.signal;
+  static readonly #signals = {
+    signal: {
+      enumerable: true,
+      get(this: HandlerContext): AbortSignal {
+        return this.#lease.signal;
+      },
+    },
+    stopping: {
+      enumerable: true,
+      get(this: HandlerContext): AbortSignal {
+        return this.#lease.stopping.signal;
+      },
     },
   };
   declare readonly signal: AbortSignal;
+  declare readonly stopping: AbortSignal;
   readonly queue: string;
-  readonly progress = (value: unknown): void => this.#lease.report(value);
+  readonly progress = (value: unknown): PromiseLike<boolean> => this.#lease.report(value);
   readonly #lease: Lease;
 
   constructor(
@@ -220,6 +254,6 @@ export class HandlerContext {
   ) {
     this.queue = queue;
     this.#lease = lease;
-    Object.defineProperty(this, 'signal', HandlerContext.#signal);
+    Object.defineProperties(this, HandlerContext.#signals);
   }
 }

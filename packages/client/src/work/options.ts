@@ -3,8 +3,6 @@ import { known, requireCount } from '../options.js';
 import type { QueueMessage } from './handler.js';
 import { MAX_MESSAGES } from './settler.js';
 
-const MAX_TIMEOUT_SECONDS = 2_000_000;
-
 /** Options of `work`. */
 export interface WorkOptions {
   /** The number of messages in work at one time. Default: 1. */
@@ -67,9 +65,6 @@ export const checked = (options: WorkOptions): WorkOptions => {
   requireCount('prefetch', prefetch, MAX_MESSAGES);
   // Millrace accepts 0, but every worker would then run the same message.
   requireThat(options.leaseSeconds !== 0, 'Set leaseSeconds to 1 or more.');
-  requireThat(
-    timeoutSeconds === Infinity || (timeoutSeconds > 0 && timeoutSeconds <= MAX_TIMEOUT_SECONDS),
-    `Set timeoutSeconds above 0 and up to ${MAX_TIMEOUT_SECONDS}, or to Infinity.`,
-  );
+  requireThat(timeoutSeconds > 0, 'Set timeoutSeconds above 0.');
   return options;
 };

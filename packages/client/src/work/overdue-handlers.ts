@@ -1,9 +1,10 @@
 import type { Logger } from '../errors.js';
+import { stringify } from '../runtime.js';
 import type { QueueMessage } from './handler.js';
 
 /** A message without a key can only meet its own next delivery. */
 const keyOf = (queue: string, { event, key, keyBase64, messageId }: QueueMessage): string =>
-  JSON.stringify([queue, event?.tenant, key, keyBase64, key ?? keyBase64 ?? messageId]);
+  stringify([queue, event?.tenant, key, keyBase64, key ?? keyBase64 ?? messageId]);
 
 /** The handlers that still run although their lease has ended, so that nothing guards their key. */
 export const overdueHandlers = () => {
@@ -25,7 +26,7 @@ export const overdueHandlers = () => {
     check(queue: string, message: QueueMessage, logger: Logger): void {
       if (counts.size === 0 || !counts.has(keyOf(queue, message))) return;
       const key = message.key ?? message.keyBase64;
-      const same = key === undefined ? 'the same message' : `the key ${JSON.stringify(key)}`;
+      const same = key === undefined ? 'the same message' : `the key ${stringify(key)}`;
       logger.warn(
         `${message.messageId} of the queue ${queue} starts while a handler of ${same} still runs after its timeout or lease. Make the handler stop when its signal aborts.`,
       );

@@ -1,7 +1,7 @@
 import type { Connection } from '../connection.js';
 import type { MillraceError } from '../errors.js';
 import { QUEUE } from '../paths.js';
-import { clockMs, hostAndPid } from '../runtime.js';
+import { clockMs, hostAndPid, stringify } from '../runtime.js';
 import { after } from '../signals.js';
 import { alarmFor } from './alarm.js';
 import type { QueueMessage } from './handler.js';
@@ -235,7 +235,7 @@ export class Receiver<Data> {
       path: `${QUEUE}/receive`,
       params: { id: this.queue.id },
       signal,
-      body: JSON.stringify({ max, ...fields, leaseSeconds, ack, worker: this.#workerName }),
+      body: stringify({ max, ...fields, leaseSeconds, ack, worker: this.#workerName }),
     });
     if (received.results?.length === acks.length) conclude(acks, received.results, sentAt);
     return received;

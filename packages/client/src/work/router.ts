@@ -1,6 +1,6 @@
 import { requireThat, type Logger } from '../errors.js';
 import { requireCount } from '../options.js';
-import { clockMs } from '../runtime.js';
+import { clockMs, stringify } from '../runtime.js';
 import type { QueueMessage, WorkHandler } from './handler.js';
 import type { Settlement } from './settler.js';
 
@@ -43,7 +43,7 @@ export const routerOf = <Data>(
   return {
     handlerOf: lookupIn(handlers),
     decline(queue, { event }) {
-      const type = JSON.stringify(String(event.type).slice(0, 120));
+      const type = stringify(String(event.type).slice(0, 120));
       const reason = `The worker of "${queue}" has no handler for the type ${type}.`;
       if (clockMs() - warnedAt >= WARN_EVERY_MS) {
         warnedAt = clockMs();

@@ -2,7 +2,7 @@ import type { Call, Connection } from '../connection.js';
 import { MillraceError } from '../errors.js';
 import { QUEUE } from '../paths.js';
 import { unexpectedResponse } from '../request-errors.js';
-import { clockMs } from '../runtime.js';
+import { clockMs, stringify } from '../runtime.js';
 import { nextTurn } from '../signals.js';
 import type { ResultEntry } from './result.js';
 
@@ -13,9 +13,10 @@ const MAX_RESULTS_LENGTH = 250_000;
 
 /** A route for receipts, with the other fields of its body. */
 export type Settlement =
-  | { verb: 'ack' | 'release' }
+  | { verb: 'ack' }
+  | { verb: 'release'; reason?: undefined; delaySeconds?: number; progress?: unknown }
   | { verb: 'nack'; reason: string; stack?: string; delaySeconds?: number; progress?: unknown }
-  | { verb: 'release'; reason: string; unhandledSeconds: number }
+  | { verb: 'release'; reason: string; unhandledSeconds: number; progress?: unknown }
   | { verb: 'extend'; leaseSeconds: number; progress?: unknown }
   | { verb: 'reject'; reason: string; stack?: string; progress?: unknown };
 
@@ -39,7 +40,8 @@ export interface Result {
   readonly problem?: { status: number; code: string; detail?: string };
 }
 
-type Failure = Extract<Settlement, { verb: 'nack' | 'reject' }>;
+/** The settlement of a handler that has failed. */
+export type Failure = Extract<Settlement, { verb: 'nack' | 'reject' }>;
 
 /** A failure that Millrace has refused comes again without `stack`, and then goes by itself. */
 const isFailure = (settlement: Settlement): settlement is Failure =>
@@ -96,10 +98,7 @@ export class Settler {
   /** Repeats a settlement while it is open. */
   send(settlement: Settlement, pending: Pending): void {
     // Plain acks go apart, so that a refused result cannot cost them.
-    const kind = JSON.stringify([
-      isFailure(settlement) ? settlement.verb : settlement,
-      !pending.entry,
-    ]);
+    const kind = stringify([isFailure(settlement) ? settlement.verb : settlement, !pending.entry]);
     const waiting = this.#waiting.get(kind);
     if (waiting) waiting.set(pending, settlement);
     else void this.#run(kind, new Map([[pending, settlement]]));
@@ -132,7 +131,7 @@ export class Settler {
   /** Settles the receipts that get a final result, and throws if others remain. */
   async #attempt({ verb, ...fields }: ReturnType<typeof joined>, batch: Pending[]): Promise<void> {
     const sentAt = clockMs();
-    let body = JSON.stringify({ ...fields, receipts: batch.map(({ receipt }) => receipt) });
+    let body = stringify({ ...fields, receipts: batch.map(({ receipt }) => receipt) });
     if (batch[0]!.entry)
       body = `${body.slice(0, -1)},"results":[${batch.map(({ entry }) => entry)}]}`;
     // A silent connection must leave time for another extension within the lease.

@@ -1,8 +1,15 @@
 import { jest } from '@jest/globals';
 import { AsyncLocalStorage } from 'node:async_hooks';
 
-import { Millrace, RetryMessage, type WorkHandler, type WorkOptions } from '../index.js';
-import { sleep } from '../signals.js';
+import {
+  Millrace,
+  RejectMessage,
+  RetryMessage,
+  SnoozeMessage,
+  type WorkHandler,
+  type WorkOptions,
+} from '../index.js';
+import { abortable, sleep } from '../signals.js';
 import { hang } from '../testing/responses.js';
 
 const pass = (seconds: number) => jest.advanceTimersByTimeAsync(seconds * 1000);
@@ -87,20 +94,19 @@ function start(ready: string[], handler: WorkHandler, options: WorkOptions = {},
     const first = results.every((result) => result.problem) ? results[0]!.problem : undefined;
     return respond({ ...first, results }, first?.status);
   }
-  const done = new Millrace({ fetch, onRetry() {} })
-    .work('queue', handler, {
-      concurrency: 2,
-      signal: stop.signal,
-      onError: (error) => errors.push(error),
-      ...options,
-    })
-    .catch((error: unknown) => error);
+  const worker = new Millrace({ fetch, onRetry() {} }).work('queue', handler, {
+    concurrency: 2,
+    signal: stop.signal,
+    onError: (error) => errors.push(error),
+    ...options,
+  });
+  const done = worker.catch((error: unknown) => error);
   async function drain() {
     stop.abort();
     await jest.runAllTimersAsync();
     return done;
   }
-  return { ready, requests, settlements, bodies, errors, statuses, drain };
+  return { ready, requests, settlements, bodies, errors, statuses, drain, worker };
 }
 
 describe('a worker', () => {
@@ -435,5 +441,98 @@ describe('a worker', () => {
     await worker.drain();
     expect(worker.settlements).toEqual(expected);
     expect(handler).toHaveBeenCalledTimes(status ? 0 : 1);
+  });
+
+  it('gives a job back with its progress at the deadline, whatever error the abort causes', async () => {
+    const seen: string[] = [];
+    const { worker, requests, bodies } = start(['a'], async (_, { signal, stopping, progress }) => {
+      await sleep(1e6, stopping);
+      seen.push('stopping');
+      await sleep(1e6, signal);
+      seen.push(signal.reason.code);
+      progress({ row: 7 });
+      throw new Error('canceled');
+    });
+    await pass(1);
+    const closed = worker.close({ graceSeconds: 10 });
+    await pass(9);
+    expect(seen).toEqual(['stopping']);
+    await pass(1.1);
+    await closed;
+    expect(seen).toEqual(['stopping', 'CLIENT.WORKER_STOPPED']);
+    expect(requests.at(-1)).toBe('release a');
+    expect(bodies.at(-1)).toEqual({ receipts: ['a'], progress: { row: 7 } });
+    expect(jest.getTimerCount()).toBe(0);
+  });
+
+  it('counts a failure before the deadline, but not the reason of `stopping`', async () => {
+    const { drain, settlements, errors } = start(['a', 'b'], async ({ key }, { stopping }) => {
+      if (key === 'a') await abortable(new Promise(() => {}), stopping);
+      await sleep(5_000);
+      throw new Error('No funds.');
+    });
+    await pass(1);
+    await drain();
+    expect(settlements).toEqual(['release a', 'nack b']);
+    expect(errors).toMatchObject([{ message: 'No funds.' }]);
+  });
+
+  it('lets the lease of a handler that ignores the deadline run out', async () => {
+    const { worker, settlements, errors } = start(['a', 'b'], ({ key }) =>
+      sleep(key === 'a' ? 60_000 : 3_000),
+    );
+    await pass(1);
+    const closed = worker.close({ graceSeconds: 1 });
+    await pass(3.1);
+    await closed;
+    await pass(100);
+    expect(settlements).toEqual(['ack b']);
+    expect(errors).toMatchObject([{ code: 'CLIENT.LEASE_LOST' }]);
+  });
+
+  it('keeps its deadline while Millrace saves nothing', async () => {
+    const { worker, statuses, errors } = start(['a'], takes(2));
+    statuses.set('ack', 503);
+    await pass(1);
+    void worker.close({ graceSeconds: 3 });
+    await pass(5.1);
+    expect(errors).toMatchObject([{ code: 'CLIENT.LEASE_LOST' }]);
+    await worker;
+  });
+
+  it('snoozes without an error, and rejects with the stack of the cause', async () => {
+    const cause = new TypeError('No such column.');
+    const { drain, settlements, bodies, errors } = start(['a', 'b'], ({ key }, { progress }) => {
+      if (key === 'b') throw new RejectMessage('A bad file.', { cause });
+      progress('polled');
+      throw new SnoozeMessage(30);
+    });
+    await pass(1);
+    await drain();
+    expect(settlements).toEqual(['release a', 'reject b']);
+    expect(bodies).toMatchObject([
+      { delaySeconds: 30, progress: 'polled' },
+      { stack: expect.stringContaining('Caused by: TypeError: No such column.\n    at ') },
+    ]);
+    expect(errors).toMatchObject([{ cause }]);
+  });
+
+  it('sends awaited progress at once, and says whether it is stored', async () => {
+    const stored: boolean[] = [];
+    const { drain, statuses, bodies } = start(['a'], async (_, { progress }) => {
+      for (const value of [1, 'x'.repeat(2_000), 2]) stored.push(await progress(value));
+      statuses.set('extend a', 503);
+      stored.push(await progress(3));
+      statuses.set('extend a', 409);
+      stored.push(await progress(4), await progress(5));
+    });
+    await pass(0.1);
+    expect(stored).toEqual([true, false, true]);
+    await pass(3);
+    expect(stored).toHaveLength(3);
+    statuses.clear();
+    await drain();
+    expect(stored.slice(3)).toEqual([true, false, false]);
+    expect([...new Set(bodies.flatMap(({ progress }) => progress ?? []))]).toEqual([1, 2, 3, 4]);
   });
 });

@@ -1,7 +1,8 @@
 import type { Connection } from '../connection.js';
 import { MillraceError, requireThat } from '../errors.js';
+import { known } from '../options.js';
 import { clockMs } from '../runtime.js';
-import { nextTurn, onAbort } from '../signals.js';
+import { after, nextTurn, onAbort } from '../signals.js';
 import { inContextOf, publishFor, type Publishes } from '../trace.js';
 import { alarmFor } from './alarm.js';
 import { settlementFor } from './failure.js';
@@ -16,10 +17,12 @@ import { listOf, type WorkQueue, type WorkQueues } from './queue-list.js';
 import { Receiver, WAIT_WITH_ACKS_SECONDS, type Received } from './receiver.js';
 import { entryOf, errorEntry, valueDropped, type ResultEntry } from './result.js';
 import { routerOf, type Handlers, type Router } from './router.js';
-import { Settler, type Settlement } from './settler.js';
+import { Settler, type Failure, type Settlement } from './settler.js';
 
 /** A stopping worker tries no longer than this to save a result. */
 const GIVE_UP_SECONDS = 30;
+/** After `graceSeconds`, a handler has this long to end, and then its result to be saved. */
+const AFTER_GRACE_SECONDS = 2;
 /**
  * How often a poll follows an empty watch. Among many idle workers, some then have a poll open.
  * It gets the next message directly, and the others sleep on.
@@ -48,7 +51,7 @@ export class Worker<Data> {
   readonly #alarm = alarmFor(() => this.#checkDeadlines());
   readonly #failures: unknown[] = [];
   readonly #overdue = overdueHandlers();
-  readonly #stallReasons = new Map<string, string | undefined>();
+  readonly #stallReasons = new Map<string, string>();
   /** One for each queue. */
   #receivers: Receiver<Data>[] = [];
   /** Only with several queues. */
@@ -58,6 +61,8 @@ export class Worker<Data> {
   #concurrency = 0;
   #router!: Router<Data>;
   #isStopping = false;
+  #isPastGrace = false;
+  readonly #stopReason = new MillraceError('CLIENT.WORKER_STOPPED', 'The worker stops.');
   /** Lets `until` check its condition again. */
   #wake = (): void => {};
 
@@ -80,9 +85,11 @@ export class Worker<Data> {
     const running = this.#run(queues, handlers as Handlers<Data>);
     return Object.assign(running, {
       setConcurrency: (concurrency: number) => this.#setConcurrency(concurrency),
-      close: () => {
+      close: async (options: { graceSeconds?: number } = {}) => {
+        const { graceSeconds = Infinity } = known(options, 'graceSeconds');
+        requireThat(graceSeconds >= 0, 'Set graceSeconds to 0 or more.');
         this.#stop();
-        return running;
+        return running.finally(after(graceSeconds * 1000, () => this.#endGrace()));
       },
     });
   }
@@ -125,8 +132,18 @@ export class Worker<Data> {
     this.#isStopping = true;
     this.#stopping.abort();
     this.#flush();
-    for (const job of this.#jobs) if (job.result) this.#limitSaving(job);
+    for (const job of this.#jobs)
+      if (job.result) this.#limitSaving(job);
+      else job.lease.stopping.abort(this.#stopReason);
     this.#wake();
+  }
+
+  #endGrace(): void {
+    this.#isPastGrace = true;
+    for (const job of this.#jobs) {
+      this.#giveUpAfter(job, AFTER_GRACE_SECONDS);
+      if (job.isRunning) job.lease.abort(this.#stopReason);
+    }
   }
 
   #fail(error: unknown): void {
@@ -196,8 +213,7 @@ export class Worker<Data> {
       onError: (error) => this.#fail(error),
       onFree: () => this.#wake(),
       onResponse: (receiver, received) => {
-        for (const job of this.#acceptAll(receiver, received, clockMs()))
-          this.#finish(job, { verb: 'release' });
+        for (const job of this.#acceptAll(receiver, received, clockMs())) this.#finish(job);
         this.#wake();
       },
     });
@@ -312,7 +328,7 @@ export class Worker<Data> {
     if (!this.#isOpen(job)) return;
     const now = clockMs();
     if (now >= job.giveUpAt) return this.#giveUp(job);
-    if (lease.isLost || this.#isStopping) return this.#finish(job, { verb: 'release' });
+    if (lease.isLost || this.#isStopping) return this.#finish(job);
     job.startedAt = now;
     this.#places -= 1;
     this.#giveUpAfter(job, this.#timeoutSecondsOf(message));
@@ -323,10 +339,13 @@ export class Worker<Data> {
       handlerEnded(job);
       if (!this.#isOpen(job)) return;
       // Node's own functions wrap the reason of a signal.
-      const isAbort =
-        lease.revokedBy && [error, (error as Error | undefined)?.cause].includes(lease.revokedBy);
-      if (!isAbort) this.#notify(error, message);
-      this.#finish(job, settlementFor(error));
+      const causes = [error, (error as Error | undefined)?.cause];
+      if (causes.includes(this.#stopReason)) return this.#finish(job);
+      const settlement = settlementFor(error);
+      const isAbort = lease.revokedBy && causes.includes(lease.revokedBy);
+      if (!isAbort && settlement.verb !== 'release') this.#notify(error, message);
+      // Many libraries answer an abort with an error of their own.
+      this.#finish(job, this.#isPastGrace && settlement.verb === 'nack' ? undefined : settlement);
     };
     const handler = this.#router.handlerOf(message)!;
     const context = new HandlerContext(lease, queue, publishFor(this.#client, message, queue));
@@ -347,8 +366,8 @@ export class Worker<Data> {
     return !job.result && this.#jobs.has(job);
   }
 
-  /** The first outcome of a job counts: a handler may return after its time is up. */
-  #finish(job: Job<Data>, settlement: Settlement, entry?: ResultEntry): void {
+  /** The first outcome of a job counts: a handler may return after its time is up. By default, the job goes back. */
+  #finish(job: Job<Data>, settlement: Settlement = { verb: 'release' }, entry?: ResultEntry): void {
     const { lease, startedAt } = job;
     if (!this.#isOpen(job)) return;
     if (startedAt !== undefined) {
@@ -361,7 +380,8 @@ export class Worker<Data> {
     // After the end of a lease, only an ack can still count.
     if (isLost && settlement.verb !== 'ack') return this.#remove(job);
     if (this.#isStopping) this.#limitSaving(job);
-    if ('stack' in settlement) settlement.progress = lease.finalProgress();
+    if (startedAt !== undefined && settlement.verb !== 'ack')
+      settlement.progress = lease.finalProgress();
     this.#settle(job, settlement, entry);
   }
 
@@ -380,10 +400,11 @@ export class Worker<Data> {
       reject: (error) => {
         this.#notify(error, message);
         const status = (error as MillraceError | undefined)?.status;
-        if (status === 400 && 'stack' in settlement) {
-          const { verb, reason, progress } = settlement;
+        if (status === 400 && 'progress' in settlement) {
+          const { verb, reason, progress } = settlement as Failure;
           // Millrace refuses this delay, or a proxy the body. The lease must not just expire.
-          if (progress === undefined) this.#settle(job, { verb, reason });
+          if (progress === undefined)
+            this.#settle(job, { verb: verb === 'reject' ? verb : 'nack', reason });
           else this.#settle(job, { ...settlement, progress: undefined });
         }
         // A proxy refuses the body. The ack goes on with the reason, then alone.
@@ -418,7 +439,10 @@ export class Worker<Data> {
   /** A running worker outwaits any outage. A stopping one gives up. */
   #limitSaving(job: Job<Data>): void {
     const seconds = Math.max(job.message.leaseSeconds, 2 * WAIT_WITH_ACKS_SECONDS);
-    this.#giveUpAfter(job, Math.min(seconds, GIVE_UP_SECONDS));
+    this.#giveUpAfter(
+      job,
+      Math.min(seconds, this.#isPastGrace ? AFTER_GRACE_SECONDS : GIVE_UP_SECONDS),
+    );
   }
 
   #giveUpAfter(job: Job<Data>, seconds: number): void {
@@ -445,7 +469,12 @@ export class Worker<Data> {
     }
     if (job.startedAt === undefined) {
       job.receiver.prefetch.missed(job.giveUpAt, clockMs());
-      return this.#finish(job, { verb: 'release' });
+      return this.#finish(job);
+    }
+    if (this.#isPastGrace) {
+      // A release would let another worker run this job, or the next of its key, beside the handler.
+      job.lease.lose();
+      return this.#remove(job);
     }
     const error = timedOut(this.#timeoutSecondsOf(job.message));
     // The stack of this error shows only the worker's timer.
@@ -454,11 +483,10 @@ export class Worker<Data> {
   }
 
   #noteStall(queue: string, received: Received<Data>): void {
-    const stall = received.status === 'stalled' ? received : undefined;
-    const isNew = stall && stall.reason !== this.#stallReasons.get(queue);
-    this.#stallReasons.set(queue, stall?.reason);
-    if (!isNew) return;
-    const { reason, message } = stall;
+    if (received.status !== 'stalled') return void this.#stallReasons.delete(queue);
+    const { reason, message } = received;
+    if (reason === this.#stallReasons.get(queue)) return;
+    this.#stallReasons.set(queue, reason);
     try {
       if (this.#options.onStall) this.#options.onStall({ reason, message }, queue);
       else this.#connection.logger.warn(`The queue ${queue} is stalled. ${message}`);

@@ -25,8 +25,11 @@ const ON_ALL = new Set(['filter', 'transform', 'tenant', 'timeoutSeconds', 'onEr
 
 /** Separates the fields that define a queue from the others. */
 export function split<Fields extends QueueDefinition>(fields: Fields) {
-  const { topic, start, filter, transform, queue, tenant, allTenants, ...working } = fields;
-  return { definition: { topic, start, filter, transform, queue, tenant, allTenants }, working };
+  const { topic, start, filter, transform, queue, tenant, allTenants, update, ...working } = fields;
+  return {
+    definition: { topic, start, filter, transform, queue, tenant, allTenants, update },
+    working,
+  };
 }
 
 function queuesOf({ name, mark: { queues, options } }: Method): WorkQueue[] {

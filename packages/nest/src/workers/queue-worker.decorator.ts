@@ -2,7 +2,7 @@ import type { QueueSettings, WorkOptions } from '@millrace/client';
 
 import { Marks } from '../marks.js';
 
-type Selecting = 'topic' | 'start' | 'filter' | 'transform' | 'tenant' | 'allTenants';
+type Selecting = 'topic' | 'start' | 'filter' | 'transform' | 'tenant' | 'allTenants' | 'update';
 
 /** With `topic`, a worker creates its queue if that is missing, also without `registerQueue`. */
 export interface QueueDefinition extends Pick<QueueSettings, Selecting> {
@@ -35,7 +35,7 @@ export const workerMarks = new Marks<WorkerMark>();
 
 /**
  * Makes a method of a provider the worker of a queue. The method gets a `QueueMessage` and
- * `{ signal, queue, progress }`. Returning acknowledges the message, and throwing returns it to the
+ * `{ signal, stopping, queue, progress }`. Returning acknowledges the message, and throwing returns it to the
  * queue. A queue with `resultSeconds` keeps the return value.
  * With `type`, several methods share one worker and its options. A request-scoped provider gets a
  * scope for each delivery, in which `REQUEST` is the message.

@@ -1,4 +1,10 @@
-import { Millrace, type Queue, type QueueMessage } from '@millrace/client';
+import {
+  Millrace,
+  SnoozeMessage,
+  type Queue,
+  type QueueMessage,
+  type WorkContext,
+} from '@millrace/client';
 import {
   Inject,
   Injectable,
@@ -9,7 +15,7 @@ import {
 } from '@nestjs/common';
 import { REQUEST } from '@nestjs/core';
 import { Test, type TestingModule } from '@nestjs/testing';
-import { setImmediate as nextTurn } from 'node:timers/promises';
+import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 
 import {
   InjectQueue,
@@ -416,7 +422,7 @@ describe('@QueueWorker', () => {
         kind: 'queue',
         topic: 'orders',
         start: 'latest',
-        queue: { resultSeconds: null },
+        queue: {},
       },
     ]);
   });
@@ -466,4 +472,30 @@ describe('MillraceOutbox', () => {
       await expect(outbox.add(manager, 'orders', {})).rejects.toThrow('an open transaction');
     },
   );
+});
+
+describe('a job that only goes back', () => {
+  @Injectable()
+  class Imports {
+    @QueueWorker('imports')
+    async run({ id }: QueueMessage, { signal }: WorkContext): Promise<void> {
+      steps.push(id);
+      if (id === 'polls') throw new SnoozeMessage(5);
+      await sleep(600_000, undefined, { signal });
+    }
+
+    @OnWorkerError('imports')
+    failed(): void {
+      steps.push('failed');
+    }
+  }
+
+  it("is no failure, after a snooze or at the shutdown's deadline", async () => {
+    server.waiting.push('polls', 'long');
+    await start([Imports], { graceSeconds: 0 });
+    await until(() => steps.includes('long'));
+    await app!.close();
+    expect(server.requests.filter((each) => each === 'imports release')).toHaveLength(2);
+    expect([steps, log.lines]).toEqual([['polls', 'long'], []]);
+  });
 });

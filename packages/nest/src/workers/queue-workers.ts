@@ -4,6 +4,7 @@ import {
   type QueueMessage,
   type QueueSettings,
   type RunningWorker,
+  type WorkContext,
   type WorkHandler,
 } from '@millrace/client';
 import {
@@ -34,6 +35,7 @@ export interface WorkerFailure {
 }
 
 const MAX_PAUSE_SECONDS = 30;
+const DEFAULT_GRACE_SECONDS = 20;
 
 const titleOf = ({ name, ids }: Pick<Worker, 'name' | 'ids'>): string =>
   `The worker ${name} of "${ids}"`;
@@ -46,6 +48,14 @@ async function invoke(
 ): Promise<unknown> {
   const target = resolve ? await resolve(message) : instance;
   return Reflect.get(target, method).apply(target, given);
+}
+
+/** Whether a handler's error only returns its job, for a snooze or a shutdown. That is no failure. */
+function goesBack(error: unknown, { signal, stopping }: WorkContext): boolean {
+  const { code, cause } = (error ?? {}) as Partial<MillraceError>;
+  if (code === 'CLIENT.MESSAGE_SNOOZED') return true;
+  if (code === 'CLIENT.MESSAGE_REJECTED' || !stopping.aborted) return false;
+  return [error, cause, signal.reason].includes(stopping.reason);
 }
 
 const hasQueue = ({ queues }: Worker, queue: string): boolean =>
@@ -103,10 +113,11 @@ export class QueueWorkers implements OnApplicationBootstrap, OnModuleDestroy {
   async onApplicationBootstrap(): Promise<void> {
     // Nest can call the hook twice for a microservice.
     if (this.running.length > 0) return;
-    const { workers: enabled = true, startCheckSeconds = 5 } = this.options;
+    const { workers: enabled = true, startCheckSeconds = 5, graceSeconds = 0 } = this.options;
     // The text "false" of an environment variable would count as true.
     if (typeof enabled !== 'boolean') throw misconfigured('Set workers to true or false.');
     if (!(startCheckSeconds > 0)) throw misconfigured('Set startCheckSeconds above 0.');
+    if (!(graceSeconds >= 0)) throw misconfigured('Set graceSeconds to 0 or more.');
     const workers = this.workers();
     for (const name of enabled ? workerMarks.perhapsHiddenIn(this.modules) : [])
       this.logger.warn(
@@ -122,6 +133,11 @@ export class QueueWorkers implements OnApplicationBootstrap, OnModuleDestroy {
   async onModuleDestroy(): Promise<void> {
     this.stopping.abort();
     if (this.running.length > 0) this.logger.log('The workers finish their messages.');
+    const { graceSeconds = DEFAULT_GRACE_SECONDS } = this.options;
+    // `keepWorking` logs the error of a worker.
+    await Promise.allSettled(
+      [...this.started.values()].map((each) => each.close({ graceSeconds })),
+    );
     await Promise.all(this.running.splice(0));
   }
 
@@ -190,7 +206,7 @@ export class QueueWorkers implements OnApplicationBootstrap, OnModuleDestroy {
     if (registered) throw misconfigured("Move the queue's settings to registerQueue.");
     if (!fields.topic) throw misconfigured('Set topic, or call registerQueue.');
     // Without a handle to ask for results, a queue keeps none by default.
-    return { resultSeconds: null, ...own };
+    return { resultSeconds: undefined, ...own };
   }
 
   /** Needs the same rights as receiving, but leases nothing and does not wait for a message. */
@@ -232,7 +248,7 @@ export class QueueWorkers implements OnApplicationBootstrap, OnModuleDestroy {
       try {
         return await invoke(method, message, message, context);
       } catch (error) {
-        for (const hook of hooks)
+        for (const hook of goesBack(error, context) ? [] : hooks)
           await invoke(hook, message, error, message).catch((thrown) =>
             this.logFailure(hook.name, thrown, message),
           );

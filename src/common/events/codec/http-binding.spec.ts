@@ -24,7 +24,7 @@ const structured = (value: unknown): Buffer => Buffer.from(JSON.stringify(value)
 
 describe('HTTP binding', () => {
   it.each([{}, binary])('points to scheduling for a time in the query', (headers) => {
-    const later = request({ headers, query: { delaySeconds: '60' } });
+    const later = request({ headers, query: { publishAt: '2027-03-01T09:00:00Z' } });
     expect(() => parseHttpEvents(later)).toThrow('/scheduled-events');
   });
 

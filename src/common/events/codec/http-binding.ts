@@ -14,6 +14,7 @@ import { charsetOf, contentClassOf, isEventFormat, mediaTypeOf } from '../conten
 import { EventBuilder } from '../event-builder.js';
 import { EventData } from '../event-data.js';
 import { AttributeInvalid, ContentTypeUnsupported, ParameterUnknown } from '../event.errors.js';
+import { EXTENSION_OF_OPTION } from '../job-options.js';
 import { withTrace } from '../trace-context.js';
 import { requireJson, sentData } from './json-body.js';
 import { parseJsonBatchBytes, parseJsonEventBytes, type EventReader } from './json-format.js';
@@ -31,6 +32,7 @@ const attributeOfParameter = new Map([
   ['subject', 'subject'],
   ['time', 'time'],
   ['tenant', 'tenant'],
+  ...EXTENSION_OF_OPTION,
 ]);
 
 /** Extensions need a prefix. Without it, a mistyped `tenant` or `key` would become one. */

@@ -22,7 +22,7 @@ describe('JSON format', () => {
     expect(() => parseJsonEvent({ ...base, orderId: 60 })).toThrow('"orderid"');
   });
 
-  it.each(['publishAt', 'delaySeconds'])('points to scheduling for %s', (name) => {
+  it.each(['publishAt', 'delay_seconds'])('points to scheduling for %s', (name) => {
     expect(() => parseJsonEvent({ ...base, [name]: 60 })).toThrow('/scheduled-events');
   });
 

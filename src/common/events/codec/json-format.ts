@@ -8,6 +8,7 @@ import { contentClassOf } from '../content-type.js';
 import { EventBuilder } from '../event-builder.js';
 import { EventData } from '../event-data.js';
 import { BatchEmpty, DataInvalid, EventError, NotAnEvent } from '../event.errors.js';
+import { asExtension, EXTENSION_OF_OPTION } from '../job-options.js';
 import { requireJson, requireUtf8, sentData } from './json-body.js';
 
 const QUOTE = 0x22;
@@ -68,8 +69,10 @@ export const readData = (
 const addAttribute = (event: EventBuilder, member: JsonMember): void => {
   const { name, value } = member;
   if (value === null) return;
-  if (member.isChecked) event.keep(name, value as ExtensionValue);
-  else event.set(name, value);
+  if (member.isChecked) return event.keep(name, value as ExtensionValue);
+  const extension = EXTENSION_OF_OPTION.get(name);
+  if (extension !== undefined) return event.set(extension, asExtension(value));
+  event.set(name, value);
   member.isChecked = true;
 };
 

@@ -22,6 +22,7 @@ export function movedEvent(
   };
   const earlier = String(extensions[DEAD_LETTER_DELIVERIES]);
   delete extensions['delayseconds'];
+  delete extensions['runat'];
   delete extensions[UNIQUE_KEY];
   for (const name of RETRY_EXTENSIONS) delete extensions[name];
   extensions[DEAD_LETTER_SOURCE] = queue.id;

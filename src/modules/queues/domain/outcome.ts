@@ -25,6 +25,7 @@ const DROPPED = new Set([
   TOMBSTONE,
   'millracemessageid',
   'delayseconds',
+  'runat',
   UNIQUE_KEY,
   CAUSATION_ID,
   CAUSATION_SUBSCRIPTION,

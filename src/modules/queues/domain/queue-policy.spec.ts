@@ -4,10 +4,13 @@ import { ackDelayMsOf, pauseProblem, queuePolicy } from './queue-policy.js';
 
 const settings = { delaySeconds: 60, backoffSeconds: [] } as unknown as QueueSettings;
 
-const delayOf = (delayseconds: unknown, retentionSeconds: number | undefined) =>
-  queuePolicy(settings, () => retentionSeconds).delayMsOf({
-    extensions: { delayseconds },
-  } as unknown as CloudEvent);
+const delayOf = (delayseconds: unknown, retentionSeconds: number | undefined, runat?: string) =>
+  queuePolicy(settings, () => retentionSeconds).delayMsOf(
+    {
+      extensions: { delayseconds, runat },
+    } as unknown as CloudEvent,
+    () => 5_000,
+  );
 
 describe('the delay of acks', () => {
   it.each([
@@ -33,6 +36,14 @@ describe('prefetch', () => {
 });
 
 describe("a message's delay", () => {
+  it.each([
+    ['1970-01-01T01:00:07.5+01:00', 2_500],
+    ['1970-01-01T00:00:01Z', 0],
+    ['night shift', 60_000],
+  ])('until %p is %p ms', (runat, ms) => {
+    expect(delayOf(undefined, 600, runat)).toBe(ms);
+  });
+
   it.each([
     [undefined, 60, 60_000],
     [0, 0, 0],

@@ -16,7 +16,7 @@ export interface PullPolicy extends DeliveryPolicy, RedeliveryRules {
   /** How long a lease lasts if its worker asks for no other time. */
   readonly leaseMs: number;
   /** How long an event is held back after its timestamp, or why its delay cannot be obeyed. */
-  readonly delayMsOf: (event: CloudEvent) => number | AttemptFault;
+  readonly delayMsOf: (event: CloudEvent, timestamp: () => number) => number | AttemptFault;
   /** The most leases of all workers together. */
   readonly maxOutstanding: number;
   /** How long the results of acks are kept; null or undefined: not at all. */
@@ -61,7 +61,7 @@ export function queuePolicy(
     keepsDueTimes: true,
     allowsUniqueJobs: true,
     leaseMs: settings.leaseSeconds * 1_000,
-    delayMsOf: (event) => delayMsOf(event, settings, retentionSeconds()),
+    delayMsOf: (event, timestamp) => delayMsOf(event, timestamp, settings, retentionSeconds()),
     maxOutstanding: settings.maxOutstanding,
     resultSeconds: settings.resultSeconds,
     hasOutcomes: settings.outcomeTopic != null,
@@ -70,11 +70,12 @@ export function queuePolicy(
 
 function delayMsOf(
   event: CloudEvent,
+  timestamp: () => number,
   { delaySeconds }: QueueSettings,
   retentionSeconds: number | undefined,
 ): number | AttemptFault {
-  const own = ownDelayOf(event, retentionSeconds);
-  if (typeof own === 'number') return own * 1_000;
+  const own = ownDelayOf(event, retentionSeconds, timestamp);
+  if (typeof own === 'number') return Math.round(own * 1_000);
   if (own !== undefined) return { code: DELAY_INVALID, message: own };
   // Another program may have shortened the retention since the setting was checked.
   const problem = delayProblem(delaySeconds, retentionSeconds);

@@ -16,6 +16,10 @@ export const comparisonSchema = s.object({
   warning: s.nullable(
     s.string('How its filter, transform or settings differ, and how to change them.'),
   ),
+  patch: s.nullable(s.anyObject('The body of a PATCH that changes them, if the key may send it.')),
+  isDevelopment: s.boolean(
+    'Whether this is `millrace dev`, where clients send the patch by default.',
+  ),
 });
 export type Comparison = s.Infer<typeof comparisonSchema>;
 
@@ -28,13 +32,7 @@ type Definition = Partial<Record<'kind' | 'topic' | 'tenant' | 'filter' | 'trans
 const differences = (has: Fields, wanted: Fields, path = ''): string[] =>
   Object.entries(wanted).flatMap(([name, value]) => {
     const found = has[name] ?? null;
-    // Null attempts mean no limit. Elsewhere, null asks for nothing.
-    if (
-      value === undefined ||
-      (value === null && name !== 'maxAttempts') ||
-      isDeepStrictEqual(value, found)
-    )
-      return [];
+    if (value === undefined || isDeepStrictEqual(value, found)) return [];
     if (name !== 'filter' && isJsonObject(found) && isJsonObject(value))
       return differences(found, value, `${name}.`);
     return `${path}${name} ${stringifyKeepingDigits(found)}, not ${stringifyKeepingDigits(value)}`;
@@ -44,23 +42,24 @@ const sentence = (parts: readonly string[]): string | null => parts.join(', and 
 
 /**
  * Compares only the fields that `wanted` has.
- * @param showsRules whether the caller may read the filter and the transform. If not, it learns only
- *   whether its whole filter is the same.
+ * @param mayManage whether the caller may change the queue, and read its filter and transform. If
+ *   not, it learns only whether its whole filter is the same.
  */
 export function compareQueue(
   has: Definition & Readonly<Record<'id' | 'topic', string>>,
   { topic, tenant, filter, transform, queue }: Definition,
-  showsRules: boolean,
-): Omit<Comparison, 'tenant'> {
-  const isHidden = !showsRules && has.filter && !isDeepStrictEqual(has.filter, filter);
+  mayManage: boolean,
+): Omit<Comparison, 'tenant' | 'isDevelopment'> {
+  const isHidden = !mayManage && has.filter && !isDeepStrictEqual(has.filter, filter);
   const shown = { ...has, ...has.queue, filter: isHidden ? '(hidden)' : has.filter };
-  const kept = sentence(differences(shown, { filter, ...(showsRules && { transform }), ...queue }));
-  const patch = stringifyKeepingDigits({ filter, transform, queue });
+  const kept = sentence(differences(shown, { filter, ...(mayManage && { transform }), ...queue }));
+  const patch = { filter, transform, queue };
   return {
     topic: has.topic,
-    conflict: sentence(differences(shown, { kind: 'queue', topic, tenant })),
+    conflict: sentence(differences(shown, { kind: 'queue', topic, tenant: tenant ?? undefined })),
     warning:
       kept &&
-      `The queue "${has.id}" keeps ${kept}. Change it with subscriptions.update("${has.id}", ${patch}).`,
+      `The queue "${has.id}" keeps ${kept}. With the scope manage, set update: true, or call subscriptions.update("${has.id}", ${stringifyKeepingDigits(patch)}).`,
+    patch: kept && mayManage ? patch : null,
   };
 }

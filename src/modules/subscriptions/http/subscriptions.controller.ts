@@ -5,6 +5,8 @@ import {
   Get,
   Headers,
   HttpCode,
+  Inject,
+  Optional,
   Param,
   Patch,
   Post,
@@ -16,6 +18,7 @@ import { ApiConsumes, ApiResponse, ApiTags } from '@nestjs/swagger';
 import type { FastifyReply } from 'fastify';
 
 import { mapPage, type Page } from '#common/collections/paging.js';
+import { DEV_MODE } from '#common/config/dev-mode.js';
 import { etagOf } from '#common/entities/etag.js';
 import { ExactNumbers } from '#common/http/body-parsers.js';
 import { DryRunQuery } from '#common/http/dry-run-query.js';
@@ -58,6 +61,7 @@ export class SubscriptionsController {
     private readonly changeSubscription: ChangeSubscription,
     private readonly deleteSubscription: DeleteSubscription,
     private readonly views: SubscriptionViews,
+    @Optional() @Inject(DEV_MODE) private readonly isDevelopment: boolean = false,
   ) {}
 
   @Post()
@@ -124,7 +128,14 @@ export class SubscriptionsController {
     description:
       'Says how the queue differs from the given fields, and changes nothing. Clients call it before they use a queue. The scope `consume` shows no filter and compares no transform.',
     request: { queue: { leaseSeconds: 60 } },
-    response: { topic: 'orders', tenant: null, conflict: null, warning: null },
+    response: {
+      topic: 'orders',
+      tenant: null,
+      conflict: null,
+      warning: null,
+      patch: null,
+      isDevelopment: false,
+    },
   })
   @ApiResponse({ status: 200, schema: comparisonSchema })
   async compare(
@@ -135,7 +146,8 @@ export class SubscriptionsController {
     const found = this.views.show(await this.subscriptions.get(principal, id));
     if (found.kind !== 'queue') requireScope(principal, 'manage');
     const tenant = principal.tenant === null ? found.tenant : null;
-    return { ...compareQueue(found, body, hasScope(principal, 'manage')), tenant };
+    const { isDevelopment } = this;
+    return { ...compareQueue(found, body, hasScope(principal, 'manage')), tenant, isDevelopment };
   }
 
   @Put(':id')

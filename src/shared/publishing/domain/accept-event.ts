@@ -1,7 +1,7 @@
 import { plainEvent, type CloudEvent } from '#common/events/cloud-event.js';
 import { toRecord, type EventRecord } from '#common/events/codec/to-record.js';
 import { HeadersIgnored } from '#common/events/copied-headers.js';
-import { ownDelayOf } from '#common/events/delay.js';
+import { ownDelayOf, runAtProblem } from '#common/events/delay.js';
 import { checkKey, keyedIfUnique } from '#common/events/event-key.js';
 import { mapBatch } from '#common/events/event.errors.js';
 import { needsOpaque, OPAQUE } from '#common/events/registry/opaque.js';
@@ -79,7 +79,9 @@ export const acceptEvent = (event: CloudEvent, admission: Admission): AcceptedEv
     throw TenantDeleted.of(accepted.tenant);
   checkKey(accepted);
   checkRetryOptions(accepted, admission.retentionSeconds);
-  const delay = ownDelayOf(accepted, admission.retentionSeconds);
+  const delay =
+    runAtProblem(accepted) ??
+    ownDelayOf(accepted, admission.retentionSeconds, () => Date.parse(admission.receivedAt()));
   if (typeof delay === 'string') throw new DelayInvalid(delay);
   const fault = schemas && checkSchema(accepted, schemas);
   const record = toRecord(accepted);

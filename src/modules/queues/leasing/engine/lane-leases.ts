@@ -139,7 +139,7 @@ export class LaneLeases {
 
   /** When the delay of an event ends or has ended, Unix milliseconds. */
   dueSince({ event, timestamp }: DeliverableEvent): number {
-    const delayMs = this.policy().delayMsOf(event);
+    const delayMs = this.policy().delayMsOf(event, () => timestamp);
     return timestamp + (typeof delayMs === 'number' ? delayMs : 0);
   }
 

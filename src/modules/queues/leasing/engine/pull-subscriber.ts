@@ -177,12 +177,11 @@ export class PullSubscriber extends Subscriber {
   }
 
   override firstDue(event: DeliverableEvent): number | AttemptFault | null {
-    const delayMs = this.policy.delayMsOf(event.event);
-    if (delayMs === 0) return null;
-    if (typeof delayMs !== 'number') return delayMs;
     // A producer may set a future timestamp, which would lengthen the delay.
-    const due = Math.min(event.timestamp, this.now) + delayMs;
-    return due > this.now ? due : null;
+    const since = (): number => Math.min(event.timestamp, this.now);
+    const delayMs = this.policy.delayMsOf(event.event, since);
+    if (typeof delayMs !== 'number') return delayMs;
+    return delayMs > 0 && since() + delayMs > this.now ? since() + delayMs : null;
   }
 
   override createLane(options: LaneSetup): Lane {

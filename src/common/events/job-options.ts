@@ -1,0 +1,14 @@
+/** The options with which an event overrides the settings of queues (ADR 317). */
+
+const OPTIONS = ['delaySeconds', 'runAt', 'maxAttempts', 'backoffSeconds', 'uniqueKey'];
+
+/** By the name that publishers use: the extension that stores the option. */
+export const EXTENSION_OF_OPTION: ReadonlyMap<string, string> = new Map(
+  OPTIONS.map((name) => [name, name.toLowerCase()]),
+);
+
+/** Writes an option's value in the types of CloudEvents, which has no lists and no fractions. */
+export function asExtension(value: unknown): unknown {
+  if (Array.isArray(value)) return value.every(Number.isFinite) ? value.join() : value;
+  return typeof value === 'number' && value % 1 !== 0 ? value.toFixed(3) : value;
+}
