@@ -91,6 +91,7 @@ const SLOW = [
   'crash/outcome-kills',
   'crash/restored-database',
   'crash/sqs',
+  'crash/unique-jobs',
   'crash/webhook-batches',
   // Repeats over TLS, and in a browser.
   'crash/secured-kafka',
@@ -121,6 +122,7 @@ const SLOW = [
   'e2e/moved-work',
   'crash/move-command',
   'persistence/rows-read',
+  'queues/many-unique-jobs',
 ].map((name) => `${name}.long`);
 const GROUPS = new URL('test/e2e/groups/', import.meta.url);
 /** The e2e files that a group imports, and runs on one installation. */

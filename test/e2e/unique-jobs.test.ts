@@ -11,14 +11,52 @@ describe('a unique job', () => {
       json: { specversion: '1.0', id: data, source: '/', type: 't', uniquekey: 'u', data, ...more },
     });
 
-  it('refuses another key and a delay', async () => {
+  it('refuses another key', async () => {
     const topic = await millrace().createTopic();
     const keys = [{ partitionkey: 'k' }, { partitionkeybase64: 'AA==' }, { uniquekey: '' }];
-    for (const more of [...keys, { delayseconds: 1 }])
+    for (const more of keys)
       expect(await publish(topic, 'a', more)).toMatchObject({
         status: 400,
         body: { detail: expect.stringContaining('uniquekey') },
       });
+  });
+
+  it('runs at the time of the first job, with the data of the last', async () => {
+    const queue = millrace()
+      .library()
+      .queue<{ save: string }>(await millrace().createTopic());
+    const first = await queue.add('save', 'old', { uniqueKey: 'u', delaySeconds: 2 });
+    const last = await queue.add('save', 'new', { uniqueKey: 'u', delaySeconds: 3_600 });
+    const worker = queue.work({ save: ({ data }) => data });
+    try {
+      expect(await queue.result(first.id)).toBe('new');
+      expect(await queue.get(first.id)).toMatchObject({ state: 'skipped', reason: 'superseded' });
+      expect(await queue.get(last.id)).toMatchObject({ state: 'completed' });
+    } finally {
+      await worker.close();
+    }
+  });
+
+  it('shows as one delayed job with a duplicate that has no delay, until a retry', async () => {
+    const queue = millrace()
+      .library()
+      .queue<{ save: string }>(await millrace().createTopic());
+    await queue.add('save', 'old', { uniqueKey: 'u', delaySeconds: 3_600 });
+    const { id } = await queue.add('save', 'new', { uniqueKey: 'u' });
+    expect(await queue.counts()).toMatchObject({ delayed: 1, waiting: 0 });
+    await eventually(
+      () => queue.get(id),
+      (job) => job?.state === 'delayed',
+    );
+    expect((await queue.list({ state: 'delayed' })).data).toMatchObject([{ id }]);
+    await eventually(
+      () => queue.retry(id),
+      ({ total }) => total === 1,
+    );
+    await eventually(
+      () => queue.get(id),
+      (job) => job?.state === 'waiting',
+    );
   });
 
   it('is not superseded after a redrive, and does not run beside its duplicate', async () => {

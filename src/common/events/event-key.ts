@@ -94,17 +94,12 @@ const invalid = (attribute: string, rule: string): AttributeInvalid =>
  * @throws AttributeInvalid
  */
 export function keyedIfUnique(event: CloudEvent): CloudEvent {
-  const { [UNIQUE_KEY]: key, [KEY_BASE64]: base64, delayseconds } = event.extensions;
+  const { [UNIQUE_KEY]: key, [KEY_BASE64]: base64 } = event.extensions;
   if (key === undefined) return event;
   if (typeof key !== 'string' || key === '')
     throw invalid(UNIQUE_KEY, 'must be a non-empty string');
   if (base64 !== undefined || (event.partitionkey ?? key) !== key)
     throw invalid(UNIQUE_KEY, "is also the event's key. Send no other key");
-  if (delayseconds !== undefined)
-    throw invalid(
-      UNIQUE_KEY,
-      'allows no "delayseconds". Schedule the event with `replace` instead',
-    );
   return { ...plainEvent(event), partitionkey: key };
 }
 

@@ -7,6 +7,7 @@ import type { FailureShare } from '../core/failure-shares.js';
 import type { Lane } from '../core/lane.js';
 import type { PendingBudget } from '../core/lane/pending-budget.js';
 import type { GroupLimits } from '../core/limits/group-limits.js';
+import { isUnique } from '../core/order-key.js';
 import type { RetrySchedule } from '../core/retry-schedule.js';
 import type { LaneOwner } from './lane-owner.js';
 import type {
@@ -41,6 +42,10 @@ const namesOf = ({ tenants, keys }: SkippedGroups): string[] => [
   ...tenants.map((name) => `t${name}`),
   ...keys.map((name) => `k${name}`),
 ];
+
+/** Whether a row is a unique job that merges with its duplicates, whatever their times. */
+const merges = ({ orderKey, burst, operationId }: PendingRecord): boolean =>
+  !burst && operationId === null && isUnique(orderKey?.toString('latin1') ?? null);
 
 /** A lane that takes recalled rows. */
 interface RecallingLane {
@@ -342,8 +347,10 @@ export class DelayedEvents implements DelayKeeper {
       else if (!this.take(record)) isAnyLeft = true;
       else {
         shares.add(member);
-        for (const next of followers.get(record) ?? [])
-          if ((next.due! > until && !isAhead(next.timedAt, this.now)) || !this.take(next)) break;
+        for (const next of followers.get(record) ?? []) {
+          const isNear = next.due! <= until || isAhead(next.timedAt, this.now);
+          if (!(isNear || merges(next)) || !this.take(next)) break;
+        }
       }
     }
     for (const owned of this.isUnsaved ? this.lanes : []) owned.progressed();
@@ -358,7 +365,20 @@ export class DelayedEvents implements DelayKeeper {
   ): Promise<ReadonlyMap<PendingRecord, readonly PendingRecord[]>> {
     const { room, reserved } = this.subscriber.budget;
     const firsts = records.filter((each) => each.keySlot !== undefined && each.attempts === 0);
-    const limit = Math.min(STRETCH, Math.floor((room - reserved) / 2 / firsts.length));
+    const [unique, others] = [firsts.filter(merges), firsts.filter((each) => !merges(each))];
+    return new Map([
+      // Duplicates end as soon as they have returned, so they need no room in the budget.
+      ...(await this.stretchesBehind(unique, this.mostRecalled)),
+      ...(await this.stretchesBehind(others, (room - reserved) / 2)),
+    ]);
+  }
+
+  /** @param rows how many may return behind all of them together */
+  private async stretchesBehind(
+    firsts: readonly PendingRecord[],
+    rows: number,
+  ): Promise<ReadonlyMap<PendingRecord, readonly PendingRecord[]>> {
+    const limit = Math.min(STRETCH, Math.floor(rows / firsts.length));
     if (firsts.length === 0 || limit < 1) return new Map();
     const lines = await this.services.delayedRows.followers(firsts, limit);
     return new Map(lines.map((line, at) => [firsts[at]!, line]));

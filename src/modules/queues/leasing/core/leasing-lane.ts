@@ -69,7 +69,7 @@ export class LeasingLane extends Lane {
   ) {
     super(options, queueKind);
     this.young = new YoungLeases(this.parts, options);
-    this.unique = new UniqueJobs(this.parts, options);
+    this.unique = new UniqueJobs(this.parts, this.delays, options);
     this.rules.all.push(this.unique, {
       collect: (changes) => this.collectLeases(changes),
       stored: (changes) => this.stored(changes),
@@ -407,7 +407,7 @@ export class LeasingLane extends Lane {
 
   protected override admit(offer: Offer, readAt: number): void {
     super.admit(offer, readAt);
-    this.unique.offered();
+    this.unique.offered(offer);
   }
 
   protected override add(offer: Offer, readAt: number): void {

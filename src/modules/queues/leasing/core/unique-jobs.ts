@@ -1,26 +1,38 @@
 import type { DebounceOptions } from '#shared/delivery/core/debounce/bursts.js';
 import { supersede } from '#shared/delivery/core/debounce/supersede.js';
+import { NEAR_MS, type LaneDelays } from '#shared/delivery/core/delays/lane-delays.js';
 import type { Delivery } from '#shared/delivery/core/delivery.js';
 import { DueHeap } from '#shared/delivery/core/due-heap.js';
 import type { LaneChanges } from '#shared/delivery/core/lane/lane-journal.js';
+import type { Offer } from '#shared/delivery/core/lane/lane-options.js';
 import type { LaneParts } from '#shared/delivery/core/lane/lane-parts.js';
 import type { LaneRule } from '#shared/delivery/core/lane/lane-rules.js';
 import { isUnique } from '#shared/delivery/core/order-key.js';
 import { ofQueue } from './queue-delivery.js';
 
+/** A job that has left memory again, to return with further duplicates. */
+interface Gathering {
+  readonly offset: number;
+  readonly isDue: boolean;
+  /** The first duplicate that was read after the job's time. Later ones must not hold it up. */
+  until: number | undefined;
+}
+
 /**
- * Debounces jobs that have a unique key, with 0 seconds (ADR 274). Every queue lines such jobs up
- * by their key, and this rule collapses a line to its newest job. A job without a duplicate waits
- * like any other: it keeps its turn, and needs no row. Pure.
+ * Merges waiting jobs that have the same unique key (ADR 274). Every queue lines such jobs up by
+ * their key, and this rule collapses a line to its newest job, with the time of its oldest. A job
+ * without a duplicate waits like any other: it keeps its turn, and needs no row. Pure.
  */
 export class UniqueJobs implements LaneRule {
   private readonly all = new Set<Delivery>();
-  /** The jobs whose lines may collapse, each at its due time. */
+  /** The jobs whose lines may collapse, each when it enters and again when it is due. */
   private readonly unchecked = new DueHeap<Delivery>();
+  private readonly gatherings = new Map<string | null, Gathering>();
   private readSinceCollapse = 0;
 
   constructor(
     private readonly parts: LaneParts,
+    private readonly delays: LaneDelays,
     private readonly options: DebounceOptions,
   ) {}
 
@@ -33,7 +45,7 @@ export class UniqueJobs implements LaneRule {
   entered(delivery: Delivery): void {
     if (!isUnique(delivery.orderKey)) return;
     this.all.add(delivery);
-    this.unchecked.set(delivery, delivery.due ?? 0);
+    this.unchecked.set(delivery, 0);
   }
 
   left(delivery: Delivery): void {
@@ -47,11 +59,15 @@ export class UniqueJobs implements LaneRule {
   /** Recalled jobs enter the lane's order when their rows are stored. */
   stored({ written }: LaneChanges): void {
     for (const each of written) if (each.isWaiting && !this.all.has(each)) this.entered(each);
+    // A job that is cancelled or expires as a row leaves its entry behind.
+    if (this.gatherings.size > 0 && this.delays.keys.isEmpty) this.gatherings.clear();
   }
 
   /** Call it after each event of a reader. Duplicates must not fill the lane, or start a flood. */
-  offered(): void {
+  offered({ recordKey, offset }: Offer): void {
     if (this.unchecked.size === 0) return;
+    const gathering = this.gatherings.get(recordKey);
+    if (gathering?.isDue) gathering.until ??= offset;
     if ((this.readSinceCollapse += 1) >= this.options.limits.floodWindow / 2) this.collapse();
   }
 
@@ -60,29 +76,59 @@ export class UniqueJobs implements LaneRule {
     if (this.unchecked.size === 0) return;
     this.readSinceCollapse = 0;
     const now = this.options.debounce!.now();
-    for (let job; (job = this.unchecked.take(now));)
+    for (let job; (job = this.unchecked.take(now));) {
       if (this.parts.order.followers(job).length > 0) this.collapseLine(job.orderKey!, now);
+      if (!this.isUntried(job)) continue;
+      if ((job.due ?? 0) > now) this.unchecked.set(job, job.due!);
+      else this.unchecked.delete(job);
+      this.gather(job, now);
+    }
+  }
+
+  /**
+   * Defers a nearly due job whose duplicates are still `delayed` rows, so that the next search
+   * returns it with a stretch of them. Otherwise it would run with outdated data.
+   */
+  private gather(job: Delivery, now: number): void {
+    const { offset, orderKey: key } = job;
+    const inMs = (job.due ?? 0) - now;
+    const last = this.gatherings.get(key);
+    this.gatherings.delete(key);
+    if (inMs > NEAR_MS || !this.delays.keys.mayHave(key)) return;
+    // If it has returned without a duplicate, the rows belong to another key or have expired.
+    if (offset === last?.offset || offset >= (last?.until ?? Infinity)) return;
+    this.delays.deferLine(job);
+    if (job.isMoving) this.gatherings.set(key, { offset, isDue: inMs <= 0, until: last?.until });
   }
 
   private collapseLine(key: string, now: number): void {
     const { order, rows } = this.parts;
     // The lane may yet find earlier events than the held ones.
     const line = [...order.lastFirst(key)].filter((each) => !order.held.has(each));
-    const untried = line.filter((each) => this.isUntried(each));
-    const newest = untried.find(({ due }) => (due ?? 0) <= now);
-    const older = new Set(untried.filter(({ offset }) => newest && offset < newest.offset));
-    if (newest === undefined || older.size === 0) return;
-    // Jobs that have waited for a time go in the order of these times.
-    const first = order.firstOf(newest);
-    if (older.has(first) && first.state === 'retrying')
-      newest.makeDueSince(Math.min(first.due!, now));
+    const [newest, ...others] = line.filter((each) => this.isUntried(each));
+    const older = new Set(others.filter(({ offset }) => offset < newest!.offset));
+    const oldest = [...older].at(-1);
+    if (newest === undefined || oldest === undefined) return;
+    this.passTime(oldest, newest, now);
     // With a row, the successor keeps its turn, and a changed filter cannot exclude it.
-    rows.pin(newest);
+    if (this.delays.passOn(oldest, newest)) rows.ensure(newest);
+    else rows.pin(newest);
     for (const each of line) if (each.isActive && !older.has(each)) rows.ensure(each);
     for (const each of older) {
       supersede(this.parts, each, newest.offset, newest);
       this.options.debounce!.onSuperseded();
     }
+    this.unchecked.set(newest, 0);
+  }
+
+  /** The checkpoint that ends the oldest job also stores its time, in the row of the newest. */
+  private passTime({ due, timedAt, isRetry }: Delivery, newest: Delivery, now: number): void {
+    if (due === newest.due) return;
+    if (due === null) newest.clearDue();
+    // A job that waits for a handler has been due before. Its pause is no delay.
+    else if (due <= now || isRetry) newest.makeDueSince(Math.min(due, now));
+    else newest.reschedule(due, timedAt);
+    this.parts.rows.update(newest);
   }
 
   /** A released job has not run, but one whose lease has expired in an outage may still run. */

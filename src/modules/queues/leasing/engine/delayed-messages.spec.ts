@@ -212,7 +212,7 @@ describe('waiting messages in a queue with an order', () => {
     const { model } = queue.store;
     expect(model.delayed).toMatchObject([{ offset: 0 }]);
     model.rows.delete(`${TOPIC_ID}/0`);
-    model.unblockFirst(Buffer.from('k'), true);
+    model.unblockFirst([{ orderKey: Buffer.from('k') }], true);
     queue.now += 15_000;
     expect(await work()).toEqual([...Array(20).keys()].slice(1));
   });

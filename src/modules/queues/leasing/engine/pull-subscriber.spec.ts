@@ -423,7 +423,12 @@ describe('a queue', () => {
     });
     const job = event.map((each) => ({ ...each, key: each.key ?? 'k', isUnique: true }));
     const jobs = fc.array(job, { minLength: 1, maxLength: 3 }).map((some) => [...some, ...some]);
-    const steps = [...crowdedCommands, ...command(14, 'publish', fc.tuple(jobs))];
+    // Several distant keys leave memory, so that their duplicates become rows.
+    const distant = job.map((each) =>
+      [each.key, 'x', 'y'].map((key) => ({ ...each, key, delayMs: 12_000 })),
+    );
+    const published = fc.tuple(fc.oneof(jobs, jobs, distant));
+    const steps = [...crowdedCommands, ...command(14, 'publish', published)];
     const scripts = fc.commands(steps, { maxCommands: 60, size: 'max' });
     const property = fc.asyncProperty(options, scripts, (chosen, script) =>
       play(chosen, (real) => fc.asyncModelRun(() => ({ model: real.model, real }), script)),

@@ -3,6 +3,7 @@ import { waitAtMost } from '#common/async/wait.js';
 import type { JobPosition, ListQuestion, QueueCounts } from '#kafka/contracts/lease-shapes.js';
 import type { Delivery } from '#shared/delivery/core/delivery.js';
 import type { PendingBudget } from '#shared/delivery/core/lane/pending-budget.js';
+import { isUnique } from '#shared/delivery/core/order-key.js';
 import { ReadEvent } from '#shared/delivery/engine/read-event.js';
 import { RecordMissing, type RecordLoader } from '#shared/delivery/engine/record-loader.js';
 import { limitWaitsOf } from '#shared/delivery/status/limit-waits.js';
@@ -65,6 +66,9 @@ export async function countsOf(
       stopped.push(name.partition);
     for (const delivery of ofLane.oldest) {
       const loading = eventOf(leases, delivery, records);
+      // A unique job may have the time of one that it has superseded, which its event does not show.
+      if (isUnique(delivery.orderKey))
+        dueTimes.push(Promise.resolve(Math.min(delivery.due || now, now)));
       dueTimes.push(loading.then((event) => (event ? leases.dueSince(event) : Infinity)));
     }
   }

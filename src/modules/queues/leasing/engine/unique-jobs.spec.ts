@@ -98,15 +98,6 @@ describe('unique jobs', () => {
     expect(await receive()).toEqual([2]);
   });
 
-  it("supersede only after the queue's delay", async () => {
-    await start();
-    for (const _ of [0, 1, 2]) {
-      await run.publish([{ ...JOB, delayMs: 2_000 }]);
-      await run.wait(1_000, null);
-    }
-    expect(await receive()).toEqual([1]);
-  });
-
   it('keep their turn after a delay', async () => {
     await start();
     for (const event of [JOB, PLAIN, JOB]) {
@@ -138,5 +129,136 @@ describe('unique jobs', () => {
     expect(await receive()).toEqual([]);
     await run.publish([JOB]);
     expect(await receive()).toEqual([2]);
+  });
+});
+
+describe('delayed unique jobs', () => {
+  const after = (seconds: number, key = 'k') => ({ ...JOB, key, delayMs: seconds * 1_000 });
+  const rowStates = () => [...run.simulation.store.model.rows.values()].map(({ state }) => state);
+
+  /** Lets searches and their checkpoints end while the clock stands still. */
+  async function waitAndRecall(ms: number): Promise<void> {
+    await run.wait(ms, null);
+    const { delayed } = run.simulation.owner.subscriber;
+    do {
+      delayed.recall(run.simulation.now);
+      await run.wait(0, null);
+    } while (delayed.isRecalling || delayed.recallAt <= run.simulation.now);
+  }
+
+  /** A worker asks twice a second. @returns the second and the offset of each run */
+  async function work(seconds: number, meanwhile?: (second: number) => Promise<void>) {
+    const runs: [number, number][] = [];
+    for (let second = 0; second < seconds; second += 0.5) {
+      for (const [age, offset] of (await receive()).entries()) {
+        runs.push([second, offset]);
+        await run.settle(age, ACK);
+      }
+      await meanwhile?.(second);
+      await waitAndRecall(500);
+    }
+    return runs.map(([second, offset]) => `${offset} at ${second} s`);
+  }
+
+  /** Job 0 is due in 20 s. With the distant jobs 1 and 2, it leaves memory. */
+  async function startDeferred(options?: Partial<RunOptions>): Promise<void> {
+    await start(options);
+    await run.publish([after(20), after(900, 'l'), after(900, 'm')]);
+    await receive();
+    await waitAndRecall(1_000);
+    expect(rowStates()).toEqual(['delayed', 'delayed', 'delayed']);
+  }
+
+  it('run four times for 14 s of edits with a delay of 4 s', async () => {
+    await start();
+    const runs = await work(25, (second) => run.publish(second < 14 ? [after(4)] : []));
+    expect(runs).toEqual(['7 at 4 s', '15 at 8 s', '23 at 12 s', '27 at 16 s']);
+  });
+
+  describe.each([0, 2, 30])('keep the first time for a duplicate with a delay of %i s', (delay) => {
+    it.each(['stored', 'failed'] as const)('in a crash after a %s checkpoint', async (outcome) => {
+      await start();
+      await run.publish([after(20)]);
+      await waitAndRecall(1_000);
+      run.simulation.store.outcome = outcome;
+      await run.publish([after(delay)]);
+      await run.wait(0, null);
+      expect(run.simulation.store.model.earlyEnds.has(0)).toBe(outcome === 'stored');
+      await run.simulation.kill();
+      run.simulation.store.outcome = 'stored';
+      await run.simulation.takeOver();
+      expect(await work(35)).toEqual(['1 at 19 s']);
+    });
+
+    it('outside memory, and in a crash after their return', async () => {
+      await startDeferred();
+      await run.publish([after(delay)]);
+      expect(await work(18)).toEqual([]);
+      await run.crash();
+      expect(await work(17)).toEqual(['3 at 1 s']);
+    });
+  });
+
+  it.each([0, 19])('merge 600 rows into one run, %i s after a crash', async (seconds) => {
+    await startDeferred();
+    await run.publish(Array.from({ length: 600 }, () => after(25)));
+    while (rowStates().length < 603) await run.wait(0, null);
+    await run.crash();
+    await waitAndRecall(seconds * 1_000);
+    expect(await work(30)).toEqual([`602 at ${19 - seconds} s`]);
+  });
+
+  it('run although duplicates come faster than their rows return', async () => {
+    await startDeferred({ maxPending: 2 });
+    await run.publish([after(25), after(25)]);
+    const { store } = run.simulation;
+    let searches = 0;
+    store.whileReading = () => {
+      if ((searches += 1) < 50) void run.publish([after(25), after(25)]);
+    };
+    run.simulation.now += 19_000;
+    let got: number[] = [];
+    while (got.length === 0) got = await run.wait(0, null).then(() => receive());
+    expect(got[0]).toBeGreaterThanOrEqual(4);
+    expect(searches).toBeLessThan(50);
+  });
+
+  it('count as one, and take newer data while they wait for a worker', async () => {
+    await start();
+    await run.publish([after(2), after(2)]);
+    expect(await run.simulation.owner.subscriber.counts()).toMatchObject({ delayed: 1, ready: 0 });
+    await run.wait(30_000, null);
+    await run.publish([after(2)]);
+    const { owner, now } = run.simulation;
+    expect(await owner.subscriber.counts()).toMatchObject({ ready: 1, oldestAt: now - 28_000 });
+    expect(await work(4)).toEqual(['2 at 0 s']);
+  });
+
+  it('become one in a backlog that a new owner reads', async () => {
+    await start();
+    await run.simulation.kill();
+    for (const _ of [0, 1, 2]) {
+      run.simulation.now += 3_000;
+      await run.publish([after(4)]);
+    }
+    await run.simulation.takeOver();
+    expect(await work(6)).toEqual(['2 at 0 s']);
+  });
+
+  it('begin a new wait behind a job that has started', async () => {
+    await start();
+    await run.publish([JOB]);
+    await receive();
+    await run.publish([after(4)]);
+    await run.settle(0, { verb: 'nack', delayMs: 2_000 });
+    await run.publish([after(8)]);
+    expect(await work(10)).toEqual(['0 at 2 s', '2 at 4 s']);
+  });
+
+  it('take the next time if the first job is cancelled before they have merged', async () => {
+    await startDeferred();
+    await run.publish([after(25), after(30)]);
+    await run.cancel(4);
+    expect(await work(35)).toEqual(['4 at 25 s']);
   });
 });

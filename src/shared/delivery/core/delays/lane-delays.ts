@@ -5,6 +5,7 @@ import type { LaneChanges } from '../lane/lane-journal.js';
 import type { LaneOptions } from '../lane/lane-options.js';
 import type { LaneParts } from '../lane/lane-parts.js';
 import type { LaneRule } from '../lane/lane-rules.js';
+import { isUnique } from '../order-key.js';
 import { DeferredKeys } from './deferred-keys.js';
 
 /** A delivery that is due within this time is near. All others are distant. */
@@ -208,6 +209,26 @@ export class LaneDelays implements LaneRule {
     return this.moving.size - size;
   }
 
+  /** Defers a waiting delivery and all later ones of its key, if that is safe. */
+  deferLine(first: Delivery): void {
+    if (first.orderKey === null) this.parts.order.withdraw(first);
+    const line = first.orderKey === null ? [first] : this.keys.takeTail(first);
+    for (const delivery of line) this.defer(delivery);
+  }
+
+  /**
+   * Call it before `heir` supersedes a delivery whose time it has taken. The room of a recalled one
+   * stays in use, or a queue without workers would recall all its rows.
+   * @returns whether the heir's row now counts as recalled
+   */
+  passOn(delivery: Delivery, heir: Delivery): boolean {
+    this.dismiss(heir);
+    this.admit(heir);
+    if (!this.recalled.has(delivery) || this.options.budget.pinned.has(heir)) return false;
+    this.recalled.add(heir);
+    return true;
+  }
+
   /** Call it before each read of the lane's `delayed` rows. */
   beginSearch(): void {
     this.keys.beginSearch();
@@ -253,7 +274,9 @@ export class LaneDelays implements LaneRule {
     this.keys.returned(delivery);
     rows.count(delivery);
     // It has waited only for its key. As a new event, it need not wait for all older retries.
-    if (!isRetry && orderKey !== null && due! <= this.keeper.now) delivery.clearDue();
+    // A unique job keeps its time, and with that its place if it is deferred again.
+    const isNew = !isRetry && orderKey !== null && !isUnique(orderKey);
+    if (isNew && due! <= this.keeper.now) delivery.clearDue();
     if (burst) this.bursts.put(delivery, burst);
     order.enter(delivery);
     if (isHeld && delivery.keepsOrder) {
@@ -262,7 +285,7 @@ export class LaneDelays implements LaneRule {
       journal.rowMoved();
     }
     if (burst || delivery.state === 'blocked') this.recalled.delete(delivery);
-    if (isRetry) this.retries.add(delivery);
+    if (isRetry || isUnique(orderKey)) this.admit(delivery);
   }
 
   /** The lane is about to read settled events again, from this offset on. */
@@ -333,13 +356,6 @@ export class LaneDelays implements LaneRule {
 
   private get keeper(): DelayKeeper {
     return this.options.keeper!;
-  }
-
-  /** Defers a waiting delivery and all later ones of its key, if that is safe. */
-  private deferLine(first: Delivery): void {
-    if (first.orderKey === null) this.parts.order.withdraw(first);
-    const line = first.orderKey === null ? [first] : this.keys.takeTail(first);
-    for (const delivery of line) this.defer(delivery);
   }
 
   /** Stores a withdrawn delivery as `delayed` with the next checkpoint. */

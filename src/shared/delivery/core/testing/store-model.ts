@@ -1,3 +1,4 @@
+import { groupBy } from '#common/collections/group-by.js';
 import type { Gap } from '#kafka/client/position.js';
 import type {
   AcquiredPartition,
@@ -118,9 +119,9 @@ export class StoreModel {
     for (const { text, since } of checkpoint.outcomes ?? [])
       if (since! > before) this.outcomes.push(text);
     for (const end of checkpoint.ends) this.end(end);
-    for (const { orderKey } of checkpoint.freedKeys ?? []) this.unblockFirst(orderKey, true);
-    for (const { orderKey, keySlot } of checkpoint.writes)
-      if (keySlot !== undefined) this.unblockFirst(orderKey!, false);
+    const deferred = checkpoint.writes.filter(({ keySlot }) => keySlot !== undefined);
+    this.unblockFirst(checkpoint.freedKeys ?? [], true);
+    this.unblockFirst(deferred, false);
     for (const { operationId, delivered, failed } of checkpoint.operations.filter(isNew)) {
       this.step(operationId, delivered + failed);
     }
@@ -228,12 +229,16 @@ export class StoreModel {
     return this.allDelayed.find((row) => row.topicId === topicId && row.offset === offset);
   }
 
-  unblockFirst(key: Buffer, isFreed: boolean): void {
-    const rows = [...this.rows.values()]
-      .filter(({ keySlot, orderKey }) => keySlot !== undefined && key.equals(orderKey!))
-      .sort((one, other) => one.offset - other.offset);
-    if (!isFreed && rows.every(({ blocked }) => blocked)) return;
-    for (const [at, row] of rows.entries()) this.rows.set(nameOf(row), { ...row, blocked: at > 0 });
+  unblockFirst(keys: readonly Keyed[], isFreed: boolean): void {
+    if (keys.length === 0) return;
+    const ordered = [...this.rows.values()].filter(({ keySlot }) => keySlot !== undefined);
+    const lines = groupBy(ordered, lineOf);
+    for (const name of new Set(keys.map(lineOf))) {
+      const rows = (lines.get(name) ?? []).toSorted((one, other) => one.offset - other.offset);
+      if (!isFreed && rows.every(({ blocked }) => blocked)) continue;
+      for (const [at, row] of rows.entries())
+        this.rows.set(nameOf(row), { ...row, blocked: at > 0 });
+    }
   }
 
   private step(operationId: string, ended: number): void {
@@ -321,3 +326,8 @@ const stored = ({ subscriptionUid, topicId, offset, ...row }: ModelRow): Pending
   firstDeliveredAt: row.firstDeliveredAt,
   operationId: row.operationId,
 });
+
+type Keyed = Pick<PendingRecord, 'orderKey'>;
+
+/** Names the line of an ordered row. */
+export const lineOf = ({ orderKey }: Keyed): string => orderKey!.toString('latin1');

@@ -90,6 +90,7 @@ export abstract class EngineSimulation<Kind extends Subscriber> {
   private setBackMs = 0;
   private shares: FailureShares = new Map();
   private spans: SpansByPartition = {};
+  sliceRecords = SLICE_RECORDS;
   /** How many slices were read from the log. */
   reads = 0;
   /** How far each of the next reads moves the clock. */
@@ -293,7 +294,7 @@ export abstract class EngineSimulation<Kind extends Subscriber> {
       const bounds = { startOffset: this.startOffset, endOffset: this.records.length };
       if (nextOffset < this.startOffset)
         throw new LogOffsetOutOfRange({ requested: nextOffset, ...bounds });
-      const records = this.records.slice(nextOffset, nextOffset + SLICE_RECORDS);
+      const records = this.records.slice(nextOffset, nextOffset + this.sliceRecords);
       nextOffset += records.length;
       this.reads += 1;
       this.now += this.readMs.shift() ?? 0;

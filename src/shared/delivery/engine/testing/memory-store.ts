@@ -1,7 +1,8 @@
+import { groupBy } from '#common/collections/group-by.js';
 import type { PendingFacts } from '#shared/subscriptions/domain/undelivered.js';
 import { type CheckpointStore, type PendingRecord, OF_LANE } from '../../core/checkpoint.js';
 import { dueUnder } from '../../core/retry-schedule.js';
-import { PARTITION, StoreModel } from '../../core/testing/store-model.js';
+import { lineOf, PARTITION, StoreModel } from '../../core/testing/store-model.js';
 import type { DelayedRows } from '../ports.js';
 
 /** The store's only subscription. */
@@ -120,15 +121,17 @@ export class MemoryStore implements CheckpointStore, DelayedRows {
     return { records, nextDue: later.length > 0 ? Math.min(...later) : null };
   };
 
-  followers: DelayedRows['followers'] = async (firsts, limit) =>
-    firsts.map((first) =>
-      this.model.allDelayed
-        .filter(
-          (row) =>
-            row.blocked && row.offset > first.offset && row.orderKey!.equals(first.orderKey!),
-        )
+  followers: DelayedRows['followers'] = async (firsts, limit) => {
+    const lines = groupBy(
+      this.model.allDelayed.filter(({ blocked }) => blocked),
+      lineOf,
+    );
+    return firsts.map((first) =>
+      (lines.get(lineOf(first)) ?? [])
+        .filter(({ offset }) => offset > first.offset)
         .slice(0, limit),
     );
+  };
 
   offsetsFrom: DelayedRows['offsetsFrom'] = async (_, from) =>
     this.model.allDelayed.map(({ offset }) => offset).filter((offset) => offset >= from.offset);

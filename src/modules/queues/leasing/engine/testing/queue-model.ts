@@ -151,6 +151,9 @@ export class QueueModel {
     const isOfKey = message.key === successor.key && message.tenant === successor.tenant;
     promise(by > offset && isOfKey && message.key !== undefined, `${by} superseded ${offset}`);
     promise(!message.lease && message.count === 0, `${offset} was superseded after its start`);
+    // A unique job may run as early as one that it has superseded.
+    if (message.isUnique && message.fate !== 'finished')
+      successor.due = Math.min(successor.due, message.due);
     message.fate = 'finished';
     // The successor must come now, whatever a newer filter says.
     successor.hasSuperseded = true;

@@ -1,5 +1,6 @@
 import type { LogAdmin } from '#kafka/client/event-log.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { LaneLimits } from '#shared/delivery/core/lane/lane-options.js';
 import type { SubscriberServices } from '#shared/delivery/engine/subscriber.js';
 import { EngineSimulation, TOPIC_ID } from '#shared/delivery/engine/testing/engine-simulation.js';
 import { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
@@ -9,6 +10,9 @@ import { PullSubscriber } from '../pull-subscriber.js';
 
 /** The policy's answer to an event with a negative delay. */
 export const DELAY_FAULT = { code: 'QUEUES.DELAY_INVALID', message: 'It is negative.' };
+
+/** Small windows make lanes leave and rejoin the live reader often. */
+const SMALL_WINDOWS = { maxWaiting: 5, catchUpWaiting: 4, catchUpBytes: 8_000, lookAhead: 12 };
 
 /** Processes that take turns to own one queue. */
 export class QueueSimulation extends EngineSimulation<PullSubscriber> {
@@ -26,10 +30,9 @@ export class QueueSimulation extends EngineSimulation<PullSubscriber> {
     public policy: Omit<PullPolicy, 'delayMsOf'>,
     maxPending = pullLimits.maxPending,
     floodWindow = pullLimits.lane.floodWindow,
+    windows: Partial<LaneLimits> = SMALL_WINDOWS,
   ) {
-    // Small windows make lanes leave and rejoin the live reader often.
-    const small = { maxWaiting: 5, catchUpWaiting: 4, catchUpBytes: 8_000, lookAhead: 12 };
-    const lane = { ...pullLimits.lane, ...small, catchUpReady: 1, keptRetries: 1, floodWindow };
+    const lane = { ...pullLimits.lane, ...windows, catchUpReady: 1, keptRetries: 1, floodWindow };
     super({ ...pullLimits, maxPending, lane });
     const settings = { maxPerSecond: null, debounce: policy.debounce };
     this.state = { ...this.state, kind: 'queue', settings } as SubscriptionState;
