@@ -73,7 +73,7 @@ async function checkFormerClient(address: Address, clock: object): Promise<void>
   }).finally(() => database.drop());
   const get = (path: string) => new Site(address).call('GET', path);
   expect(await get('subscriptions/former')).toMatchObject({
-    queue: { retry: { maxAttempts: 2, backoffSeconds: [0] }, concurrency: 7 },
+    queue: { retry: { maxAttempts: 2, backoffSeconds: [0], maxLostLeases: null }, concurrency: 7 },
   });
   const times = { startedAt: expect.any(String), finishedAt: expect.any(String) };
   for (const name of ['admin', 'consumer']) {

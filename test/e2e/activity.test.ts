@@ -166,8 +166,8 @@ describe('the attempt log', () => {
         expect(brief(attempts)).toEqual([
           '0 #1 failed QUEUES.RETURNED',
           '0 #1 released',
+          '0 #2 completed',
           '0 #2 failed QUEUES.LEASE_EXPIRED',
-          '0 #3 completed',
           '1 #1 dead QUEUES.REJECTED',
         ]);
       },

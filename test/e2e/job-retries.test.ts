@@ -1,4 +1,7 @@
+import type { JobOutcome } from '@millrace/client';
+
 import { uniqueName } from '../support/client.js';
+import { eventually } from '../support/eventually.js';
 import { useMillrace } from '../support/use-millrace.js';
 import { QueueWorker } from './support/queue-worker.js';
 
@@ -99,5 +102,49 @@ describe("a job's own attempts and backoff", () => {
       { key, json },
     );
     expect('millracecapped' in event).toBe(tenant !== undefined);
+  });
+});
+
+describe('a worker on the outcomes', () => {
+  it.each([false, true])('gets each dead job with its data (moved: %s)', async (isMoved) => {
+    const outcomeTopic = await millrace().createTopic({ partitions: 1, openToTenants: false });
+    const deadLetterTopic = isMoved ? await millrace().createTopic({ partitions: 1 }) : null;
+    const retry = { maxAttempts: 1, maxLostLeases: 2, backoffSeconds: [] };
+    const { id, client, queue, worker } = await setUp({ outcomeTopic, deadLetterTopic, retry });
+    const ends = [
+      ['QUEUES.RETURNED', 'nack', {}],
+      ['QUEUES.REJECTED', 'reject', {}],
+      ['QUEUES.NO_HANDLER', 'release', { unhandledSeconds: 0 }],
+      ['QUEUES.DELAY_INVALID', 'release', { delaySeconds: 30 * 86_400 }],
+      ['QUEUES.LEASE_EXPIRED', 'extend', { leaseSeconds: 1 }],
+    ] as const;
+    const dead: unknown[] = [];
+    const stop = new AbortController();
+    const filter = { exact: { type: 'millrace.message.dead' } };
+    const working = client
+      .queue(`${id}-dead`, { topic: outcomeTopic, filter })
+      .work(async ({ data }) => void dead.push(await queue.get(data as JobOutcome)), {
+        signal: stop.signal,
+        concurrency: 1,
+      });
+    try {
+      for (const [code, verb, more] of ends) {
+        await queue.add('import', { code });
+        await worker.settle(verb, await worker.lease(1), more);
+      }
+      expect(await worker.lease(1, { leaseSeconds: 1 })).toMatchObject([
+        { deliveryCount: 1, alone: true },
+      ]);
+      await eventually(
+        async () => dead.length,
+        (count) => count >= ends.length,
+      );
+      expect(dead).toMatchObject(
+        ends.map(([code]) => ({ state: 'dead', data: { code }, error: { code } })),
+      );
+    } finally {
+      stop.abort();
+      await working;
+    }
   });
 });

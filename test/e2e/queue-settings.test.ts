@@ -5,7 +5,7 @@ const millrace = useMillrace();
 
 const defaults = {
   leaseSeconds: 30,
-  retry: { maxAttempts: 10, backoffSeconds: [1, 5, 15, 30, 60, 120, 300] },
+  retry: { maxAttempts: 10, backoffSeconds: [1, 5, 15, 30, 60, 120, 300], maxLostLeases: 3 },
   delaySeconds: 0,
   ordering: 'none',
   concurrency: 20_000,
@@ -20,7 +20,7 @@ const defaults = {
 };
 const utmost = {
   leaseSeconds: 43_200,
-  retry: { maxAttempts: 1_000, backoffSeconds: [0, 604_800] },
+  retry: { maxAttempts: 1_000, backoffSeconds: [0, 604_800], maxLostLeases: 1_000 },
   delaySeconds: 604_800,
   ordering: 'key',
   concurrency: 100_000,
@@ -70,7 +70,7 @@ describe('the settings of a queue', () => {
     expect(await patched({ queue })).toEqual({
       ...utmost,
       ...queue,
-      retry: { maxAttempts: 1_000, backoffSeconds: [3] },
+      retry: { maxAttempts: 1_000, backoffSeconds: [3], maxLostLeases: 1_000 },
       leaseSeconds: 30,
     });
     expect(await patched({ queue: null })).toEqual(defaults);
@@ -87,6 +87,18 @@ describe('the settings of a queue', () => {
     expect(limitOf(await put(id, {}))).toBe(10);
   });
 
+  it('count lost leases as attempts with null, until a request names a number', async () => {
+    const id = uniqueName('queue');
+    const limit = (maxLostLeases: number | null) => ({ queue: { retry: { maxLostLeases } } });
+    expect((await put(id, {})).body).toMatchObject(limit(3));
+    const compared = await call('POST', `${id}/compare`, { topic, kind: 'queue', ...limit(null) });
+    expect(compared.body['warning']).toContain('retry.maxLostLeases 3, not null');
+    const patched = await call('PATCH', id, limit(null));
+    expect(patched.body).toMatchObject(limit(null));
+    expect((await put(id, {})).headers.get('etag')).toBe(patched.headers.get('etag'));
+    expect((await put(id, limit(5))).body).toMatchObject(limit(5));
+  });
+
   it('may have their names of 0.2.0 in a POST, a PATCH and a PUT', async () => {
     const queue = { maxDeliveries: 3, backoffSeconds: [2], maxOutstanding: 4 };
     const id = uniqueName('queue');
@@ -95,7 +107,7 @@ describe('the settings of a queue', () => {
     });
     const shown = (maxAttempts: number | null) => ({
       ...defaults,
-      retry: { maxAttempts, backoffSeconds: [2] },
+      retry: { maxAttempts, backoffSeconds: [2], maxLostLeases: null },
       concurrency: 4,
     });
     const patched = await call('PATCH', id, { queue: { maxDeliveries: null } });
@@ -106,6 +118,7 @@ describe('the settings of a queue', () => {
   it.each([
     [{ maxOutstanding: 1, concurrency: 1 }, 'REQUEST.INVALID'],
     [[], 'REQUEST.INVALID'],
+    [{ retry: { maxLostLeases: 1 } }, 'REQUEST.INVALID'],
     [{ leaseSeconds: 0 }, 'REQUEST.INVALID'],
     [{ retry: { maxAttempts: 1.5 } }, 'REQUEST.INVALID'],
     [{ delaySeconds: '1' }, 'REQUEST.INVALID'],

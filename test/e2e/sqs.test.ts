@@ -271,7 +271,7 @@ describe('the SQS front', () => {
 
       await sqs().setQueueAttributes({ QueueUrl, Attributes: { RedrivePolicy: '' } });
       expect(await millrace().must('GET', `/v1/subscriptions/${QueueUrl}`)).toMatchObject({
-        queue: { retry: { maxAttempts: 10 } },
+        queue: { retry: { maxAttempts: 10, maxLostLeases: 3 } },
       });
       const Attributes = { MessageRetentionPeriod: '60' };
       await expect(sqs().setQueueAttributes({ QueueUrl, Attributes })).rejects.toThrow(
@@ -322,7 +322,7 @@ describe('the SQS front', () => {
 
       await sqs().setQueueAttributes({ QueueUrl, Attributes: { RedrivePolicy: '' } });
       expect(await millrace().must('GET', `/v1/subscriptions/${nameOf(QueueUrl)}`)).toMatchObject({
-        queue: { retry: { maxAttempts: null }, deadLetterTopic: null },
+        queue: { retry: { maxAttempts: null, maxLostLeases: null }, deadLetterTopic: null },
       });
     });
 

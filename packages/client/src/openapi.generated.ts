@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: c8f717e2db8acadeb775e1a5b6e3b22a7d9bde5b301dbbc24944e9780ce9ee4a
+ * Source: 76c542c4355f04215d03d3dc233fb594602c206165c842079c6b2794aa2f3cfe
  */
 export interface paths {
     "/livez": {
@@ -3011,6 +3011,11 @@ export interface components {
              *     ]
              */
             backoffSeconds?: number[] | null;
+            /**
+             * @description After this many expired leases, the last of them alone, a job is dead. They use no attempt. Null, also in a patch: each is a failed attempt instead. A queue keeps null until a request names a number.
+             * @default 3
+             */
+            maxLostLeases?: number | null;
         };
         QueueBody: {
             /**
@@ -4545,6 +4550,8 @@ export interface components {
             maxAttempts: number | null;
             /** @description The pause after the first, second, … failed attempt. The last one repeats. Empty: no pause. Millrace adds up to a fifth at random. */
             backoffSeconds: number[];
+            /** @description After this many expired leases, the last of them alone, a job is dead. They use no attempt. Null, also in a patch: each is a failed attempt instead. A queue keeps null until a request names a number. */
+            maxLostLeases: number | null;
         };
         GroupLimitView: {
             /** @description Deliveries that run at the same time. Null: no limit. */
@@ -16245,7 +16252,7 @@ export interface operations {
                         messages: {
                             /** @description Names this delivery in `ack`, `nack` and the others. */
                             receipt: string;
-                            /** @description With this one. After a crash, it may be lower. */
+                            /** @description The number of this attempt. A release does not raise it, nor does a lost lease under `retry.maxLostLeases`. */
                             deliveryCount: number;
                             /**
                              * Format: date-time

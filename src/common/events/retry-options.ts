@@ -11,8 +11,8 @@ export const CAPPED = 'millracecapped';
 /** They steer one job, so the events that Millrace derives from it drop them. */
 export const RETRY_EXTENSIONS = [MAX_ATTEMPTS, BACKOFF_SECONDS, CAPPED];
 
-/** The most that a job or a queue may have. */
-export const retryLimits = { attempts: 1_000, pauses: 32 } as const;
+/** As in `queueLimits`. */
+const retryLimits = { attempts: 1_000, pauses: 32 } as const;
 
 /** A job's own options. The queue's settings apply to the missing ones. Rows store this form. */
 export interface RetryOptions {

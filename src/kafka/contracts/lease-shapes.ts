@@ -139,6 +139,8 @@ export interface Demand {
   readonly waitMs: number;
   /** The worker asks only once, so the owner first reads the events that Kafka has by now. */
   readonly isShortPoll?: boolean;
+  /** The worker reports a failure by letting its lease expire, as in SQS. */
+  readonly failsByExpiry?: true;
   /** Null: as the subscription says. */
   readonly leaseMs: number | null;
   /** The worker's name. */

@@ -1,5 +1,4 @@
 /** The settings in a queue's definition. This is no contract. */
-import { retryLimits } from '#common/events/retry-options.js';
 import * as s from '#common/json/schema.js';
 import { TOPIC_NAME } from './catalog.contracts.js';
 import { flowFields } from './flow-settings.js';
@@ -16,9 +15,11 @@ const SEVEN_DAYS = 604_800;
 /** Limits of a queue's settings and its workers' requests, the same for REST and Kafka. */
 export const queueLimits = {
   leaseSeconds: { minimum: 1, maximum: TWELVE_HOURS },
-  maxAttempts: { minimum: 1, maximum: retryLimits.attempts },
+  maxAttempts: { minimum: 1, maximum: 1_000 },
+  // The first lost lease makes a job a suspect, and only a later one can be lost alone.
+  maxLostLeases: { minimum: 2, maximum: 1_000 },
   delaySeconds: { minimum: 0, maximum: SEVEN_DAYS },
-  backoffEntries: { minimum: 0, maximum: retryLimits.pauses },
+  backoffEntries: { minimum: 0, maximum: 32 },
   concurrency: { minimum: 1, maximum: 100_000 },
   maxPerSecond: { minimum: 0.01, maximum: 10_000 },
   resultSeconds: { minimum: 1, maximum: SEVEN_DAYS },
@@ -50,6 +51,13 @@ export const queueRetrySchema = s.named('QueueRetryView', {
         'The pause after the first, second, … failed attempt. The last one repeats. Empty: no pause. Millrace adds up to a fifth at random.',
     }),
     [1, 5, 15, 30, 60, 120, 300],
+  ),
+  maxLostLeases: s.defaulted(
+    s.nullable(
+      s.integer(queueLimits.maxLostLeases),
+      'After this many expired leases, the last of them alone, a job is dead. They use no attempt. Null, also in a patch: each is a failed attempt instead. A queue keeps null until a request names a number.',
+    ),
+    3,
   ),
 });
 
@@ -135,7 +143,11 @@ export const formerQueueFields = {
 };
 
 /** A queue's settings in rows, state records and replies, which keep their names (ADR 314). */
-export const queueSettingsSchema = s.named('QueueView', { ...sameInStorage, ...formerQueueFields });
+export const queueSettingsSchema = s.named('QueueView', {
+  ...sameInStorage,
+  ...formerQueueFields,
+  maxLostLeases: s.optional(s.integer('Without it, a lost lease is a failed attempt.')),
+});
 export type QueueSettings = s.Infer<typeof queueSettingsSchema>;
 
 /**

@@ -139,7 +139,9 @@ const resultSchema = s.object({
 
 const messageSchema = s.object({
   receipt: s.string('Names this delivery in `ack`, `nack` and the others.'),
-  deliveryCount: s.integer('With this one. After a crash, it may be lower.'),
+  deliveryCount: s.integer(
+    'The number of this attempt. A release does not raise it, nor does a lost lease under `retry.maxLostLeases`.',
+  ),
   firstDeliveredAt: s.optional(s.time('The time of the first delivery, from the second one on.')),
   lastDelivery: s.optional(s.confirmed('If this delivery fails, the message is a dead letter.')),
   progress: s.optional(s.anyValue('The newest progress that an earlier delivery has saved.')),

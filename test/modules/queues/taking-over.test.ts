@@ -58,7 +58,7 @@ describe('the next owner of a queue', () => {
   it('knows which message comes alone', async () => {
     await app.publish(queue, 'a');
     let leased = await app.receive(queue, 1);
-    while (leased[0]!.deliveryCount < 3) {
+    for (let lost = 0; lost < 2; lost += 1) {
       expect(leased[0]).not.toHaveProperty('alone');
       await app.settle(queue, 'extend', leased, { leaseSeconds: 1 });
       leased = await app.receive(queue, 1);

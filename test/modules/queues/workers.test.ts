@@ -382,7 +382,7 @@ describe('a queue', () => {
   });
 
   it('returns only the message whose lease has ended, and then backs off', async () => {
-    const queue = await create({ backoffSeconds: [0, 3_600] });
+    const queue = await create({ backoffSeconds: [0, 3_600], maxLostLeases: undefined });
     await owner.publish(queue, 'ab');
     const [a] = await owner.receive(queue, 2);
     await owner.settle(queue, 'extend', [a!], { leaseSeconds: 1 });

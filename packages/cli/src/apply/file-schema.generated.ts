@@ -502,6 +502,14 @@ export const fileSchema: object = {
                       "maximum": 604800
                     },
                     "maxItems": 32
+                  },
+                  "maxLostLeases": {
+                    "type": [
+                      "integer",
+                      "null"
+                    ],
+                    "minimum": 2,
+                    "maximum": 1000
                   }
                 }
               },

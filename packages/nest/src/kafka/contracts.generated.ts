@@ -418,7 +418,7 @@ export interface components {
                     readonly messages: readonly {
                         /** @description Names this delivery in `ack`, `nack` and the others. */
                         readonly receipt: string;
-                        /** @description With this one. After a crash, it may be lower. */
+                        /** @description The number of this attempt. A release does not raise it, nor does a lost lease under `retry.maxLostLeases`. */
                         readonly deliveryCount: number;
                         /**
                          * Format: date-time
@@ -656,7 +656,7 @@ export interface components {
                         /** @description Instead of `cron`: a run at each multiple of so many seconds since 1970. */
                         readonly everySeconds?: number | null;
                         readonly topic: string;
-                        /** @description A CloudEvent in JSON format, without `id` and `time`: each run has its own. Default `type`: the topic. Default `source`: /schedules/{id}. */
+                        /** @description A CloudEvent in JSON format, without `id` and `time`: each run has its own. Default `type`: the topic. Default `source`: /schedules/{id}. It may have the options of a job, such as `maxAttempts` and `uniqueKey`. */
                         readonly event: {
                             readonly [key: string]: unknown;
                         };
@@ -684,7 +684,7 @@ export interface components {
                     /** @description Instead of `cron`: a run at each multiple of so many seconds since 1970. */
                     readonly everySeconds?: number | null;
                     readonly topic: string;
-                    /** @description A CloudEvent in JSON format, without `id` and `time`: each run has its own. Default `type`: the topic. Default `source`: /schedules/{id}. */
+                    /** @description A CloudEvent in JSON format, without `id` and `time`: each run has its own. Default `type`: the topic. Default `source`: /schedules/{id}. It may have the options of a job, such as `maxAttempts` and `uniqueKey`. */
                     readonly event: {
                         readonly [key: string]: unknown;
                     };
@@ -860,6 +860,8 @@ export interface components {
                                 readonly maxAttempts?: number | null;
                                 /** @description The pause after the first, second, … failed attempt. The last one repeats. Empty: no pause. Millrace adds up to a fifth at random. */
                                 readonly backoffSeconds?: readonly number[] | null;
+                                /** @description After this many expired leases, the last of them alone, a job is dead. They use no attempt. Null, also in a patch: each is a failed attempt instead. A queue keeps null until a request names a number. */
+                                readonly maxLostLeases?: number | null;
                             } | null;
                             /**
                              * @deprecated
@@ -1145,6 +1147,8 @@ export interface components {
                         readonly backoffSeconds: readonly number[];
                         /** @description Jobs that all workers together may run at a time. */
                         readonly maxOutstanding: number;
+                        /** @description Without it, a lost lease is a failed attempt. */
+                        readonly maxLostLeases?: number;
                     } | null;
                     /**
                      * WebhookView
@@ -1516,6 +1520,8 @@ export interface components {
                             readonly backoffSeconds: readonly number[];
                             /** @description Jobs that all workers together may run at a time. */
                             readonly maxOutstanding: number;
+                            /** @description Without it, a lost lease is a failed attempt. */
+                            readonly maxLostLeases?: number;
                         } | null;
                         /**
                          * WebhookView
@@ -1845,6 +1851,8 @@ export interface components {
                                 readonly maxAttempts?: number | null;
                                 /** @description The pause after the first, second, … failed attempt. The last one repeats. Empty: no pause. Millrace adds up to a fifth at random. */
                                 readonly backoffSeconds?: readonly number[] | null;
+                                /** @description After this many expired leases, the last of them alone, a job is dead. They use no attempt. Null, also in a patch: each is a failed attempt instead. A queue keeps null until a request names a number. */
+                                readonly maxLostLeases?: number | null;
                             } | null;
                             /**
                              * @deprecated
@@ -2154,6 +2162,8 @@ export interface components {
                                 readonly maxAttempts?: number | null;
                                 /** @description The pause after the first, second, … failed attempt. The last one repeats. Empty: no pause. Millrace adds up to a fifth at random. */
                                 readonly backoffSeconds?: readonly number[] | null;
+                                /** @description After this many expired leases, the last of them alone, a job is dead. They use no attempt. Null, also in a patch: each is a failed attempt instead. A queue keeps null until a request names a number. */
+                                readonly maxLostLeases?: number | null;
                             } | null;
                             /**
                              * @deprecated

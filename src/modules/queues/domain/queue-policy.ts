@@ -57,6 +57,7 @@ export function queuePolicy(
       jitter: JITTER,
     },
     maxDeliveries: settings.maxDeliveries ?? Infinity,
+    maxLostLeases: settings.maxLostLeases,
     allowsPrefetch: !hasLimits(settings) && !settings.maxPerSecond,
     keepsDueTimes: true,
     allowsUniqueJobs: true,

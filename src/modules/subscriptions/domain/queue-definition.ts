@@ -20,21 +20,47 @@ export const queueDefaults: QueueSettings = designQueue(null);
 
 /**
  * Completes a definition with the defaults, in the stored form. `maxAttempts: null` means no limit.
+ * @param present if it counts lost leases as attempts, only an explicit number changes that
  * @throws FieldInvalid, FlowControlInvalid
  */
-export function designQueue(input: SubscriptionInput['queue']): QueueSettings {
+export function designQueue(
+  input: SubscriptionInput['queue'],
+  present?: QueueSettings | null,
+): QueueSettings {
   const { concurrency, ...plain } = s.withDefaults(queueFields, input);
-  const { maxAttempts, backoffSeconds } = s.withDefaults(queueRetrySchema.properties, input?.retry);
+  const kept = present &&
+    !present.maxLostLeases &&
+    !input?.retry?.maxLostLeases && { maxLostLeases: null };
+  const { maxAttempts, backoffSeconds, maxLostLeases } = s.withDefaults(
+    queueRetrySchema.properties,
+    { ...input?.retry, ...kept },
+  );
   const { backoffEntries, delaySeconds } = queueLimits;
   requirePauses(backoffSeconds, backoffEntries.maximum, delaySeconds, 'queue');
   const renamed = { maxDeliveries: maxAttempts, backoffSeconds, maxOutstanding: concurrency };
-  return { ...plain, ...renamed, ...designFlow(input ?? {}) };
+  // Null is not stored, so an older queue's own definition is no change.
+  return {
+    ...plain,
+    ...renamed,
+    ...(maxLostLeases && { maxLostLeases }),
+    ...designFlow(input ?? {}),
+  };
 }
 
 /** Stored settings as callers read and write them. */
 export function showQueue(settings: QueueSettings): QueueView {
-  const { maxDeliveries: maxAttempts, backoffSeconds, maxOutstanding, ...plain } = settings;
-  return { ...plain, retry: { maxAttempts, backoffSeconds }, concurrency: maxOutstanding };
+  const {
+    maxDeliveries: maxAttempts,
+    backoffSeconds,
+    maxLostLeases = null,
+    maxOutstanding,
+    ...plain
+  } = settings;
+  return {
+    ...plain,
+    retry: { maxAttempts, backoffSeconds, maxLostLeases },
+    concurrency: maxOutstanding,
+  };
 }
 
 /**

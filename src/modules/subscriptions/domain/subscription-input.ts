@@ -53,9 +53,11 @@ function patchQueue(
   patch: NonNullable<SubscriptionPatch['queue']>,
 ): object {
   const merged = mergePatch(present, patch) as typeof patch;
-  // `mergePatch` removes `maxAttempts: null`, which would bring the default limit back.
-  if (patch.retry?.maxAttempts !== null) return merged;
-  return { ...merged, retry: { ...merged.retry, maxAttempts: null } };
+  // `mergePatch` removes these nulls, which would bring the default limits back.
+  const retry = { ...merged.retry };
+  for (const name of ['maxAttempts', 'maxLostLeases'] as const)
+    if (patch.retry?.[name] === null) retry[name] = null;
+  return { ...merged, retry };
 }
 
 /** @throws UnknownKind */

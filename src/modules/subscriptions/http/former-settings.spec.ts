@@ -5,7 +5,11 @@ describe('the settings of 0.2.0', () => {
     [
       'queue',
       { maxDeliveries: null, backoffSeconds: [], maxOutstanding: 2, ordering: 'key' },
-      { retry: { maxAttempts: null, backoffSeconds: [] }, concurrency: 2, ordering: 'key' },
+      {
+        retry: { maxAttempts: null, backoffSeconds: [], maxLostLeases: null },
+        concurrency: 2,
+        ordering: 'key',
+      },
     ],
     ['webhook', { maxInFlight: null, retry: null }, { concurrency: null, retry: null }],
     [

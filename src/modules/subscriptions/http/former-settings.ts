@@ -38,7 +38,7 @@ function withValue(target: unknown, [name, ...rest]: readonly string[], value: u
  * @throws RequestInvalid if it has both names of a setting
  */
 export function translateFormerSettings(body: unknown): unknown {
-  return RENAMED.reduce((translated, [former, present, convert]) => {
+  const renamed = RENAMED.reduce((translated, [former, present, convert]) => {
     const [from, to] = [former.split('.'), present.split('.')];
     const value = valueAt(body, from);
     if (value === undefined) return translated;
@@ -48,4 +48,8 @@ export function translateFormerSettings(body: unknown): unknown {
     }
     return withValue(withValue(translated, from, undefined), to, convert?.(value) ?? value);
   }, body);
+  // `maxDeliveries` counts lost leases too. The SQS front relies on that for `maxReceiveCount`.
+  const lost = ['queue', 'retry', 'maxLostLeases'];
+  const countsBoth = valueAt(body, ['queue', 'maxDeliveries']) !== undefined;
+  return countsBoth ? withValue(renamed, lost, valueAt(body, lost) ?? null) : renamed;
 }

@@ -43,7 +43,7 @@ export class SubscriptionSettings {
       case 'stream':
         return { kind, settings: null };
       case 'queue':
-        return { kind, settings: designQueue(input.queue) };
+        return { kind, settings: designQueue(input.queue, present) };
       case 'webhook': {
         const settings = present
           ? this.webhooks.revise(uid, present, input.webhook ?? null)

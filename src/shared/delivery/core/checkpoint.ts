@@ -76,6 +76,10 @@ export interface LeaseId {
   readonly worker?: string | undefined;
   /** The events' own options. A lease may end while their records are not in memory. */
   readonly retry?: RetryOptions | undefined;
+  /** The worker was told to run nothing beside the event. */
+  readonly alone?: true | undefined;
+  /** Its expiry is a failed attempt in every queue. */
+  readonly failsByExpiry?: true | undefined;
   /** A user has cancelled the event. It ends with this lease. */
   readonly cancelled?: true;
   /** Only in a row: since when the event's workers have had no handler for it. */
@@ -136,7 +140,7 @@ interface PendingFields extends PendingName {
   readonly pause: RetryPause | null;
   /** Set if a worker has the event. The lease ends at `due`. */
   readonly lease?: LeaseId | undefined;
-  /** How many of the attempts were leases that expired; undefined: none. */
+  /** How many of its leases have expired; undefined: none. */
   readonly expiredLeases?: number | undefined;
   /** When the lease of the first attempt began. A released lease is no attempt. */
   readonly firstDeliveredAt?: number | undefined;

@@ -201,7 +201,7 @@ export class Delivery extends ListLinks<Delivery> {
     return this.attempts > 0;
   }
 
-  protected get hasFailed(): boolean {
+  get hasFailed(): boolean {
     return this.attempts > 0;
   }
 

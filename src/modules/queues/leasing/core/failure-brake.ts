@@ -31,9 +31,9 @@ export class FailureBrake {
     if (this.isOn && !isRetry) this.takenUntil = now + 1_000 / BRAKED_PER_SECOND;
   }
 
-  /** Call it before the failure is counted in `attempts`. */
-  failed({ attempts, tenant }: Delivery): void {
-    if (attempts > 0) return;
+  /** Call it before the failure is counted in the delivery. */
+  failed({ hasFailed, tenant }: Delivery): void {
+    if (hasFailed) return;
     this.tenant = this.failures === 0 || tenant === this.tenant ? tenant : undefined;
     this.failures += 1;
   }

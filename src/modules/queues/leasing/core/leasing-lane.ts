@@ -287,7 +287,7 @@ export class LeasingLane extends Lane {
     this.rows.update(delivery);
   }
 
-  /** Lets the event wait for `pauseMs`. @param counts whether it uses up an attempt and tokens */
+  /** Lets the event wait for `pauseMs`. @param counts whether it uses up an attempt */
   retryAfter(
     delivery: QueueDelivery,
     pauseMs: number,
@@ -295,7 +295,6 @@ export class LeasingLane extends Lane {
     error: AttemptFault,
     counts = true,
   ): void {
-    if (!counts) this.limits.stop(delivery, true);
     const due = this.retryClock(now) + pauseMs;
     // The store recalls a row without attempts from `since` on, so an earlier time would spin.
     const since = counts ? due - pauseMs : due;

@@ -40,7 +40,8 @@ function delayedFrom(messages: Messages): ReadonlyMap<string | null, number> {
 }
 
 /** Whether a delayed message waits for a retry. Rows have the same rule. */
-export const hasFailed = ({ attempts, error }: Delivery): boolean => attempts > 0 || error !== null;
+export const hasFailed = (delivery: Delivery): boolean =>
+  delivery.hasFailed || delivery.error !== null;
 
 /** Counts the messages of a lane. Pure. */
 export function countMessages(messages: Messages, room: QueueRoom): LaneCounts {

@@ -34,7 +34,7 @@ export class QueueDelivery extends Delivery {
   endedLease: EndedLease | null = null;
   /** Its event's own options. They are known once it is about to be leased. */
   retry: RetryOptions | undefined = undefined;
-  /** How many of the failed attempts were leases that expired. */
+  /** How many of its leases have expired. Without `maxLostLeases`, `attempts` has them too. */
   expiredLeases = 0;
   /** When the lease of the first attempt began, in Unix milliseconds; null: unknown. */
   firstDeliveredAt: number | null = null;
@@ -58,9 +58,12 @@ export class QueueDelivery extends Delivery {
   }
 
   override get isRetry(): boolean {
-    return (
-      this.attempts > 0 || this.unhandledSince !== undefined || this.endedLease?.by === 'snooze'
-    );
+    return this.hasFailed || this.unhandledSince !== undefined || this.endedLease?.by === 'snooze';
+  }
+
+  /** Whether an attempt has failed, or a lease was lost. */
+  override get hasFailed(): boolean {
+    return this.attempts > 0 || this.expiredLeases > 0;
   }
 
   /** Notes the place of a failure. A retry does not keep the whole stack, which is large. */

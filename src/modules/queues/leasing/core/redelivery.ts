@@ -9,6 +9,8 @@ export interface RedeliveryRules {
   readonly schedule: RetrySchedule;
   /** After this many failed deliveries, a message is a dead letter; Infinity: never. */
   readonly maxDeliveries: number;
+  /** The same for expired leases, which then use no attempt; undefined: each is a failed one. */
+  readonly maxLostLeases?: number | undefined;
   /** Whether leased messages may wait in a worker. Limits and rates count a lease as a start. */
   readonly allowsPrefetch?: boolean;
 }
@@ -22,6 +24,12 @@ type Message = Pick<QueueDelivery, 'attempts' | 'expiredLeases'> &
 /** Whether a failure of its running or next attempt makes a message a dead letter. */
 export const isLastAttempt = ({ attempts, retry }: Message, rules: RedeliveryRules): boolean =>
   attempts + 1 >= maxAttemptsOf(retry, rules.maxDeliveries);
+
+/** Whether the loss of its running or next lease reaches a message's limit. */
+export const isLastLease = (message: Message, rules: RedeliveryRules): boolean =>
+  rules.maxLostLeases === undefined
+    ? isLastAttempt(message, rules)
+    : message.expiredLeases + 1 >= rules.maxLostLeases;
 
 /** The pause after a message's running attempt, in milliseconds. @param random 0 to 1 */
 export function backoffOf(
@@ -37,14 +45,14 @@ export function backoffOf(
 
 /**
  * Whether a message is suspected of crashing workers, and so gets a response to itself. On its last
- * delivery one expiry is enough, because a second crash would make it a dead letter.
+ * lease one expiry is enough, because a second crash would make it a dead letter.
  */
 export const comesAlone = (message: Message, rules: RedeliveryRules): boolean =>
-  message.expiredLeases >= (isLastAttempt(message, rules) ? 1 : EXPIRIES_BEFORE_ALONE);
+  message.expiredLeases >= (isLastLease(message, rules) ? 1 : EXPIRIES_BEFORE_ALONE);
 
 /**
  * Whether a message may wait in a worker, and others behind it. A crash there costs each of them a
- * delivery. So it must have one to spare, and must not have been in a crash before.
+ * lease. So it must have one to spare, and must not have been in a crash before.
  */
 export const mayPrefetch = (message: Message, rules: RedeliveryRules): boolean =>
-  rules.allowsPrefetch === true && message.expiredLeases === 0 && !isLastAttempt(message, rules);
+  rules.allowsPrefetch === true && message.expiredLeases === 0 && !isLastLease(message, rules);

@@ -133,11 +133,11 @@ export class UniqueJobs implements LaneRule {
 
   /** A released job has not run, but one whose lease has expired in an outage may still run. */
   private isUntried(job: Delivery): boolean {
-    const { isWaiting, keepsOrder, attempts, endedLease, unhandledSince } = ofQueue(job);
+    const { isWaiting, keepsOrder, hasFailed, endedLease, unhandledSince } = ofQueue(job);
     const isIdle = !endedLease || (endedLease.by === 'nack' && unhandledSince !== undefined);
     // Its successor would not get its progress, so it finishes the work that it has begun.
     if (ofQueue(job).progress !== undefined) return false;
     const isDebounced = this.parts.rules.schedules(job);
-    return isWaiting && keepsOrder && attempts === 0 && isIdle && !isDebounced;
+    return isWaiting && keepsOrder && !hasFailed && isIdle && !isDebounced;
   }
 }

@@ -147,3 +147,39 @@ describe("a job's own options", () => {
       expect(offsetsOf(await next({ prefetch: 5 }))).toEqual(offsets);
   });
 });
+
+describe('a lost lease', () => {
+  async function lose(demand?: Partial<Demand>) {
+    const [run] = await next(demand);
+    queue.now += 4_000;
+    queue.owner.subscriber.pump();
+    await restartAfter(0);
+    return run;
+  }
+
+  it('uses no attempt, and ends its job at its own limit, through restarts', async () => {
+    await start({ maxLostLeases: 3 }, [{}]);
+    for (const alone of [false, false, true])
+      expect(await lose()).toMatchObject({ deliveryCount: 1, alone });
+    expect(rowOf(0)).toMatchObject({ state: 'dead', attempts: 1 });
+  });
+
+  it('spares a job that was not alone, also if the limit was lowered meanwhile', async () => {
+    await start({ maxLostLeases: 3 }, [{}]);
+    await lose();
+    await next();
+    queue.policy = { ...queue.policy, maxLostLeases: 2 };
+    await restartAfter(0);
+    queue.now += 4_000;
+    expect(await next()).toMatchObject([{ alone: true }]);
+  });
+
+  it.each([{ failsByExpiry: true }, { leaseMs: 0 }] as const)(
+    'is a failed attempt with %j',
+    async (demand) => {
+      await start({ maxLostLeases: 3 }, [{}]);
+      await lose(demand);
+      expect(rowOf(0)?.state).toBe('dead');
+    },
+  );
+});

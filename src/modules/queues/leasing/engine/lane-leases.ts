@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Clock } from '#common/time/clock.js';
 import type { TopicOffsets } from '#kafka/client/event-log.js';
 import { debugInfoOf } from '#kafka/contracts/delivery-shapes.js';
-import type { AckResult, LeaseName, SettleResult } from '#kafka/contracts/lease-shapes.js';
+import type { AckResult, Demand, LeaseName, SettleResult } from '#kafka/contracts/lease-shapes.js';
 import type { LeaseId } from '#shared/delivery/core/checkpoint.js';
 import { AttemptEntry, countDelivered } from '#shared/delivery/engine/attempt-entry.js';
 import type { DeliverableEvent, LoggedEvent } from '#shared/delivery/engine/ports.js';
@@ -18,7 +18,13 @@ import type { FailureBrake } from '../core/failure-brake.js';
 import { EXPIRED, EXPIRED_ALONE, NO_HANDLER, NO_LEASE, type Failure } from '../core/failures.js';
 import { LeasingLane } from '../core/leasing-lane.js';
 import type { QueueDelivery } from '../core/queue-delivery.js';
-import { backoffOf, comesAlone, isLastAttempt, mayPrefetch } from '../core/redelivery.js';
+import {
+  backoffOf,
+  comesAlone,
+  isLastAttempt,
+  isLastLease,
+  mayPrefetch,
+} from '../core/redelivery.js';
 import type { UnhandledPauses } from '../core/unhandled-pauses.js';
 import { LaneResults } from './lane-results.js';
 
@@ -48,6 +54,8 @@ export interface LeasedRun {
   /** Whether rows have the events, as after a redrive. They then outlive the topic's retention. */
   readonly isKept: boolean;
 }
+
+type Holder = Pick<Demand, 'worker' | 'failsByExpiry'>;
 
 /** A last delivery's lease of 0 s lasts this long, or the message would be dead before its ack. */
 const LAST_LEASE_MS = 1_000;
@@ -153,13 +161,13 @@ export class LaneLeases {
     deliveries: readonly QueueDelivery[],
     now: number,
     leaseMs: number,
-    worker?: string,
+    holder: Holder,
   ): LeasedRun[] {
     this.results.leased(deliveries);
     const runs: LeasedRun[] = [];
     for (let from = 0, to = 1; from < deliveries.length; to += 1) {
       if (to < deliveries.length && fitOneRun(deliveries[from]!, deliveries[to]!)) continue;
-      runs.push(this.grantRun(deliveries.slice(from, to), now, leaseMs, worker));
+      runs.push(this.grantRun(deliveries.slice(from, to), now, leaseMs, holder));
       from = to;
     }
     return runs;
@@ -189,11 +197,9 @@ export class LaneLeases {
       // An expiry uses up no attempt if the worker could not settle, for example without an owner.
       const wasOwned = this.owned.mayDeliver && (ended.due ?? now) > this.ownedSince;
       if (ended.lastLease?.cancelled) this.endCancelled(ended, moment);
-      else if (wasOwned && !this.unanswered.has(ended.lastLease!.number) && this.services.saves()) {
-        const error = comesAlone(ended, this.policy()) ? EXPIRED_ALONE : EXPIRED;
-        ended.expiredLeases += 1;
-        void this.fail(ended, { error }, null, moment);
-      } else this.release(ended, moment);
+      else if (wasOwned && !this.unanswered.has(ended.lastLease!.number) && this.services.saves())
+        this.lose(ended, moment);
+      else this.release(ended, moment);
       this.owned.deliveryEnded();
     }
   }
@@ -236,12 +242,7 @@ export class LaneLeases {
     delivery.unhandledSince = undefined;
     if (isLastAttempt(delivery, this.policy())) return this.deadLetter(delivery, failure);
     const pauseMs = backoffOf(delivery, this.policy(), Math.random());
-    if (!isLogged) {
-      this.brake.failed(delivery);
-      this.countFailure(delivery, failure);
-      this.services.counts.failedAttempts += 1;
-      this.entryOf(delivery, moment, failure)?.record();
-    }
+    if (!isLogged) this.recordFailure(delivery, failure, moment);
     delivery.notePlace(failure);
     this.lane.retryAfter(delivery, delayMs ?? pauseMs, moment.now, failure.error);
     return 'done';
@@ -258,6 +259,8 @@ export class LaneLeases {
     const pauseMs = this.unhandled.next(moment.now - delivery.unhandledSince, limitMs, moment.mono);
     if (pauseMs === undefined) return this.deadLetter(delivery, failure);
     this.entryOf(delivery, moment)?.record('released');
+    // It has not run, so its tenant and key get their tokens back.
+    this.lane.limits.stop(delivery, true);
     this.lane.retryAfter(delivery, pauseMs, moment.now, failure.error, false);
     return 'done';
   }
@@ -300,6 +303,8 @@ export class LaneLeases {
   /** Like `release`, but the message has run: it waits for `delayMs`, and has used its rate's tokens. */
   snooze(delivery: QueueDelivery, delayMs: number, moment: Moment): SettleResult {
     delivery.unhandledSince = undefined;
+    // It has run without a crash. A job that polls for days must not add up unrelated ones.
+    delivery.expiredLeases = 0;
     delivery.noteEnd('snooze');
     this.entryOf(delivery, moment)?.record('released');
     this.lane.outcomes.snooze(delivery, moment.now + delayMs);
@@ -321,25 +326,26 @@ export class LaneLeases {
     deliveries: readonly QueueDelivery[],
     now: number,
     leaseMs: number,
-    worker?: string,
+    { worker, failsByExpiry }: Holder,
   ): LeasedRun {
     const endsAt = now + leaseMs;
     const { ownerEpoch, topicId: incarnation, name: partitionName } = this.owned.owner;
     const first = deliveries[0]!;
     const { topicId, attempts, rowHasRecord: isKept } = first;
     const id = { seek: this.lane.position.seek, ownerEpoch, number: nextNumber(this.owned.owner) };
-    const lease = { worker, retry: first.retry, ...id };
+    const policy = this.policy();
+    const alone = comesAlone(first, policy);
+    const lease = { worker, failsByExpiry, alone: alone || undefined, retry: first.retry, ...id };
     // Get the events before `lane.lease`, which takes large records out of memory.
     const events = deliveries.map((delivery) => this.owned.eventOf(delivery));
     if (attempts === 0) for (const { record } of deliveries) this.owned.decoding.handedOut(record);
     const firstDeliveredAt = deliveries.map((delivery) => delivery.handOut(now));
     for (const delivery of deliveries) this.lane.lease(delivery, lease, now, leaseMs);
     const name = { incarnation, topicId, partition: partitionName.partition, ...id };
-    const policy = this.policy();
     const care = {
       isLast: isLastAttempt(first, policy),
       progress: first.progress,
-      alone: comesAlone(first, policy),
+      alone,
       mayPrefetch: deliveries.every((delivery) => mayPrefetch(delivery, policy)),
     };
     const deliveryCount = attempts + 1;
@@ -352,7 +358,7 @@ export class LaneLeases {
     const { moment } = this;
     for (const delivery of deliveries) {
       if (isLastAttempt(delivery, this.policy())) {
-        this.lane.lease(delivery, id, moment.now, LAST_LEASE_MS);
+        this.lane.lease(delivery, { ...id, failsByExpiry: true }, moment.now, LAST_LEASE_MS);
         continue;
       }
       this.lane.withdraw(delivery);
@@ -361,10 +367,36 @@ export class LaneLeases {
     }
   }
 
+  /** Counts an expired lease. `maxLostLeases` spares a message that ran beside others. */
+  private lose(delivery: QueueDelivery, moment: Moment): void {
+    const policy = this.policy();
+    const { alone, failsByExpiry } = delivery.lastLease!;
+    const failure = { error: alone ? EXPIRED_ALONE : EXPIRED };
+    if (policy.maxLostLeases === undefined || failsByExpiry)
+      void this.fail(delivery, failure, null, moment);
+    else if (alone && isLastLease(delivery, policy)) void this.deadLetter(delivery, failure);
+    else {
+      this.recordFailure(delivery, failure, moment);
+      delivery.unhandledSince = undefined;
+      // The count makes it a retry, which the lane must know when it begins to wait.
+      delivery.expiredLeases += 1;
+      const pauseMs = backoffOf(delivery, policy, Math.random());
+      return this.lane.retryAfter(delivery, pauseMs, moment.now, failure.error, false);
+    }
+    delivery.expiredLeases += 1;
+  }
+
+  private recordFailure(delivery: QueueDelivery, failure: Failure, moment: Moment): void {
+    this.brake.failed(delivery);
+    this.countFailure(delivery, failure);
+    this.services.counts.failedAttempts += 1;
+    this.entryOf(delivery, moment, failure)?.record();
+  }
+
   /** A lease of 0 seconds is a way to look at messages, and says nothing about the workers. */
-  private countFailure({ attempts }: QueueDelivery, { error }: Failure): void {
+  private countFailure({ hasFailed }: QueueDelivery, { error }: Failure): void {
     if (error !== NO_LEASE)
-      this.services.attemptCounter?.failed(this.lane.subscriptionUid, error, attempts === 0);
+      this.services.attemptCounter?.failed(this.lane.subscriptionUid, error, !hasFailed);
   }
 
   /** The end of a lease for the attempt log. A former owner's lease has no known duration. */

@@ -102,6 +102,22 @@ const crowdedCommands = [
   ...command(2, 'changeFilter', fc.tuple(fc.constantFrom(null, 'a', 'b'))),
 ];
 
+/** Plays random scripts, with each way to count lost leases. */
+function playAll(
+  options: fc.Arbitrary<RunOptions>,
+  scripts: fc.Arbitrary<Iterable<Command>>,
+  runs: number,
+) {
+  const limits = fc.constantFrom(undefined, 2, 3);
+  const property = fc.asyncProperty(options, limits, scripts, (chosen, maxLostLeases, script) =>
+    play({ ...chosen, maxLostLeases }, (real) =>
+      fc.asyncModelRun(() => ({ model: real.model, real }), script),
+    ),
+  );
+  const numRuns = Number(process.env['RUNS'] ?? runs);
+  return fc.assert(property, { numRuns, includeErrorInReport: true });
+}
+
 async function play(options: RunOptions, script: (run: QueueRun) => Promise<void>): Promise<void> {
   const run = new QueueRun(options);
   await run.simulation.takeOver();
@@ -385,13 +401,7 @@ describe('a queue', () => {
       perKey: fc.option(limit, { freq: 3 }),
     });
     const scripts = fc.commands(commands, { maxCommands: 60, size: 'max' });
-    const property = fc.asyncProperty(options, scripts, (chosen, script) =>
-      play(chosen, (real) => fc.asyncModelRun(() => ({ model: real.model, real }), script)),
-    );
-    const numRuns = Number(process.env['RUNS'] ?? cases(150));
-    await expect(
-      fc.assert(property, { numRuns, includeErrorInReport: true }),
-    ).resolves.toBeUndefined();
+    await expect(playAll(options, scripts, cases(150))).resolves.toBeUndefined();
   });
 
   it('skips a debounced message only for a later one of its key, and runs one at a time', async () => {
@@ -403,13 +413,7 @@ describe('a queue', () => {
       perTenant: fc.constantFrom(null, { concurrency: 1, maxPerSecond: null }),
     });
     const scripts = fc.commands(crowdedCommands, { maxCommands: 60, size: 'max' });
-    const property = fc.asyncProperty(options, scripts, (chosen, script) =>
-      play(chosen, (real) => fc.asyncModelRun(() => ({ model: real.model, real }), script)),
-    );
-    const numRuns = Number(process.env['RUNS'] ?? cases(100));
-    await expect(
-      fc.assert(property, { numRuns, includeErrorInReport: true }),
-    ).resolves.toBeUndefined();
+    await expect(playAll(options, scripts, cases(100))).resolves.toBeUndefined();
   });
 
   it('skips a unique job only for a later duplicate, and never runs two at once', async () => {
@@ -430,13 +434,7 @@ describe('a queue', () => {
     const published = fc.tuple(fc.oneof(jobs, jobs, distant));
     const steps = [...crowdedCommands, ...command(14, 'publish', published)];
     const scripts = fc.commands(steps, { maxCommands: 60, size: 'max' });
-    const property = fc.asyncProperty(options, scripts, (chosen, script) =>
-      play(chosen, (real) => fc.asyncModelRun(() => ({ model: real.model, real }), script)),
-    );
-    const numRuns = Number(process.env['RUNS'] ?? cases(100));
-    await expect(
-      fc.assert(property, { numRuns, includeErrorInReport: true }),
-    ).resolves.toBeUndefined();
+    await expect(playAll(options, scripts, cases(100))).resolves.toBeUndefined();
   });
 
   it('loses, repeats and reorders nothing while tenants and keys have floods', async () => {
@@ -455,13 +453,7 @@ describe('a queue', () => {
       perKey: limit,
     });
     const scripts = fc.commands(crowdedCommands, { maxCommands: 50, size: 'max' });
-    const property = fc.asyncProperty(options, scripts, (chosen, script) =>
-      play(chosen, (real) => fc.asyncModelRun(() => ({ model: real.model, real }), script)),
-    );
-    const numRuns = Number(process.env['RUNS'] ?? cases(60));
-    await expect(
-      fc.assert(property, { numRuns, includeErrorInReport: true }),
-    ).resolves.toBeUndefined();
+    await expect(playAll(options, scripts, cases(60))).resolves.toBeUndefined();
   });
 
   it('answers like a plain queue in memory, over crashes, hand-overs, seeks, new filters and outages of the registry', async () => {
@@ -473,13 +465,7 @@ describe('a queue', () => {
       hasOutcomes: fc.boolean(),
     });
     const scripts = fc.commands(commands, { maxCommands: 60, size: 'max' });
-    const property = fc.asyncProperty(options, scripts, (chosen, script) =>
-      play(chosen, (real) => fc.asyncModelRun(() => ({ model: real.model, real }), script)),
-    );
-    const numRuns = Number(process.env['RUNS'] ?? cases(300));
-    await expect(
-      fc.assert(property, { numRuns, includeErrorInReport: true }),
-    ).resolves.toBeUndefined();
+    await expect(playAll(options, scripts, cases(300))).resolves.toBeUndefined();
   });
 });
 

@@ -509,7 +509,7 @@ export class PullSubscriber extends Subscriber {
 
   private async give(
     taken: readonly Taken[],
-    { leaseMs, maxBytes, maxEvents, worker }: Demand,
+    { leaseMs, maxBytes, maxEvents, ...holder }: Demand,
     signal?: AbortSignal,
   ): Promise<readonly LeasedRun[]> {
     const count = taken.reduce((sum, { deliveries }) => sum + deliveries.length, 0);
@@ -537,7 +537,7 @@ export class PullSubscriber extends Subscriber {
         if (mayGrant && leases.mayGrant(delivery) && !refused.has(delivery)) continue;
         leases.lane.putBack(delivery, now, failed.has(leases) ? LOAD_AGAIN_MS : 0);
       }
-      return leases.grant(granted, now, leaseMs ?? this.policy.leaseMs, worker);
+      return leases.grant(granted, now, leaseMs ?? this.policy.leaseMs, holder);
     });
     this.taken -= count;
     if (given.length > 0 && !this.brake.isOn) this.heldSince = undefined;

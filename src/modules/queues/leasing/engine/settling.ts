@@ -238,7 +238,8 @@ function apply(leases: LaneLeases, receipt: Receipt, moment: Moment): Verdict | 
   if (!isEndOf(receipt, ended)) return 'ended';
   if (!mayChangeLate(delivery, ended, settlement, moment.now)) return 'ended';
   if (settlement.verb === 'extend' && !lane.limits.mayResume(delivery)) return 'ended';
-  const isLogged = delivery.attempts > ended.attempts;
+  const isLogged =
+    delivery.attempts > ended.attempts || delivery.expiredLeases > ended.expiredLeases;
   lane.undoEnd(delivery, ended);
   return change(leases, delivery, ended.id, settlement, moment, isLogged);
 }

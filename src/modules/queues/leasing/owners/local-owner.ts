@@ -117,7 +117,7 @@ export class LocalOwner implements Owner {
 
   /** Like `receive`, for another module. @throws ResultsNotSaved */
   async lease(demand: Demand): Promise<readonly LeasedMessage[]> {
-    const runs = await this.leaseRuns(demand);
+    const runs = await this.leaseRuns({ ...demand, failsByExpiry: true });
     const messages = runs.flatMap((run) => messagesOfRun(this.queue.uid, run, this.receipts));
     this.counter.inc({ verb: 'receive' }, messages.length);
     this.spans?.received(this.queue, runs, messages.length);

@@ -8,7 +8,7 @@ export class BatchMember extends Delivery {
   batchBytes = 0;
 
   /** A batch's failure leaves `attempts` unchanged, so a member's pause also shows a failure. */
-  protected override get hasFailed(): boolean {
+  override get hasFailed(): boolean {
     return this.attempts > 0 || (this.pause !== null && this.batch !== undefined);
   }
 

@@ -53,6 +53,7 @@ const reopened = (message: Message): Message => ({
 
 /** A plain queue in memory. It checks what the real one answers. Times are Unix milliseconds. */
 export class QueueModel {
+  maxLostLeases: number | undefined;
   readonly messages: Message[] = [];
   /** All leases that workers ever got. */
   readonly receipts: LeasedEvent[] = [];
@@ -77,7 +78,7 @@ export class QueueModel {
   }
 
   /** @param knowsFilter whether the owner knows the newest filter */
-  received(leased: LeasedEvent, now: number, knowsFilter: boolean): void {
+  received(leased: LeasedEvent, now: number, knowsFilter: boolean, lostLeases: number): void {
     const { offset } = leased;
     const message = this.messages[offset]!;
     const { fate, lease, due, count, key, tenant } = message;
@@ -89,7 +90,12 @@ export class QueueModel {
     promise(fate === 'unsure' || leased.deliveryCount === count + 1, `${offset} has a wrong count`);
     promise(
       fate === 'unsure' ||
-        leased.alone === message.expired >= (leased.deliveryCount < MAX_DELIVERIES ? 2 : 1),
+        leased.alone ===
+          message.expired >=
+            Math.min(
+              2,
+              (this.maxLostLeases ?? (leased.deliveryCount < MAX_DELIVERIES ? 3 : 2)) - 1,
+            ),
       `${offset} has a wrong mark "alone" after ${message.expired} expired leases`,
     );
     for (const [at, other] of this.messages.entries()) {
@@ -107,7 +113,8 @@ export class QueueModel {
     );
     message.fate = 'open';
     // After an ack that did not count, the lease has gone on and may have expired.
-    message.expired += leased.deliveryCount - 1 - count;
+    if (this.maxLostLeases === undefined) message.expired += leased.deliveryCount - 1 - count;
+    else if (fate === 'unsure') message.expired = lostLeases;
     message.count = leased.deliveryCount - 1;
     message.lease = { of: leased, since: now, endsAt: leased.endsAt };
     this.receipts.push(leased);
@@ -192,7 +199,9 @@ export class QueueModel {
       message.lease = undefined;
       if (!isStoreUp) continue;
       message.expired += 1;
-      this.fail(message, now);
+      if (this.maxLostLeases === undefined) this.fail(message, now);
+      else if (message.expired >= this.maxLostLeases && message.fate === 'open')
+        message.fate = 'dead';
     }
   }
 

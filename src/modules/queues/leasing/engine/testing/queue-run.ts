@@ -10,6 +10,7 @@ import {
 } from '#shared/delivery/engine/testing/engine-simulation.js';
 import type { WriteOutcome } from '#shared/delivery/engine/testing/memory-store.js';
 import type { MessageOutcome } from '../../../domain/outcome.js';
+import type { LeasingLane } from '../../core/leasing-lane.js';
 import { eventsOf, runsOf, type LeasedEvent } from './leased-event.js';
 import { MAX_DELIVERIES, QueueModel } from './queue-model.js';
 import { QueueSimulation } from './queue-simulation.js';
@@ -21,6 +22,7 @@ const ACK = { verb: 'ack' } as const;
 export interface RunOptions extends FlowSettings {
   readonly ordered: boolean;
   readonly maxOutstanding: number;
+  readonly maxLostLeases?: number | undefined;
   /** The rows that it may have beyond `maxOutstanding`; default: as in production. */
   readonly maxPending?: number;
   /** See `LaneLimits.floodWindow`; default: as in production. */
@@ -58,6 +60,7 @@ export class QueueRun {
     );
     this.simulation.registry.isUsed = options.decodes === true;
     this.model = new QueueModel(options.ordered || options.debounce != null);
+    this.model.maxLostLeases = options.maxLostLeases;
   }
 
   async publish(events: readonly SimulatedEvent[]): Promise<void> {
@@ -89,10 +92,18 @@ export class QueueRun {
       promise(this.simulation.hasPresentForm(event), `${offset} came in the wrong form`);
     const given = eventsOf(runs);
     promise(given.length <= 1 || !given.some(({ alone }) => alone), 'a message did not come alone');
-    const hasLast = given.some(({ deliveryCount }) => deliveryCount >= MAX_DELIVERIES);
+    const hasLast =
+      !this.options.maxLostLeases &&
+      given.some(({ deliveryCount }) => deliveryCount >= MAX_DELIVERIES);
     promise(given.length <= maxEvents || !hasLast, 'a last delivery came with prefetch');
     this.noteSuperseded();
-    for (const leased of given) this.model.received(leased, this.simulation.now, this.knowsFilter);
+    for (const leased of given) {
+      const lane = this.simulation.owner.subscriber.laneIn(PARTITION)?.lane as
+        | LeasingLane
+        | undefined;
+      const lost = lane?.find({ topicId: TOPIC_ID, offset: leased.offset })?.expiredLeases ?? 0;
+      this.model.received(leased, this.simulation.now, this.knowsFilter, lost);
+    }
     const { length } = this.model.messages.filter(({ lease }) => lease && !lease.isResumed);
     promise(length <= this.options.maxOutstanding, `${length} messages are leased`);
     this.checkConcurrency();

@@ -27,7 +27,10 @@ const flowFacts = ({ perTenant, perKey, debounce }: Schemas['QueueView' | 'Webho
   }),
 });
 
-const retryFacts = ({ maxAttempts, backoffSeconds }: Schemas['QueueRetryView']) => ({
+const retryFacts = ({
+  maxAttempts,
+  backoffSeconds,
+}: Omit<Schemas['QueueRetryView'], 'maxLostLeases'>) => ({
   'Attempts at most': maxAttempts ?? 'No limit',
   'Retries after':
     maxAttempts === 1
@@ -56,6 +59,7 @@ const webhookFacts = (webhook: Schemas['WebhookView'], tenant: string | null) =>
 const queueFacts = (queue: Schemas['QueueView']) => ({
   Lease: formatSeconds(queue.leaseSeconds),
   ...retryFacts(queue.retry),
+  'Lost leases at most': queue.retry.maxLostLeases ?? 'They count as attempts',
   'Dead-letter topic': queue.deadLetterTopic,
   'Outcome topic': queue.outcomeTopic,
   Order: ORDER[queue.ordering],

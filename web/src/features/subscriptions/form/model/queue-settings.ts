@@ -37,6 +37,13 @@ export const QUEUE: readonly Group[] = [
         type: 'numbers',
       },
       {
+        path: 'queue.retry.maxLostLeases',
+        label: 'Lost leases at most',
+        hint: 'After this many crashes, the job is dead. Or "attempts": each counts as one.',
+        type: 'limit',
+        nullWord: 'attempts',
+      },
+      {
         path: 'queue.concurrency',
         label: 'Concurrency',
         hint: 'Jobs that all workers together may run at a time.',

@@ -12,6 +12,8 @@ export interface Setting {
   readonly hint?: string;
   /** Default: `text`. */
   readonly type?: keyof typeof READERS;
+  /** How a `limit` spells null. Default: `unlimited`. */
+  readonly nullWord?: string;
   /** Labels by value. */
   readonly choices?: Readonly<Record<string, string>>;
   readonly required?: boolean;
@@ -43,7 +45,7 @@ const READERS = {
   pem: String,
   number,
   /** A number whose null means no limit, instead of the default. */
-  limit: (text: string) => (text.toLowerCase() === UNLIMITED ? null : number(text)),
+  limit: number,
   words,
   topics: (text: string) => (text === 'portal' ? text : words(text)),
   numbers: (text: string) => (text === 'none' ? [] : words(text).map(number)),
@@ -57,7 +59,8 @@ const READERS = {
 };
 
 /** The value that a control's text stands for; null: the default. An empty `limit` is not sent. */
-export function valueOf({ type = 'text' }: Setting, text = ''): unknown {
+export function valueOf({ type = 'text', nullWord = UNLIMITED }: Setting, text = ''): unknown {
+  if (type === 'limit' && text.trim().toLowerCase() === nullWord) return null;
   if (text.trim() !== '') return READERS[type](text.trim());
   return type === 'limit' ? undefined : null;
 }
@@ -77,7 +80,7 @@ export function textOf(setting: Setting, subscription: object | undefined): stri
   const { path, type } = setting;
   const value = valueAt(path, subscription);
   if (isHidden(setting, subscription) || (type === 'flag' && !value)) return '';
-  if (value === null && type === 'limit') return UNLIMITED;
+  if (value === null && type === 'limit') return setting.nullWord ?? UNLIMITED;
   if (value === undefined || value === null) return '';
   if (type === 'switch') return 'on';
   if (type === 'json') return JSON.stringify(value, null, 2);
