@@ -31,10 +31,12 @@ describe('20,000 unique jobs with a delay of 60 s', () => {
     const runs: { page: number; edit: number; at: number }[] = [];
     const due = Date.now() + 60_000;
     await editAll(pages, 1, 60);
-    const worker = connect().work(
-      { save: ({ data }) => void runs.push({ ...data, at: Date.now() }) },
-      { concurrency: 500 },
-    );
+    const work = () =>
+      connect().work(
+        { save: ({ data }) => void runs.push({ ...data, at: Date.now() }) },
+        { concurrency: 500 },
+      );
+    let worker = work();
     try {
       // One key has more duplicates than a search returns.
       await editAll(
@@ -49,8 +51,11 @@ describe('20,000 unique jobs with a delay of 60 s', () => {
         ({ delayed }) => delayed >= KEYS,
         60,
       );
+      // Millrace starts again on another port.
+      await worker.close();
       await server.kill('application');
       await server.start();
+      worker = work();
       await eventually(
         async () => runs.length,
         (count) => count >= KEYS,
