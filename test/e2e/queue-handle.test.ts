@@ -137,6 +137,20 @@ describe("a queue's handle", () => {
     });
   });
 
+  it('replaces a changed filter and transform, and then finds no difference', async () => {
+    for (const rules of [
+      { filter: { exact: { type: 'a', source: '/b' } }, transform: { omit: ['card'] } },
+      { filter: { exact: { type: 'a' } }, transform: { keep: ['name'] } },
+      { filter: { prefix: { type: 'a' } } },
+    ]) {
+      await client.queue(name, { ...rules, update: true }).ensure();
+      expect((await client.subscriptions.get(name)).filter).toEqual(rules.filter);
+      const call = { params: { id: name }, body: { ...rules, queue: { leaseSeconds: null } } };
+      const compared = client.request('POST', '/v1/subscriptions/{id}/compare', call as never);
+      expect(await compared).toMatchObject({ warning: null, patch: null });
+    }
+  });
+
   it("rejects with the job's error, and gives the new result after a retry", async () => {
     const queue = client.queue(name, { retry: { maxAttempts: 1 } });
     let runs = 0;

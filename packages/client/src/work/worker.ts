@@ -1,6 +1,5 @@
 import type { Connection } from '../connection.js';
 import { MillraceError, requireThat } from '../errors.js';
-import { known } from '../options.js';
 import { clockMs } from '../runtime.js';
 import { after, nextTurn, onAbort } from '../signals.js';
 import { inContextOf, publishFor, type Publishes } from '../trace.js';
@@ -85,11 +84,13 @@ export class Worker<Data> {
     const running = this.#run(queues, handlers as Handlers<Data>);
     return Object.assign(running, {
       setConcurrency: (concurrency: number) => this.#setConcurrency(concurrency),
-      close: async (options: { graceSeconds?: number } = {}) => {
-        const { graceSeconds = Infinity } = known(options, 'graceSeconds');
+      close: ({ graceSeconds = Infinity } = {}) => {
         requireThat(graceSeconds >= 0, 'Set graceSeconds to 0 or more.');
         this.#stop();
-        return running.finally(after(graceSeconds * 1000, () => this.#endGrace()));
+        const cancel = after(graceSeconds * 1000, () => this.#endGrace());
+        // A second promise would reject unhandled if the caller awaits only the worker.
+        running.then(cancel, cancel);
+        return running;
       },
     });
   }

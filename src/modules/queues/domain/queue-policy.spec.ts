@@ -1,6 +1,6 @@
 import type { CloudEvent } from '#common/events/cloud-event.js';
 import type { QueueSettings } from '#kafka/contracts/queue-settings.js';
-import { ackDelayMsOf, pauseProblem, queuePolicy } from './queue-policy.js';
+import { ackDelayMsOf, checkedSnooze, pauseProblem, queuePolicy } from './queue-policy.js';
 
 const settings = { delaySeconds: 60, backoffSeconds: [] } as unknown as QueueSettings;
 
@@ -82,4 +82,19 @@ describe('the pause of a nack', () => {
   ])('of %p s at an age of %p ms under a retention of %p: %s', (delay, ageMs, retention, why) => {
     expect(pauseProblem(delay, ageMs, retention)).toEqual(why && expect.stringContaining(why));
   });
+});
+
+describe('a snooze', () => {
+  it.each([
+    [90, 900, 1_000, 'release'],
+    [91, 900, 1_000, 'reject'],
+    [0, 990, 1_000, 'reject'],
+    [90, 5_000, -1, 'release'],
+  ])(
+    'of %i s at the age of %i s, with a retention of %i s: %s',
+    (seconds, age, retention, verb) => {
+      const snooze = { verb: 'release', delayMs: seconds * 1_000 } as const;
+      expect(checkedSnooze(snooze, age * 1_000, retention).verb).toBe(verb);
+    },
+  );
 });

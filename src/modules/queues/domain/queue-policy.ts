@@ -27,6 +27,8 @@ export interface PullPolicy extends DeliveryPolicy, RedeliveryRules {
 
 /** Messages that failed together must not all return at the same moment. */
 const JITTER = 0.2;
+/** Of the retention. In the rest, a job that is due can wait for a worker. */
+const SNOOZE_SHARE = 0.99;
 const DELAY_INVALID = 'QUEUES.DELAY_INVALID';
 /** A caller that waits for an event must still learn of its success within 100 ms. */
 const ACK_DELAY_MS = 40;
@@ -115,8 +117,9 @@ export function checkedSnooze(
   retentionSeconds: number | undefined,
 ): Settlement {
   const seconds = (snooze.delayMs ?? 0) / 1_000;
-  const most = Math.min(secondsLeft(ageMs, retentionSeconds), queueLimits.delaySeconds.maximum);
-  if (seconds <= most) return snooze;
+  const left = secondsLeft(ageMs, retentionSeconds && retentionSeconds * SNOOZE_SHARE);
+  const most = Math.min(left, queueLimits.delaySeconds.maximum);
+  if (left > 0 && seconds <= most) return snooze;
   const reason = `The job was snoozed for ${seconds} s, but could wait for only ${most} s. A snooze must end within 7 days, and before the topic's retention removes the event.`;
   return { verb: 'reject', ownCode: DELAY_INVALID, reason, progress: snooze.progress };
 }

@@ -96,7 +96,7 @@ export class SettleMessages {
     const retentionSeconds = this.topics.get(topicUid)?.retentionSeconds;
     const delaySeconds = request.delaySeconds ?? 0;
     const settlement = settlementOf(request);
-    const isSnooze = settlement.verb === 'release' && delaySeconds > 0;
+    const isSnooze = settlement.verb === 'release' && request.delaySeconds != null;
     const problem = isSnooze ? undefined : delayProblem(delaySeconds, retentionSeconds);
     if (problem !== undefined) throw new DelayInvalid(`\`delaySeconds\` ${problem}`);
     const now = this.clock.now().getTime();

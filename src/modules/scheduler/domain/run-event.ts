@@ -12,7 +12,9 @@ const MAX_EVENT_BYTES = 16 * 1024;
 const NOT_ALLOWED = new Map([
   ['id', 'Each run has an id of its own.'],
   ['time', 'Each run has the time at which it is due.'],
-  ['runAt', 'Each run has its own time. Use "delaySeconds".'],
+  ...['runAt', 'runat'].map(
+    (name) => [name, 'Each run has its own time. Use "delaySeconds".'] as const,
+  ),
   ['tenant', "Each run has the schedule's tenant, which the parameter `tenant` names."],
   ['key', 'A CloudEvent has its key in "partitionkey".'],
 ]);

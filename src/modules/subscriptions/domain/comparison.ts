@@ -4,6 +4,8 @@ import { isDeepStrictEqual } from 'node:util';
 import { isJsonObject } from '#common/json/json-object.js';
 import { stringifyKeepingDigits } from '#common/json/long-numbers.js';
 import * as s from '#common/json/schema.js';
+import { queueFields, queueRetrySchema } from '#kafka/contracts/queue-settings.js';
+import { mergePatch, patchBetween } from './merge-patch.js';
 
 /** The response of POST /v1/subscriptions/{id}/compare. */
 export const comparisonSchema = s.object({
@@ -28,15 +30,36 @@ type Definition = Partial<Record<'kind' | 'topic' | 'tenant' | 'filter' | 'trans
   readonly queue?: object | null;
 };
 
+/** What null stands for in a setting, where it is no value of its own. */
+const DEFAULTS: Fields = s.defaultsOf({
+  ...queueFields,
+  backoffSeconds: queueRetrySchema.properties.backoffSeconds,
+});
+
 /** A group of settings, such as `perTenant`, may have more fields than the caller has named. */
 const differences = (has: Fields, wanted: Fields, path = ''): string[] =>
-  Object.entries(wanted).flatMap(([name, value]) => {
+  Object.entries(wanted).flatMap(([name, given]) => {
     const found = has[name] ?? null;
+    const value = given === null && found !== null ? (DEFAULTS[name] ?? null) : given;
     if (value === undefined || isDeepStrictEqual(value, found)) return [];
-    if (name !== 'filter' && isJsonObject(found) && isJsonObject(value))
+    if (name !== 'filter' && name !== 'transform' && isJsonObject(found) && isJsonObject(value))
       return differences(found, value, `${name}.`);
     return `${path}${name} ${stringifyKeepingDigits(found)}, not ${stringifyKeepingDigits(value)}`;
   });
+
+/** A filter and a transform replace the present ones. Merged, they would select other events. */
+function patchOf(has: Definition, { filter, transform, queue }: Definition) {
+  const hasNull = !isDeepStrictEqual(mergePatch({}, filter), filter);
+  return {
+    // A list is replaced whole, so it can carry a test for null.
+    filter: isDeepStrictEqual(has.filter, filter)
+      ? undefined
+      : patchBetween(has.filter, hasNull ? { all: [filter] } : filter),
+    // So is a template.
+    transform: patchBetween(has.transform && { ...has.transform, body: null }, transform),
+    queue,
+  };
+}
 
 const sentence = (parts: readonly string[]): string | null => parts.join(', and ') || null;
 
@@ -53,7 +76,7 @@ export function compareQueue(
   const isHidden = !mayManage && has.filter && !isDeepStrictEqual(has.filter, filter);
   const shown = { ...has, ...has.queue, filter: isHidden ? '(hidden)' : has.filter };
   const kept = sentence(differences(shown, { filter, ...(mayManage && { transform }), ...queue }));
-  const patch = { filter, transform, queue };
+  const patch = patchOf(mayManage ? has : {}, { filter, transform, queue });
   return {
     topic: has.topic,
     conflict: sentence(differences(shown, { kind: 'queue', topic, tenant: tenant ?? undefined })),

@@ -10,3 +10,12 @@ export function mergePatch(target: unknown, patch: unknown): unknown {
   }
   return Object.fromEntries(merged);
 }
+
+/** The patch that turns `present` into `wanted`, apart from nulls, which no patch can set. */
+export function patchBetween(present: unknown, wanted: unknown): unknown {
+  if (!isJsonObject(present) || !isJsonObject(wanted)) return wanted;
+  return Object.fromEntries([
+    ...Object.keys(present).map((name) => [name, null]),
+    ...Object.entries(wanted).map(([name, value]) => [name, patchBetween(present[name], value)]),
+  ]);
+}

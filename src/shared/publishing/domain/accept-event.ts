@@ -16,7 +16,7 @@ import { checkSchema, type EventFault, type SchemaRules } from './check-schema.j
 export interface Admission {
   /** The key's tenant; null if the key may publish for any tenant. */
   readonly tenant: string | null;
-  /** Whether `tenant` is only the event's. The scheduler has applied `cappedFor` with the key's. */
+  /** If a tenant's key has scheduled the event, the scheduler has already capped its options. */
   readonly wasScheduled?: boolean;
   /** Whether the topic refuses an event that has no tenant, or an empty one. */
   readonly requireTenant?: boolean | undefined;

@@ -182,4 +182,12 @@ describe('a lost lease', () => {
       expect(rowOf(0)?.state).toBe('dead');
     },
   );
+
+  it('is forgotten once the job has been given back with progress', async () => {
+    await start({ maxLostLeases: 2 }, [{}]);
+    await lose();
+    await settle(await next(), { verb: 'release', progress: '1' });
+    await restartAfter(0);
+    expect(await next()).toMatchObject([{ alone: false }]);
+  });
 });

@@ -269,6 +269,8 @@ function change(
       leases.lane.lease(delivery, id, moment.now, settlement.leaseMs ?? leases.policy().leaseMs);
       return id.cancelled ? 'cancelled' : 'done';
     case 'release':
+      // The job has run and its worker is alive, so the crashes of a long life must not add up.
+      if ((settlement.delayMs ?? settlement.progress) !== undefined) delivery.expiredLeases = 0;
       if (settlement.delayMs !== undefined)
         return leases.snooze(delivery, settlement.delayMs, moment);
       leases.release(delivery, moment);
