@@ -77,7 +77,7 @@ describe("a queue's handle", () => {
       (count) => count === 5,
     );
     await client.schedules.delete(name);
-    expect(Object.values(seen)).toEqual(Array(5).fill([2, 'u', '0,1', 0.1]));
+    for (const each of Object.values(seen)) expect(each).toEqual([2, 'u', '0,1', 0.1]);
   });
 
   it('holds a job until `runAt`, and names the call for a time beyond the retention', async () => {

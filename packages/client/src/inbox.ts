@@ -20,6 +20,7 @@ export interface InboxMessage {
   readonly messageId: string;
   readonly attempts?: number;
   readonly lastDelivery?: boolean;
+  readonly alone?: boolean;
 }
 
 /** An inbox in the application's Postgres. */
@@ -122,7 +123,8 @@ export function inbox(database: Database, options: InboxOptions = {}): Inbox {
           requireThat(call.isAlone, OVERLAP);
           if (isNew) await handler(given);
           // It may still become a dead letter, which can be redriven at any age.
-          if (message.lastDelivery && message.attempts !== 1) await query(sql.keep, key);
+          if (message.alone || (message.lastDelivery && message.attempts !== 1))
+            await query(sql.keep, key);
           await query(`RELEASE ${SAVEPOINT}`);
           return isNew;
         } catch (error) {

@@ -73,10 +73,10 @@ const events = fc.oneof(
   field('time runAt', time),
   fc.dictionary(
     fc.constantFrom('delaySeconds', 'runAt', 'maxAttempts', 'backoffSeconds'),
-    fc.constantFrom<unknown>(
-      ...[0, 1, 0.5, -1, 1_000, 1_001, 604_801, NaN, null, true, '', {}],
-      ...[[], [1, 2], [1, 0.5], [1, 604_801], Array(33).fill(1)],
-      ...[new Date(), new Date(NaN), new Date(Date.now() + 30 * 86_400_000)],
+    fc.oneof(
+      fc.constantFrom(0, 1, 0.5, -1, 1_000, 1_001, 604_801, NaN, null, true, '', {}),
+      fc.constantFrom([], [1, 2], [1, 0.5], [1, 604_801], Array(33).fill(1)),
+      fc.constantFrom(new Date(), new Date(NaN), new Date(Date.now() + 30 * 86_400_000)),
     ),
     { maxKeys: 2 },
   ),

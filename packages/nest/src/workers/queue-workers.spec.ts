@@ -1,3 +1,4 @@
+/** Long because most of its cases declare their own providers. */
 import {
   Millrace,
   SnoozeMessage,

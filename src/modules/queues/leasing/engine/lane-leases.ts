@@ -303,8 +303,6 @@ export class LaneLeases {
   /** Like `release`, but the message has run: it waits for `delayMs`, and has used its rate's tokens. */
   snooze(delivery: QueueDelivery, delayMs: number, moment: Moment): SettleResult {
     delivery.unhandledSince = undefined;
-    // It has run without a crash. A job that polls for days must not add up unrelated ones.
-    delivery.expiredLeases = 0;
     delivery.noteEnd('snooze');
     this.entryOf(delivery, moment)?.record('released');
     this.lane.outcomes.snooze(delivery, moment.now + delayMs);
