@@ -100,6 +100,8 @@ const SLOW = [
   'e2e/openapi-tools',
   'e2e/runtimes',
   'e2e/orms',
+  'e2e/vendure',
+  'e2e/bullmq-table',
   'e2e/library-errors',
   'crash/alerts',
   'sources/provider-sdks',

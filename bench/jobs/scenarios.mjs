@@ -9,6 +9,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { Contender } from '../queues/contender.mjs';
 import { cpuSecondsByName, processesUnder } from '../queues/processes.mjs';
+import { adminPage } from './admin-page.mjs';
 import { sendOpenLoop, setUpWebhooks } from './cold-start.mjs';
 import { startSystem } from './systems.mjs';
 import { waitScenarios } from './waits.mjs';
@@ -214,6 +215,7 @@ export const scenarios = {
     rows: [rate('100,000 events due at one moment', { 'pg-boss': 1 })],
   },
   ...waitScenarios,
+  'admin-page': adminPage,
   'warm-up': {
     systems: BUILDS,
     measure: afterStart(forSeconds('single', 5)),

@@ -6,6 +6,7 @@ export function confluentKafka(): Promise<string>;
 export function motoAndDuckDb(): Promise<string>;
 export function fileReaders(): Promise<string>;
 export function quixStreams(): Promise<string>;
+export function lockedPackages(project: string): Promise<string>;
 export function hasPython(): Promise<boolean>;
 export function hasGo(): Promise<boolean>;
 

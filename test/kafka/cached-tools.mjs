@@ -3,9 +3,10 @@
  * folder: no dependencies of the project.
  */
 import { execFile } from 'node:child_process';
-import { access, mkdir, writeFile } from 'node:fs/promises';
+import { hash } from 'node:crypto';
+import { access, copyFile, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { promisify } from 'node:util';
 import { downloadEnvironment } from '../support/certificates.mjs';
 
@@ -98,6 +99,16 @@ export const npmPackages = (...packages) =>
     const options = { cwd: folder, env: downloadEnvironment() };
     await run('npm', ['install', '--no-audit', '--no-fund', ...packages], options);
   });
+
+/** A folder whose `node_modules` has the packages of a project's lockfile. */
+export async function lockedPackages(project) {
+  const version = hash('sha256', await readFile(join(project, 'package-lock.json'))).slice(0, 12);
+  return once(`${basename(project)}-${version}`, async (cwd) => {
+    for (const name of ['package.json', 'package-lock.json', '.npmrc'])
+      await copyFile(join(project, name), join(cwd, name));
+    await run('npm', ['ci', '--no-audit', '--no-fund'], { cwd, env: downloadEnvironment() });
+  });
+}
 
 function mavenDependency(artifact) {
   const [group, name, version] = artifact.split(':');
