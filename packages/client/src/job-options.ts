@@ -29,9 +29,9 @@ export const QUEUE_OPTIONS = [
   'uniqueKey',
 ] as const;
 
-/** CloudEvents has no lists and no fractions, and JSON would turn NaN or an invalid Date into null. */
+/** CloudEvents has no lists, and only 32-bit integers. JSON would turn NaN or an invalid Date into null. */
 export const asExtension = (value: unknown): unknown => {
-  if (value == null || Number.isInteger(value)) return value;
+  if (value == null || value === ((value as number) | 0)) return value;
   return (value as number).toFixed?.(3) ?? (value as Date).toJSON?.() ?? `${value}`;
 };
 

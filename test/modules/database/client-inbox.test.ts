@@ -81,6 +81,7 @@ describe("the client's inbox", () => {
     await once('brief', message, brief);
     await once('dead', message, brief);
     await once('dead', { ...message, attempts: 10, lastDelivery: true }, brief);
+    await once('doomed', { ...message, attempts: 1, alone: true }, brief);
     await once('default');
     await once('endless', message, { retentionSeconds: Infinity });
     await source.query(`INSERT INTO millrace_inbox SELECT 'many', generate_series(1, 2500), now();
@@ -88,8 +89,14 @@ describe("the client's inbox", () => {
     await once('new', message, brief);
     const left = await eventually(
       () => source.query<{ consumer: string }[]>('TABLE millrace_inbox ORDER BY 1'),
-      ({ length }) => length <= 4,
+      ({ length }) => length <= 5,
     );
-    expect(left.map(({ consumer }) => consumer)).toEqual(['dead', 'default', 'endless', 'new']);
+    expect(left.map(({ consumer }) => consumer)).toEqual([
+      'dead',
+      'default',
+      'doomed',
+      'endless',
+      'new',
+    ]);
   });
 });
