@@ -72,7 +72,7 @@ describe("the client's management", () => {
     await client.queue(id, { topic, transform }).work(() => stop.abort(), { signal: stop.signal });
     await client.queue(id, { topic, transform: { omit: ['card'] } }).ensure();
     expect(warn).toHaveBeenCalledWith(
-      expect.stringContaining('keeps transform.omit ["pin"], not ["card"].'),
+      expect.stringContaining('keeps transform {"omit":["pin"]}, not {"omit":["card"]}.'),
     );
   });
 
