@@ -3,8 +3,17 @@ import { defineChange, defineEvent, defineRequest, defineState } from './contrac
 import { urlText } from './request-schemas.js';
 import * as sample from './samples.js';
 
-/** The scopes of an API key. `admin` includes all others, `manage` includes reading definitions. */
-export const scopes = ['publish', 'read', 'consume', 'manage', 'admin'] as const;
+/** The scopes of an API key. `admin` includes all others; `browse` and `operate` include `inspect`. */
+export const scopes = [
+  'publish',
+  'read',
+  'inspect',
+  'browse',
+  'operate',
+  'consume',
+  'manage',
+  'admin',
+] as const;
 
 /** One scope of an API key. */
 export type Scope = (typeof scopes)[number];

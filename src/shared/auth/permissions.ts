@@ -10,9 +10,11 @@ import {
 } from './auth.errors.js';
 import type { Principal } from './principal.js';
 
-/** Whether a key has a scope; `admin` includes all. */
+/** Whether a key has a scope, or one that includes it. */
 export const hasScope = ({ scopes }: Principal, scope: Scope): boolean =>
-  scopes.has(scope) || scopes.has('admin');
+  scopes.has(scope) ||
+  scopes.has('admin') ||
+  (scope === 'inspect' && (scopes.has('browse') || scopes.has('operate')));
 
 /** @throws ScopeMissing */
 export function requireScope(principal: Principal, scope: Scope): void {

@@ -22,6 +22,8 @@ export interface Principal {
   /** `admin` for the installation's admin key. */
   readonly keyUid: string;
   readonly keyId: string;
+  /** The name of the person who has signed in, such as an email address. A plain key has none. */
+  readonly person?: string;
   readonly scopes: ReadonlySet<Scope>;
   /** Topics that the key may publish to; null: all. */
   readonly publishTopics: readonly string[] | null;
