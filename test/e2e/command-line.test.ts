@@ -531,7 +531,9 @@ sources:
   });
 
   it('checks the key', async () => {
-    expect((await start('doctor').ended).stdout).toMatch(/ok +key/);
+    expect((await start('doctor').ended).stdout).toMatch(
+      /ok +key.*up to \d+ days.*No limit: failed scheduled events/s,
+    );
     const wrong = await start('doctor', { env: { MILLRACE_API_KEY: 'mr_wrong' } }).ended;
     expect(wrong).toMatchObject({ code: 4, stdout: expect.stringMatching(/FAILED +key/) });
   });

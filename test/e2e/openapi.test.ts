@@ -86,6 +86,7 @@ const ROUTES = [
   'GET /v1/activity/subscriptions',
   'GET /v1/activity/topics',
   'GET /v1/activity/audit',
+  'GET /v1/activity/retention',
   'POST GET /v1/batch-jobs',
   'GET DELETE /v1/batch-jobs/{id}',
   ...['slices', 'files', 'events'].map((list) => `GET /v1/batch-jobs/{id}/${list}`),

@@ -313,6 +313,7 @@ export const routes: Readonly<Record<string, Route>> = {
   'GET /v1/queues/{id}/peek': { scope: consume, limit: 'subscription' },
   'GET /v1/queues/{id}/stats': { scope: consume, orRead: true, limit: 'subscription' },
 
+  'GET /v1/activity/retention': { scope: admin, limit: 'none' },
   'GET /v1/cluster': { scope: admin, limit: 'none' },
   'GET /v1/cluster/permissions': { scope: admin, limit: 'none' },
   'GET /v1/cluster/topics': { scope: admin, limit: 'none' },

@@ -395,7 +395,13 @@ describe('millrace', () => {
       expect(ended).toMatchObject({ code: 3, stderr: expect.stringContaining('dev is starting') });
   });
 
-  const HEALTHY = { checks: [], missing: [], isComplete: true };
+  const HEALTHY = {
+    checks: [],
+    missing: [],
+    isComplete: true,
+    longest: { seconds: 1 },
+    unbounded: [],
+  };
 
   it.each([
     [true, 1, 'FAILED  permissions: Millrace\'s Kafka user lacks Write on the topic "a".'],

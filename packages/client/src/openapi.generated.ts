@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: 76c542c4355f04215d03d3dc233fb594602c206165c842079c6b2794aa2f3cfe
+ * Source: c01169d851bb9556ec800e20f4f40242847d37e71a53ec2894acf4c873fad30a
  */
 export interface paths {
     "/livez": {
@@ -1675,6 +1675,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/activity/retention": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Read how long payloads stay
+         * @description Returns the longest time for which a payload, or a part of one, can stay by the present settings, and the places that have no limit. `millrace doctor` prints it.
+         */
+        get: operations["RetentionController_get"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/subscriptions/{id}/counts": {
         parameters: {
             query?: never;
@@ -2689,7 +2709,7 @@ export interface components {
              */
             id?: string;
             /** @description `admin` includes all others. */
-            scopes: ("publish" | "read" | "consume" | "manage" | "admin")[];
+            scopes: ("publish" | "read" | "inspect" | "browse" | "operate" | "consume" | "manage" | "admin")[];
             /** @description Limits the key to these topics. */
             topics?: string[] | null;
             /** @description Limits the key to these subscriptions, and to the topics in `topics`. */
@@ -3897,7 +3917,7 @@ export interface components {
             /** @description `admin` for the installation's admin key. */
             keyId: string;
             /** @description `admin` includes all others. */
-            scopes: ("publish" | "read" | "consume" | "manage" | "admin")[];
+            scopes: ("publish" | "read" | "inspect" | "browse" | "operate" | "consume" | "manage" | "admin")[];
             tenant: string | null;
             /** @description Topics that the key may read, change and subscribe to; null: all. */
             topics: string[] | null;
@@ -3944,7 +3964,7 @@ export interface components {
             uid: string;
             /** @example shop */
             id: string;
-            scopes: ("publish" | "read" | "consume" | "manage" | "admin")[];
+            scopes: ("publish" | "read" | "inspect" | "browse" | "operate" | "consume" | "manage" | "admin")[];
             /** @description null: all. With `subscriptions`, null allows only publishing. */
             topics: string[] | null;
             /** @description null: all. */
@@ -3984,7 +4004,7 @@ export interface components {
             uid: string;
             /** @example shop */
             id: string;
-            scopes: ("publish" | "read" | "consume" | "manage" | "admin")[];
+            scopes: ("publish" | "read" | "inspect" | "browse" | "operate" | "consume" | "manage" | "admin")[];
             /** @description null: all. With `subscriptions`, null allows only publishing. */
             topics: string[] | null;
             /** @description null: all. */
@@ -5187,7 +5207,7 @@ export interface components {
             /** Format: date-time */
             at: string;
             /** @enum {string} */
-            action: "key.created" | "key.revoked" | "tenant.created" | "tenant.changed" | "tenant.deleted" | "tenant.released" | "portal-link.created" | "portal-link.used" | "encryption-key.rotated" | "encryption-key.retired" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "schema.deleted" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "dead-letters.deleted" | "dead-letters.expired" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "message.cancelled" | "secret.read" | "secret.rotated" | "schedule.created" | "schedule.changed" | "schedule.deleted" | "schedule.paused" | "schedule.resumed" | "source.created" | "source.changed" | "source.deleted" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted" | "scheduled-event.retried" | "scheduled-event.deleted" | "database.failed-over" | "change.lost";
+            action: "key.created" | "key.revoked" | "tenant.created" | "tenant.changed" | "tenant.deleted" | "tenant.released" | "portal-link.created" | "portal-link.used" | "encryption-key.rotated" | "encryption-key.retired" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "schema.deleted" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "dead-letters.deleted" | "dead-letters.expired" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "message.cancelled" | "secret.read" | "secret.rotated" | "schedule.created" | "schedule.changed" | "schedule.deleted" | "schedule.paused" | "schedule.resumed" | "source.created" | "source.changed" | "source.deleted" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted" | "scheduled-event.retried" | "scheduled-event.deleted" | "scheduled-events.expired" | "database.failed-over" | "change.lost";
             /** @description Null for a tenant's key, if the operator has acted. */
             actor: {
                 /** @description `admin` for the installation's admin key; `(portal)` for a customer. */
@@ -5207,7 +5227,7 @@ export interface components {
             };
             details: {
                 /** @description Of a new key. */
-                scopes?: ("publish" | "read" | "consume" | "manage" | "admin")[];
+                scopes?: ("publish" | "read" | "inspect" | "browse" | "operate" | "consume" | "manage" | "admin")[];
                 /**
                  * Format: date-time
                  * @description Of a new key or portal link.
@@ -5229,7 +5249,7 @@ export interface components {
                 operationId?: string;
                 /** @description Only in entries of 0.2.0 and older. */
                 deadLetterId?: string;
-                /** @description Of dead letters. */
+                /** @description Of dead letters, scheduled events or requests. */
                 count?: number;
                 messageId?: string;
                 /** @description The encryption keys that a new one replaces. */
@@ -13524,7 +13544,7 @@ export interface operations {
                 limit?: number;
                 /** @description `nextCursor` of the previous page. */
                 cursor?: string;
-                action?: "key.created" | "key.revoked" | "tenant.created" | "tenant.changed" | "tenant.deleted" | "tenant.released" | "portal-link.created" | "portal-link.used" | "encryption-key.rotated" | "encryption-key.retired" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "schema.deleted" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "dead-letters.deleted" | "dead-letters.expired" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "message.cancelled" | "secret.read" | "secret.rotated" | "schedule.created" | "schedule.changed" | "schedule.deleted" | "schedule.paused" | "schedule.resumed" | "source.created" | "source.changed" | "source.deleted" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted" | "scheduled-event.retried" | "scheduled-event.deleted" | "database.failed-over" | "change.lost";
+                action?: "key.created" | "key.revoked" | "tenant.created" | "tenant.changed" | "tenant.deleted" | "tenant.released" | "portal-link.created" | "portal-link.used" | "encryption-key.rotated" | "encryption-key.retired" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "schema.deleted" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "dead-letters.deleted" | "dead-letters.expired" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "message.cancelled" | "secret.read" | "secret.rotated" | "schedule.created" | "schedule.changed" | "schedule.deleted" | "schedule.paused" | "schedule.resumed" | "source.created" | "source.changed" | "source.deleted" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted" | "scheduled-event.retried" | "scheduled-event.deleted" | "scheduled-events.expired" | "database.failed-over" | "change.lost";
                 /** @description Only what this key has done. */
                 keyId?: string;
                 /** @description Only about the key, topic, subscription or job with this id. */
@@ -13577,6 +13597,53 @@ export interface operations {
                      *     }
                      */
                     "application/json": components["schemas"]["AuditEntryPageView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    RetentionController_get: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "longest": {
+                     *         "seconds": 665580,
+                     *         "place": "the events of orders"
+                     *       },
+                     *       "unbounded": [
+                     *         "the dead letters of mail"
+                     *       ]
+                     *     }
+                     */
+                    "application/json": {
+                        longest: {
+                            /** @description From the event's publication, if each step takes as long as it may. */
+                            seconds: number;
+                            place: string;
+                        };
+                        /** @description The places without a limit, which `longest` leaves out. */
+                        unbounded: string[];
+                    };
                 };
             };
             /** @description An error; docs/errors.md explains the codes. */

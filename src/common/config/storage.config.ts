@@ -1,5 +1,6 @@
 import { registerAs } from '@nestjs/config';
 import { resolve } from 'node:path';
+import { SettingInvalid } from './start-refused.js';
 import { Variables, type Environment } from './variables.js';
 
 /** The data directory and its disk. */
@@ -15,8 +16,22 @@ export interface StorageSettings {
   readonly resultBytes?: number;
   /** Bytes of stored failures in Postgres, for queues and again for webhooks. Undefined: the default. */
   readonly failureBytes?: number;
+  /** How long dead letters and failed scheduled events stay at most. Undefined: no limit. */
+  readonly failureSeconds?: number;
   /** The data is that of a test: the embedded broker does not wait for the disk. */
   readonly isDisposable?: boolean;
+}
+
+const TEN_YEARS = 315_360_000;
+
+function failureSecondsOf(variables: Variables): number | undefined {
+  const name = 'MILLRACE_FAILURES_SECONDS';
+  const seconds = variables.integer(name, 1);
+  if ((seconds ?? 0) <= TEN_YEARS) return seconds;
+  throw new SettingInvalid(
+    name,
+    `must be at most ${TEN_YEARS} (ten years). For no limit, remove it`,
+  );
 }
 
 /** The namespace `storage`: `MILLRACE_DATA_DIR`, and the variables about the use of disks. */
@@ -29,6 +44,7 @@ export const storageConfig = registerAs(
       reserveBytes: variables.integer('MILLRACE_DISK_RESERVE_BYTES', 0),
       resultBytes: variables.integer('MILLRACE_RESULTS_BYTES', 1_000_000),
       failureBytes: variables.integer('MILLRACE_FAILURES_BYTES', 1_000_000),
+      failureSeconds: failureSecondsOf(variables),
       isDisposable: variables.flag('MILLRACE_DISPOSABLE'),
       ...overrides,
     };

@@ -22,7 +22,7 @@ export const auditActions = [
   ...(['schedule.paused', 'schedule.resumed'] as const),
   ...(['source.created', 'source.changed', 'source.deleted'] as const),
   ...(['job.created', 'job.retried', 'job.cancelled', 'job.deleted'] as const),
-  ...(['scheduled-event.retried', 'scheduled-event.deleted'] as const),
+  ...(['scheduled-event.retried', 'scheduled-event.deleted', 'scheduled-events.expired'] as const),
   ...(['database.failed-over', 'change.lost'] as const),
 ] as const;
 export type AuditAction = (typeof auditActions)[number];
@@ -36,6 +36,9 @@ export const auditActorSchema = s.object({
 
 /** The actor of what Millrace does after a failover of Postgres. */
 export const FAILOVER_ACTOR = { keyId: '(failover)', keyUid: 'failover', tenant: null };
+
+/** The actor that deletes what has been kept for long enough. */
+export const RETENTION_ACTOR = { keyId: '(retention)', keyUid: 'retention', tenant: null };
 
 const subject = s.object({
   type: s.choice([
@@ -69,7 +72,7 @@ const details = s.object({
   dataDeleted: s.optional(s.boolean('Whether the events of a topic were deleted with it.')),
   operationId: s.optional(s.string('Of the operation that the action has started.')),
   deadLetterId: s.optional(s.string('Only in entries of 0.2.0 and older.')),
-  count: s.optional(s.integer('Of dead letters.')),
+  count: s.optional(s.integer('Of dead letters, scheduled events or requests.')),
   messageId: s.optional(s.string()),
   formerKeys: s.optional(s.array(s.string(), 'The encryption keys that a new one replaces.')),
   now: s.optional(s.boolean('Whether an encryption key was retired with `now`.')),

@@ -11,13 +11,20 @@ const reportedIncident = s.object({
     'source.refusing',
     'source.recovered',
     'topic.headers-copied',
+    'dead-letters.expired',
+    'scheduled-events.expired',
   ]),
   at: s.time(),
-  uid: s.string('Of the schedule, source or topic. For scheduled events, of their topic.'),
-  id: s.string('Of the schedule, source or topic. For scheduled events, of one that failed.'),
+  uid: s.string(
+    'Of the schedule, source, subscription or topic. For scheduled events, of their topic.',
+  ),
+  id: s.string(
+    'Of the schedule, source, subscription or topic. For scheduled events, of one that failed.',
+  ),
   topic: s.string(),
   tenant: s.nullable(s.string()),
   reason: s.optional(s.string('A code such as `CATALOG.TOPIC_NOT_FOUND`, never free text.')),
+  count: s.optional(s.integer('How many have expired.')),
   readByTenants: s.optional(s.boolean('Only for a topic.')),
 });
 export type ReportedIncident = s.Infer<typeof reportedIncident>;
@@ -30,7 +37,7 @@ export const incidentReported = defineEvent({
   name: 'activity.incident.reported.v1',
   owner: 'activity',
   description:
-    "Scheduled events have failed, a source has begun or ceased to refuse requests, or a topic's headers look copied.",
+    "Scheduled events have failed, failures have expired, a source has begun or ceased to refuse requests, or a topic's headers look copied.",
   authenticated: true,
   schema: reportedIncident,
   example: {

@@ -21,6 +21,7 @@ import { WebhookDeliveriesController } from './http/webhook-deliveries.controlle
 import { ListsController } from './http/lists.controller.js';
 import { PortalDeliveriesController } from './http/portal.controller.js';
 import { TimelinesController } from './http/timelines.controller.js';
+import { RetentionController } from './http/retention.controller.js';
 import { AuditHandlers } from './kafka/audit.handlers.js';
 import { LookupsHandlers } from './kafka/lookups.handlers.js';
 import { IncidentsHandlers } from './kafka/incidents.handlers.js';
@@ -60,6 +61,7 @@ import { ListDeliveries } from './use-cases/attempts/list-deliveries.js';
 import { StoreReports } from './use-cases/attempts/store-reports.js';
 import { ExpireAuditEntries } from './use-cases/audit/expire-audit-entries.js';
 import { ListAuditEntries } from './use-cases/audit/list-audit-entries.js';
+import { GetRetention } from './use-cases/get-retention.js';
 import { SummarizeAttempts } from './use-cases/attempts/summarize-attempts.js';
 import { BuildFilters } from './use-cases/blocks/build-filters.js';
 import { ExcludeBlocks } from './use-cases/blocks/exclude-blocks.js';
@@ -107,6 +109,7 @@ import { SurveyChains } from './use-cases/timeline/survey-chains.js';
     AttemptsController,
     AuditHandlers,
     AuditLogController,
+    RetentionController,
     LookupsHandlers,
     CountersController,
     EventDeliveriesController,
@@ -141,6 +144,7 @@ import { SurveyChains } from './use-cases/timeline/survey-chains.js';
     ReportStore,
     StoreReports,
     VisibleSubscriptions,
+    GetRetention,
     // Audit log
     AuditStore,
     ExpireAuditEntries,

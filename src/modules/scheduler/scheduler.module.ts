@@ -28,6 +28,7 @@ import { ClearTenant } from './use-cases/clear-tenant.js';
 import { DispatchEvents } from './use-cases/dispatch-events.js';
 import { FindScheduledEvents } from './use-cases/find-scheduled-events.js';
 import { FollowClock } from './use-cases/follow-clock.js';
+import { ExpireFailedEvents } from './use-cases/expire-failed-events.js';
 import { ForgetOldEvents } from './use-cases/forget-old-events.js';
 import { ManageSchedules } from './use-cases/manage-schedules.js';
 import { PublishDueEvents } from './use-cases/publish-due-events.js';
@@ -72,6 +73,7 @@ import { WarnOfMissingTenants } from './use-cases/warn-of-missing-tenants.js';
     DispatchEvents,
     PublishDueEvents,
     FollowClock,
+    ExpireFailedEvents,
     ForgetOldEvents,
     SchedulerMetrics,
     ScheduledEventStore,

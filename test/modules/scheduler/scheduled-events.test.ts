@@ -9,6 +9,7 @@ import { MAX_DAILY_BYTES, tenantLimits } from '#modules/scheduler/domain/schedul
 import { DueEventStore } from '#modules/scheduler/persistence/due-event.store.js';
 import { ScheduledEventStore } from '#modules/scheduler/persistence/scheduled-event.store.js';
 import { DispatchEvents } from '#modules/scheduler/use-cases/dispatch-events.js';
+import { ExpireFailedEvents } from '#modules/scheduler/use-cases/expire-failed-events.js';
 import { FollowClock } from '#modules/scheduler/use-cases/follow-clock.js';
 import { ForgetOldEvents } from '#modules/scheduler/use-cases/forget-old-events.js';
 import { PublishDueEvents } from '#modules/scheduler/use-cases/publish-due-events.js';
@@ -453,6 +454,33 @@ describe('the dispatcher', () => {
     );
     release();
     await app.drained(stuck);
+  });
+
+  it('lets only the old failed events expire, not young ones or those that are late', async () => {
+    const state = await app.createTopic({ checkSchemas: true, enforceSchemas: true });
+    const { name: topic } = state;
+    await app.scheduleBatch(
+      topic,
+      FAR,
+      ['old', 'young'].map((id) => eventOf(id, { data: 1 })),
+    );
+    app.putSchema(state, 'reminder', { type: 'object' });
+    await makeDue(topic);
+    await app.drained(topic);
+    await app.schedule(topic, `${FAR}&id=late`);
+    await app.sql(
+      `WITH aged AS (UPDATE scheduled_events SET publish_at = now() - interval '2 h'
+         WHERE topic = $1 AND id <> 'young' RETURNING seq, publish_at)
+       UPDATE unpublished_events e SET publish_at = aged.publish_at FROM aged WHERE e.seq = aged.seq`,
+      topic,
+    );
+    await get(ExpireFailedEvents).execute(3_600);
+    expect(await app.drained(topic)).toEqual(['late']);
+    expect((await app.call('GET', topic, '/old')).status).toBe(404);
+    expect(await app.sql(`SELECT failed::int FROM due_lists WHERE topic = $1`, topic)).toEqual([
+      { failed: 1 },
+    ]);
+    expect((await app.call('DELETE', topic, '/young')).status).toBe(204);
   });
 
   it('keeps, shows and announces what a new schema refuses; it can be tried again or deleted', async () => {

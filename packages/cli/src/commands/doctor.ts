@@ -6,7 +6,7 @@ import type { Command } from 'commander';
 import { envFile } from '../dev/environment.js';
 import { codeOf, Failure, failureOf } from '../failure.js';
 import type { Session } from '../session.js';
-import { examples } from '../text.js';
+import { counted, examples } from '../text.js';
 
 /** The header `Date` has whole seconds, so a small difference means nothing. */
 const TOLERANCE_MS = 5_000;
@@ -39,7 +39,7 @@ export function addDoctor(program: Command, session: () => Session): void {
     .command('doctor')
     .summary("check the address, the server, the key, the clocks and Kafka's ACLs")
     .description(
-      "Checks that Millrace answers, that its parts are ready, that it accepts your key, and that its clock agrees with this machine's. With an admin key, it also names the permissions that Millrace lacks in Kafka. It changes nothing.",
+      "Checks that Millrace answers, that its parts are ready, that it accepts your key, and that its clock agrees with this machine's. With an admin key, it also names the permissions that Millrace lacks in Kafka, and says how long payloads can stay. It changes nothing.",
     )
     .option('--kafka', 'only check that Millrace could start on the Kafka in KAFKA_BROKERS')
     .addHelpText(
@@ -63,7 +63,8 @@ async function doctor(session: Session) {
   const isKafkaUp = parts.every(({ name, ok }) => ok || name !== 'kafka');
   const permissions = refusal || !isKafkaUp ? [] : await checkPermissions(session);
   const checks: readonly Check[] = [address, ...parts.map(assessed), clock, key, ...permissions];
-  await report(session, checks, refusal);
+  const retention = refusal || !isKafkaUp ? [] : await checkRetention(session);
+  await report(session, [...checks, ...retention], refusal);
 }
 
 async function report(session: Session, checks: readonly Check[], refusal?: Failure) {
@@ -164,6 +165,26 @@ async function checkPermissions(session: Session): Promise<readonly Check[]> {
       return [{ name, ok: false, detail: failureOf(error).message }];
     const detail = 'Not checked: this needs an admin key, and the module `cluster`.';
     return [{ name, ok: true, detail }];
+  }
+}
+
+/** A place without a limit is no failure, because that is the default. */
+async function checkRetention(session: Session): Promise<readonly Check[]> {
+  const said = (detail: string, ok = true): Check => ({ name: 'retention', ok, detail });
+  try {
+    const { longest, unbounded } = await session.request('GET', '/v1/activity/retention', {
+      retry: false,
+    });
+    const days = counted(Math.ceil(longest.seconds / 86_400), 'day');
+    return [
+      said(`Where there is a limit, a payload can stay for up to ${days}, in ${longest.place}.`),
+      ...unbounded.map((place) => said(`No limit: ${place}.`)),
+    ];
+  } catch (error) {
+    if (!(error instanceof MillraceError)) throw error;
+    if (error.status !== 403 && error.status !== 404)
+      return [said(failureOf(error).message, false)];
+    return [said('Not checked: this needs an admin key, and the module `activity`.')];
   }
 }
 

@@ -430,6 +430,35 @@ export class ScheduledEventStore {
     return events;
   }
 
+  /** The due lists with a failed event whose time was more than this long ago. */
+  listsWithFailures(seconds: number): Promise<{ list: string }[]> {
+    return this.dataSource.query(
+      `SELECT list FROM due_lists l WHERE failed > 0 AND now() - make_interval(secs => $1) > (
+         SELECT publish_at FROM unpublished_events WHERE list = l.list AND NOT waiting
+         ORDER BY publish_at LIMIT 1)`,
+      [seconds],
+    );
+  }
+
+  /** Removes and returns some such events. One that somebody retries is locked, or has a new time. */
+  async removeFailed(
+    manager: EntityManager,
+    list: string,
+    seconds: number,
+  ): Promise<ScheduledEvent[]> {
+    await preferIndexes(manager);
+    const events = await manager.query<ScheduledEvent[]>(
+      `SELECT ${FIELDS} FROM unpublished_events e
+         JOIN scheduled_events s ON s.message_id = e.message_id JOIN due_lists l ON l.list = e.list
+       WHERE e.list = $1 AND NOT e.waiting AND e.publish_at < now() - make_interval(secs => $2)
+         AND s.seq = e.seq AND s.publish_at < now() - make_interval(secs => $2)
+       ORDER BY e.publish_at LIMIT ${SWEEP_ROWS} FOR UPDATE OF s SKIP LOCKED`,
+      [list, seconds],
+    );
+    await removeAll(manager, events);
+    return events;
+  }
+
   /** Without statistics about a burst, Postgres would join and sort all its events for each page. */
   private readInIndexOrder(sql: string, values: unknown[]): Promise<ScheduledEvent[]> {
     return this.dataSource.transaction(async (manager) => {

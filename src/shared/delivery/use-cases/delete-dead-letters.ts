@@ -1,28 +1,34 @@
-import { Injectable } from '@nestjs/common';
+import { Inject, Injectable } from '@nestjs/common';
+import type { ConfigType } from '@nestjs/config';
 import type { PeriodicTask } from '#common/async/periodic-task.js';
 import { TaskRunner } from '#common/async/task-runner.js';
 import { chunksOf } from '#common/collections/chunks-of.js';
+import { storageConfig } from '#common/config/storage.config.js';
+import type { InTransaction } from '#common/database/in-transaction.js';
+import { RETENTION_ACTOR } from '#kafka/contracts/audit.contracts.js';
 import type {
   CountedDeletion,
   DeletionRequest,
   LetterChoice,
 } from '#kafka/contracts/delivery-requests.js';
 import type { OperationState } from '#kafka/contracts/delivery-shapes.js';
+import { incidentReported } from '#kafka/contracts/incidents.contracts.js';
 import { topicViews } from '#kafka/contracts/subscription-topics.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
+import { deadLetterSecondsOf } from '#shared/subscriptions/domain/failure-retention.js';
 import { newOperationId } from '#shared/subscriptions/domain/operation.js';
 import { requestedOperation } from '#shared/subscriptions/persistence/operations.js';
 import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
 import { SubscriptionNotFound } from '#shared/subscriptions/subscription.errors.js';
 import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
+import { recordAction } from '#shared/telemetry/audit/record-action.js';
 import { DeadLetterStore } from '../persistence/dead-letter.store.js';
 import { DeletionStore } from '../persistence/deletion.store.js';
 
 const LOOK_EVERY_MS = 15_000;
 /** Checkpoints wait for each step, and get their turn in this pause. */
 const BETWEEN_STEPS_MS = 50;
-const RETENTION = { keyId: '(retention)', keyUid: 'retention', tenant: null };
 
 /** Deletes many dead letters: on request, and when their retention has ended. */
 @Injectable()
@@ -34,6 +40,7 @@ export class DeleteDeadLetters {
     private readonly deadLetters: DeadLetterStore,
     private readonly directory: SubscriptionDirectory,
     private readonly unitOfWork: UnitOfWork,
+    @Inject(storageConfig.KEY) private readonly storage: ConfigType<typeof storageConfig>,
     tasks: TaskRunner,
   ) {
     let hasWork = false;
@@ -43,14 +50,19 @@ export class DeleteDeadLetters {
       pauseMs: () => (hasWork && !this.steps.isFailing ? BETWEEN_STEPS_MS : LOOK_EVERY_MS),
     });
     const expiring = directory.indexBy((each) =>
-      each.deadLetterRetentionSeconds ? 'set' : undefined,
+      this.secondsOf(each) < Infinity ? 'set' : undefined,
     );
     tasks.add({
       name: `Expiring dead letters of ${directory.kind}s`,
       everyMs: LOOK_EVERY_MS,
       run: async () => {
-        for (const part of chunksOf(expiring.all('set')))
-          for (const { uid, oldest } of await store.overdue(part)) await this.expire(uid, oldest);
+        for (const part of chunksOf(expiring.all('set'))) {
+          const limits = part.map((each) => ({
+            uid: each.uid,
+            deadLetterRetentionSeconds: this.secondsOf(each),
+          }));
+          for (const { uid, oldest } of await store.overdue(limits)) await this.expire(uid, oldest);
+        }
       },
     });
   }
@@ -73,16 +85,37 @@ export class DeleteDeadLetters {
   private async expire(uid: string, oldest: string): Promise<void> {
     // An outdated setting must delete nothing.
     const subscription = (await this.directory.caughtUp()) ? this.directory.find(uid) : undefined;
-    const seconds = subscription?.deadLetterRetentionSeconds;
-    if (!seconds) return;
+    if (subscription === undefined) return;
+    const seconds = this.secondsOf(subscription);
+    if (seconds === Infinity) return;
     const letters = await this.store.count(uid, topicsOf(subscription), {}, seconds);
     if (letters.total === 0) return;
     // All processes derive the same id, so only one starts the operation.
     const operationId = newOperationId(subscription.kind, oldest);
     const subject = subjectOf('subscription', subscription);
     const details = { operationId, count: letters.total };
-    const audit = auditEntry(RETENTION, 'dead-letters.expired', subject, details);
-    await this.start({ subscriptionUid: uid, operationId, letters, audit });
+    const audit = auditEntry(RETENTION_ACTOR, 'dead-letters.expired', subject, details);
+    const { id, topic, tenant } = subscription;
+    const incident = { at: audit.at, uid, id, topic, tenant, count: letters.total };
+    const onStart: InTransaction = (manager) =>
+      this.unitOfWork.join(manager, (transaction) => {
+        recordAction(transaction, audit);
+        // Whoever has set a subscription's own retention expects its deletions.
+        if (seconds !== subscription.deadLetterRetentionSeconds)
+          transaction.publishEvent(incidentReported, uid, {
+            type: 'dead-letters.expired',
+            ...incident,
+          });
+      });
+    await this.store.start(
+      { id: operationId, subscriptionUid: uid, type: 'delete', onStart },
+      letters,
+    );
+    this.steps.wakeSoon();
+  }
+
+  private secondsOf(subscription: SubscriptionState): number {
+    return deadLetterSecondsOf(subscription, this.storage.failureSeconds);
   }
 }
 

@@ -67,6 +67,7 @@ const ACTIONS: Record<Entry['action'], string> = {
   'job.deleted': 'Deleted a batch job',
   'scheduled-event.retried': 'Retried a failed scheduled event',
   'scheduled-event.deleted': 'Deleted a failed scheduled event',
+  'scheduled-events.expired': 'Deleted expired scheduled events',
   'database.failed-over': 'Postgres failed over',
   'change.lost': 'Postgres lost a change',
 };

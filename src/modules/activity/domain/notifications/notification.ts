@@ -40,6 +40,7 @@ export interface FailoverIncident {
 /** Something that people should hear of. */
 export type Incident = SubscriptionIncident | KeyIncident | FailoverIncident | ReportedIncident;
 
+const EXPIRED = 'are older than MILLRACE_FAILURES_SECONDS. Millrace deletes';
 const UUID_DIGITS = 32;
 const MINUTE_MS = 60_000;
 const FREQUENT_TYPES: ReadonlySet<Incident['type']> = new Set([
@@ -51,7 +52,8 @@ const FREQUENT_TYPES: ReadonlySet<Incident['type']> = new Set([
 /** The uid of what an incident is about. Each tenant's scheduled events of a topic count as one. */
 export function subjectUidOf(incident: Incident): string {
   if ('subscriptionUid' in incident) return incident.subscriptionUid;
-  if (incident.type !== 'scheduled-event.failed') return incident.uid;
+  if (incident.type !== 'scheduled-event.failed' && incident.type !== 'scheduled-events.expired')
+    return incident.uid;
   const subject = JSON.stringify([incident.uid, incident.tenant]);
   return createHash('sha256').update(subject).digest('hex').slice(0, UUID_DIGITS);
 }
@@ -175,7 +177,7 @@ export function failoverNotificationOf(incident: FailoverIncident): CloudEvent {
 
 /** The CloudEvent about scheduled events, a schedule, a source or a topic. */
 export function reportedNotificationOf(incident: ReportedIncident): CloudEvent {
-  const { type, uid, id, topic, tenant, reason } = incident;
+  const { type, uid, id, topic, tenant, reason, count } = incident;
   const end = reason === undefined ? '.' : `: ${reason}.`;
   const about = (subject: string, text: string, details: object) => {
     const data = { text, ...details, topic, tenant, reason };
@@ -197,6 +199,16 @@ export function reportedNotificationOf(incident: ReportedIncident): CloudEvent {
       const text = `Source ${id} (topic ${topic}) ${state}${end}`;
       return about(id, text, { source: id, sourceUid: uid });
     }
+    case 'dead-letters.expired':
+      return about(id, `Dead letters of ${id} ${EXPIRED} ${count}.`, {
+        subscription: id,
+        subscriptionUid: uid,
+        count,
+      });
+    case 'scheduled-events.expired':
+      return about(topic, `Failed scheduled events of topic ${topic} ${EXPIRED} ${count}.`, {
+        count,
+      });
     case 'topic.headers-copied':
       return about(topic, describeCopiedHeaders(incident), {
         readByTenants: incident.readByTenants,

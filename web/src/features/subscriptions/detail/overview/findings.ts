@@ -295,7 +295,7 @@ export function findingsOf(subscription: Subscription, stats: SubscriptionStats)
         `It has ${deadText(subscription.kind, dead)}.`,
         retention
           ? `Millrace deletes each after ${formatSeconds(retention)}.`
-          : 'Millrace keeps them until you retry or delete them.',
+          : 'Millrace keeps them until you retry or delete them, unless the installation has a limit.',
         nounsOf(subscription.kind).many,
         'dead',
       ),
