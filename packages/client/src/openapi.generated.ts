@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: c01169d851bb9556ec800e20f4f40242847d37e71a53ec2894acf4c873fad30a
+ * Source: 540d76d3959ecae314757ad97e30dde5a8135963864983bd5a5c175736d8fe70
  */
 export interface paths {
     "/livez": {
@@ -1944,7 +1944,7 @@ export interface paths {
         };
         /**
          * Show a timeline
-         * @description Lists the events and reminders of a chain as a tree, with their deliveries. The message id of any of its events also names the chain. Each request does limited work: repeat it with `cursor` until `nextCursor` is null. The key also needs the scope `consume`.
+         * @description Lists the events and reminders of a chain as a tree, with their deliveries. The message id of any of its events also names the chain. Each request does limited work: repeat it with `cursor` until `nextCursor` is null. The key needs the scope `inspect`, or both `manage` and `consume`.
          */
         get: operations["TimelinesController_get"];
         put?: never;
@@ -2708,7 +2708,7 @@ export interface components {
              * @example shop
              */
             id?: string;
-            /** @description `admin` includes all others. */
+            /** @description `admin` includes all others. `browse` and `operate` include `inspect`. A route that takes one of these three names it in `x-narrow-scope`. */
             scopes: ("publish" | "read" | "inspect" | "browse" | "operate" | "consume" | "manage" | "admin")[];
             /** @description Limits the key to these topics. */
             topics?: string[] | null;
@@ -4372,7 +4372,7 @@ export interface components {
              * @enum {string}
              */
             replaced?: "waiting" | "publishing" | "published" | "failed";
-            /** @description Only from GET by id, with the scope `consume`, until it is published: CloudEvents 1.0, JSON format. */
+            /** @description Only from GET by id, with the scope `consume` or `browse`, until it is published: CloudEvents 1.0, JSON format. */
             event?: {
                 [key: string]: unknown;
             };
@@ -5638,7 +5638,7 @@ export interface components {
             nextAttemptAt: string | null;
             /** @description Of the last failed attempt, until one succeeds. */
             error: components["schemas"]["AttemptFaultView"] | null;
-            /** @description The payload, while the topic has it. It needs the scope `consume`. */
+            /** @description The payload, while the topic has it. It needs the scope `consume` or `browse`. */
             data?: unknown;
             /** @description Replaces `data` if the payload is binary. */
             data_base64?: string;
@@ -5700,7 +5700,7 @@ export interface components {
             topic: string;
             partition: number;
             offset: number;
-            /** @description As a worker gets it. It needs the scope `consume`. */
+            /** @description As a worker gets it. It needs the scope `consume` or `browse`. */
             data?: unknown;
             /** @description Replaces `data` if that is neither JSON nor text. */
             data_base64?: string;
@@ -14119,7 +14119,7 @@ export interface operations {
                     "application/json": {
                         /** @description Null: the log has no readable event at this offset. */
                         messageId: string | null;
-                        /** @description The event's key. It and the next two need the scope `consume`. */
+                        /** @description The event's key. It and the next two need the scope `consume` or `inspect`. */
                         key: string | null;
                         /** @description Replaces `key` if the key is not text, or is empty. */
                         keyBase64?: string;
@@ -14178,7 +14178,7 @@ export interface operations {
                                         negated: boolean;
                                         /** @description JSON text, cut if it is long. An array lists alternatives. */
                                         expected: string;
-                                        /** @description Like `expected`. Null: the event lacks the field. Needs the scope `consume`. */
+                                        /** @description Like `expected`. Null: the event lacks the field. Needs the scope `consume` or `browse`. */
                                         found?: string | null;
                                     }[];
                                     moreClauses: number;
@@ -14225,7 +14225,7 @@ export interface operations {
                              */
                             isOnlyWatched?: true;
                             error?: components["schemas"]["AttemptFaultView"];
-                            /** @description An unfinished or dead job's newest progress. It and `result` need the scope `consume`. */
+                            /** @description An unfinished or dead job's newest progress. It and `result` need the scope `consume` or `browse`. */
                             progress?: unknown;
                             /** @description The result of a completed job, for the queue's `resultSeconds`. */
                             result?: unknown;
@@ -14345,7 +14345,7 @@ export interface operations {
                                             negated: boolean;
                                             /** @description JSON text, cut if it is long. An array lists alternatives. */
                                             expected: string;
-                                            /** @description Like `expected`. Null: the event lacks the field. Needs the scope `consume`. */
+                                            /** @description Like `expected`. Null: the event lacks the field. Needs the scope `consume` or `browse`. */
                                             found?: string | null;
                                         }[];
                                         moreClauses: number;
@@ -14392,7 +14392,7 @@ export interface operations {
                                  */
                                 isOnlyWatched?: true;
                                 error?: components["schemas"]["AttemptFaultView"];
-                                /** @description An unfinished or dead job's newest progress. It and `result` need the scope `consume`. */
+                                /** @description An unfinished or dead job's newest progress. It and `result` need the scope `consume` or `browse`. */
                                 progress?: unknown;
                                 /** @description The result of a completed job, for the queue's `resultSeconds`. */
                                 result?: unknown;

@@ -18,6 +18,9 @@ export const scopes = [
 /** One scope of an API key. */
 export type Scope = (typeof scopes)[number];
 
+/** The scopes that let staff look and repair, without a right to define or delete. */
+export type NarrowScope = Extract<Scope, 'inspect' | 'browse' | 'operate'>;
+
 /** An API key as every process knows it: the hash, never the key. */
 export const keyStateSchema = s.object({
   uid: s.string(),

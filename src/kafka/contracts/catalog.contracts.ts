@@ -355,7 +355,7 @@ export const getTopic = defineQuery({
   schema: s.closed({ name }),
   replySchema: topicSchema,
   twin: ['GET /v1/topics/{topic}'],
-  scopes: ['manage'],
+  scopes: ['manage', 'inspect'],
   errors: ['AUTH.TOPIC_FORBIDDEN', 'CATALOG.TOPIC_NOT_FOUND'],
   example: { request: { name: 'orders' }, reply: topicExample },
 });
@@ -370,7 +370,7 @@ export const listTopics = defineQuery({
   }),
   replySchema: s.page(topicSchema),
   twin: ['GET /v1/topics'],
-  scopes: ['consume', 'manage'],
+  scopes: ['consume', 'manage', 'inspect'],
   errors: ['REQUEST.CURSOR_INVALID'],
   example: { request: { q: 'order' }, reply: sample.page(topicExample) },
 });

@@ -135,6 +135,7 @@ const resendRequest = s.closed({
       maxItems: 1_000,
     },
   ),
+  matchingOnly: s.optional(s.boolean('Refuses events that the filter rejects.')),
   subscribedOnly: s.optional(
     s.boolean('Refuses events of periods in which the webhook did not have their topic.'),
   ),

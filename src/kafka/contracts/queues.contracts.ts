@@ -80,7 +80,7 @@ export const countMessages = defineQuery({
   schema: s.closed({ id }),
   replySchema: shownStats(queueStatsFields),
   twin: ['GET /v1/queues/{id}/stats'],
-  scopes: ['consume', 'read'],
+  scopes: ['consume', 'read', 'inspect'],
   errors: queueErrors,
   example: { request: { id: 'payments' }, reply: queueStatsExample },
 });

@@ -54,7 +54,7 @@ export const scheduledEventSchema = s.named('ScheduledEventView', {
   ),
   event: s.optional(
     s.anyObject(
-      'Only from GET by id, with the scope `consume`, until it is published: CloudEvents 1.0, JSON format.',
+      'Only from GET by id, with the scope `consume` or `browse`, until it is published: CloudEvents 1.0, JSON format.',
     ),
   ),
 });

@@ -70,7 +70,7 @@ export const cancelScheduledEvent = defineChange({
   // More than the quota `cancel_waits`, so those that wait for their event hold up no others.
   concurrency: 128,
   twin: ['DELETE /v1/topics/{topic}/scheduled-events/{id}'],
-  scopes: ['publish', 'manage'],
+  scopes: ['publish', 'manage', 'operate'],
   errors: [
     'AUTH.TENANT_FORBIDDEN',
     'AUTH.TOPIC_FORBIDDEN',

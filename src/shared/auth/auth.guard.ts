@@ -4,13 +4,15 @@ import type { FastifyReply } from 'fastify';
 
 import { ROUTE_ACCESS, type RouteAccess } from '#common/http/route-access.js';
 import { CallTracer } from '#common/tracing/call-tracer.js';
-import type { Scope } from '#kafka/contracts/access.contracts.js';
+import type { NarrowScope, Scope } from '#kafka/contracts/access.contracts.js';
 import { requireInTime } from '#kafka/transport/transport.errors.js';
 import { principalOfCall, rememberPrincipal } from './current-principal.decorator.js';
 import { KeyUses } from './key-uses.js';
 import { KeyVerifier } from './key-verifier.js';
+import type { HiddenPart } from './narrow-scopes/masks.js';
+import { maskResponse } from './narrow-scopes/response-masks.js';
 import { OpenTopics } from './open-topics.js';
-import { hasScope, requireScope, requireUnlimited } from './permissions.js';
+import { hasScope, requireAnyScope, requireUnlimited } from './permissions.js';
 import { PORTAL_SCOPE, PortalTokens } from './portal-tokens.js';
 import type { Principal } from './principal.js';
 import { ReadTokens } from './read-tokens.js';
@@ -25,6 +27,18 @@ export const TAKES_READ_TOKEN = 'millrace:takes-read-token';
 
 /** Metadata key of the portal's handlers: how many writes a request counts as. */
 export const PORTAL_WRITES = 'millrace:portal-writes';
+
+/** Metadata key of a handler's `Opening`. */
+export const OPEN_TO = 'millrace:open-to';
+
+/** Metadata key of handlers that can return payloads to `browse`. */
+export const SHOWS_PAYLOADS = 'millrace:shows-payloads';
+
+/** The narrow scope that may call a handler, and what it does not see there. */
+export interface Opening {
+  readonly scope: NarrowScope;
+  readonly hidden: readonly HiddenPart[];
+}
 
 interface HttpRequest extends BrowserRequest {
   readonly params?: { readonly topic?: string };
@@ -66,7 +80,7 @@ export class AuthGuard implements CanActivate {
       if (access?.open === false && access.scope === PORTAL_SCOPE)
         return this.admitCustomer(context, request);
       const verify = () => this.callerOf(context, request);
-      return this.admit(access ?? DEFAULT_ACCESS, request, verify, request.params?.topic);
+      return this.admit(context, access ?? DEFAULT_ACCESS, request, verify, request.params?.topic);
     }
     const call = context.switchToRpc().getContext<KafkaCall>();
     const verify = () =>
@@ -75,7 +89,7 @@ export class AuthGuard implements CanActivate {
         : this.verifier.verifyUid(call.onBehalfOf);
     if (access === undefined) return true;
     const command = context.switchToRpc().getData<{ readonly topic?: unknown } | undefined>();
-    await this.admit(access, call, verify, command?.topic);
+    await this.admit(context, access, call, verify, command?.topic);
     requireInTime(call.deadline);
     return true;
   }
@@ -108,6 +122,7 @@ export class AuthGuard implements CanActivate {
   }
 
   private async admit(
+    context: ExecutionContext,
     access: RouteAccess,
     call: object,
     verify: () => Promise<Principal>,
@@ -123,8 +138,15 @@ export class AuthGuard implements CanActivate {
     rememberPrincipal(call, principal);
     this.uses.note(principal.keyUid);
     this.calls?.admit(principal.tenant);
-    const hasOther = access.orScopes?.some((scope) => hasScope(principal, scope as Scope));
-    if (access.scope !== null && !hasOther) requireScope(principal, access.scope as Scope);
+    // For a key without a narrow scope, the handler alone decides what it shows.
+    const opening = hasScope(principal, 'inspect')
+      ? this.reflector.get<Opening | undefined>(OPEN_TO, context.getHandler())
+      : undefined;
+    if (access.scope !== null) {
+      const wide = [access.scope, ...(access.orScopes ?? [])] as Scope[];
+      requireAnyScope(principal, opening?.scope ?? wide[0]!, ...wide);
+    }
+    if (opening) maskResponse(call, principal, opening.hidden);
     if (access.unlimited) requireUnlimited(principal);
     return true;
   }

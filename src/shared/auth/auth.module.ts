@@ -6,6 +6,7 @@ import { AuthGuard } from './auth.guard.js';
 import { KeyUses } from './key-uses.js';
 import { KeyVerifier } from './key-verifier.js';
 import { LargeBodyGate } from './large-body.gate.js';
+import { ResponseMasks } from './narrow-scopes/response-masks.js';
 import { OpenTopics } from './open-topics.js';
 import { PortalTokens } from './portal-tokens.js';
 import { ReadTokens } from './read-tokens.js';
@@ -29,6 +30,7 @@ import { TenantDirectory } from './tenant-directory.js';
     Sessions,
     RequestVerifier,
     LargeBodyGate,
+    ResponseMasks,
     SlowClients,
     TenantDirectory,
     TenantFence,

@@ -21,6 +21,15 @@ export function requireScope(principal: Principal, scope: Scope): void {
   if (!hasScope(principal, scope)) throw new ScopeMissing(scope);
 }
 
+/** Whether a key has one of these scopes. */
+export const hasAnyScope = (principal: Principal, ...scopes: Scope[]): boolean =>
+  scopes.some((scope) => hasScope(principal, scope));
+
+/** @throws ScopeMissing, which names the first scope, unless the key has one of them */
+export function requireAnyScope(principal: Principal, first: Scope, ...others: Scope[]): void {
+  if (!hasAnyScope(principal, ...others)) requireScope(principal, first);
+}
+
 /** Whether a key has no tenant, and no limit on topics or subscriptions. */
 export const isUnlimited = ({ topics, subscriptions, tenant }: Principal): boolean =>
   topics === null && subscriptions === null && tenant === null;

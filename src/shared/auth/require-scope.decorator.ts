@@ -1,10 +1,13 @@
 import { applyDecorators, SetMetadata, UseGuards } from '@nestjs/common';
 
 import { DeclareScope } from '#common/http/route-access.js';
-import type { Scope } from '#kafka/contracts/access.contracts.js';
+import type { NarrowScope, Scope } from '#kafka/contracts/access.contracts.js';
 import { AuthGuard, TAKES_READ_TOKEN } from './auth.guard.js';
 
 export { PublicRoute } from '#common/http/route-access.js';
+
+/** Only `@OpenTo` takes the others, because it demands a decision about what they see. */
+type WideScope = Exclude<Scope, NarrowScope>;
 
 /**
  * Allows keys with a scope to call a REST route or a public Kafka command. Adds the guard, because
@@ -12,8 +15,8 @@ export { PublicRoute } from '#common/http/route-access.js';
  * @param orScopes other scopes, each of which is enough
  */
 export const RequireScope = (
-  scope: Scope,
-  ...orScopes: Scope[]
+  scope: WideScope,
+  ...orScopes: WideScope[]
 ): MethodDecorator & ClassDecorator =>
   applyDecorators(DeclareScope(scope, orScopes), UseGuards(AuthGuard));
 

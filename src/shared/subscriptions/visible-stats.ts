@@ -1,5 +1,5 @@
 import type { LimitStats } from '#kafka/contracts/limit-stats.js';
-import { hasScope, isUnlimited } from '#shared/auth/permissions.js';
+import { hasAnyScope, isUnlimited } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 
 /**
@@ -9,7 +9,6 @@ import type { Principal } from '#shared/auth/principal.js';
 export function visibleStats<Stats extends object>(principal: Principal, stats: Stats): Stats {
   const { limitedGroups, oneOwner }: LimitStats = stats;
   if (oneOwner && !isUnlimited(principal)) stats = { ...stats, oneOwner: undefined };
-  if (!limitedGroups || hasScope(principal, 'manage') || hasScope(principal, 'consume'))
-    return stats;
+  if (!limitedGroups || hasAnyScope(principal, 'manage', 'consume', 'inspect')) return stats;
   return { ...stats, limitedGroups: limitedGroups.map((group) => ({ ...group, key: null })) };
 }

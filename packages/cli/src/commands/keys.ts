@@ -5,7 +5,16 @@ import { examples, facts } from '../text.js';
 import { futureTime } from '../values.js';
 
 const PATH = '/v1/keys/{id}';
-const SCOPES = ['publish', 'read', 'consume', 'manage', 'admin'] as const;
+const SCOPES = [
+  'publish',
+  'read',
+  'inspect',
+  'browse',
+  'operate',
+  'consume',
+  'manage',
+  'admin',
+] as const;
 type Scope = (typeof SCOPES)[number];
 
 interface CreateOptions {

@@ -632,7 +632,7 @@ export interface components {
                          * @enum {string}
                          */
                         readonly replaced?: "waiting" | "publishing" | "published" | "failed";
-                        /** @description Only from GET by id, with the scope `consume`, until it is published: CloudEvents 1.0, JSON format. */
+                        /** @description Only from GET by id, with the scope `consume` or `browse`, until it is published: CloudEvents 1.0, JSON format. */
                         readonly event?: {
                             readonly [key: string]: unknown;
                         };
@@ -2372,7 +2372,7 @@ export interface components {
                 /** Format: date-time */
                 readonly at: string;
                 /** @enum {string} */
-                readonly action: "key.created" | "key.revoked" | "tenant.created" | "tenant.changed" | "tenant.deleted" | "tenant.released" | "portal-link.created" | "portal-link.used" | "encryption-key.rotated" | "encryption-key.retired" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "schema.deleted" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "dead-letters.deleted" | "dead-letters.expired" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "message.cancelled" | "secret.read" | "secret.rotated" | "schedule.created" | "schedule.changed" | "schedule.deleted" | "schedule.paused" | "schedule.resumed" | "source.created" | "source.changed" | "source.deleted" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted" | "scheduled-event.retried" | "scheduled-event.deleted" | "database.failed-over" | "change.lost";
+                readonly action: "key.created" | "key.revoked" | "tenant.created" | "tenant.changed" | "tenant.deleted" | "tenant.released" | "portal-link.created" | "portal-link.used" | "encryption-key.rotated" | "encryption-key.retired" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "schema.deleted" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "dead-letters.deleted" | "dead-letters.expired" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "message.cancelled" | "secret.read" | "secret.rotated" | "schedule.created" | "schedule.changed" | "schedule.deleted" | "schedule.paused" | "schedule.resumed" | "source.created" | "source.changed" | "source.deleted" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted" | "scheduled-event.retried" | "scheduled-event.deleted" | "scheduled-events.expired" | "database.failed-over" | "change.lost";
                 readonly actor: {
                     /** @description `admin` for the installation's admin key; `(portal)` for a customer. */
                     readonly keyId: string;
@@ -2391,7 +2391,7 @@ export interface components {
                 };
                 readonly details: {
                     /** @description Of a new key. */
-                    readonly scopes?: readonly ("publish" | "read" | "consume" | "manage" | "admin")[];
+                    readonly scopes?: readonly ("publish" | "read" | "inspect" | "browse" | "operate" | "consume" | "manage" | "admin")[];
                     /**
                      * Format: date-time
                      * @description Of a new key or portal link.
@@ -2413,7 +2413,7 @@ export interface components {
                     readonly operationId?: string;
                     /** @description Only in entries of 0.2.0 and older. */
                     readonly deadLetterId?: string;
-                    /** @description Of dead letters. */
+                    /** @description Of dead letters, scheduled events or requests. */
                     readonly count?: number;
                     readonly messageId?: string;
                     /** @description The encryption keys that a new one replaces. */
@@ -2441,20 +2441,22 @@ export interface components {
                     readonly change?: "created" | "changed" | "deleted" | "missing";
                 };
             };
-            /** @description Scheduled events have failed, a source has begun or ceased to refuse requests, or a topic's headers look copied. */
+            /** @description Scheduled events have failed, failures have expired, a source has begun or ceased to refuse requests, or a topic's headers look copied. */
             readonly "activity.incident.reported.v1": {
                 /** @enum {string} */
-                readonly type: "scheduled-event.failed" | "schedule.failed" | "schedule.skipped" | "source.refusing" | "source.recovered" | "topic.headers-copied";
+                readonly type: "scheduled-event.failed" | "schedule.failed" | "schedule.skipped" | "source.refusing" | "source.recovered" | "topic.headers-copied" | "dead-letters.expired" | "scheduled-events.expired";
                 /** Format: date-time */
                 readonly at: string;
-                /** @description Of the schedule, source or topic. For scheduled events, of their topic. */
+                /** @description Of the schedule, source, subscription or topic. For scheduled events, of their topic. */
                 readonly uid: string;
-                /** @description Of the schedule, source or topic. For scheduled events, of one that failed. */
+                /** @description Of the schedule, source, subscription or topic. For scheduled events, of one that failed. */
                 readonly id: string;
                 readonly topic: string;
                 readonly tenant: string | null;
                 /** @description A code such as `CATALOG.TOPIC_NOT_FOUND`, never free text. */
                 readonly reason?: string;
+                /** @description How many have expired. */
+                readonly count?: number;
                 /** @description Only for a topic. */
                 readonly readByTenants?: boolean;
             };

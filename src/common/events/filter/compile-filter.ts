@@ -58,6 +58,15 @@ const hasData = (node: FilterNode): boolean =>
 /** Whether a filter that `compileFilter` accepts has a condition on the payload. */
 export const readsData = (expression: unknown): boolean => hasData(parseFilter(expression ?? []));
 
+/** Whether a filter tests nothing but these attributes. @throws like `compileFilter` */
+export function readsOnly(expression: unknown, attributes: ReadonlySet<string>): boolean {
+  const isWithin = (node: FilterNode): boolean =>
+    node.op === 'attribute'
+      ? attributes.has(node.name)
+      : node.op !== 'data' && [node.of].flat().every(isWithin);
+  return isWithin(parseFilter(expression ?? []));
+}
+
 /** Makes each condition on the payload true, also a negated one. The filter must be normalised. */
 function withoutData(node: FilterNode): FilterNode {
   if (node.op === 'all' || node.op === 'any') return { op: node.op, of: node.of.map(withoutData) };

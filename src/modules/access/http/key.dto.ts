@@ -18,7 +18,8 @@ export class CreateKeyBody {
     s.array(s.choice(scopes), {
       minItems: 1,
       maxItems: scopes.length,
-      description: '`admin` includes all others.',
+      description:
+        '`admin` includes all others. `browse` and `operate` include `inspect`. A route that takes one of these three names it in `x-narrow-scope`.',
     }),
   )
   readonly scopes!: Scope[];

@@ -50,7 +50,7 @@ export class DeliveryAttemptsQuery extends IntersectionType(DeliveryQuery, PageQ
 export const deliverySchema = s.named('DeliveryView', {
   ...deliveryFields,
   data: s.optional(
-    s.anyValue('The payload, while the topic has it. It needs the scope `consume`.'),
+    s.anyValue('The payload, while the topic has it. It needs the scope `consume` or `browse`.'),
   ),
   data_base64: s.optional(s.string('Replaces `data` if the payload is binary.')),
   request: s.optional(

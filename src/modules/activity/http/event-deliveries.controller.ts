@@ -13,6 +13,12 @@ import { parseTimestamp } from '#common/time/timestamp.js';
 import * as sample from '#kafka/contracts/samples.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import { holderOf } from '#shared/auth/holder.js';
+import {
+  hides,
+  inPage,
+  OpenTo,
+  ShowsPayloads,
+} from '#shared/auth/narrow-scopes/open-to.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { AwaitEvents } from '../use-cases/fate/await-events.js';
@@ -66,6 +72,8 @@ export class EventDeliveriesController {
 
   @Get('topics/:topic/events/:partition/:offset/deliveries')
   @RequireScope('manage', 'publish')
+  @OpenTo('inspect', hides.deliveriesOfEvent)
+  @ShowsPayloads()
   @Explain({
     summary: "List an event's deliveries",
     description:
@@ -159,6 +167,8 @@ export class EventDeliveriesController {
 
   @Get('events')
   @RequireScope('consume')
+  @OpenTo('inspect', inPage(hides.foundEvent))
+  @ShowsPayloads()
   @Explain({
     summary: 'Search the events of all topics',
     description:
@@ -180,6 +190,8 @@ export class EventDeliveriesController {
 
   @Get('events/:messageId')
   @RequireScope('consume')
+  @OpenTo('inspect', inPage(hides.foundEvent))
+  @ShowsPayloads()
   @Explain({
     summary: 'Find an event by its message id',
     description:

@@ -35,7 +35,7 @@ const clause = s.object({
   found: s.optional(
     s.nullable(
       s.string(),
-      'Like `expected`. Null: the event lacks the field. Needs the scope `consume`.',
+      'Like `expected`. Null: the event lacks the field. Needs the scope `consume` or `browse`.',
     ),
   ),
 });
@@ -85,7 +85,7 @@ export const outcomeFields = {
   error: s.optional(attemptFaultSchema),
   progress: s.optional(
     s.anyValue(
-      "An unfinished or dead job's newest progress. It and `result` need the scope `consume`.",
+      "An unfinished or dead job's newest progress. It and `result` need the scope `consume` or `browse`.",
     ),
   ),
   result: s.optional(s.anyValue("The result of a completed job, for the queue's `resultSeconds`.")),
@@ -117,7 +117,10 @@ const storedAt = s.nullable(s.time(), 'The time of the Kafka record.');
 export const eventDeliveriesSchema = s.object({
   messageId: s.nullable(s.string(), 'Null: the log has no readable event at this offset.'),
   ...keyFields,
-  key: s.nullable(s.string(), "The event's key. It and the next two need the scope `consume`."),
+  key: s.nullable(
+    s.string(),
+    "The event's key. It and the next two need the scope `consume` or `inspect`.",
+  ),
   storedAt,
   attemptsCompleteSince: s.nullable(
     s.time(),

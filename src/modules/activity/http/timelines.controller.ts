@@ -8,6 +8,12 @@ import { Quotas } from '#common/quota/quotas.js';
 import * as sample from '#kafka/contracts/samples.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import { holderOf } from '#shared/auth/holder.js';
+import {
+  hides,
+  inPage,
+  OpenTo,
+  ShowsPayloads,
+} from '#shared/auth/narrow-scopes/open-to.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { noTotals } from '../domain/timeline/event-state.js';
@@ -26,10 +32,12 @@ export class TimelinesController {
 
   @Get(':correlationId')
   @RequireScope('manage')
+  @OpenTo('inspect', inPage(hides.timelineEvent))
+  @ShowsPayloads()
   @Explain({
     summary: 'Show a timeline',
     description:
-      'Lists the events and reminders of a chain as a tree, with their deliveries. The message id of any of its events also names the chain. Each request does limited work: repeat it with `cursor` until `nextCursor` is null. The key also needs the scope `consume`.',
+      'Lists the events and reminders of a chain as a tree, with their deliveries. The message id of any of its events also names the chain. Each request does limited work: repeat it with `cursor` until `nextCursor` is null. The key needs the scope `inspect`, or both `manage` and `consume`.',
     response: {
       correlationId: sample.messageId,
       tenant: null,

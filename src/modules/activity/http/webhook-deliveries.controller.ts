@@ -9,7 +9,14 @@ import * as sample from '#kafka/contracts/samples.js';
 import { HIDDEN_VALUE } from '#kafka/contracts/webhook-settings.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import { holderOf } from '#shared/auth/holder.js';
-import { hasScope } from '#shared/auth/permissions.js';
+import { onlyOrigin } from '#shared/auth/narrow-scopes/masks.js';
+import {
+  hides,
+  inPage,
+  OpenTo,
+  ShowsPayloads,
+} from '#shared/auth/narrow-scopes/open-to.decorator.js';
+import { hasAnyScope, hasScope } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { GetDelivery } from '../use-cases/attempts/get-delivery.js';
@@ -61,6 +68,8 @@ export class WebhookDeliveriesController {
 
   @Get()
   @RequireScope('manage')
+  @OpenTo('inspect', inPage(hides.delivery))
+  @ShowsPayloads()
   @Explain({
     summary: "List a webhook's deliveries",
     description:
@@ -78,12 +87,16 @@ export class WebhookDeliveriesController {
     const { data, ...rest } = await this.quotas.scan(holderOf(principal), gone, () =>
       this.listDeliveries.execute(principal, { ...query, endpoint }),
     );
-    const items = data.map((each) => deliveryJson(each, hasScope(principal, 'consume')));
+    const items = data.map((each) =>
+      deliveryJson(each, hasAnyScope(principal, 'consume', 'browse')),
+    );
     await reply.type(JSON_TYPE).send(`{"data":[${items.join()}],${JSON.stringify(rest).slice(1)}`);
   }
 
   @Get(':deliveryId')
   @RequireScope('manage')
+  @OpenTo('inspect', hides.delivery)
+  @ShowsPayloads()
   @Explain({
     summary: 'Read a delivery',
     description:
@@ -118,6 +131,13 @@ export class WebhookDeliveriesController {
     const found = await this.quotas.scan(holderOf(principal), gone, () =>
       this.getDelivery.byId(principal, id, { ...query, id: deliveryId }),
     );
-    await reply.type(JSON_TYPE).send(deliveryJson(found, hasScope(principal, 'consume')));
+    // A mask would write the payload anew, and `browse` must see it as it was published.
+    const request =
+      found.request && !hasScope(principal, 'manage')
+        ? { ...found.request, url: onlyOrigin(found.request.url) }
+        : found.request;
+    await reply
+      .type(JSON_TYPE)
+      .send(deliveryJson({ ...found, request }, hasAnyScope(principal, 'consume', 'browse')));
   }
 }

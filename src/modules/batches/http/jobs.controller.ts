@@ -8,6 +8,12 @@ import { PageQuery } from '#common/http/page-query.js';
 import { setLocation } from '#common/http/set-location.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
+import {
+  hides,
+  inPage,
+  OpenTo,
+  ShowsPayloads,
+} from '#shared/auth/narrow-scopes/open-to.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import type { JobProgress } from '../domain/jobs/job.js';
@@ -80,6 +86,7 @@ export class JobsController {
 
   @Get()
   @RequireScope('manage')
+  @OpenTo('inspect', inPage(hides.batchJob))
   @Explain({
     summary: 'List batch jobs',
     description: 'Returns the jobs that the key may see, sorted by id.',
@@ -98,6 +105,7 @@ export class JobsController {
 
   @Get(':id')
   @RequireScope('manage')
+  @OpenTo('inspect', hides.batchJob)
   @Explain({
     summary: 'Read a batch job',
     description: 'Returns its definition and progress, with an estimate of the remaining time.',
@@ -110,6 +118,8 @@ export class JobsController {
 
   @Get(':id/slices')
   @RequireScope('manage')
+  @OpenTo('inspect', inPage(hides.slice))
+  @ShowsPayloads()
   @Explain({
     summary: "List a job's slices",
     description: 'Returns the offsets, result, error and gaps of each slice.',
@@ -129,6 +139,7 @@ export class JobsController {
 
   @Get(':id/files')
   @RequireScope('manage')
+  @OpenTo('inspect', inPage(hides.file))
   @Explain({
     summary: "List an export's files",
     description: 'Returns the written files with their ranges, oldest first.',
@@ -161,6 +172,7 @@ export class JobsController {
   @Post(':id/retry')
   @HttpCode(200)
   @RequireScope('manage')
+  @OpenTo('operate', hides.batchJob)
   @Explain({
     summary: 'Retry failed slices',
     description: 'Each failed slice resumes at its saved progress.',
@@ -177,6 +189,7 @@ export class JobsController {
   @Post(':id/cancel')
   @HttpCode(200)
   @RequireScope('manage')
+  @OpenTo('operate', hides.batchJob)
   @Explain({
     summary: 'Cancel a batch job',
     description: 'Ends the job and its leases permanently, unless it is done.',

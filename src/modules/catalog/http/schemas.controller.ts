@@ -22,6 +22,7 @@ import { PageQuery } from '#common/http/page-query.js';
 import { RequestInvalid } from '#common/http/request-errors.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
+import { hides, OpenTo, ShowsPayloads } from '#shared/auth/narrow-scopes/open-to.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { ManageSchemas, type FoundSchema } from '../use-cases/manage-schemas.js';
@@ -92,6 +93,7 @@ export class SchemasController {
 
   @Get()
   @RequireScope('consume', 'manage')
+  @OpenTo('inspect', hides.nothing)
   @Explain({
     summary: 'List the event types of a topic',
     description:
@@ -110,6 +112,8 @@ export class SchemasController {
 
   @Get(':type')
   @RequireScope('consume', 'manage')
+  @OpenTo('inspect', hides.eventType)
+  @ShowsPayloads()
   @Explain({
     summary: 'Read an event type',
     description: 'Returns its description, its examples and the newest version of its schema.',
@@ -127,6 +131,8 @@ export class SchemasController {
 
   @Get(':type/:version')
   @RequireScope('consume', 'manage')
+  @OpenTo('inspect', hides.eventType)
+  @ShowsPayloads()
   @Explain({
     summary: 'Read a version of a schema',
     description: 'Versions are numbered from 1, and their schemas never change.',

@@ -8,7 +8,7 @@ import { TopicNotFound } from '#common/events/topic.errors.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import { LogUnavailable, LogTopicGone } from '#kafka/client/log.errors.js';
 import { isOfferedName } from '#kafka/contracts/topic-name-rules.js';
-import { requireTopic, hasScope, requireScope } from '#shared/auth/permissions.js';
+import { requireAnyScope, requireTopic } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { offlineOf } from '#shared/subscriptions/positions/topic-ends.js';
 import type { Topic } from '../domain/topic.js';
@@ -69,7 +69,7 @@ export class InspectTopics {
     cursor: string | undefined,
     text?: string,
   ): Promise<Page<Topic>> {
-    if (!hasScope(principal, 'manage')) requireScope(principal, 'consume');
+    requireAnyScope(principal, 'consume', 'manage', 'inspect');
     const page = await readPage({ limit, cursor }, byText('name'), (count, afterName) =>
       this.topics.list({ names: principal.topics, text, afterName, limit: count }),
     );

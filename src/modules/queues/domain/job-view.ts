@@ -45,7 +45,7 @@ export const jobSchema = s.named('JobView', {
   ...nameFields,
   topic: s.string(),
   ...positionFields,
-  data: s.optional(s.anyValue('As a worker gets it. It needs the scope `consume`.')),
+  data: s.optional(s.anyValue('As a worker gets it. It needs the scope `consume` or `browse`.')),
   data_base64: s.optional(s.string('Replaces `data` if that is neither JSON nor text.')),
   ...progressFields,
   attempts: s.nullable(s.integer('The attempts that have begun. Null: unknown.')),

@@ -7,6 +7,12 @@ import { oneOf, page } from '#common/json/schema.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
 import * as sample from '#kafka/contracts/samples.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
+import {
+  hides,
+  inPage,
+  OpenTo,
+  ShowsPayloads,
+} from '#shared/auth/narrow-scopes/open-to.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import {
   DEFAULT_TOKEN_SECONDS,
@@ -65,6 +71,8 @@ export class QueueJobsController {
 
   @Get()
   @RequireScope('consume', 'manage')
+  @OpenTo('inspect', inPage(hides.job))
+  @ShowsPayloads()
   @Explain({
     summary: "List a queue's jobs",
     description:
@@ -85,6 +93,8 @@ export class QueueJobsController {
 
   @Get(':jobId')
   @RequireScope('consume', 'manage')
+  @OpenTo('inspect', hides.job)
+  @ShowsPayloads()
   @TakesReadToken()
   @ApiSecurity('token')
   @Header('cache-control', 'no-store')
@@ -109,6 +119,8 @@ export class QueueJobsController {
   @Post(':jobId/cancel')
   @HttpCode(200)
   @RequireScope('consume')
+  @OpenTo('operate', hides.job)
+  @ShowsPayloads()
   @Explain({
     summary: 'Cancel a job',
     description:

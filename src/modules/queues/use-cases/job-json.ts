@@ -7,23 +7,34 @@ import { debugInfoOf } from '#kafka/contracts/delivery-shapes.js';
 import { isUnfinished, type DeliveryStatus } from '#kafka/contracts/delivery-status.js';
 import { publicState } from '#kafka/contracts/public-state.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
-import { hasScope } from '#shared/auth/permissions.js';
+import { hasAnyScope, hasScope, seesTopic } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import type { JobFacts, JobView } from '../domain/job-view.js';
 
-/** Whether the caller must not see the event, which may never have been meant for the workers. */
+/** The events of these states may never have been meant for the workers. */
+const UNOFFERED = new Set(['skipped', 'passed', 'gap']);
+
+/** Whether the caller must not see the event. */
 export const isWithheld = (principal: Principal, { state }: DeliveryStatus): boolean =>
-  ['skipped', 'passed', 'gap'].includes(state) && !hasScope(principal, 'manage');
+  UNOFFERED.has(state) && !hasAnyScope(principal, 'manage', 'inspect');
+
+function showsData(principal: Principal, topic: string, { state }: DeliveryStatus): boolean {
+  if (!hasAnyScope(principal, 'consume', 'browse')) return false;
+  if (!UNOFFERED.has(state) || hasScope(principal, 'manage')) return true;
+  return hasScope(principal, 'browse') && seesTopic(principal, topic);
+}
 
 function progressOf(principal: Principal, queue: SubscriptionState, status: DeliveryStatus) {
-  const seesValues = principal.grant !== undefined || hasScope(principal, 'consume');
+  const seesValues = principal.grant !== undefined || hasAnyScope(principal, 'consume', 'browse');
   const { progress, result, resultKept = false } = seesValues ? status : ({} as DeliveryStatus);
   return { ...publicState(status, queue.status), progress, result, resultKept };
 }
 
 /** Changes with the state, the progress, the result and the error, as far as the caller sees them. */
 export function versionOf(principal: Principal, queue: SubscriptionState, status: DeliveryStatus) {
-  const forKeys = principal.grant ? null : [status.error?.message, status.attempts ?? 0];
+  // A hash of a hidden text would confirm a guess.
+  const part = hasAnyScope(principal, 'consume', 'manage', 'browse') ? 'message' : 'code';
+  const forKeys = principal.grant ? null : [status.error?.[part], status.attempts ?? 0];
   const shown = [progressOf(principal, queue, status), forKeys];
   return hash('sha256', stringifyKeepingDigits(shown)).slice(0, 16);
 }
@@ -37,8 +48,8 @@ export function showJob(principal: Principal, queue: SubscriptionState, job: Job
   const { topic, partition, offset } = job.position;
   const { attempts, startedAt = null, finishedAt = null, error, until = null } = status;
   const isHidden = isWithheld(principal, status);
-  const seesData = hasScope(principal, 'consume') && !isHidden;
-  const seesDebug = hasScope(principal, 'manage') && principal.tenant === null;
+  const seesData = showsData(principal, topic, status);
+  const seesDebug = hasAnyScope(principal, 'manage', 'browse') && principal.tenant === null;
   const ofQueue = queue.kind === 'queue' ? queue.settings.maxDeliveries : null;
   const maxAttempts = maxAttemptsOf(job.retry, ofQueue ?? Infinity);
   const json = stringifyKeepingDigits({

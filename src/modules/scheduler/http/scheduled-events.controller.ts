@@ -22,6 +22,12 @@ import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
 import * as sample from '#kafka/contracts/samples.js';
 import { scheduledEventExample, scheduledEventSchema } from '#kafka/contracts/scheduler-shapes.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
+import {
+  hides,
+  inPage,
+  OpenTo,
+  ShowsPayloads,
+} from '#shared/auth/narrow-scopes/open-to.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import type { ScheduledEventName } from '../domain/scheduled-event.js';
@@ -54,6 +60,7 @@ export class ScheduledEventsController {
 
   @Get()
   @RequireScope('manage')
+  @OpenTo('inspect', inPage(hides.listedScheduledEvent))
   @Explain({
     summary: "List a topic's scheduled events",
     description:
@@ -72,6 +79,8 @@ export class ScheduledEventsController {
 
   @Get(':id')
   @RequireScope('publish', 'manage')
+  @OpenTo('inspect', hides.scheduledEvent)
+  @ShowsPayloads()
   @Explain({
     summary: 'Read a scheduled event',
     description:
@@ -98,6 +107,7 @@ export class ScheduledEventsController {
 
   @Patch(':id')
   @RequireScope('publish', 'manage')
+  @OpenTo('operate', hides.scheduledEvent)
   @Explain({
     summary: 'Give a scheduled event another time',
     description:
@@ -124,6 +134,7 @@ export class ScheduledEventsController {
   @Delete(':id')
   @HttpCode(204)
   @RequireScope('publish', 'manage')
+  @OpenTo('operate', hides.nothing)
   @Explain({
     summary: 'Cancel a scheduled event',
     description:

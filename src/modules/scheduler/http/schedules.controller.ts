@@ -25,6 +25,12 @@ import {
   scheduleSchema,
 } from '#kafka/contracts/scheduler-shapes.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
+import {
+  hides,
+  inPage,
+  OpenTo,
+  ShowsPayloads,
+} from '#shared/auth/narrow-scopes/open-to.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { ManageSchedules, type ShownSchedule } from '../use-cases/manage-schedules.js';
@@ -59,6 +65,8 @@ export class SchedulesController {
 
   @Get()
   @RequireScope('manage')
+  @OpenTo('inspect', inPage(hides.schedule))
+  @ShowsPayloads()
   @Explain({
     summary: 'List schedules',
     description: 'Returns the schedules that the key may see, sorted by id.',
@@ -77,6 +85,8 @@ export class SchedulesController {
 
   @Get(':id')
   @RequireScope('manage')
+  @OpenTo('inspect', hides.schedule)
+  @ShowsPayloads()
   @Explain({
     summary: 'Read a schedule',
     description: 'Returns its definition, its next five runs and its last one.',
@@ -126,6 +136,8 @@ export class SchedulesController {
   @Post(':id/pause')
   @HttpCode(200)
   @RequireScope('manage')
+  @OpenTo('operate', hides.schedule)
+  @ShowsPayloads()
   @Explain({
     summary: 'Pause a schedule',
     description: 'The schedule has no runs until it is resumed.',
@@ -144,6 +156,8 @@ export class SchedulesController {
   @Post(':id/resume')
   @HttpCode(200)
   @RequireScope('manage')
+  @OpenTo('operate', hides.schedule)
+  @ShowsPayloads()
   @Explain({
     summary: 'Resume a paused schedule',
     description: 'It continues with its next run. The runs of the pause are not made up for.',

@@ -10,6 +10,7 @@ import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable, InjectUnitOfWork } from '#kafka/transport/tokens.js';
+import { requireAnyScope } from '#shared/auth/permissions.js';
 import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
 import { recordAction } from '#shared/telemetry/audit/record-action.js';
 import type { Principal } from '#shared/auth/principal.js';
@@ -57,6 +58,8 @@ export class ChangeScheduledEvent {
     if (topic === undefined) throw new TopicNotFound(name.topic);
     const moved = await this.unitOfWork.runWithoutWaiting(async (transaction) => {
       const event = await this.lock(transaction, { ...change, name }, 'scheduled-event.retried');
+      // `operate` only retries.
+      if (event.status !== 'failed') requireAnyScope(change.principal, 'publish', 'manage');
       await this.store.move(transaction.manager, event, timing, topic.uid);
       return theOnly(await this.store.find(event, transaction.manager));
     });

@@ -18,6 +18,7 @@ import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
 import { CustomerViews } from '#common/events/transform/customer-views.js';
 import {
+  hasAnyScope,
   hasScope,
   requirePublishing,
   requireTopic,
@@ -109,7 +110,7 @@ export class FindScheduledEvents {
     name: ScheduledEventName,
   ): Promise<{ scheduled: ScheduledEvent; content: CloudEvent | undefined }> {
     const scheduled = theOnly(await this.store.find(permitted(principal, name)));
-    const mayRead = hasScope(principal, 'consume') && seesTopic(principal, name.topic);
+    const mayRead = hasAnyScope(principal, 'consume', 'browse') && seesTopic(principal, name.topic);
     const whole = mayRead ? await this.store.contentOf(scheduled) : undefined;
     return {
       scheduled,

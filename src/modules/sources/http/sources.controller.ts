@@ -23,6 +23,7 @@ import { PageQuery } from '#common/http/page-query.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
+import { hides, inPage, OpenTo } from '#shared/auth/narrow-scopes/open-to.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { originOf } from '#shared/auth/sessions/browser-request.js';
@@ -83,6 +84,7 @@ export class SourcesController {
 
   @Get()
   @RequireScope('manage')
+  @OpenTo('inspect', inPage(hides.source))
   @Explain({
     summary: 'List sources',
     description: 'Returns the sources that the key may see.',
@@ -100,6 +102,7 @@ export class SourcesController {
 
   @Get(':id')
   @RequireScope('manage')
+  @OpenTo('inspect', hides.source)
   @Explain({
     summary: 'Read a source',
     description: 'Returns its definition, URL and health, with an `ETag` for `If-Match`.',
@@ -156,6 +159,7 @@ export class SourcesController {
 
   @Get(':id/refusals')
   @RequireScope('manage')
+  @OpenTo('inspect', inPage(hides.refusal))
   @Explain({
     summary: "List a source's last refusals",
     description:

@@ -1,7 +1,7 @@
 import { Injectable } from '@nestjs/common';
 
 import type { Scope } from '#kafka/contracts/access.contracts.js';
-import { requireScope } from '#shared/auth/permissions.js';
+import { hasScope, requireScope } from '#shared/auth/permissions.js';
 import { urlOf } from '../domain/queue.js';
 import { pageOf, type Action, type Input } from '../domain/requests.js';
 import { ChangeQueue } from '../use-cases/change-queue.js';
@@ -18,6 +18,9 @@ export interface Caller extends Worker {
   /** Where it has reached Millrace: `http://localhost:8080`. */
   readonly origin: string;
 }
+
+/** These show only definitions, so `inspect` is enough too. */
+const INSPECTED = new Set<Action>(['ListQueueTags', 'ListDeadLetterSourceQueues']);
 
 /** The scope of each action; null: any. Celery and Spring read attributes before they send. */
 const SCOPES: Readonly<Record<Action, Scope | null>> = {
@@ -138,7 +141,8 @@ export class Actions {
   /** @returns the body of the response @throws ScopeMissing, SqsError, and the errors of the use case */
   async execute<Of extends Action>(action: Of, caller: Caller, body: Buffer): Promise<object> {
     const scope: Scope | null = SCOPES[action];
-    if (scope !== null) requireScope(caller.principal, scope);
+    const isInspected = INSPECTED.has(action) && hasScope(caller.principal, 'inspect');
+    if (scope !== null && !isInspected) requireScope(caller.principal, scope);
     return (await this.handlers[action](caller, inputIn(action, body))) ?? {};
   }
 }

@@ -9,6 +9,14 @@ import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
 import { Quotas } from '#common/quota/quotas.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import { holderOf } from '#shared/auth/holder.js';
+import { requireRightToFilter } from '#shared/auth/narrow-scopes/open-attributes.js';
+import {
+  hides,
+  inPage,
+  OpenTo,
+  ShowsPayloads,
+} from '#shared/auth/narrow-scopes/open-to.decorator.js';
+import { requireAnyScope } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { BrowseEvents } from '../use-cases/browse-events.js';
@@ -40,6 +48,8 @@ export class BrowseController {
 
   @Get()
   @RequireScope('consume')
+  @OpenTo('inspect', inPage(hides.event))
+  @ShowsPayloads()
   @Explain({
     summary: "Read a topic's events",
     description:
@@ -61,8 +71,11 @@ export class BrowseController {
     @Res() reply: FastifyReply,
   ): Promise<void> {
     const filter = parseFilterText(query.filter);
+    requireRightToFilter(principal, filter, 'consume');
     const kind = negotiate(accept);
     if (kind === 'sse' || kind === 'ndjson') {
+      // No mask applies to a stream.
+      requireAnyScope(principal, 'browse', 'consume');
       if (query.order === 'newest')
         throw new RequestInvalid('A stream cannot have the order `newest`. Ask for JSON.');
       const cursor = lastEventId || query.cursor;
@@ -79,6 +92,8 @@ export class BrowseController {
 
   @Get(':partition/:offset')
   @RequireScope('consume')
+  @OpenTo('inspect', hides.event)
+  @ShowsPayloads()
   @Explain({
     summary: 'Read one event',
     description: 'Returns the event at a position, such as the one that a publish response names.',

@@ -9,6 +9,7 @@ import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
 import { Quotas } from '#common/quota/quotas.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import { holderOf } from '#shared/auth/holder.js';
+import { hides, OpenTo, ShowsPayloads } from '#shared/auth/narrow-scopes/open-to.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { InspectEvents } from '../use-cases/inspect-events.js';
@@ -35,6 +36,8 @@ export class TryFilterController {
   @HttpCode(200)
   @ExactNumbers()
   @RequireScope('consume')
+  @OpenTo('browse', hides.nothing)
+  @ShowsPayloads()
   @Explain({
     summary: 'Try a filter or a transform',
     description:

@@ -15,6 +15,12 @@ import {
 } from '#kafka/contracts/delivery-shapes.js';
 import * as sample from '#kafka/contracts/samples.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
+import {
+  hides,
+  inPage,
+  OpenTo,
+  ShowsPayloads,
+} from '#shared/auth/narrow-scopes/open-to.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { accepted, acceptedHeaders } from '#shared/subscriptions/http/operation.dto.js';
@@ -44,6 +50,7 @@ export class SubscriptionDeadLettersController {
 
   @Get()
   @RequireScope('manage')
+  @OpenTo('inspect', inPage(hides.deadLetter))
   @Explain({
     summary: 'List dead letters',
     description: 'Returns the events that Millrace gave up, oldest first, without payloads.',
@@ -67,6 +74,8 @@ export class SubscriptionDeadLettersController {
 
   @Get(':messageId')
   @RequireScope('manage')
+  @OpenTo('inspect', hides.deadLetter)
+  @ShowsPayloads()
   @Explain({
     summary: 'Read a dead letter',
     description: 'Returns the event and its last error, even if the topic no longer has the event.',

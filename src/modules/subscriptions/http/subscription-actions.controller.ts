@@ -13,7 +13,8 @@ import {
   type SubscriptionView,
 } from '#kafka/contracts/subscription-shapes.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
-import { hasScope, seesTopicFigures } from '#shared/auth/permissions.js';
+import { hides, OpenTo } from '#shared/auth/narrow-scopes/open-to.decorator.js';
+import { hasAnyScope, seesTopicFigures } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import {
@@ -55,6 +56,7 @@ export class SubscriptionActionsController {
   @Post('pause')
   @HttpCode(200)
   @RequireScope('manage')
+  @OpenTo('operate', hides.subscription)
   @Explain({
     summary: 'Pause a subscription',
     description:
@@ -72,6 +74,7 @@ export class SubscriptionActionsController {
   @Post('resume')
   @HttpCode(200)
   @RequireScope('manage')
+  @OpenTo('operate', hides.subscription)
   @Explain({
     summary: 'Resume a paused or disabled subscription',
     description: 'Delivery continues where it stopped.',
@@ -110,6 +113,7 @@ export class SubscriptionActionsController {
 
   @Get('stats')
   @RequireScope('manage', 'read')
+  @OpenTo('inspect', hides.stats)
   @Explain({
     summary: "Read a subscription's progress",
     description: 'Shows how far it is behind its topic. The fields depend on its kind.',
@@ -135,13 +139,14 @@ export class SubscriptionActionsController {
     const stats = await this.askDelivery.execute(principal, id, 'stats', { ownEventsOnly });
     const visible = visibleStats(
       principal,
-      hasScope(principal, 'manage') ? stats : withoutAnswer(stats),
+      hasAnyScope(principal, 'manage', 'browse') ? stats : withoutAnswer(stats),
     );
     return 'pending' in visible || 'backlog' in visible ? statsView(visible) : visible;
   }
 
   @Get('gaps')
   @RequireScope('manage', 'read')
+  @OpenTo('inspect', hides.nothing)
   @Explain({
     summary: 'List missed events',
     description:

@@ -31,7 +31,8 @@ const COVERED = `CASE WHEN s.follows_portal THEN CAST(:isPortal AS boolean)
     SELECT FROM jsonb_array_elements(s.topics) entry WHERE entry ->> 'topic' <> ALL(:topics)) END`;
 
 /** The texts that a search reads. */
-const SEARCHED = `concat_ws(chr(10), s.id, s.name, array_to_string(${TOPIC_NAMES}, chr(10)), s.tenant, settings -> 'url' ->> 'origin', settings -> 'files' ->> 'url')`;
+const SEARCHED = `concat_ws(chr(10), s.id, s.name, array_to_string(${TOPIC_NAMES}, chr(10)), s.tenant, settings -> 'url' ->> 'origin',
+  CASE WHEN CAST(:seesFiles AS boolean) THEN settings -> 'files' ->> 'url' END)`;
 
 /** The expression of the index `subscriptions_by_text`. It covers each line of `SEARCHED`. */
 const TRIGRAMS = `trigrams(lower(
@@ -85,6 +86,8 @@ export interface SubscriptionQuery {
   readonly topics: readonly string[] | null;
   /** Whether the caller has a portal token. */
   readonly isPortal?: boolean;
+  /** Whether the search may read the URLs of files. */
+  readonly seesFiles?: boolean;
   readonly search: SubscriptionSearch;
   readonly afterId?: string;
   readonly limit: number;
@@ -127,7 +130,7 @@ export class SubscriptionStore {
       .limit(query.limit);
     if (query.tenant !== null) rows.andWhere('s.tenant = :tenant', { tenant: query.tenant });
     if (query.ids !== null) rows.andWhere('s.id = ANY(:ids)', { ids: query.ids });
-    const { topics, isPortal = false } = query;
+    const { topics, isPortal = false, seesFiles = false } = query;
     if (topics !== null) rows.andWhere(COVERED, { topics, isPortal });
     const { q, topic, kind, status, health, tenant: owner } = query.search;
     const { name } = query.search;
@@ -137,7 +140,8 @@ export class SubscriptionStore {
     if (status !== undefined) rows.andWhere('s.status = :status', { status });
     if (owner !== undefined) rows.andWhere('s.tenant = :owner', { owner });
     if (health !== undefined) rows.andWhere(`${HEALTH} = :health`, { health });
-    if (q !== undefined) rows.andWhere(`strpos(lower(${SEARCHED}), lower(:q)) > 0`, { q });
+    if (q !== undefined)
+      rows.andWhere(`strpos(lower(${SEARCHED}), lower(:q)) > 0`, { q, seesFiles });
     const uids = q && !(query.tenant ?? owner ?? query.ids) && (await this.candidatesFor(q));
     if (uids) rows.andWhere('s.uid = ANY(:uids)', { uids });
     if (query.afterId !== undefined)

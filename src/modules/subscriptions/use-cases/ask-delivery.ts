@@ -8,7 +8,7 @@ import { testTimeoutMs } from '#kafka/contracts/webhooks.contracts.js';
 import {
   hasScope,
   isHeldToPeriods,
-  requireScope,
+  requireAnyScope,
   seesSubscription,
 } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
@@ -67,8 +67,10 @@ export class AskDelivery {
     const { uid, kind } = subscription;
     const operationId = newOperationId(kind);
     const audit = operationEntry(principal, ACTIONS[name], subscription, operationId);
-    const limit = name === 'resend' &&
-      isHeldToPeriods(principal, subscription) && { subscribedOnly: true };
+    // `operate` cannot change the filter or the start, so it must not get around them.
+    const matchingOnly = hasScope(principal, 'operate') && !hasScope(principal, 'manage');
+    const subscribedOnly = matchingOnly || isHeldToPeriods(principal, subscription);
+    const limit = name === 'resend' && subscribedOnly && { subscribedOnly, matchingOnly };
     const request = { ...more, ...limit, subscriptionUid: uid, operationId, audit };
     return this.kinds.ask(kind, name, request as unknown as RequestOf<Name>);
   }
@@ -79,14 +81,14 @@ export class AskDelivery {
    * @throws ScopeMissing, OperationNotFound, RequestTimedOut, RemoteError
    */
   async operation(principal: Principal, id: string): Promise<OperationState> {
-    if (!hasScope(principal, 'consume')) requireScope(principal, 'manage');
+    requireAnyScope(principal, 'manage', 'consume', 'inspect');
     const kind = kindOfOperation(id);
     if (kind === undefined) throw new OperationNotFound(id);
     const operation = await this.kinds.ask(kind, 'operation', { operationId: id });
     const subscription = await this.store.findByUid(operation.subscriptionUid);
     if (subscription === undefined || !seesSubscription(principal, subscription))
       throw new OperationNotFound(id);
-    if (operation.type !== 'purge') requireScope(principal, 'manage');
+    if (operation.type !== 'purge') requireAnyScope(principal, 'manage', 'inspect');
     return operation;
   }
 

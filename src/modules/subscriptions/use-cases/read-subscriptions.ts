@@ -1,7 +1,7 @@
 import { Injectable } from '@nestjs/common';
 
 import { byText, readPage, type Page } from '#common/collections/paging.js';
-import { requireSubscription } from '#shared/auth/permissions.js';
+import { hasScope, requireSubscription } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import type { Subscription } from '../domain/subscription.js';
 import { requireVisible } from '../persistence/subscription-writer.js';
@@ -28,8 +28,9 @@ export class ReadSubscriptions {
   ): Promise<Page<Subscription>> {
     const { tenant, subscriptions: ids, subscriptionTopics: topics } = principal;
     const isPortal = principal.portal !== undefined;
+    const seesFiles = hasScope(principal, 'manage');
     return readPage(query, byText('id'), (limit, afterId) =>
-      this.store.list({ tenant, ids, topics, isPortal, search: query, afterId, limit }),
+      this.store.list({ tenant, ids, topics, isPortal, seesFiles, search: query, afterId, limit }),
     );
   }
 }

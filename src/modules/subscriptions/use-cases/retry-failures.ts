@@ -4,6 +4,7 @@ import { compileFilter } from '#common/events/filter/compile-filter.js';
 import type { RedriveRequest } from '#kafka/contracts/delivery-requests.js';
 import type { OperationState, RedriveCount } from '#kafka/contracts/delivery-shapes.js';
 import { readTopics } from '#kafka/contracts/subscription-topics.js';
+import { requireRightToFilter } from '#shared/auth/narrow-scopes/open-attributes.js';
 import { tenantFor } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { newOperationId } from '#shared/subscriptions/domain/operation.js';
@@ -61,6 +62,7 @@ export class RetryFailures {
       return this.askDelivery.start(principal, id, 'retry', request);
     }
     compileFilter(filter);
+    requireRightToFilter(principal, filter, 'manage');
     return dryRun
       ? this.count(subscription, { ids, at, filter, group })
       : this.askDelivery.start(principal, id, 'redrive', { ids, at, filter, group });

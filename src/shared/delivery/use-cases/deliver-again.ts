@@ -27,7 +27,10 @@ import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts
 import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
 import { requireTopic } from '#shared/subscriptions/domain/require-topic.js';
-import { wasSubscribedAt } from '#shared/subscriptions/domain/subscription-matcher.js';
+import {
+  SubscriptionMatcher,
+  wasSubscribedAt,
+} from '#shared/subscriptions/domain/subscription-matcher.js';
 import { requestedOperation } from '#shared/subscriptions/persistence/operations.js';
 import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
 import { storedOrderKey } from '../core/order-key.js';
@@ -190,7 +193,7 @@ export class DeliverAgain {
   /** Rejects the whole list if one event is missing. */
   private async read(
     subscription: SubscriptionState,
-    { events, subscribedOnly }: ResendRequest,
+    { events, subscribedOnly, matchingOnly }: ResendRequest,
   ): Promise<readonly ChosenRecord[]> {
     const names = events.map(({ topic }) => requireTopic(subscription, topic).topic);
     const logs = new Map<string, TopicLog | undefined>();
@@ -218,7 +221,10 @@ export class DeliverAgain {
         const { name, id } = logs.get(names[index]!)!;
         const at = { topic: name, topicId: id, partition, offset };
         const orderKey = storedOrderKey(read.orderKey);
-        const { summary } = await asDelivered(this.decoder, subscription, read);
+        const { summary, event } = await asDelivered(this.decoder, subscription, read);
+        const matcher = matchingOnly && new SubscriptionMatcher(requireTopic(subscription, name));
+        if (matcher && !matcher.matches(id, { ...at, leaderEpoch: record!.leaderEpoch, event }))
+          throw new EventNotFound({ partition, offset, index });
         found.push({ ...at, orderKey, tenant: read.event.tenant, record: read, summary });
       }
     }

@@ -5,6 +5,9 @@ import { idFault, type KeyDraft } from './key-draft';
 const SCOPES: Record<Scope, string> = {
   publish: 'Publish events.',
   read: 'See stats and counters, but no events. For scaling and monitoring.',
+  inspect: 'See definitions, states and timelines, but no payloads, error texts or secrets.',
+  browse: 'Inspect, and also see and search payloads, results and error texts.',
+  operate: 'Inspect, and also retry, resend, cancel, pause and resume.',
   consume: 'Get the events of topics, streams and queues.',
   manage: 'See and change topics, schemas and subscriptions.',
   admin: 'Do everything, and create keys.',

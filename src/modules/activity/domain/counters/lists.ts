@@ -40,12 +40,14 @@ export const targetOf = (subscription: SubscriptionState): string | null =>
     : urlOf(subscription);
 
 /** Whether the id, name, topic, tenant, webhook's origin or files' URL contains a text, in any case. */
-export function isFoundBy(subscription: SubscriptionState, text: string): boolean {
-  const { id, name, tenant } = subscription;
-  return contains(
-    [id, name, ...subscribedTopics(subscription), tenant, urlOf(subscription)].join('\n'),
-    text,
-  );
+export function isFoundBy(
+  subscription: SubscriptionState,
+  text: string,
+  seesFiles: boolean,
+): boolean {
+  const { id, name, tenant, kind } = subscription;
+  const url = kind === 'webhook' || seesFiles ? urlOf(subscription) : null;
+  return contains([id, name, ...subscribedTopics(subscription), tenant, url].join('\n'), text);
 }
 
 /** A subscription with what its list is sorted by. Null: unknown. */

@@ -11,7 +11,7 @@ import {
 import { webhookRequests } from '#kafka/contracts/webhooks.contracts.js';
 import type { RequestClient } from '#kafka/transport/client/request-client.js';
 import { InjectRequestClient } from '#kafka/transport/tokens.js';
-import { requireScope, seesTopicFigures } from '#shared/auth/permissions.js';
+import { requireAnyScope, seesTopicFigures } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { minuteOf, startOf } from '../../domain/counters/minutes.js';
 import { CounterStore } from '../../persistence/counter.store.js';
@@ -38,7 +38,7 @@ export class GetCounts {
   async execute(principal: Principal, id: string, rangeSeconds: number): Promise<Counts> {
     const { uid, kind } = await this.subscriptions.require(principal, id);
     // The scope `consume` gives no insight into webhooks.
-    if (kind !== 'queue') requireScope(principal, 'manage');
+    if (kind !== 'queue') requireAnyScope(principal, 'manage', 'inspect');
     if (kind !== 'queue' && kind !== 'webhook')
       throw new RequestInvalid(`Only queues and webhooks have counts. Read this ${kind}'s stats.`);
     const asked = { subscriptionUid: uid, ownEventsOnly: !seesTopicFigures(principal) };

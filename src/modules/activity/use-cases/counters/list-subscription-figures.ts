@@ -20,6 +20,7 @@ import {
 } from '#kafka/contracts/subscriptions.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import { hasScope } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { healthOf } from '#shared/subscriptions/domain/health.js';
 import { ALL_DELIVERED } from '#shared/subscriptions/domain/undelivered.js';
@@ -138,7 +139,7 @@ export class ListSubscriptionFigures {
     const { rows, total } =
       request.q === undefined && BY_LIKENESS.has(request.sort)
         ? this.rowsNearPage(groups(), survey, request)
-        : await this.allRows(groups(), survey, request);
+        : await this.allRows(groups(), survey, request, hasScope(principal, 'manage'));
     const page = sortedPage(
       await this.withColumn(rows, request.sort, from),
       subscriptionList,
@@ -172,10 +173,11 @@ export class ListSubscriptionFigures {
     groups: readonly Alike[],
     survey: Survey,
     { q, health }: SubscriptionListRequest,
+    seesFiles: boolean,
   ) {
     const rows: SubscriptionRow[] = [];
     await forEachYielding(membersOf(groups), (each) => {
-      if (q !== undefined && !isFoundBy(each, q)) return;
+      if (q !== undefined && !isFoundBy(each, q, seesFiles)) return;
       const row = rowOf(each, survey);
       if (passes(row.health?.state, health)) rows.push(row);
     });

@@ -13,10 +13,12 @@ import {
 } from '#kafka/contracts/subscriptions.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import { NEEDS_BROWSE } from '#shared/auth/narrow-scopes/masks.js';
 import {
+  hasAnyScope,
   hasScope,
   mayPublishTo,
-  requireScope,
+  requireAnyScope,
   withVisibleDebugInfo,
 } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
@@ -51,13 +53,13 @@ export interface Fate extends Omit<MatchPage, 'data'>, KeyFields {
 }
 
 /** A worker's values are as private as the payload. Whoever guesses an id knows its message id. */
-const withoutValues = (fate: SubscriptionFate): SubscriptionFate => ({
+const withoutValues = (fate: SubscriptionFate, why: string): SubscriptionFate => ({
   ...fate,
   progress: undefined,
   result: undefined,
   // With the flag, a hidden result would look like no value.
   resultKept: fate.result === undefined ? fate.resultKept : undefined,
-  resultError: fate.result !== undefined || fate.resultError ? NEEDS_CONSUME : undefined,
+  resultError: fate.result !== undefined || fate.resultError ? why : undefined,
 });
 
 /** The part of a page of fates that a key may see. @param areNamed see `publisherView` */
@@ -67,9 +69,17 @@ export function shownTo(
   areNamed: boolean,
 ): Page<SubscriptionFate> {
   const showsValues = hasScope(principal, 'consume');
-  const shown = showsValues ? page : { ...page, data: page.data.map(withoutValues) };
+  const shown = showsValues
+    ? page
+    : { ...page, data: page.data.map((fate) => withoutValues(fate, NEEDS_CONSUME)) };
   return hasScope(principal, 'manage') ? shown : publisherView(shown, areNamed, showsValues);
 }
+
+/** What `inspect` gets: every subscription. The route hides error texts and URLs. */
+const inspected = (principal: Principal, fates: readonly SubscriptionFate[]) =>
+  hasAnyScope(principal, 'consume', 'browse')
+    ? fates
+    : fates.map((fate) => withoutValues(fate, NEEDS_BROWSE));
 
 /** An event that the caller may ask about, with the uid of its topic. */
 export interface FoundEvent {
@@ -107,15 +117,17 @@ export class GetFate {
     const { subscriptions, total } = this.subscriptionsOf(principal, uid, scopeOf(stored, query));
     const page = matchPage(subscriptions, stored, query, total);
     const { event, record } = stored;
-    const showsValues = hasScope(principal, 'consume');
+    const showsKey = hasAnyScope(principal, 'consume', 'inspect');
     const data = await this.fatesOf(principal, page.data, stored);
     return {
       messageId: event && messageId(topic, event),
-      ...(event && showsValues ? keyFieldsOf(event) : { key: null }),
+      ...(event && showsKey ? keyFieldsOf(event) : { key: null }),
       storedAt: (record && recordTime(record.timestamp)) ?? null,
       attemptsCompleteSince: completeSince?.toISOString() ?? null,
       ...page,
-      ...shownTo(principal, { ...page, data }, query.subscription !== undefined),
+      ...(hasScope(principal, 'inspect')
+        ? { data: inspected(principal, data) }
+        : shownTo(principal, { ...page, data }, query.subscription !== undefined)),
     };
   }
 
@@ -148,7 +160,7 @@ export class GetFate {
     chosen: ChosenEvent,
     query: Pick<MatchQuery, 'messageId'>,
   ) {
-    if (query.messageId === undefined) requireScope(principal, 'manage');
+    if (query.messageId === undefined) requireAnyScope(principal, 'manage', 'inspect');
     return (await this.finder(principal, topic, [chosen]))(chosen, query.messageId);
   }
 
@@ -164,14 +176,14 @@ export class GetFate {
       this.table.caughtUp(),
     ]);
     return async (chosen: ChosenEvent, claimedId: string | undefined): Promise<FoundEvent> => {
-      if (claimedId === undefined) requireScope(principal, 'manage');
+      if (claimedId === undefined) requireAnyScope(principal, 'manage', 'inspect');
       const stored = await read(chosen);
       const id = stored.event && messageId(topic, stored.event);
       // Another event can take the offset, after a truncation or in a new topic of the same name.
       if (id !== null && id !== (claimedId ?? id)) throw new EventNotFound();
       if (id === null && allowsLost) return { uid, stored };
       const isPublisher = id && hasScope(principal, 'publish') && mayPublishTo(principal, topic);
-      if (!hasScope(principal, 'manage') && !isPublisher) throw new EventNotFound();
+      if (!hasAnyScope(principal, 'manage', 'inspect') && !isPublisher) throw new EventNotFound();
       return { uid, stored };
     };
   }
@@ -197,7 +209,7 @@ export class GetFate {
     located: LocatedEvent,
     position = located.position,
   ): Promise<readonly SubscriptionFate[]> {
-    const showsValues = hasScope(principal, 'consume');
+    const showsValues = hasAnyScope(principal, 'consume', 'browse');
     const matched = subscriptions.map((subscription) => ({
       subscription,
       match: explainMatch(subscription, located, showsValues),

@@ -5,6 +5,8 @@ import { compileFilter } from '#common/events/filter/compile-filter.js';
 import { messageId } from '#common/events/message-id.js';
 import { recordTime } from '#common/events/record-time.js';
 import type { ChosenEvent, EventSummary } from '#kafka/contracts/delivery-shapes.js';
+import { requireRightToFilter } from '#shared/auth/narrow-scopes/open-attributes.js';
+import { requireAnyScope } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { excerptOf } from '../../domain/fate/event-text.js';
 import { ReadableTopics } from '../../reading/readable-topics.js';
@@ -32,6 +34,8 @@ export class ListEvents {
 
   /** @throws TopicForbidden, TopicNotFound, FilterInvalid, RequestInvalid, CursorInvalid */
   async execute(principal: Principal, query: EventListQuery): Promise<EventList> {
+    if (query.text !== undefined) requireAnyScope(principal, 'browse', 'consume');
+    requireRightToFilter(principal, query.filter, 'consume');
     const passes = compileFilter(query.filter);
     const topics =
       query.topic === undefined

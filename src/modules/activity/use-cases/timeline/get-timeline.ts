@@ -3,7 +3,7 @@ import { Injectable } from '@nestjs/common';
 import { decodePageCursor, encodePageCursor } from '#common/collections/paging.js';
 import { causeOf } from '#common/events/correlation.js';
 import { CursorInvalid } from '#common/http/request-errors.js';
-import { requireScope, withVisibleDebugInfo } from '#shared/auth/permissions.js';
+import { requireAnyScope, withVisibleDebugInfo } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { excerptOf } from '../../domain/fate/event-text.js';
 import type { Entry } from '../../domain/timeline/chain.js';
@@ -85,7 +85,7 @@ export class GetTimeline {
 
   /** @throws TenantForbidden, SubscriptionNotFound, and like `GetFate.execute` */
   async execute(principal: Principal, id: string, query: TimelineRequest) {
-    requireScope(principal, 'consume');
+    requireAnyScope(principal, 'consume', 'inspect');
     const cursor = query.cursor
       ? decodePageCursor(query.cursor, 3)
       : [Date.now(), query.from ?? '', 0];

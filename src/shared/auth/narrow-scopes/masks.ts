@@ -1,0 +1,49 @@
+/** Takes out of a response what its caller may not see. Pure. */
+import { parseKeepingDigits, stringifyKeepingDigits } from '#common/json/long-numbers.js';
+import type { Scope } from '#kafka/contracts/access.contracts.js';
+import { HIDDEN_PATH } from '#kafka/contracts/stored-url.js';
+import { hasAnyScope, hasScope } from '../permissions.js';
+import type { Principal } from '../principal.js';
+
+/** A function replaces a value. An object masks the fields of a value, or of each item of an array. */
+export type Mask = ((value: never) => unknown) | { readonly [field: string]: Mask };
+
+/** A part of a response that only some scopes show. */
+export interface HiddenPart {
+  readonly mask: Mask;
+  /** Each of them is enough. */
+  readonly shownTo: readonly Scope[];
+}
+
+/** Replaces a text that may quote a payload. */
+export const NEEDS_BROWSE = 'Hidden. It needs the scope browse.';
+
+/** In the JSON of a webhook's error. A redirect often repeats the secret path of the URL. */
+const REDIRECT_TARGET = /(?<=Millrace does not follow redirects) \(to (?:[^"\\]|\\.){0,2000}/g;
+
+/** The JSON of a response as a key with a narrow scope sees it. @throws SyntaxError */
+export function maskJson(json: string, principal: Principal, parts: readonly HiddenPart[]): string {
+  const text = hasScope(principal, 'manage') ? json : json.replace(REDIRECT_TARGET, '.');
+  const hidden = parts.filter(({ shownTo }) => !hasAnyScope(principal, ...shownTo));
+  if (hidden.length === 0) return text;
+  const whole = parseKeepingDigits(text);
+  return stringifyKeepingDigits(hidden.reduce((rest, { mask }) => masked(rest, mask), whole));
+}
+
+/** A masked copy. A missing value and null stay as they are. */
+export function masked(value: unknown, mask: Mask): unknown {
+  if (value === undefined || value === null) return value;
+  if (typeof mask === 'function') return mask(value as never);
+  if (Array.isArray(value)) return value.map((item) => masked(item, mask));
+  const copy: Record<string, unknown> = { ...value };
+  for (const [field, inner] of Object.entries(mask)) copy[field] = masked(copy[field], inner);
+  return copy;
+}
+
+/** Like `hideUrl`, but also for `s3:` and `file:`, whose origin the URL standard leaves open. */
+export function onlyOrigin(url: string): string {
+  if (!URL.canParse(url)) return HIDDEN_PATH;
+  const { protocol, host } = new URL(url);
+  const origin = `${protocol}//${host}`;
+  return url === origin || url === `${origin}/` ? url : origin + HIDDEN_PATH;
+}
