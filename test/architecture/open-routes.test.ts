@@ -4,6 +4,7 @@ import { join, resolve } from 'node:path';
 import type { Contract } from '#kafka/contracts/contract.js';
 import { publicCommands } from '#kafka/contracts/index.js';
 import { commands, routes } from '../support/access-table.js';
+import { narrowScopeOf } from '../support/narrow-scopes.js';
 import { declaredRoutes } from './support/declared-routes.js';
 import { openRoutes } from './support/open-routes.js';
 import { readSources } from './support/sources.js';
@@ -54,6 +55,7 @@ describe('routes and commands', () => {
     ({ name, twin, scopes }) => {
       const { scope, orRead, orManage, limit } = commands[name]!;
       for (const route of twin) {
+        expect(narrowScopeOf(route)).toBe(narrowScopeOf(name));
         const row = routes[route];
         expect([row?.scope, row?.orRead, row?.orManage, row?.limit]).toEqual([
           scope,
@@ -63,7 +65,9 @@ describe('routes and commands', () => {
         ]);
       }
       if (scope !== 'any')
-        expect(scopes).toEqual([scope, orRead && 'read', orManage && 'manage'].filter(Boolean));
+        expect(scopes).toEqual(
+          [scope, orRead && 'read', orManage && 'manage', narrowScopeOf(name)].filter(Boolean),
+        );
     },
   );
 

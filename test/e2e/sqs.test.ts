@@ -1,6 +1,5 @@
 /** Long because all actions of the SQS front share one installation, whose start is costly. */
 import type { SQS } from '@aws-sdk/client-sqs';
-import { randomUUID } from 'node:crypto';
 
 import { MAX_EVENT_BYTES } from '#modules/sqs/domain/queue.js';
 import { sqsActions } from '../support/access-table.js';
@@ -9,7 +8,7 @@ import { createKafkaTopic } from '../support/create-kafka-topic.js';
 import { eventually } from '../support/eventually.js';
 import { foreignKafka } from '../support/kafka-groups.js';
 import { Receiver } from '../support/receiver.js';
-import { postToQueue } from '../support/sqs.js';
+import { callAction, postToQueue } from '../support/sqs.js';
 import { untilMatches, untilPasses } from '../support/until-passes.js';
 import { useMillrace } from '../support/use-millrace.js';
 import { arnOf, nameOf, redriveTo, sqsFrontOf } from './support/sqs-front.js';
@@ -384,22 +383,8 @@ describe('the SQS front', () => {
   });
 
   describe('a key', () => {
-    /** The SDK sends only the members that an action has. */
-    function call(client: SQS, action: string, queue: string): Promise<string> {
-      const entry = { Id: 'a', MessageBody: 'x', ReceiptHandle: 'x', VisibilityTimeout: 0 };
-      const input = {
-        ...entry,
-        QueueUrl: queue,
-        QueueName: queue,
-        SourceArn: arnOf(queue),
-        TaskHandle: randomUUID(),
-        Entries: [entry],
-        Attributes: {},
-        Tags: { a: 'b' },
-        TagKeys: ['a'],
-      };
-      return codeOf(client[(action[0]!.toLowerCase() + action.slice(1)) as 'purgeQueue'](input));
-    }
+    const call = (client: SQS, action: string, queue: string): Promise<string> =>
+      codeOf(callAction(client, action, queue));
 
     it('needs the scopes in the table', async () => {
       const queue = nameOf(await createQueue());

@@ -1,5 +1,6 @@
 import { SQS, type SQSClientConfig } from '@aws-sdk/client-sqs';
 import { AwsClient } from 'aws4fetch';
+import { randomUUID } from 'node:crypto';
 
 /** The two members of a key with `sqs: true`. */
 export interface SqsCredentials {
@@ -30,3 +31,20 @@ export const sqsClient = (
     credentials: { accessKeyId, secretAccessKey },
     ...config,
   });
+
+/** Calls any action on a queue. The SDK sends only the members that an action has. */
+export function callAction(client: SQS, action: string, queue: string): Promise<object> {
+  const entry = { Id: 'a', MessageBody: 'x', ReceiptHandle: 'x', VisibilityTimeout: 0 };
+  const input = {
+    ...entry,
+    QueueUrl: queue,
+    QueueName: queue,
+    SourceArn: `arn:aws:sqs:us-east-1:000000000000:${queue}`,
+    TaskHandle: randomUUID(),
+    Entries: [entry],
+    Attributes: {},
+    Tags: { a: 'b' },
+    TagKeys: ['a'],
+  };
+  return client[(action[0]!.toLowerCase() + action.slice(1)) as 'purgeQueue'](input);
+}

@@ -1,7 +1,7 @@
 import type { RequestContract } from '#kafka/contracts/contract.js';
 import { allContracts } from '#kafka/contracts/index.js';
 import { commands, routes, type Access, type Target } from '../../support/access-table.js';
-import type { MillraceClient } from '../../support/client.js';
+import type { CallOptions, MillraceClient } from '../../support/client.js';
 import type { ForeignProgram } from '../../support/foreign-program.js';
 
 /** A route or command that any key can use on any target. */
@@ -11,6 +11,11 @@ export interface EntryPoint extends Access<unknown> {
   readonly ask: (key: string | null, target: Target) => Promise<string | undefined>;
   /** Sends the request. @returns the body of its response, or the command's reply */
   readonly read: (key: string, target: Target) => Promise<unknown>;
+  /** Sends the request. @returns the response or the error, and the error's code */
+  readonly visit: (
+    key: string,
+    target: Target,
+  ) => Promise<{ body: unknown; code: string | undefined }>;
 }
 
 const EXAMPLES = {
@@ -49,16 +54,21 @@ function pathOf(method: string, template: string, target: Target, given: object)
     .replaceAll(/\{(\w+)\}/g, (_, part: string) => parts[part]!);
 }
 
-/** Every row of the access table as an entry point. @param parts values for the parameters of paths */
+/**
+ * Every row of the access table as an entry point.
+ * @param parts values for the parameters of paths
+ * @param requests by route; they replace those of the table
+ */
 export function entryPoints(
   millrace: () => MillraceClient,
   program: () => ForeignProgram,
   parts: Readonly<Record<string, string>> = {},
+  requests: Readonly<Record<string, CallOptions & { readonly query?: string }>> = {},
 ): readonly EntryPoint[] {
   const ofRest = Object.entries(routes).map(([name, { request, ...access }]): EntryPoint => {
     const [method = '', template = ''] = name.split(' ');
     const read = async (key: string | null, target: Target) => {
-      const { query = '', ...options } = request?.(target) ?? {};
+      const { query = '', ...options } = requests[name] ?? request?.(target) ?? {};
       const path = pathOf(method, template, target, parts) + query;
       return (await millrace().call(method, path, { ...options, key })).body;
     };
@@ -66,6 +76,10 @@ export function entryPoints(
       name,
       ...access,
       read,
+      visit: async (key, target) => {
+        const body = await read(key, target);
+        return { body, code: body['code'] as string | undefined };
+      },
       ask: async (key, target) => (await read(key, target))['code'] as string | undefined,
     };
   });
@@ -76,6 +90,10 @@ export function entryPoints(
     return {
       name,
       ...access,
+      visit: async (key, target) => {
+        const { value, error } = await send(key, target);
+        return { body: error ?? value, code: error?.code };
+      },
       read: async (key, target) => (await send(key, target)).value,
       ask: async (key, target) => (await send(key, target)).error?.code,
     };

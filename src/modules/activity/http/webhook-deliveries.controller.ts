@@ -9,14 +9,13 @@ import * as sample from '#kafka/contracts/samples.js';
 import { HIDDEN_VALUE } from '#kafka/contracts/webhook-settings.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import { holderOf } from '#shared/auth/holder.js';
-import { onlyOrigin } from '#shared/auth/narrow-scopes/masks.js';
 import {
   hides,
   inPage,
   OpenTo,
   ShowsPayloads,
 } from '#shared/auth/narrow-scopes/open-to.decorator.js';
-import { hasAnyScope, hasScope } from '#shared/auth/permissions.js';
+import { hasAnyScope } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { GetDelivery } from '../use-cases/attempts/get-delivery.js';
@@ -131,13 +130,8 @@ export class WebhookDeliveriesController {
     const found = await this.quotas.scan(holderOf(principal), gone, () =>
       this.getDelivery.byId(principal, id, { ...query, id: deliveryId }),
     );
-    // A mask would write the payload anew, and `browse` must see it as it was published.
-    const request =
-      found.request && !hasScope(principal, 'manage')
-        ? { ...found.request, url: onlyOrigin(found.request.url) }
-        : found.request;
     await reply
       .type(JSON_TYPE)
-      .send(deliveryJson({ ...found, request }, hasAnyScope(principal, 'consume', 'browse')));
+      .send(deliveryJson(found, hasAnyScope(principal, 'consume', 'browse')));
   }
 }

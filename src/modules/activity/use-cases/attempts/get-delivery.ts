@@ -1,8 +1,10 @@
 import { Injectable } from '@nestjs/common';
 
 import type { SubscriptionOf } from '#kafka/contracts/subscriptions.contracts.js';
+import { HIDDEN_VALUE } from '#kafka/contracts/webhook-settings.js';
 import type { RebuiltRequest } from '#kafka/contracts/webhooks.contracts.js';
-import { tenantFor } from '#shared/auth/permissions.js';
+import { onlyOrigin } from '#shared/auth/narrow-scopes/masks.js';
+import { hasScope, tenantFor } from '#shared/auth/permissions.js';
 import type { AttemptedEvent } from '#shared/auth/portal/opaque-ids.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { MAX_ATTEMPTS_OF_EVENT } from '../../domain/attempts/attempt.js';
@@ -28,7 +30,12 @@ export class GetDelivery {
   async byId(principal: Principal, id: string, name: DeliveryName): Promise<WithRequest> {
     const webhook = await this.subscriptions.requireWebhook(principal, id);
     tenantFor(principal, name.tenant);
-    return this.show(webhook, await this.find.byId(webhook, name));
+    const delivery = await this.show(webhook, await this.find.byId(webhook, name));
+    if (delivery.request === null || hasScope(principal, 'manage')) return delivery;
+    // This is no mask, which would write the payload anew. A template may hold a credential.
+    const { url, body } = delivery.request;
+    const shown = { url: onlyOrigin(url), body: webhook.transform?.body ? HIDDEN_VALUE : body };
+    return { ...delivery, request: { ...delivery.request, ...shown } };
   }
 
   /** For the portal. @throws SubscriptionNotFound, and like `FindDeliveries.listed` */
