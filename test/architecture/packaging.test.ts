@@ -52,9 +52,10 @@ describe('the packaging', () => {
     const compose = packaging['docker-compose.yml'];
     const asked = variablesIn(compose);
     expect(asked).toContain('MILLRACE_LOG_LEVEL');
-    // Customers use the first address. Without the second, webhooks would silently avoid the proxy.
+    // Browsers use the first two. Without the third, webhooks would silently avoid the proxy.
     expect(asked.filter((name) => /^KAFKA_|_(?:URL|HOST|PORT|DIR|MODULES)$/.test(name))).toEqual([
       'MILLRACE_PORTAL_URL',
+      'MILLRACE_CONSOLE_URL',
       'MILLRACE_WEBHOOK_PROXY_URL',
       'SCHEMA_REGISTRY_URL',
     ]);

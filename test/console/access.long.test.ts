@@ -72,7 +72,7 @@ describe('signing in', () => {
       ({ status }) => status === 401,
     );
     await page.getByRole('link', { name: 'Topics' }).click();
-    await expectText(page, 'its key was revoked');
+    await expectText(page, 'it was revoked');
     await signIn(page, harness.millrace.installation.adminKey);
     await page.waitForURL(harness.url('/topics'));
   });

@@ -20,6 +20,11 @@ settings:
   # Where customers reach /portal and /v1/portal/, and the pages that embed it: docs/portal.md.
   # MILLRACE_PORTAL_URL: https://webhooks.example.com
   # MILLRACE_PORTAL_ORIGINS: https://app.example.com
+  # Single sign-on for the console: docs/sign-in.md.
+  # MILLRACE_CONSOLE_URL: https://millrace.example.com
+  # MILLRACE_OIDC_ISSUER: https://id.example.com/realms/staff
+  # MILLRACE_OIDC_CLIENT_ID: millrace
+  # MILLRACE_OIDC_ROLES: '[{"claim":"groups","value":"staff","role":"viewer"}]'
   # Decodes Avro and Protobuf: docs/schema-registry.md.
   # SCHEMA_REGISTRY_URL: https://registry.example.com
   # SCHEMA_REGISTRY_USERNAME: millrace
@@ -33,6 +38,7 @@ secrets:
   # An egress proxy (docs/webhooks.md). Without a password, its URL can be among the settings.
   # MILLRACE_WEBHOOK_PROXY_URL: { name: millrace, key: webhook-proxy-url }
   # SCHEMA_REGISTRY_PASSWORD: { name: millrace, key: registry-password }
+  # MILLRACE_OIDC_CLIENT_SECRET: { name: millrace, key: oidc-client-secret }
 
 # For each Deployment of Millrace.
 replicas: 2

@@ -396,6 +396,7 @@ describe('millrace', () => {
   });
 
   const HEALTHY = {
+    ok: true,
     checks: [],
     missing: [],
     isComplete: true,
@@ -411,6 +412,12 @@ describe('millrace', () => {
     const fetch = async () => Response.json({ ...HEALTHY, missing });
     const stdout = expect.stringContaining(line);
     expect(await millrace('doctor', { fetch })).toMatchObject({ code, stdout });
+  });
+
+  it('finds wrong settings of sign-in', async () => {
+    const fetch = async () => Response.json({ ...HEALTHY, ok: false, detail: 'Wrong secret.' });
+    const stdout = expect.stringContaining('FAILED  sign-in: Wrong secret.');
+    expect(await millrace('doctor', { fetch })).toMatchObject({ code: 1, stdout });
   });
 
   it('finds a part that is not ready, and a wrong clock', async () => {

@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: 540d76d3959ecae314757ad97e30dde5a8135963864983bd5a5c175736d8fe70
+ * Source: 5ae0b9f738206205dab746c7990e6a95cad5682e9ed08328f49b77cf35971788
  */
 export interface paths {
     "/livez": {
@@ -239,6 +239,46 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/people": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List who is signed in
+         * @description Returns the people whose last session has not expired, sorted by id.
+         */
+        get: operations["PeopleController_list"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/people/{id}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        post?: never;
+        /**
+         * End a person's sign-in
+         * @description Their sessions, streams and tokens end within a second. The provider decides whether they can sign in again.
+         */
+        delete: operations["PeopleController_end"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/tenants/{id}/portal-links": {
         parameters: {
             query?: never;
@@ -273,6 +313,86 @@ export interface paths {
          * @description The portal's page calls this. A code works once, and its token for an hour.
          */
         post: operations["PortalLinksController_exchange"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/sign-in": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Find the page for single sign-on
+         * @description Returns null if no identity provider is configured.
+         */
+        get: operations["SignInController_read"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/sign-in/start": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Start a sign-in
+         * @description Returns the provider's page, and sets a cookie that lasts 15 minutes.
+         */
+        post: operations["SignInController_start"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/sign-in/finish": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Finish a sign-in
+         * @description Checks the provider's answer, and starts a session with the person's role.
+         */
+        post: operations["SignInController_finish"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/sign-in/check": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Check the settings of sign-in
+         * @description Reads the provider's metadata, and tries the client's id and secret.
+         */
+        get: operations["SignInController_check"];
+        put?: never;
+        post?: never;
         delete?: never;
         options?: never;
         head?: never;
@@ -2752,6 +2872,14 @@ export interface components {
             /** @description From the link's fragment. */
             code: string;
         };
+        StartSignInBody: {
+            /** @description The page to open afterwards: a path below `/console`. */
+            next?: string;
+        };
+        FinishSignInBody: {
+            /** @description The whole query of the provider's redirect. */
+            query: string;
+        };
         TenantLimitsBody: {
             /** @description The most webhook subscriptions that the tenant can have. null: no limit. */
             endpoints?: number | null;
@@ -3916,6 +4044,13 @@ export interface components {
         SessionView: {
             /** @description `admin` for the installation's admin key. */
             keyId: string;
+            /** @description The name of a person who has signed in. */
+            person?: string;
+            /**
+             * @description Of that person.
+             * @enum {string}
+             */
+            role?: "viewer" | "support" | "developer" | "admin";
             /** @description `admin` includes all others. */
             scopes: ("publish" | "read" | "inspect" | "browse" | "operate" | "consume" | "manage" | "admin")[];
             tenant: string | null;
@@ -3979,6 +4114,8 @@ export interface components {
             status: "active" | "expiring" | "expired";
             /** Format: date-time */
             createdAt: string;
+            /** @description A person's name or a key's id. null: created by 0.2.0 or older. */
+            createdBy: string | null;
             /**
              * Format: date-time
              * @description null: never.
@@ -4019,6 +4156,8 @@ export interface components {
             status: "active" | "expiring" | "expired";
             /** Format: date-time */
             createdAt: string;
+            /** @description A person's name or a key's id. null: created by 0.2.0 or older. */
+            createdBy: string | null;
             /**
              * Format: date-time
              * @description null: never.
@@ -4032,6 +4171,34 @@ export interface components {
         };
         KeyPageView: {
             data: components["schemas"]["KeyView"][];
+            nextCursor: string | null;
+        };
+        PersonView: {
+            /** @description The same at each sign-in. The audit log has it as `keyId`. */
+            id: string;
+            name: string;
+            /** @enum {string} */
+            role: "viewer" | "support" | "developer" | "admin";
+            /** @description null: all. */
+            topics: string[] | null;
+            /**
+             * Format: date-time
+             * @description The latest sign-in.
+             */
+            signedInAt: string;
+            /**
+             * Format: date-time
+             * @description The end of its session.
+             */
+            expiresAt: string;
+            /**
+             * Format: date-time
+             * @description Up to a minute before the true time.
+             */
+            lastUsedAt: string | null;
+        };
+        PersonPageView: {
+            data: components["schemas"]["PersonView"][];
             nextCursor: string | null;
         };
         PortalLinkView: {
@@ -5207,19 +5374,21 @@ export interface components {
             /** Format: date-time */
             at: string;
             /** @enum {string} */
-            action: "key.created" | "key.revoked" | "tenant.created" | "tenant.changed" | "tenant.deleted" | "tenant.released" | "portal-link.created" | "portal-link.used" | "encryption-key.rotated" | "encryption-key.retired" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "schema.deleted" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "dead-letters.deleted" | "dead-letters.expired" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "message.cancelled" | "secret.read" | "secret.rotated" | "schedule.created" | "schedule.changed" | "schedule.deleted" | "schedule.paused" | "schedule.resumed" | "source.created" | "source.changed" | "source.deleted" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted" | "scheduled-event.retried" | "scheduled-event.deleted" | "scheduled-events.expired" | "database.failed-over" | "change.lost";
+            action: "key.created" | "key.revoked" | "sign-in.started" | "sign-in.ended" | "tenant.created" | "tenant.changed" | "tenant.deleted" | "tenant.released" | "portal-link.created" | "portal-link.used" | "encryption-key.rotated" | "encryption-key.retired" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "schema.deleted" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "dead-letters.deleted" | "dead-letters.expired" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "message.cancelled" | "secret.read" | "secret.rotated" | "schedule.created" | "schedule.changed" | "schedule.deleted" | "schedule.paused" | "schedule.resumed" | "source.created" | "source.changed" | "source.deleted" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted" | "scheduled-event.retried" | "scheduled-event.deleted" | "scheduled-events.expired" | "database.failed-over" | "change.lost";
             /** @description Null for a tenant's key, if the operator has acted. */
             actor: {
                 /** @description `admin` for the installation's admin key; `(portal)` for a customer. */
                 keyId: string;
                 keyUid: string;
+                /** @description The name of a person who has signed in. */
+                person?: string;
                 tenant: string | null;
             } | null;
             subject: {
                 /** @enum {string} */
-                type: "key" | "topic" | "subscription" | "source" | "job" | "encryption-key" | "scheduled-event" | "schedule" | "tenant" | "database";
+                type: "key" | "person" | "topic" | "subscription" | "source" | "job" | "encryption-key" | "scheduled-event" | "schedule" | "tenant" | "database";
                 uid: string;
-                /** @description For a topic, its name. For an encryption key, its fingerprint. */
+                /** @description For a topic or a person, the name. For an encryption key, its fingerprint. */
                 id: string;
                 /** @description Null for a key or a tenant. */
                 topic: string | null;
@@ -5233,6 +5402,13 @@ export interface components {
                  * @description Of a new key or portal link.
                  */
                 expiresAt?: string;
+                /**
+                 * @description Of a sign-in.
+                 * @enum {string}
+                 */
+                role?: "viewer" | "support" | "developer" | "admin";
+                /** @description The limit of that role. */
+                topics?: string[];
                 /** @description Of a portal link. */
                 linkId?: string;
                 /** @description Of a new portal link. */
@@ -6479,6 +6655,7 @@ export interface operations {
                      *           "sqs": false,
                      *           "status": "active",
                      *           "createdAt": "2026-03-02T09:30:00.000Z",
+                     *           "createdBy": "ada@example.com",
                      *           "expiresAt": null,
                      *           "lastUsedAt": "2026-03-02T09:30:30.000Z"
                      *         }
@@ -6544,6 +6721,7 @@ export interface operations {
                      *       "sqs": false,
                      *       "status": "active",
                      *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "createdBy": "ada@example.com",
                      *       "expiresAt": null,
                      *       "lastUsedAt": null,
                      *       "key": "mr_…"
@@ -6595,6 +6773,7 @@ export interface operations {
                      *       "sqs": false,
                      *       "status": "active",
                      *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "createdBy": "ada@example.com",
                      *       "expiresAt": null,
                      *       "lastUsedAt": "2026-03-02T09:30:30.000Z"
                      *     }
@@ -6619,6 +6798,83 @@ export interface operations {
             header?: never;
             path: {
                 /** @example shop */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    PeopleController_list: {
+        parameters: {
+            query?: {
+                limit?: number;
+                /** @description `nextCursor` of the previous page. */
+                cursor?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "data": [
+                     *         {
+                     *           "id": "person:5d41402abc4b2a76b9719d911017c592",
+                     *           "name": "ada@example.com",
+                     *           "role": "support",
+                     *           "topics": null,
+                     *           "signedInAt": "2026-03-02T09:30:00.000Z",
+                     *           "expiresAt": "2026-03-02T09:30:30.000Z",
+                     *           "lastUsedAt": "2026-03-02T09:30:00.000Z"
+                     *         }
+                     *       ],
+                     *       "nextCursor": null
+                     *     }
+                     */
+                    "application/json": components["schemas"]["PersonPageView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    PeopleController_end: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example person:5d41402abc4b2a76b9719d911017c592 */
                 id: string;
             };
             cookie?: never;
@@ -6732,6 +6988,166 @@ export interface operations {
                      *     }
                      */
                     "application/json": components["schemas"]["PortalSessionView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    SignInController_read: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "url": "https://millrace.example/console/sign-in"
+                     *     }
+                     */
+                    "application/json": {
+                        url: string | null;
+                    };
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    SignInController_start: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "next": "/topics"
+                 *     }
+                 */
+                "application/json": components["schemas"]["StartSignInBody"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "url": "https://id.example/authorize?state=…"
+                     *     }
+                     */
+                    "application/json": {
+                        url: string;
+                    };
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    SignInController_finish: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "query": "?code=…&state=…"
+                 *     }
+                 */
+                "application/json": components["schemas"]["FinishSignInBody"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "next": "/topics"
+                     *     }
+                     */
+                    "application/json": {
+                        next: string;
+                    };
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    SignInController_check: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "ok": false,
+                     *       "detail": "The provider rejects the client's id or secret."
+                     *     }
+                     */
+                    "application/json": {
+                        ok: boolean;
+                        detail: string;
+                    };
                 };
             };
             /** @description An error; docs/errors.md explains the codes. */
@@ -13544,9 +13960,11 @@ export interface operations {
                 limit?: number;
                 /** @description `nextCursor` of the previous page. */
                 cursor?: string;
-                action?: "key.created" | "key.revoked" | "tenant.created" | "tenant.changed" | "tenant.deleted" | "tenant.released" | "portal-link.created" | "portal-link.used" | "encryption-key.rotated" | "encryption-key.retired" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "schema.deleted" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "dead-letters.deleted" | "dead-letters.expired" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "message.cancelled" | "secret.read" | "secret.rotated" | "schedule.created" | "schedule.changed" | "schedule.deleted" | "schedule.paused" | "schedule.resumed" | "source.created" | "source.changed" | "source.deleted" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted" | "scheduled-event.retried" | "scheduled-event.deleted" | "scheduled-events.expired" | "database.failed-over" | "change.lost";
+                action?: "key.created" | "key.revoked" | "sign-in.started" | "sign-in.ended" | "tenant.created" | "tenant.changed" | "tenant.deleted" | "tenant.released" | "portal-link.created" | "portal-link.used" | "encryption-key.rotated" | "encryption-key.retired" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "schema.deleted" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "dead-letters.deleted" | "dead-letters.expired" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "message.cancelled" | "secret.read" | "secret.rotated" | "schedule.created" | "schedule.changed" | "schedule.deleted" | "schedule.paused" | "schedule.resumed" | "source.created" | "source.changed" | "source.deleted" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted" | "scheduled-event.retried" | "scheduled-event.deleted" | "scheduled-events.expired" | "database.failed-over" | "change.lost";
                 /** @description Only what this key has done. */
                 keyId?: string;
+                /** @description Only what the person with this name has done. */
+                person?: string;
                 /** @description Only about the key, topic, subscription or job with this id. */
                 subject?: string;
                 /** @description Only about this tenant's subjects. */

@@ -11,6 +11,7 @@ import { notificationsConfig } from './notifications.config.js';
 import { portalConfig } from './portal.config.js';
 import { registryConfig, registryVariables } from './registry.config.js';
 import type { RequestedSettings } from './settings.js';
+import { signInConfig, signInVariables } from './sign-in.config.js';
 import { SettingInvalid } from './start-refused.js';
 import { storageConfig } from './storage.config.js';
 import { tracingConfig } from './tracing.config.js';
@@ -69,6 +70,7 @@ const knownVariables: readonly string[] = [
   'MILLRACE_HTTP_ALLOW_ORIGINS',
   'MILLRACE_PORTAL_URL',
   'MILLRACE_PORTAL_ORIGINS',
+  ...signInVariables,
   'MILLRACE_DATA_DIR',
   'MILLRACE_DEV',
   'MILLRACE_MODULES',
@@ -146,6 +148,7 @@ export function loadSettings(
     notifications: notificationsConfig(env),
     portal: portalConfig(env),
     registry: registryConfig(env),
+    signIn: signInConfig(env),
     storage: storageConfig(env),
     tracing: tracingConfig(env),
     webhooks: webhooksConfig(env),

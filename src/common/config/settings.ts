@@ -10,6 +10,7 @@ import { logConfig } from './log.config.js';
 import { notificationsConfig } from './notifications.config.js';
 import { portalConfig } from './portal.config.js';
 import { registryConfig } from './registry.config.js';
+import { signInConfig } from './sign-in.config.js';
 import { storageConfig } from './storage.config.js';
 import { tracingConfig } from './tracing.config.js';
 import type { Environment } from './variables.js';
@@ -31,6 +32,7 @@ export const namespaces = {
   notifications: notificationsConfig,
   portal: portalConfig,
   registry: registryConfig,
+  signIn: signInConfig,
   storage: storageConfig,
   tracing: tracingConfig,
   webhooks: webhooksConfig,

@@ -21,6 +21,19 @@ export type Scope = (typeof scopes)[number];
 /** The scopes that let staff look and repair, without a right to define or delete. */
 export type NarrowScope = Extract<Scope, 'inspect' | 'browse' | 'operate'>;
 
+/** The roles of people who sign in. */
+export const roles = ['viewer', 'support', 'developer', 'admin'] as const;
+
+const person = s.object({
+  name: s.string(),
+  role: s.choice(roles),
+  mapping: s.string('A digest of the settings that have given the role.'),
+  signedInAt: s.time(),
+  expiresAt: s.time('The end of the latest session.'),
+});
+/** The person for whom a key stands. */
+export type Person = s.Infer<typeof person>;
+
 /** An API key as every process knows it: the hash, never the key. */
 export const keyStateSchema = s.object({
   uid: s.string(),
@@ -33,6 +46,7 @@ export const keyStateSchema = s.object({
   createdAt: s.time(),
   expiresAt: s.optional(s.time('From this time, every process rejects the key.')),
   encryptedSecretAccessKey: s.optional(s.string('Signs SQS requests. Its context is `uid`.')),
+  person: s.optional(person),
 });
 export type KeyState = s.Infer<typeof keyStateSchema>;
 

@@ -1,11 +1,12 @@
 import * as s from '#common/json/schema.js';
-import { scopes } from './access.contracts.js';
+import { roles, scopes } from './access.contracts.js';
 import { defineEvent } from './contract.js';
 import * as sample from './samples.js';
 
 /** What the audit log records. docs/keys.md explains each action. */
 export const auditActions = [
   ...(['key.created', 'key.revoked'] as const),
+  ...(['sign-in.started', 'sign-in.ended'] as const),
   ...(['tenant.created', 'tenant.changed', 'tenant.deleted', 'tenant.released'] as const),
   ...(['portal-link.created', 'portal-link.used'] as const),
   ...(['encryption-key.rotated', 'encryption-key.retired'] as const),
@@ -31,6 +32,7 @@ export type AuditAction = (typeof auditActions)[number];
 export const auditActorSchema = s.object({
   keyId: s.string("`admin` for the installation's admin key; `(portal)` for a customer."),
   keyUid: s.string(),
+  person: s.optional(s.string('The name of a person who has signed in.')),
   tenant: s.nullable(s.string()),
 });
 
@@ -43,6 +45,7 @@ export const RETENTION_ACTOR = { keyId: '(retention)', keyUid: 'retention', tena
 const subject = s.object({
   type: s.choice([
     'key',
+    'person',
     'topic',
     'subscription',
     'source',
@@ -54,7 +57,7 @@ const subject = s.object({
     'database',
   ]),
   uid: s.string(),
-  id: s.string('For a topic, its name. For an encryption key, its fingerprint.'),
+  id: s.string('For a topic or a person, the name. For an encryption key, its fingerprint.'),
   topic: s.nullable(s.string(), 'Null for a key or a tenant.'),
   tenant: s.nullable(s.string()),
 });
@@ -64,6 +67,8 @@ export type AuditSubject = s.Infer<typeof subject>;
 const details = s.object({
   scopes: s.optional(s.array(s.choice(scopes), 'Of a new key.')),
   expiresAt: s.optional(s.time('Of a new key or portal link.')),
+  role: s.optional(s.choice(roles, 'Of a sign-in.')),
+  topics: s.optional(s.array(s.string(), 'The limit of that role.')),
   linkId: s.optional(s.string('Of a portal link.')),
   readOnly: s.optional(s.boolean('Of a new portal link.')),
   fields: s.optional(s.array(s.string(), 'The names of changed fields.')),

@@ -16,14 +16,19 @@ import { keyStateOf } from './domain/api-key-record.js';
 import { tenantStateOf } from './domain/tenant.js';
 import { EncryptionController } from './http/encryption.controller.js';
 import { KeysController } from './http/keys.controller.js';
+import { PeopleController } from './http/people.controller.js';
 import { PortalLinksController } from './http/portal-links.controller.js';
+import { SignInController } from './http/sign-in.controller.js';
 import { TenantDeletionController } from './http/tenant-deletion.controller.js';
 import { TenantsController } from './http/tenants.controller.js';
 import { KeysHandlers } from './kafka/keys.handlers.js';
+import { IdentityProvider } from './oidc/identity-provider.js';
 import { KeyEntity } from './persistence/key.entity.js';
 import { KeyStore, revokeAgain } from './persistence/key.store.js';
 import { CreateAccess1798588800010 } from './persistence/migrations/1798588800010-create-access.js';
 import { IndexTenantNames1798588800036 } from './persistence/migrations/1798588800036-index-tenant-names.js';
+import { AddPeople1798588800170 } from './persistence/migrations/1798588800170-add-people.js';
+import { PersonStore } from './persistence/person.store.js';
 import { PortalLinkStore } from './persistence/portal-link.store.js';
 import { TenantDeletionEntity } from './persistence/tenant-deletion.entity.js';
 import { TenantDeletionStore } from './persistence/tenant-deletion.store.js';
@@ -32,6 +37,7 @@ import { TenantStore } from './persistence/tenant.store.js';
 import { AnnounceExpiries } from './use-cases/announce-expiries.js';
 import { ClearTenants } from './use-cases/clear-tenants.js';
 import { DeleteTenant } from './use-cases/delete-tenant.js';
+import { EndSignIns } from './use-cases/end-sign-ins.js';
 import { FindTenants } from './use-cases/find-tenants.js';
 import { ManageKeys } from './use-cases/manage-keys.js';
 import { PortalLinks } from './use-cases/portal-links.js';
@@ -40,9 +46,10 @@ import { ReencryptKeys } from './use-cases/reencrypt-keys.js';
 import { Reencrypt } from './use-cases/reencrypt.js';
 import { ReleaseTenant } from './use-cases/release-tenant.js';
 import { SaveKeyUses } from './use-cases/save-key-uses.js';
+import { SignIn } from './use-cases/sign-in.js';
 import { SurveyRotation } from './use-cases/survey-rotation.js';
 
-/** Keeps API keys and tenants, and publishes them to every process. Leads the rotation of the encryption key. */
+/** Keeps API keys, people and tenants, and publishes them to every process. Leads the rotation of the encryption key. */
 @Module({
   imports: [
     DatabaseModule.forModule({
@@ -52,6 +59,7 @@ import { SurveyRotation } from './use-cases/survey-rotation.js';
         CreateTransport1798588800001,
         CreateAccess1798588800010,
         IndexTenantNames1798588800036,
+        AddPeople1798588800170,
       ],
       // A link works once, and Postgres may have forgotten its use.
       afterFailover: () => 'DELETE FROM portal_links',
@@ -62,7 +70,9 @@ import { SurveyRotation } from './use-cases/survey-rotation.js';
     EncryptionController,
     KeysController,
     KeysHandlers,
+    PeopleController,
     PortalLinksController,
+    SignInController,
     TenantsController,
     TenantDeletionController,
   ],
@@ -77,6 +87,10 @@ import { SurveyRotation } from './use-cases/survey-rotation.js';
     SaveKeyUses,
     SurveyRotation,
     KeyStore,
+    SignIn,
+    EndSignIns,
+    IdentityProvider,
+    PersonStore,
     TenantDeletionStore,
     tableSource(keysState, KeyEntity, keyStateOf, revokeAgain),
     FindTenants,

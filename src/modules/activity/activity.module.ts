@@ -38,6 +38,7 @@ import { IncidentStore } from './persistence/incident.store.js';
 import { LastDeliveryStore } from './persistence/last-delivery.store.js';
 import { CreateActivity1798588800016 } from './persistence/migrations/1798588800016-create-activity.js';
 import { CreateBlockFilters1798588800058 } from './persistence/migrations/1798588800058-create-block-filters.js';
+import { AddAuditPerson1798588800171 } from './persistence/migrations/1798588800171-add-audit-person.js';
 import { PeriodStore } from './persistence/period.store.js';
 import { ReportListeners } from './persistence/report-listeners.js';
 import { ReportStore } from './persistence/report.store.js';
@@ -100,6 +101,7 @@ import { SurveyChains } from './use-cases/timeline/survey-chains.js';
         CreateActivity1798588800016,
         CreateTenantFence1798588800004,
         CreateBlockFilters1798588800058,
+        AddAuditPerson1798588800171,
       ],
     }),
     SchemaRegistryModule,

@@ -1,4 +1,5 @@
 import { scopes, type KeyState, type Scope } from '#kafka/contracts/access.contracts.js';
+import type { Role } from './roles.js';
 
 /** The stream or message that a read token gives access to, and its expiry. */
 export interface ReadGrant {
@@ -24,6 +25,8 @@ export interface Principal {
   readonly keyId: string;
   /** The name of the person who has signed in, such as an email address. A plain key has none. */
   readonly person?: string;
+  /** The person's role, to show. Only the scopes and limits decide. */
+  readonly role?: Role;
   readonly scopes: ReadonlySet<Scope>;
   /** Topics that the key may publish to; null: all. */
   readonly publishTopics: readonly string[] | null;
@@ -73,6 +76,8 @@ export function principalOf(key: KeyState): Principal {
   return {
     keyUid: key.uid,
     keyId: key.id,
+    person: key.person?.name,
+    role: key.person?.role,
     scopes: new Set(key.scopes),
     publishTopics: topics,
     topics: subscriptionsAlone ? [] : topics,

@@ -78,6 +78,7 @@ describe('API keys', () => {
       status: 'active',
       createdAt: expect.stringMatching(/^\d{4}-.*Z$/) as string,
       expiresAt: null,
+      createdBy: 'admin',
       lastUsedAt: null,
       sqs: false,
     };

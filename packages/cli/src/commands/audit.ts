@@ -9,6 +9,7 @@ interface AuditOptions {
   readonly last?: number;
   readonly action?: components['schemas']['AuditEntryView']['action'];
   readonly keyId?: string;
+  readonly person?: string;
   readonly subject?: string;
   readonly tenant?: string;
 }
@@ -24,6 +25,7 @@ export function addAudit(program: Command, session: () => Session): void {
     .option('--last <duration>', 'how far to look back: 12h, 30d (default: 7d)', duration)
     .option('--action <action>', 'only this action, such as secret.read')
     .option('--key-id <id>', 'only what this key has done')
+    .option('--person <name>', 'only what this person has done')
     .option('--subject <id>', 'only about this key, topic, subscription or job')
     .option('--tenant <tenant>', "only about this tenant's subjects")
     .addHelpText('after', examples('audit --subject billing', 'audit --key-id deploy --last 30d'))
@@ -37,7 +39,7 @@ function list(session: Session, { last = WEEK_SECONDS, ...filter }: AuditOptions
       session.request('GET', '/v1/activity/audit', { query: { ...page, ...filter, since } }),
     ({ at, actor, action, subject, details }) => ({
       at,
-      key: actor?.keyId ?? '(operator)',
+      who: actor?.person ?? actor?.keyId ?? '(operator)',
       action,
       // Other actions begin with the subject's type.
       subject: action === 'change.lost' ? `${subject.type} ${subject.id}` : subject.id,

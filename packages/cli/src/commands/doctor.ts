@@ -7,6 +7,7 @@ import { envFile } from '../dev/environment.js';
 import { codeOf, Failure, failureOf } from '../failure.js';
 import type { Session } from '../session.js';
 import { counted, examples } from '../text.js';
+import { checkSignIn } from './doctor-sign-in.js';
 
 /** The header `Date` has whole seconds, so a small difference means nothing. */
 const TOLERANCE_MS = 5_000;
@@ -64,7 +65,8 @@ async function doctor(session: Session) {
   const permissions = refusal || !isKafkaUp ? [] : await checkPermissions(session);
   const checks: readonly Check[] = [address, ...parts.map(assessed), clock, key, ...permissions];
   const retention = refusal || !isKafkaUp ? [] : await checkRetention(session);
-  await report(session, [...checks, ...retention], refusal);
+  const signIn = refusal ? [] : await checkSignIn(session);
+  await report(session, [...checks, ...signIn, ...retention], refusal);
 }
 
 async function report(session: Session, checks: readonly Check[], refusal?: Failure) {

@@ -77,13 +77,14 @@ export function addKeys(program: Command, session: () => Session): void {
 const list = (session: Session) =>
   session.list(
     (query) => session.request('GET', '/v1/keys', { query }),
-    ({ id, scopes, tenant, status, expiresAt, lastUsedAt }) => ({
+    ({ id, scopes, tenant, status, expiresAt, lastUsedAt, createdBy }) => ({
       id,
       scopes: scopes.join(','),
       tenant,
       status,
       expiresAt,
       lastUsedAt,
+      createdBy,
     }),
   );
 

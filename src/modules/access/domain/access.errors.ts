@@ -62,3 +62,30 @@ export class TenantEventsRemain extends errorClass('TENANTS.EVENTS_REMAIN', 'con
     );
   }
 }
+
+/** The installation has no identity provider. */
+export class SignInNotConfigured extends errorClass('SIGN_IN.NOT_CONFIGURED', 'not-found') {
+  constructor() {
+    super('This Millrace has no single sign-on. Sign in with a key.');
+  }
+}
+
+/** The provider does not answer, or not as the configured issuer. Only operators see why. */
+export class ProviderUnavailable extends errorClass('SIGN_IN.PROVIDER_UNAVAILABLE', 'unavailable') {
+  override get publicMessage(): string {
+    return 'Millrace cannot use the identity provider now. Try again, or sign in with a key. "millrace doctor" shows the reason.';
+  }
+}
+
+/** The provider has refused, or its answer is not valid for this browser. */
+export class SignInFailed extends errorClass('SIGN_IN.FAILED', 'forbidden') {}
+
+/** The provider knows the person, but no rule matches. */
+export class NoRole extends errorClass('SIGN_IN.NO_ROLE', 'forbidden') {}
+
+/** Nobody with this id is signed in. */
+export class PersonNotFound extends errorClass('SIGN_IN.PERSON_NOT_FOUND', 'not-found') {
+  constructor(id: string) {
+    super(`Nobody with the id "${id}" is signed in.`, { id });
+  }
+}

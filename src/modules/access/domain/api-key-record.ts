@@ -1,12 +1,16 @@
 import * as s from '#common/json/schema.js';
-import { keyStateSchema, type KeyState } from '#kafka/contracts/access.contracts.js';
+import { keyStateSchema, type KeyState, type Person } from '#kafka/contracts/access.contracts.js';
 
 /** A stored key, without the key itself. Its rights and its expiry never change. */
 export interface ApiKeyRecord extends Omit<
   KeyState,
-  'createdAt' | 'expiresAt' | 'encryptedSecretAccessKey'
+  'createdAt' | 'expiresAt' | 'encryptedSecretAccessKey' | 'person'
 > {
   readonly createdAt: Date;
+  /** A person's name or a key's id; null: not known. */
+  readonly createdBy: string | null;
+  /** null: an API key. */
+  readonly person: Person | null;
   readonly expiresAt: Date | null;
   readonly lastUsedAt: Date | null;
   /** null: the key cannot sign SQS requests. */
@@ -17,6 +21,7 @@ export interface ApiKeyRecord extends Omit<
 export const keyStateOf = (key: ApiKeyRecord): KeyState =>
   s.pick(keyStateSchema, {
     ...key,
+    person: key.person ?? undefined,
     createdAt: key.createdAt.toISOString(),
     expiresAt: key.expiresAt?.toISOString(),
     encryptedSecretAccessKey: key.encryptedSecretAccessKey ?? undefined,

@@ -65,6 +65,9 @@ export const keySchema = s.named('KeyView', {
     '`expiring`: in its last seven days, or the last quarter of a life under four weeks.',
   ),
   createdAt: s.time(),
+  createdBy: s.nullable(
+    s.string("A person's name or a key's id. null: created by 0.2.0 or older."),
+  ),
   expiresAt: s.nullable(s.time('null: never.')),
   lastUsedAt: s.nullable(s.time('Up to a minute before the true time. null: no use is known.')),
 });

@@ -42,6 +42,7 @@ const keyExample = {
   sqs: false,
   status: 'active',
   createdAt: sample.at,
+  createdBy: 'ada@example.com',
   expiresAt: null,
   lastUsedAt: sample.later,
 };

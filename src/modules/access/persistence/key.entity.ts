@@ -1,6 +1,6 @@
 import { Column, Entity, PrimaryColumn } from 'typeorm';
 
-import type { Scope } from '#kafka/contracts/access.contracts.js';
+import type { Person, Scope } from '#kafka/contracts/access.contracts.js';
 
 /** A row of `keys`. */
 @Entity({ name: 'keys' })
@@ -13,6 +13,8 @@ export class KeyEntity {
   @Column('text', { array: true, nullable: true }) topics!: readonly string[] | null;
   @Column('text', { array: true, nullable: true }) subscriptions!: readonly string[] | null;
   @Column('text', { nullable: true }) tenant!: string | null;
+  @Column('jsonb', { nullable: true }) person!: Person | null;
+  @Column('text', { nullable: true }) createdBy!: string | null;
   @Column('int') version!: number;
   @Column('timestamptz') createdAt!: Date;
   @Column('timestamptz', { nullable: true }) expiresAt!: Date | null;

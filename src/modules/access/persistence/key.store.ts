@@ -33,9 +33,14 @@ const FIRST_VERSION = 1;
 
 const keySubject = (key: ApiKeyRecord) => subjectOf('key', { ...key, topic: null });
 
-async function revoke(tx: UnitOfWorkTransaction, caller: Principal, key: KeyEntity): Promise<void> {
+/** Deletes a locked key, and makes every process forget it. */
+export async function deleteKey(tx: UnitOfWorkTransaction, key: KeyEntity): Promise<void> {
   await tx.manager.delete(KeyEntity, { uid: key.uid });
   tx.publishState(keysState, key.uid, key.version + 1, null);
+}
+
+async function revoke(tx: UnitOfWorkTransaction, caller: Principal, key: KeyEntity): Promise<void> {
+  await deleteKey(tx, key);
   recordAction(tx, auditEntry(caller, 'key.revoked', keySubject(key)));
 }
 
@@ -86,7 +91,7 @@ export class KeyStore {
     await this.unitOfWork.run(async (tx) => {
       const { manager } = tx;
       const key = await manager.findOne(KeyEntity, {
-        where: { id },
+        where: { id, person: IsNull() },
         lock: { mode: 'pessimistic_write' },
       });
       if (!key) throw new KeyNotFound(id);
@@ -132,12 +137,12 @@ export class KeyStore {
   }
 
   async find(id: string): Promise<ApiKeyRecord | undefined> {
-    return (await this.keys.findOneBy({ id })) ?? undefined;
+    return (await this.keys.findOneBy({ id, person: IsNull() })) ?? undefined;
   }
 
   /** At most `limit` keys with ids after `afterId`, sorted by id. */
-  async list(limit: number, afterId?: string): Promise<readonly ApiKeyRecord[]> {
-    const where = afterId === undefined ? {} : { id: MoreThan(afterId) };
+  async list(limit: number, afterId = ''): Promise<readonly ApiKeyRecord[]> {
+    const where = { id: MoreThan(afterId), person: IsNull() };
     return this.keys.find({ where, order: { id: 'ASC' }, take: limit });
   }
 

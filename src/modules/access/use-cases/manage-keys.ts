@@ -61,6 +61,8 @@ export class ManageKeys {
       hash: hashOf(key),
       encryptedSecretAccessKey: secretAccessKey && this.cipher.encrypt(secretAccessKey, uid),
       createdAt: now,
+      createdBy: creator.person ?? creator.keyId,
+      person: null,
       expiresAt: checkedExpiry(expiresAt, creator.keyExpiresAt, now),
       lastUsedAt: null,
     };

@@ -16,6 +16,9 @@ export class AuditQuery extends PageQuery {
   @OptionalText(64, 'Only what this key has done.')
   readonly keyId?: string;
 
+  @OptionalText(256, 'Only what the person with this name has done.')
+  readonly person?: string;
+
   @OptionalText(256, 'Only about the key, topic, subscription or job with this id.')
   readonly subject?: string;
 

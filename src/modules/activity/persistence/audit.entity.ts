@@ -11,6 +11,7 @@ export class AuditEntity {
   @Column('text') action!: AuditAction;
   @Column('text') keyUid!: string;
   @Column('text') keyId!: string;
+  @Column('text', { nullable: true }) person!: string | null;
   @Column('text', { transformer: nullAsEmpty }) keyTenant!: string | null;
   @Column('text') subjectType!: string;
   @Column('text') subjectId!: string;

@@ -15,6 +15,7 @@ import { AuditEntity } from './audit.entity.js';
 export interface AuditFilter {
   readonly action?: AuditAction;
   readonly keyId?: string;
+  readonly person?: string;
   /** The id of the subject. */
   readonly subject?: string;
   /** The tenant of the subject. */
@@ -39,6 +40,7 @@ const VISIBLE = `(CAST(:ownTenant AS text) IS NULL OR tenant = :ownTenant AND at
     (SELECT cleared_at FROM tenant_fences fence WHERE fence.id = :ownTenant), '-infinity'))
   AND CASE subject_type
   WHEN 'key' THEN CAST(:isAdmin AS boolean)
+  WHEN 'person' THEN CAST(:isAdmin AS boolean)
   WHEN 'encryption-key' THEN CAST(:isAdmin AS boolean)
   WHEN 'database' THEN true
   WHEN 'subscription' THEN
@@ -50,6 +52,7 @@ const CONDITIONS: Readonly<Record<keyof AuditFilter, string>> = {
   action: 'action = :action',
   // A tenant must not find the ids of the operator's keys by trying them.
   keyId: 'key_id = :keyId AND (CAST(:ownTenant AS text) IS NULL OR key_tenant = :ownTenant)',
+  person: 'person = :person AND CAST(:ownTenant AS text) IS NULL',
   subject: 'subject_id = :subject',
   tenant: 'tenant = :tenant',
   since: 'at >= :since',
@@ -59,7 +62,8 @@ const CONDITIONS: Readonly<Record<keyof AuditFilter, string>> = {
 function auditRowOf(entry: AuditEntry) {
   const { at, id, action, actor, subject } = entry;
   const { type: subjectType, id: subjectId, topic, tenant } = subject;
-  const ofActor = { keyUid: actor.keyUid, keyId: actor.keyId, keyTenant: actor.tenant };
+  const { keyUid, keyId, person = null } = actor;
+  const ofActor = { keyUid, keyId, person, keyTenant: actor.tenant };
   const ofSubject = { subjectType, subjectId, topic, tenant };
   return rowOf<AuditEntity>({ at: new Date(at), id, action, ...ofActor, ...ofSubject, entry });
 }

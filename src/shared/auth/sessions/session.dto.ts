@@ -1,6 +1,6 @@
 import { OptionalField } from '#common/http/fields.js';
 import * as s from '#common/json/schema.js';
-import { scopes } from '#kafka/contracts/access.contracts.js';
+import { roles, scopes } from '#kafka/contracts/access.contracts.js';
 import type { Session } from './sessions.js';
 
 /** The longest life of a session, and its default. */
@@ -17,6 +17,8 @@ const names = (what: string) => s.nullable(s.array(s.string(), `${what}; null: a
 /** A session and the rights of its key. */
 export const sessionSchema = s.named('SessionView', {
   keyId: s.string("`admin` for the installation's admin key."),
+  person: s.optional(s.string('The name of a person who has signed in.')),
+  role: s.optional(s.choice(roles, 'Of that person.')),
   scopes: s.array(s.choice(scopes), '`admin` includes all others.'),
   tenant: s.nullable(s.string()),
   topics: names('Topics that the key may read, change and subscribe to'),

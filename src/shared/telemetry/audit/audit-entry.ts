@@ -9,7 +9,7 @@ import type {
 
 /** The entry about what a caller does now. A session or a read token acts as its key. */
 export const auditEntry = (
-  { keyId, keyUid, tenant }: AuditEntry['actor'],
+  { keyId, keyUid, person, tenant }: AuditEntry['actor'],
   action: AuditAction,
   subject: AuditSubject,
   details: AuditDetails = {},
@@ -17,7 +17,7 @@ export const auditEntry = (
   id: newUid(),
   at: systemClock.now().toISOString(),
   action,
-  actor: { keyId, keyUid, tenant },
+  actor: { keyId, keyUid, tenant, ...(person !== undefined && { person }) },
   subject,
   details,
 });

@@ -22,6 +22,8 @@ import { auditQuery, type Entry } from './queries';
 const ACTIONS: Record<Entry['action'], string> = {
   'key.created': 'Created a key',
   'key.revoked': 'Revoked a key',
+  'sign-in.started': 'Signed in',
+  'sign-in.ended': 'Signed a person out',
   'tenant.created': 'Registered a tenant',
   'tenant.changed': 'Changed a tenant',
   'tenant.deleted': 'Deleted a tenant',
@@ -87,9 +89,11 @@ const COLUMNS: Column<Entry>[] = [
     ),
   },
   {
-    header: 'Key',
+    header: 'Who',
     cell: ({ actor }) => (
-      <span className={actor ? undefined : 'muted'}>{actor?.keyId ?? 'The operator'}</span>
+      <span className={actor ? undefined : 'muted'}>
+        {actor?.person ?? actor?.keyId ?? 'The operator'}
+      </span>
     ),
   },
   { header: 'Action', cell: ({ action }) => ACTIONS[action] },
@@ -118,16 +122,18 @@ function EntryPanel({ entry, onClose }: Closable & { entry: Entry }) {
 function Entries() {
   const [action] = useParam('action');
   const [keyId] = useParam('keyId');
+  const [person] = useParam('person');
   const [subject] = useParam('subject');
   const [cursor] = useParam('cursor');
   const [opened, open] = useState<Entry>();
   const entries = useQuery(
-    auditQuery({ action: action as Entry['action'] | undefined, keyId, subject, cursor }),
+    auditQuery({ action: action as Entry['action'] | undefined, keyId, person, subject, cursor }),
   );
   return (
     <>
       <div className="toolbar">
         <ChoiceField label="Action" param="action" options={ACTIONS} />
+        <SearchField label="Person" param="person" placeholder="A person’s whole name" />
         <SearchField label="Key" param="keyId" placeholder="A key’s whole id" />
         <SearchField label="Subject" param="subject" placeholder="A subject’s whole id" />
       </div>

@@ -7,6 +7,7 @@ export type Entry = Schemas['AuditEntryView'];
 interface Choice {
   action?: Entry['action'];
   keyId?: string;
+  person?: string;
   subject?: string;
   cursor?: string;
 }

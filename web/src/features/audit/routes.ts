@@ -7,7 +7,7 @@ export const auditRoutes = [
   createRoute({
     getParentRoute: () => appRoute,
     path: '/audit',
-    validateSearch: textParams('action', 'keyId', 'subject', 'cursor'),
+    validateSearch: textParams('action', 'keyId', 'person', 'subject', 'cursor'),
     component: lazyRouteComponent(() => import('./audit-page'), 'AuditPage'),
   }),
 ] as const;

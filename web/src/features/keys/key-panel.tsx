@@ -24,6 +24,7 @@ export function KeyPanel({ id, onClose }: Closable & { id: string }) {
               Subscriptions: <Limit names={key.subscriptions} />,
               'SQS credentials': key.sqs ? 'Yes' : 'No',
               Created: <Time value={key.createdAt} />,
+              'Created by': key.createdBy ?? 'Not known',
               Expires: <Expiry {...key} />,
               'Last used': <Time value={key.lastUsedAt} />,
             }}

@@ -20,6 +20,13 @@ export const keyQuery = (id: string) =>
     gcTime: 0,
   });
 
+/** One page of the people who are signed in. */
+export const peopleQuery = (cursor: string | undefined) =>
+  queryOptions({
+    queryKey: ['people', cursor],
+    queryFn: ({ signal }) => api('GET', '/v1/people', { query: { cursor, limit: 100 }, signal }),
+  });
+
 /** The stage of a rotation of the encryption key. Each request asks every process. */
 export const encryptionQuery = queryOptions({
   queryKey: ['encryption'],

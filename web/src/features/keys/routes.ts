@@ -7,7 +7,7 @@ export const keyRoutes = [
   createRoute({
     getParentRoute: () => appRoute,
     path: '/keys',
-    validateSearch: textParams('cursor', 'key'),
+    validateSearch: textParams('cursor', 'people', 'key'),
     component: lazyRouteComponent(() => import('./keys-page'), 'KeysPage'),
   }),
 ] as const;

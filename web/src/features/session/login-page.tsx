@@ -1,11 +1,13 @@
-import { useMutation } from '@tanstack/react-query';
-import { useState } from 'react';
+import { useMutation, useQuery } from '@tanstack/react-query';
+import { useState, type ReactNode } from 'react';
 import { api, hasStatus, MillraceError } from '../../api/client';
 import { explain } from '../../api/explain';
 import logo from '../../app/logo.svg';
 import { Button, Notice, PageHeader, TextField } from '../../components';
 import { useParam } from '../../hooks/use-param';
+import { stringifySearch } from '../../lib/search-params';
 import { returnUrl } from './return-url';
+import { signInQuery } from './session';
 import { sessionChanged } from './session-changed';
 import './session.css';
 
@@ -24,21 +26,32 @@ const reasonOf = (error: Error): string =>
     ? 'Millrace does not know this key. It may be incomplete or revoked.'
     : explain(error);
 
-/** Exchanges an API key for a session. */
-export function LoginPage() {
-  const [next] = useParam('next');
-  const [reason] = useParam('reason');
-  const [key, setKey] = useState('');
-  const login = useMutation({
-    mutationFn: () => signIn(key.trim()),
-    onSuccess: () => sessionChanged(returnUrl(next, location.origin)),
-  });
+/** The frame of the pages that need no session. */
+export function LoginFrame({ children }: { children: ReactNode }) {
   return (
     <main className="login stack">
       <div className="brand">
         <img src={logo} alt="" width={28} height={28} />
         Millrace
       </div>
+      {children}
+    </main>
+  );
+}
+
+/** Exchanges an API key for a session, or links to single sign-on. */
+export function LoginPage() {
+  const [next] = useParam('next');
+  const [reason] = useParam('reason');
+  const [key, setKey] = useState('');
+  // A key must also work while the module that answers this is away.
+  const signInUrl = useQuery(signInQuery).data?.url;
+  const login = useMutation({
+    mutationFn: () => signIn(key.trim()),
+    onSuccess: () => sessionChanged(returnUrl(next, location.origin)),
+  });
+  return (
+    <LoginFrame>
       <form
         className="panel stack"
         onSubmit={(event) => {
@@ -46,8 +59,16 @@ export function LoginPage() {
           login.mutate();
         }}
       >
-        <PageHeader title="Sign in" description="The console shows what your key may see." />
-        {reason === 'ended' && <Notice>Your session has expired, or its key was revoked.</Notice>}
+        <PageHeader title="Sign in" description="The console shows what you may see." />
+        {reason === 'ended' && <Notice>Your session has expired, or it was revoked.</Notice>}
+        {signInUrl && (
+          <>
+            <a className="button primary" href={signInUrl + stringifySearch({ next })}>
+              Continue with single sign-on
+            </a>
+            <p className="muted small">Or use a key:</p>
+          </>
+        )}
         <TextField
           label="API key"
           type="password"
@@ -58,7 +79,11 @@ export function LoginPage() {
           hint="A session lasts two hours. The console does not store the key."
           error={login.error && reasonOf(login.error)}
         />
-        <Button type="submit" variant="primary" busy={login.isPending || login.isSuccess}>
+        <Button
+          type="submit"
+          variant={signInUrl ? undefined : 'primary'}
+          busy={login.isPending || login.isSuccess}
+        >
           Sign in
         </Button>
       </form>
@@ -66,6 +91,6 @@ export function LoginPage() {
         The first key is in <code>.millrace/admin.key</code> or <code>MILLRACE_ADMIN_KEY</code>. If
         somebody else runs this Millrace, ask them for a key.
       </p>
-    </main>
+    </LoginFrame>
   );
 }

@@ -13,6 +13,13 @@ export const sessionQuery = queryOptions({
   staleTime: Infinity,
 });
 
+/** The page for single sign-on, if the installation has an identity provider. */
+export const signInQuery = queryOptions({
+  queryKey: ['sign-in'],
+  queryFn: () => api('GET', '/v1/sign-in'),
+  staleTime: Infinity,
+});
+
 /** The session of a page below `appRoute`. `can` knows that `admin` includes all scopes. */
 export function useSession(): Session & {
   can: (scope: Scope) => boolean;

@@ -5,9 +5,9 @@ import { useSession } from './session';
 import { sessionChanged } from './session-changed';
 import './session.css';
 
-/** Names the session's key, and ends the session. */
+/** Names the session's person or key, and ends the session. */
 export function SignOutButton() {
-  const { keyId, tenant } = useSession();
+  const { keyId, person, role, tenant } = useSession();
   const signOut = useMutation({
     mutationFn: () => api('DELETE', '/v1/session'),
     onSuccess: () => sessionChanged('/console/login'),
@@ -15,7 +15,8 @@ export function SignOutButton() {
   return (
     <>
       <div className="signed-in small">
-        <strong title={keyId}>{keyId}</strong>
+        <strong title={person ?? keyId}>{person ?? keyId}</strong>
+        {role && <span className="muted">{role}</span>}
         {tenant !== null && (
           <span className="muted" title={tenant}>
             Tenant {tenant}

@@ -1,0 +1,107 @@
+import { createHash } from 'node:crypto';
+
+import type { OidcSettings, RoleRule } from '#common/config/sign-in.config.js';
+import type { Person } from '#kafka/contracts/access.contracts.js';
+import { NoRole } from './access.errors.js';
+import type { ApiKeyRecord } from './api-key-record.js';
+
+/** What the provider says about a person. */
+export interface Claims extends Readonly<Record<string, unknown>> {
+  readonly iss: string;
+  readonly sub: string;
+}
+
+/** The key that stands for a person. It has no secret, so only a session can use it. */
+export type PersonKey = ApiKeyRecord & { readonly person: Person };
+
+const MAX_NAME_LENGTH = 200;
+
+const digestOf = (...parts: unknown[]): string =>
+  createHash('sha256').update(JSON.stringify(parts)).digest('hex').slice(0, 32);
+
+/** The same at each sign-in. The colon keeps it apart from the ids of API keys. */
+export const personIdOf = ({ iss, sub }: Claims): string => `person:${digestOf(iss, sub)}`;
+
+/** Changes with each setting that decides who has which role. */
+export const mappingOf = ({ issuer, clientId, rules }: OidcSettings): string =>
+  digestOf(issuer, clientId, rules);
+
+/** The values of a claim, as texts. Each name in its path may itself have dots, as a URL does. */
+export function valuesOf(claims: unknown, path: string): readonly string[] {
+  if (typeof claims !== 'object' || claims === null) return [];
+  return Object.entries(claims).flatMap(([name, value]: [string, unknown]) => {
+    if (path.startsWith(`${name}.`)) return valuesOf(value, path.slice(name.length + 1));
+    if (path !== name) return [];
+    const values = [value].flat();
+    return values.filter((each) => each !== undefined && typeof each !== 'object').map(String);
+  });
+}
+
+/** Adds the claims of userinfo. One source must not vouch for the other's address. */
+export function withUserInfo(token: Claims, info: Readonly<Record<string, unknown>>): Claims {
+  const hasBoth = 'email' in token && 'email_verified' in token;
+  const source = hasBoth || !('email' in info) ? token : info;
+  return { ...info, ...token, email: source['email'], email_verified: source['email_verified'] };
+}
+
+/** Many providers let a user enter any address. */
+const verifiedEmailOf = (claims: Claims): string | undefined =>
+  valuesOf(claims, 'email_verified')[0] === 'true' ? valuesOf(claims, 'email')[0] : undefined;
+
+/**
+ * The verified address. Any other name gets the end of the person's id, because its owner may have
+ * chosen it to look like somebody else in the audit log.
+ */
+export function nameOf(claims: Claims): string {
+  const email = verifiedEmailOf(claims);
+  const others = ['preferred_username', 'name'].flatMap((claim) => valuesOf(claims, claim));
+  const name = [email, ...others].find(Boolean) ?? claims.sub;
+  const plain = name.slice(0, MAX_NAME_LENGTH).replaceAll(/\p{C}/gu, '\ufffd');
+  return plain === email ? plain : `${plain} (${personIdOf(claims).slice(-8)})`;
+}
+
+/** `toLowerCase` alone would turn the Kelvin sign into a "k". */
+const lowerAscii = (text: string): string =>
+  text.replaceAll(/[A-Z]/g, (letter) => letter.toLowerCase());
+
+function matches({ claim, value }: RoleRule, claims: Claims): boolean {
+  if (claim !== 'email') return valuesOf(claims, claim).includes(value);
+  const [email, wanted] = [lowerAscii(verifiedEmailOf(claims) ?? ''), lowerAscii(value)];
+  return wanted.startsWith('*@') ? email.endsWith(wanted.slice(1)) : email === wanted;
+}
+
+/** Shows the person their own claims, but not the values that would have matched. */
+function refusalOf(rules: readonly RoleRule[], claims: Claims): NoRole {
+  const arrived = Object.fromEntries(rules.map(({ claim }) => [claim, valuesOf(claims, claim)]));
+  const sentences = [`${nameOf(claims)} has no role in this Millrace.`];
+  if (arrived['email']?.length && verifiedEmailOf(claims) === undefined)
+    sentences.push('The provider has not verified the email address, so it does not count.');
+  if (valuesOf(claims, '_claim_names.groups').length > 0)
+    sentences.push('The provider has left out the groups, as there are too many. Use app roles.');
+  const claimNames = Object.keys(claims).filter((name) => claims[name] !== undefined);
+  return new NoRole(sentences.join(' '), { arrived, claimNames: claimNames.toSorted() });
+}
+
+/**
+ * The role of the first matching rule. Roles never add up, because a key has one list of topics for
+ * all its scopes. An admin could create a key without limits, so a limited one is a developer.
+ * @throws NoRole
+ */
+export function roleOf(
+  rules: readonly RoleRule[],
+  claims: Claims,
+): Pick<RoleRule, 'role' | 'topics'> {
+  const rule = rules.find((each) => matches(each, claims));
+  if (rule === undefined) throw refusalOf(rules, claims);
+  const { role, topics } = rule;
+  return { role: role === 'admin' && topics !== null ? 'developer' : role, topics };
+}
+
+const rightsOf = ({ scopes, topics }: PersonKey): string => JSON.stringify([scopes, topics]);
+
+/** Whether a new sign-in can keep the key, and so the person's other sessions. */
+export const hasSameRights = (present: PersonKey, next: PersonKey): boolean =>
+  rightsOf(present) === rightsOf(next);
+
+/** Whether the person's last session has expired. */
+export const isOver = ({ expiresAt }: Person, now: Date): boolean => new Date(expiresAt) <= now;
