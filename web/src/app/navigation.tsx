@@ -17,7 +17,7 @@ export function Navigation({ onNavigate }: { onNavigate: () => void }) {
   const list = useListOfKind();
   return (
     <nav className="navigation" aria-label="Main">
-      {pageGroupsFor(useSession().can).map(({ title, pages }) => (
+      {pageGroupsFor(useSession()).map(({ title, pages }) => (
         <div key={title ?? ''}>
           {title && <div className="navigation-title">{title}</div>}
           {pages.map(({ to, label, icon }) => (

@@ -161,7 +161,7 @@ export function AuditPage() {
   return (
     <>
       <PageHeader title="Audit log" description="Who has changed something, or read a secret." />
-      <NeedsScope scope="manage">
+      <NeedsScope to="manage">
         <Entries />
       </NeedsScope>
     </>

@@ -12,6 +12,8 @@ import {
 } from '../../components';
 import { useParam } from '../../hooks/use-param';
 import { formatBytes, formatCount } from '../../lib/format';
+import { Hidden } from '../session/needs-scope';
+import { useSession } from '../session/session';
 import { QUERY_KEY, type Job } from './job';
 
 type Slice = Schemas['SliceView'];
@@ -50,6 +52,7 @@ const FILE_COLUMNS: Column<Schemas['ExportFileView']>[] = [
 /** A job's slices. The list follows the job's counts. */
 export function Slices({ id, slices: counts }: Job) {
   const [status] = useParam('status');
+  const { can } = useSession();
   const [cursor] = useParam('cursor');
   const query = { status: status as Slice['status'], cursor, limit };
   const slices = useQuery({
@@ -63,6 +66,7 @@ export function Slices({ id, slices: counts }: Job) {
       title="Slices"
       actions={<ChoiceField label="Status" param="status" options={STATUSES} />}
     >
+      {!can('readOutcomes') && <Hidden what="Results and error texts" />}
       <Loaded query={slices} what="the slices">
         {({ data }) => (
           <Table

@@ -17,13 +17,14 @@ import {
   TopicLink,
 } from '../../components';
 import { formatCount, formatSeconds, plural } from '../../lib/format';
-import { NeedsScope } from '../session/needs-scope';
+import { GuardedUrl, NeedsScope } from '../session/needs-scope';
 import { useSession } from '../session/session';
 import { JobChips, progressOf, QUERY_KEY, REFRESH_MS, type Job } from './job';
 import { Files, Slices } from './job-lists';
 
 function Actions({ id, status, slices }: Job) {
   const navigate = useNavigate();
+  const { can } = useSession();
   const params = { id };
   async function remove() {
     await api('DELETE', '/v1/batch-jobs/{id}', { params });
@@ -48,18 +49,18 @@ function Actions({ id, status, slices }: Job) {
     'It ends for good. Its results so far stay.',
     () => api('POST', '/v1/batch-jobs/{id}/cancel', { params }),
   );
-  const isOpen = status === 'running' || status === 'failed';
+  const operates = can('operate') && (status === 'running' || status === 'failed');
   return (
     <>
-      {isOpen && slices.failed > 0 && (
+      {operates && slices.failed > 0 && (
         <DialogButton variant="primary" icon="replay" dialog={retry}>
           Retry
         </DialogButton>
       )}
       <Menu
         items={[
-          isOpen && { label: 'Cancel', icon: 'close', dialog: cancel },
-          {
+          operates && { label: 'Cancel', icon: 'close', dialog: cancel },
+          can('manage') && {
             label: 'Delete',
             icon: 'trash',
             danger: true,
@@ -116,7 +117,9 @@ function Details(job: Job) {
               Filter: job.filter && <code>{JSON.stringify(job.filter)}</code>,
               Records: job.raw ? 'Raw bytes' : undefined,
               'Not decoded': job.undecodable || undefined,
-              Folder: job.folderUrl && <Id value={job.folderUrl} label="Copy the folder's URL" />,
+              Folder: job.folderUrl && (
+                <GuardedUrl value={job.folderUrl} label="Copy the folder's URL" />
+              ),
               Format: files && `${files.format}, ${files.compression}`,
               Created: <Time value={job.createdAt} />,
               Ended: job.endedAt && <Time value={job.endedAt} />,
@@ -134,7 +137,7 @@ export function JobPage() {
   const query = useQuery({
     queryKey: [QUERY_KEY, 'one', id],
     queryFn: ({ signal }) => api('GET', '/v1/batch-jobs/{id}', { params: { id }, signal }),
-    enabled: useSession().can('manage'),
+    enabled: useSession().can('inspect'),
     refetchInterval: ({ state }) => state.data?.status === 'running' && REFRESH_MS,
     gcTime: 0,
   });
@@ -151,7 +154,7 @@ export function JobPage() {
         badges={job && <JobChips {...job} />}
         actions={job && <Actions {...job} />}
       />
-      <NeedsScope scope="manage">
+      <NeedsScope to="inspect">
         <Loaded query={query} what="the batch job">
           {(found) => <Details {...found} />}
         </Loaded>

@@ -105,7 +105,7 @@ export function JobsPage() {
           )
         }
       />
-      <NeedsScope scope="manage">
+      <NeedsScope to="inspect">
         <Jobs />
       </NeedsScope>
     </>

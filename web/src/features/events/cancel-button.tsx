@@ -1,6 +1,7 @@
 import { useState } from 'react';
 import { api } from '../../api/client';
 import { ConfirmRequest, DialogButton } from '../../components';
+import { useSession } from '../session/session';
 import { useStoredEvent } from './event-content';
 import type { EventPosition, SubscriptionFate } from './queries';
 
@@ -17,9 +18,10 @@ interface Props {
   onResult?: (text: string) => void;
 }
 
-/** Cancels a queue's job, after a question. It needs the scope `consume`. */
+/** Cancels a queue's job, after a question. It is absent if the key may not. */
 export function CancelJob({ queue, job, label = 'Cancel', onResult }: Props) {
   const { id: jobId, partition, offset } = job;
+  if (!useSession().can('cancelJobs')) return null;
   async function send() {
     const call = { params: { id: queue, jobId }, query: { partition, offset } };
     const { state } = await api('POST', '/v1/queues/{id}/jobs/{jobId}/cancel', call);

@@ -13,6 +13,7 @@ import {
   TextView,
   Time,
 } from '../../components';
+import { Hidden } from '../session/needs-scope';
 import { useSession } from '../session/session';
 import { DecodeNote, isDecoded } from './decoding';
 import { eventQuery, type EventPosition, type StoredEvent } from './queries';
@@ -65,6 +66,7 @@ function RawData({ stored: { topic, partition, offset } }: { stored: StoredEvent
 /** The payload of a topic's event. A decoded one can be shown raw. */
 export function StoredPayload({ stored }: { stored: StoredEvent }) {
   const [isRaw, setRaw] = useState(false);
+  if (!useSession().can('browse')) return <Hidden what="Payloads" />;
   if (!isDecoded(stored.event)) return <Payload {...stored} />;
   return (
     <>
@@ -123,7 +125,7 @@ export function RepeatsLink({ stored: { messageId, topic, storedAt } }: { stored
  */
 export function useStoredEvent(position: EventPosition, messageId?: string) {
   const { can, readsTopic } = useSession();
-  const enabled = can('consume') && readsTopic(position.topic);
+  const enabled = can('findEvents') && readsTopic(position.topic);
   const query = useQuery({ ...eventQuery(position), enabled });
   const isOther = Boolean(messageId && query.data && query.data.messageId !== messageId);
   function show(render: (stored: StoredEvent) => ReactNode) {

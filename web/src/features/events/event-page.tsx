@@ -44,10 +44,12 @@ export function EventPage() {
               <StoredPayload stored={found} />
             ))}
           </Panel>
-          {can('manage') ? (
+          {can('inspect') ? (
             <FatePanel position={position} />
           ) : (
-            <Notice>To see the event's deliveries, your key needs the scope manage.</Notice>
+            <Notice>
+              To see the event's deliveries, your key needs the scope manage or inspect.
+            </Notice>
           )}
           {stored && (
             <Panel title="Details" actions={<RepeatsLink stored={stored} />}>

@@ -3,6 +3,7 @@ import { Link } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
 import { hasStatus } from '../../api/client';
 import { Chip, Id, Loaded, Name, Section, SidePanel } from '../../components';
+import { HiddenContents } from '../session/needs-scope';
 import { useSession } from '../session/session';
 import { SubscriptionTitle } from '../subscriptions/title';
 import { CancelButton } from './cancel-button';
@@ -84,6 +85,7 @@ export function Deliveries({ position, subscription }: Pick<Props, 'position' | 
           )
         }
       </Loaded>
+      {subscription && <HiddenContents />}
     </Section>
   );
 }
@@ -106,7 +108,7 @@ export function OpenEventButton({ position }: { position: EventPosition }) {
 
 /** A button that leads to an event's timeline, if the key may see that. */
 export function TimelineButton({ messageId: id }: { messageId?: string }) {
-  if (!useSession().can('manage') || !id) return null;
+  if (!useSession().can('inspect') || !id) return null;
   return (
     <Link className="button small" to="/timelines" search={{ id }}>
       Timeline
@@ -148,7 +150,7 @@ export function EventPanel({ position, known, subscription, onClose, children }:
         ))}
       </Section>
       {children}
-      {can('manage') && readsTopic(position.topic) && (
+      {can('inspect') && readsTopic(position.topic) && (
         <Deliveries position={position} subscription={subscription} />
       )}
       {stored && (

@@ -14,7 +14,7 @@ import { useSetParams } from '../../hooks/use-param';
 import { fromLocalInput, toLocalInput } from '../../lib/format';
 import { readJson } from '../../lib/json';
 import { parseSearch, stringifySearch } from '../../lib/search-params';
-import { NeedsScope } from '../session/needs-scope';
+import { IfAble, NeedsScope } from '../session/needs-scope';
 import { useSession } from '../session/session';
 import { OpenedEvent } from './event-panel';
 import { searchQuery, type Search } from './queries';
@@ -46,7 +46,9 @@ function MoreFilters({ search, asksTopic }: { search: Search; asksTopic: boolean
         <DateTimeField label="Until" {...field('to')} />
         {asksTopic && <TextField label="Topic" placeholder="All" {...field('topic')} />}
       </div>
-      <FilterEditor {...field('filter')} />
+      <IfAble to="browse">
+        <FilterEditor {...field('filter')} />
+      </IfAble>
       <Button type="submit" variant="primary" disabled={readJson(draft.filter).error !== undefined}>
         Apply
       </Button>
@@ -60,7 +62,13 @@ export function EventSearch() {
   const search: Search = useSearch({ strict: false });
   const { q, tenant, type, from, to, filter } = search;
   const topic = (fixedTopic ?? search.topic)?.trim();
-  const typed = { q: q?.trim(), tenant: tenant?.trim(), type: type?.trim() };
+  const browses = useSession().can('browse');
+  // A search for a part of a text would reveal payloads by its matches.
+  const typed = {
+    [browses ? 'q' : 'exact']: q?.trim(),
+    tenant: tenant?.trim(),
+    type: type?.trim(),
+  };
   const settled = useDebounced(stringifySearch({ ...typed, topic, from, to, filter }));
   const asked = parseSearch(settled);
   const more = [search.topic, from, to, filter].filter(Boolean).length;
@@ -75,7 +83,7 @@ export function EventSearch() {
   return (
     <>
       <search className="toolbar event-search">
-        <SearchField label="Text in id, key or payload" />
+        <SearchField label={browses ? 'Text in id, key or payload' : 'A whole id or key'} />
         {seesTenants && <SearchField label="Tenant" param="tenant" />}
         <SearchField label="Type" param="type" placeholder="Type, or order.*" />
         <Button icon="calendar" aria-expanded={showsMore} onClick={() => setShowsMore(!showsMore)}>
@@ -95,7 +103,9 @@ export function EventSearch() {
         )}
       </search>
       {showsMore && <MoreFilters search={search} asksTopic={!fixedTopic} />}
-      <SearchResults key={`${run}${settled}`} search={asked} />
+      <NeedsScope to={asked['filter'] ? 'browse' : 'findEvents'}>
+        <SearchResults key={`${run}${settled}`} search={asked} />
+      </NeedsScope>
       <OpenedEvent />
     </>
   );
@@ -109,7 +119,7 @@ export function EventsPage() {
         title="Events"
         description="Find an event in any topic, and see what became of it."
       />
-      <NeedsScope scope="consume">
+      <NeedsScope to="findEvents">
         <EventSearch />
       </NeedsScope>
     </>

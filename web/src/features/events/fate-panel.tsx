@@ -5,6 +5,7 @@ import { Button, Empty, ListChanged, Loaded, Pager, Panel, SearchField } from '.
 import { useDebounced } from '../../hooks/use-debounced';
 import { useParam, useSetParams } from '../../hooks/use-param';
 import { formatCount } from '../../lib/format';
+import { HiddenContents } from '../session/needs-scope';
 import { FateRow } from './fate-row';
 import { isMatch, summaryOf } from './fate-words';
 import { fateQuery, type EventPosition, type Fate, type SubscriptionFate } from './queries';
@@ -130,6 +131,7 @@ export function FatePanel({ position }: { position: EventPosition }) {
           )
         }
       </Loaded>
+      <HiddenContents />
       {/* Millrace lists the matches first. */}
       <Pager nextCursor={fate.data?.data.every(isMatch) ? fate.data.nextCursor : null} />
       {fate.data && !subscription && <NotMatched position={position} totals={fate.data.totals} />}

@@ -1,5 +1,6 @@
 import { Link } from '@tanstack/react-router';
 import { Chip, EventLink } from '../../components';
+import { useSession } from '../session/session';
 import { nounsOf } from '../subscriptions/kinds';
 import { SubscriptionTitle } from '../subscriptions/title';
 import { CancelButton } from './cancel-button';
@@ -96,6 +97,8 @@ export function WorkerValue({ label, value }: { label: string; value: unknown })
 export function FateRow({ row, position, messageId, axis }: RowProps & { axis: TimeAxis }) {
   const { id, kind, tenant, status } = row.subscription;
   const [label, tone] = STATES[row.state];
+  // To send what a subscription has not asked for is as much as changing its filter.
+  const maySend = useSession().can('manage') || row.match.result === 'matched';
   return (
     <li className="fate-row" aria-label={id}>
       <div className="stack">
@@ -114,7 +117,7 @@ export function FateRow({ row, position, messageId, axis }: RowProps & { axis: T
         <div className="row small">
           <Causes row={row} messageId={messageId} position={position} />
           {kind === 'queue' && <CancelButton row={row} position={position} />}
-          {canResend(row) && (
+          {maySend && canResend(row) && (
             <ResendButton
               subscription={row.subscription}
               place={position}

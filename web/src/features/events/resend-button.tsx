@@ -2,6 +2,7 @@ import { useMutation } from '@tanstack/react-query';
 import { useState } from 'react';
 import { api } from '../../api/client';
 import { Button, Confirm } from '../../components';
+import { useSession } from '../session/session';
 import type { Place } from './event-name';
 
 interface Props {
@@ -10,9 +11,10 @@ interface Props {
   label?: string;
 }
 
-/** Sends an event to a webhook or a queue again, after a question. */
+/** Sends an event to a webhook or a queue again, after a question. It is absent if the key may not. */
 export function ResendButton({ subscription: { id, status }, place, label = 'Resend' }: Props) {
   const [asks, setAsks] = useState(false);
+  const { can } = useSession();
   const resend = useMutation({
     mutationFn: () =>
       api('POST', '/v1/subscriptions/{id}/resend', {
@@ -23,6 +25,7 @@ export function ResendButton({ subscription: { id, status }, place, label = 'Res
       }),
     onSuccess: () => setAsks(false),
   });
+  if (!can('operate')) return null;
   return (
     <>
       <Button small icon="send" onClick={() => setAsks(true)}>
@@ -39,8 +42,8 @@ export function ResendButton({ subscription: { id, status }, place, label = 'Res
           error={resend.error}
         >
           <p>
-            A resend ignores the filter. The event keeps its message id, so a receiver that knows
-            the id may drop it.
+            {can('manage') && 'A resend ignores the filter. '}The event keeps its message id, so a
+            receiver that knows the id may drop it.
           </p>
           {status !== 'active' && <p>The event waits while the subscription is {status}.</p>}
         </Confirm>

@@ -13,6 +13,7 @@ import {
 } from '../../components';
 import { useParam } from '../../hooks/use-param';
 import { plural } from '../../lib/format';
+import { Hidden } from '../session/needs-scope';
 import { useSession } from '../session/session';
 import { keyTextOf } from './event-key';
 import { EventName, PanelLink, placeText } from './event-name';
@@ -75,6 +76,7 @@ function Findings({
 }) {
   const { can } = useSession();
   const [opened] = useParam('event');
+  const text = search.q ?? search.exact;
   const rows = rowsOf(pages);
   const skipped = new Set(pages.flatMap(({ searched }) => searched.skippedTopics));
   const empty =
@@ -94,22 +96,21 @@ function Findings({
           down.
         </Notice>
       )}
+      {!can('browse') && <Hidden what="Payloads" />}
       <div className="event-table found-events">
         <Table
           label="Events"
-          columns={COLUMNS}
+          columns={COLUMNS.filter(({ header }) => header !== 'Payload' || can('browse'))}
           rows={rows}
           rowKey={keyOf}
           selectedKey={opened}
           empty={empty}
         />
       </div>
-      {search.q && new Set(rows.map(({ messageId }) => messageId)).size < rows.length && (
+      {text && new Set(rows.map(({ messageId }) => messageId)).size < rows.length && (
         <Notice>An event was published more than once. Each copy has its own deliveries.</Notice>
       )}
-      {search.q && rows[0] && rows.length <= FEW_ROWS && can('manage') && (
-        <NewestFate row={rows[0]} />
-      )}
+      {text && rows[0] && rows.length <= FEW_ROWS && can('inspect') && <NewestFate row={rows[0]} />}
     </>
   );
 }

@@ -13,7 +13,7 @@ import {
   Time,
 } from '../../components';
 import { plural } from '../../lib/format';
-import { NeedsScope } from '../session/needs-scope';
+import { HiddenContents, NeedsScope } from '../session/needs-scope';
 import { OpenedEvent } from './event-panel';
 import { timelineQuery, type Timeline } from './queries';
 import { axisOf } from './time-axis';
@@ -51,6 +51,7 @@ function Tree({ timeline: { data, totals, ended } }: { timeline: Timeline }) {
           </span>
         )}
       </div>
+      <HiddenContents />
       <AxisLabels axis={axis} />
       <ol className="fate-list" aria-label="Timeline">
         {data.map((event) => (
@@ -135,8 +136,8 @@ export function TimelinePage() {
   return (
     <>
       <PageHeader title="Timelines" description="All that one event has caused, across topics." />
-      <NeedsScope scope="manage">
-        <NeedsScope scope="consume">
+      <NeedsScope to="inspect">
+        <NeedsScope to="findEvents">
           <Lookup key={id} id={id} />
         </NeedsScope>
       </NeedsScope>

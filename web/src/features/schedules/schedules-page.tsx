@@ -95,7 +95,12 @@ function Actions({ schedule }: { schedule: Schedule }) {
     dialog: (close) => <EditScheduleDialog schedule={schedule} onClose={close} />,
   };
   const pause = ask(schedule.status === 'paused' ? 'Resume' : 'Pause', schedule);
-  const items = [useSession().can('publish') && edit, pause, ask('Delete', schedule)];
+  const { can } = useSession();
+  const items = [
+    can('manage') && can('publish') && edit,
+    can('operate') && pause,
+    can('manage') && ask('Delete', schedule),
+  ];
   return <Menu label={`Actions of ${schedule.id}`} items={items} />;
 }
 
@@ -277,7 +282,7 @@ export function SchedulesPage() {
           )
         }
       />
-      <NeedsScope scope="manage">
+      <NeedsScope to="inspect">
         <Schedules />
       </NeedsScope>
     </>

@@ -69,12 +69,17 @@ async function keys(text: string, signal: AbortSignal): Promise<Found[]> {
   }));
 }
 
-/** The newest events with a text. Older ones must have it as an id or key. The page Events goes further. */
-export async function recentEvents(q: string, signal: AbortSignal) {
-  const page = await api('GET', '/v1/events', { query: { q, limit }, signal });
+/**
+ * The newest events with a text. Older ones must have it as an id or key. The page Events goes further.
+ * @param browses without it, all must have it as an id or key
+ */
+export async function recentEvents(q: string, browses: boolean, signal: AbortSignal) {
+  const query = browses ? { q, limit } : { exact: q, limit };
+  const page = await api('GET', '/v1/events', { query, signal });
   let error: unknown;
   const lookUp = () => api('GET', '/v1/events', { query: { exact: q, limit }, signal });
-  const exact = page.nextCursor && (await lookUp().catch((cause: unknown) => void (error = cause)));
+  const exact =
+    browses && page.nextCursor && (await lookUp().catch((cause: unknown) => void (error = cause)));
   const found = rowsOf(exact ? [exact, page] : [page]).map(
     ({ topic, partition, offset, type, tenant, key, excerpt }): Found => ({
       id: `${topic}/${partition}/${offset}`,
@@ -92,12 +97,12 @@ export async function recentEvents(q: string, signal: AbortSignal) {
 
 /** The searches that run as one types. */
 export const FINDERS: readonly Finder[] = [
-  { title: 'Topics', allowed: ({ can }) => can('manage') || can('consume'), find: topics },
+  { title: 'Topics', allowed: ({ can }) => can('inspect') || can('findEvents'), find: topics },
   {
     title: 'Tenants',
-    allowed: ({ can, tenant, topics: only }) => can('manage') && tenant === null && !only,
+    allowed: ({ readsTenants, tenant }) => readsTenants && tenant === null,
     find: tenants,
   },
-  { title: 'Subscriptions', allowed: ({ can }) => can('manage'), find: subscriptions },
+  { title: 'Subscriptions', allowed: ({ can }) => can('inspect'), find: subscriptions },
   { title: 'Keys', allowed: ({ can }) => can('admin'), find: keys },
 ];

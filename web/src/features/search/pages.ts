@@ -1,13 +1,13 @@
 import type { LinkProps } from '@tanstack/react-router';
 import type { IconName } from '../../components';
-import type { Scope } from '../session/session';
+import type { Abilities, Ability } from '../session/abilities';
 
-/** A main page. Without `scope`, every key may open it. */
+/** A main page. Without `needs`, every key may open it. */
 export interface Page {
   to: LinkProps['to'] & string;
   label: string;
   icon: IconName;
-  scope?: Scope;
+  needs?: Ability | 'tenants';
 }
 
 /** The main pages in groups, for the navigation and the search. */
@@ -16,35 +16,35 @@ const PAGE_GROUPS: readonly { title?: string; pages: readonly Page[] }[] = [
     pages: [
       { to: '/', label: 'Overview', icon: 'pulse' },
       { to: '/events', label: 'Events', icon: 'search' },
-      { to: '/timelines', label: 'Timelines', icon: 'list', scope: 'manage' },
+      { to: '/timelines', label: 'Timelines', icon: 'list', needs: 'inspect' },
       { to: '/topics', label: 'Topics', icon: 'waves' },
-      { to: '/queues', label: 'Queues', icon: 'layers', scope: 'manage' },
-      { to: '/webhooks', label: 'Webhooks', icon: 'webhook', scope: 'manage' },
+      { to: '/queues', label: 'Queues', icon: 'layers', needs: 'inspect' },
+      { to: '/webhooks', label: 'Webhooks', icon: 'webhook', needs: 'inspect' },
       { to: '/subscriptions', label: 'Subscriptions', icon: 'branches' },
-      { to: '/tenants', label: 'Tenants', icon: 'users', scope: 'manage' },
+      { to: '/tenants', label: 'Tenants', icon: 'users', needs: 'tenants' },
     ],
   },
   {
     title: 'Automation',
     pages: [
-      { to: '/sources', label: 'Sources', icon: 'inbound', scope: 'manage' },
-      { to: '/schedules', label: 'Schedules', icon: 'clock', scope: 'manage' },
-      { to: '/batch-jobs', label: 'Batch jobs', icon: 'box', scope: 'manage' },
+      { to: '/sources', label: 'Sources', icon: 'inbound', needs: 'inspect' },
+      { to: '/schedules', label: 'Schedules', icon: 'clock', needs: 'inspect' },
+      { to: '/batch-jobs', label: 'Batch jobs', icon: 'box', needs: 'inspect' },
     ],
   },
   {
     title: 'Administration',
     pages: [
-      { to: '/keys', label: 'Keys', icon: 'key', scope: 'admin' },
-      { to: '/audit', label: 'Audit log', icon: 'list', scope: 'manage' },
-      { to: '/cluster', label: 'Cluster', icon: 'servers', scope: 'admin' },
+      { to: '/keys', label: 'Keys', icon: 'key', needs: 'admin' },
+      { to: '/audit', label: 'Audit log', icon: 'list', needs: 'manage' },
+      { to: '/cluster', label: 'Cluster', icon: 'servers', needs: 'admin' },
     ],
   },
 ];
 
 /** The groups with the pages that a key may open. */
-export const pageGroupsFor = (can: (scope: Scope) => boolean): typeof PAGE_GROUPS =>
+export const pageGroupsFor = ({ can, readsTenants }: Abilities): typeof PAGE_GROUPS =>
   PAGE_GROUPS.map(({ title, pages }) => ({
     title,
-    pages: pages.filter(({ scope }) => !scope || can(scope)),
+    pages: pages.filter(({ needs }) => (needs === 'tenants' ? readsTenants : !needs || can(needs))),
   })).filter(({ pages }) => pages.length > 0);

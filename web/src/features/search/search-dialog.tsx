@@ -36,11 +36,12 @@ function useFound(text: string) {
 
 /** The newest events with the text, and what the list lacks. */
 function useEventScan(text: string) {
+  const browses = useSession().can('browse');
   const isAsked = text.length >= SCAN_AFTER.characters;
   const settled = useDebounced(text, SCAN_AFTER.ms);
   const { data, error } = useQuery({
     queryKey: ['search', 'Events', text],
-    queryFn: ({ signal }) => recentEvents(text, signal),
+    queryFn: ({ signal }) => recentEvents(text, browses, signal),
     enabled: isAsked && text === settled,
     gcTime: 0,
   });
@@ -49,19 +50,21 @@ function useEventScan(text: string) {
     if (!data) return 'Reading the newest events…';
     if (data.error) return `Could not search older events. ${explain(data.error)}`;
     if (data.found.length > 0) return undefined;
-    return data.isComplete ? 'No event has this text.' : 'Not among the newest events.';
+    if (!data.isComplete) return 'Not among the newest events.';
+    return `No event has this ${browses ? 'text' : 'id or key'}.`;
   }
   return { found: data?.found ?? [], status: isAsked && status() };
 }
 
 /** Finds pages, topics, tenants, subscriptions, keys and events. */
 export function SearchDialog({ onClose }: Closable) {
-  const { can } = useSession();
+  const session = useSession();
+  const { can } = session;
   const navigate = useNavigate();
   const [typed, setTyped] = useState('');
   const text = typed.trim();
   const { groups, failed, isPending } = useFound(text);
-  const scan = useEventScan(can('consume') ? text : '');
+  const scan = useEventScan(can('findEvents') ? text : '');
   const open = ({ link, ...entry }: Found): Command => ({
     ...entry,
     run() {
@@ -69,7 +72,7 @@ export function SearchDialog({ onClose }: Closable) {
       void navigate(link);
     },
   });
-  const pages = pageGroupsFor(can)
+  const pages = pageGroupsFor(session)
     .flatMap((group) => group.pages)
     .filter(({ label }) => label.toLowerCase().startsWith(text.toLowerCase()))
     .map(({ to, label, icon }) => open({ id: to, title: label, icon, link: { to } }));
@@ -80,7 +83,7 @@ export function SearchDialog({ onClose }: Closable) {
     icon: 'search',
     link: { to: '/events', search: { q: text } },
   };
-  const offersEvents = text !== '' && !isPending && can('consume');
+  const offersEvents = text !== '' && !isPending && can('findEvents');
   const commands = {
     Pages: pages,
     ...Object.fromEntries(groups.map(([title, found]) => [title, found.map(open)])),
@@ -95,7 +98,11 @@ export function SearchDialog({ onClose }: Closable) {
   return (
     <CommandPalette
       label="Search"
-      placeholder="A name, an id, or text in an event"
+      placeholder={
+        can('browse') || !can('findEvents')
+          ? 'A name, an id, or text in an event'
+          : 'A name, or an event’s whole id or key'
+      }
       text={typed}
       onType={setTyped}
       groups={commands}

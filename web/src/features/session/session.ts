@@ -1,5 +1,6 @@
 import { queryOptions, useSuspenseQuery } from '@tanstack/react-query';
 import { api, type Schemas } from '../../api/client';
+import { abilitiesOf, type Abilities } from './abilities';
 
 /** The key that is signed in, and its rights. */
 export type Session = Schemas['SessionView'];
@@ -20,16 +21,9 @@ export const signInQuery = queryOptions({
   staleTime: Infinity,
 });
 
-/** The session of a page below `appRoute`. `can` knows that `admin` includes all scopes. */
-export function useSession(): Session & {
-  can: (scope: Scope) => boolean;
-  readsTopic: (name: string) => boolean;
-} {
+/** The session of a page below `appRoute`, and what it allows. */
+export function useSession(): Session & Abilities {
   const { data: session } = useSuspenseQuery(sessionQuery);
   if (!session) throw new Error('The session has ended. Sign in again.');
-  return {
-    ...session,
-    can: (scope) => session.scopes.some((own) => own === scope || own === 'admin'),
-    readsTopic: (name) => session.topics?.includes(name) ?? true,
-  };
+  return { ...session, ...abilitiesOf(session) };
 }

@@ -112,6 +112,7 @@ function Details(source: Source) {
 function Actions({ stored }: { stored: { body: Source; etag: string } }) {
   const { id } = stored.body;
   const navigate = useNavigate();
+  const { can } = useSession();
   async function remove() {
     await api('DELETE', '/v1/sources/{id}', { params: { id } });
     await navigate({ to: '/sources' });
@@ -124,7 +125,7 @@ function Actions({ stored }: { stored: { body: Source; etag: string } }) {
       >
         Refresh
       </Button>
-      {useSession().can('publish') && (
+      {can('manage') && can('publish') && (
         <DialogButton
           variant="primary"
           dialog={(close) => <SourceDialog stored={stored} onClose={close} />}
@@ -134,7 +135,7 @@ function Actions({ stored }: { stored: { body: Source; etag: string } }) {
       )}
       <Menu
         items={[
-          {
+          can('manage') && {
             label: 'Delete',
             icon: 'trash',
             danger: true,
@@ -165,7 +166,7 @@ export function SourcePage() {
   const query = useQuery({
     queryKey: [QUERY_KEY, 'one', id],
     queryFn: ({ signal }) => getWithETag('/v1/sources/{id}', { params: { id }, signal }),
-    enabled: useSession().can('manage'),
+    enabled: useSession().can('inspect'),
     gcTime: 0,
   });
   // A module that does not run answers 404 too.
@@ -184,7 +185,7 @@ export function SourcePage() {
         description={stored?.body.name}
         actions={stored && <Actions stored={stored} />}
       />
-      <NeedsScope scope="manage">
+      <NeedsScope to="inspect">
         {isGone ? (
           <Empty title="This source does not exist." />
         ) : (

@@ -1,5 +1,6 @@
 import type { Schemas } from '../../api/client';
-import { Chip, Id, type Tone } from '../../components';
+import { Chip, type Tone } from '../../components';
+import { GuardedUrl } from '../session/needs-scope';
 
 /** A source with its health, and without its secrets. */
 export type Source = Schemas['SourceView'];
@@ -51,5 +52,5 @@ export function SourceChip({ health: { state, message } }: Source) {
 
 /** The URL to give to the provider. */
 export function SourceUrl({ id, url }: Source) {
-  return <Id value={url} label={`Copy the URL of ${id}`} />;
+  return <GuardedUrl value={url} label={`Copy the URL of ${id}`} />;
 }

@@ -107,7 +107,7 @@ export function SourcesPage() {
           )
         }
       />
-      <NeedsScope scope="manage">
+      <NeedsScope to="inspect">
         <Sources />
       </NeedsScope>
     </>

@@ -65,11 +65,11 @@ interface ActivityProps {
 
 /**
  * The panel "Activity": rates, latency and backlog of a subscription, a topic, or everything.
- * It uses the search parameters `range` and `plots`, and is absent for a key without the scope `manage`.
+ * It uses the search parameters `range` and `plots`, and is absent for a key that may not inspect.
  */
 export function ActivityPlots({ topic, subscription, rangeAbove }: ActivityProps) {
   const { can } = useSession();
-  const enabled = can('manage');
+  const enabled = can('inspect');
   const [view, setView] = useParam('plots');
   const series = useSeries({ topic, subscription });
   if (!enabled) return null;

@@ -21,7 +21,7 @@ export function useRange(): (typeof RANGES)[number] {
 export function useSeries({ topic, subscription }: { topic?: string; subscription?: string } = {}) {
   const filter = subscription ? { subscription } : { topic };
   const query = seriesQuery({ ...filter, rangeSeconds: useRange().seconds });
-  return useQuery({ ...query, enabled: useSession().can('manage') });
+  return useQuery({ ...query, enabled: useSession().can('inspect') });
 }
 
 /** Chooses the page's time range. */

@@ -14,7 +14,8 @@ import { RangeSelect } from './range';
 function Panels() {
   const query = useQuery(overviewQuery);
   const { data } = query;
-  const isNew = data?.subscriptions === 0;
+  const manages = useSession().can('manage');
+  const isNew = manages && data?.subscriptions === 0;
   if (isNew && data.topics === 0 && !query.error) return <FirstSteps overview={data} />;
   return (
     <>
@@ -22,7 +23,7 @@ function Panels() {
         {(overview) => <OverviewFigures overview={overview} />}
       </Loaded>
       {data && <Trouble overview={data} />}
-      {data && data.subscriptions <= 1 && <FirstSteps overview={data} />}
+      {manages && data && data.subscriptions <= 1 && <FirstSteps overview={data} />}
       <ActivityPlots rangeAbove />
       {data && <BusiestTopics flows={data.flows} />}
     </>
@@ -48,24 +49,24 @@ export function StartPage() {
       <PageHeader
         title="Overview"
         description={tenant !== null && `Of the tenant ${tenant}`}
-        actions={can('manage') && <Actions />}
+        actions={can('inspect') && <Actions />}
       />
       {can('admin') && <ClusterNotice />}
-      {can('manage') ? (
+      {can('inspect') ? (
         <Panels />
       ) : (
         <Panel>
           <Empty
             title="This key may not see the overview."
             action={
-              can('consume') && (
+              can('findEvents') && (
                 <Link to="/topics" className="button">
                   Browse events
                 </Link>
               )
             }
           >
-            The overview needs the scope <code>manage</code>.
+            The overview needs the scope <code>manage</code> or <code>inspect</code>.
           </Empty>
         </Panel>
       )}

@@ -13,9 +13,9 @@ export function titleOf({ id, name, target, webhook, batch }: Titled): string {
   return target ?? (webhook ? new URL(webhook.url).host : batch?.files.url) ?? id;
 }
 
-/** The title for a row that lacks the host, because only the scope `manage` may see that. */
+/** The title for a row that lacks the host, because not every key may see that. */
 export function useTitle(row: Titled): string {
-  const enabled = useSession().can('manage') && GENERATED_ID.test(titleOf(row));
+  const enabled = useSession().can('inspect') && GENERATED_ID.test(titleOf(row));
   const { data } = useQuery({ ...subscriptionQuery(row.id), enabled, staleTime: 60_000 });
   return titleOf((enabled && data) || row);
 }

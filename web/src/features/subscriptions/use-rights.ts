@@ -8,6 +8,6 @@ export function useRights() {
     /** The only ids that the key may use; null: all. */
     ids: subscriptions,
     creates: can('manage') && topics?.length !== 0 && subscriptions?.length !== 0,
-    reads: (topic: string) => can('consume') && (topics?.includes(topic) ?? true),
+    reads: (topic: string) => can('browse') && (topics?.includes(topic) ?? true),
   };
 }

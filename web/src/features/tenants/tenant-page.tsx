@@ -16,7 +16,6 @@ import {
   Time,
 } from '../../components';
 import { formatCount } from '../../lib/format';
-import { NeedsScope } from '../session/needs-scope';
 import { useSession } from '../session/session';
 import { DeliveryTable, OpenedDelivery } from '../subscriptions/deliveries/delivery-table';
 import { SubscriptionList } from '../subscriptions/list/subscription-list';
@@ -32,6 +31,7 @@ import {
   useManagesTenants,
   type Tenant,
 } from './tenant';
+import { NeedsTenants } from './tenant-access';
 import { TenantDialog } from './tenant-dialog';
 
 const LAST_DELIVERIES = 10;
@@ -170,7 +170,7 @@ export function TenantPage() {
   const query = useQuery({
     queryKey: [QUERY_KEY, 'one', id],
     queryFn: ({ signal }) => readTenant(id, signal),
-    enabled: useSession().can('manage'),
+    enabled: useSession().readsTenants,
     refetchInterval: ({ state }) => (state.data?.status === 'deleting' ? 1_000 : REFRESH_MS),
     gcTime: 0,
   });
@@ -188,11 +188,11 @@ export function TenantPage() {
         description={tenant?.name && <Id value={id} />}
         actions={manages && tenant !== undefined && <Actions id={id} tenant={tenant} />}
       />
-      <NeedsScope scope="manage">
+      <NeedsTenants>
         <Loaded query={query} what="the tenant">
           {(found) => <Details id={id} tenant={found} />}
         </Loaded>
-      </NeedsScope>
+      </NeedsTenants>
     </>
   );
 }

@@ -19,7 +19,6 @@ import { useDebounced } from '../../hooks/use-debounced';
 import { useSteadyRows } from '../../hooks/use-steady-rows';
 import { curl } from '../../lib/curl';
 import { formatCount } from '../../lib/format';
-import { NeedsScope } from '../session/needs-scope';
 import {
   endpointsOf,
   QUERY_KEY,
@@ -28,6 +27,7 @@ import {
   useManagesTenants,
   type Tenant,
 } from './tenant';
+import { NeedsTenants } from './tenant-access';
 import { TenantDialog } from './tenant-dialog';
 
 const COLUMNS: Column<Tenant>[] = [
@@ -141,9 +141,9 @@ export function TenantsPage() {
           )
         }
       />
-      <NeedsScope scope="manage">
+      <NeedsTenants>
         <Tenants />
-      </NeedsScope>
+      </NeedsTenants>
     </>
   );
 }

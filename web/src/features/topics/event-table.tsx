@@ -3,6 +3,7 @@ import { Table, Time, type Column } from '../../components';
 import { useParam } from '../../hooks/use-param';
 import { placeText } from '../events/event-name';
 import { EventCell } from '../events/event-panel';
+import { useSession } from '../session/session';
 import type { EventRow } from './event-page';
 
 const COLUMNS: Column<EventRow>[] = [
@@ -24,9 +25,11 @@ const COLUMNS: Column<EventRow>[] = [
 /** Events, one on a line. Each opens in the view's `OpenedEvent`. */
 export function EventTable(props: { rows: readonly EventRow[]; empty: ReactNode }) {
   const [opened] = useParam('event');
+  const browses = useSession().can('browse');
+  const columns = COLUMNS.filter(({ header }) => header !== 'Payload' || browses);
   return (
     <div className="event-table">
-      <Table label="Events" columns={COLUMNS} rowKey={placeText} selectedKey={opened} {...props} />
+      <Table label="Events" columns={columns} rowKey={placeText} selectedKey={opened} {...props} />
     </div>
   );
 }

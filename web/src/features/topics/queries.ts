@@ -15,14 +15,14 @@ export function useChangesCatalog(): boolean {
   return can('manage') && tenant === null;
 }
 
-/** A topic's settings. Needs the scope `manage`. */
+/** A topic's settings. Needs the ability `inspect`. */
 export const topicQuery = (topic: string) =>
   queryOptions({
     queryKey: ['topic', topic],
     queryFn: ({ signal }) => api('GET', '/v1/topics/{topic}', { params: { topic }, signal }),
   });
 
-/** Reads a page of events. Needs the scope `consume`. */
+/** Reads a page of events. Needs the ability `findEvents`. */
 export const readEvents = (
   topic: string,
   query: RequestOptions<'GET', Path>['query'],

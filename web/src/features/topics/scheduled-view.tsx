@@ -20,6 +20,7 @@ import {
 import { useParam } from '../../hooks/use-param';
 import { fromLocalInput, toLocalInput } from '../../lib/format';
 import { EventName } from '../events/event-name';
+import { useSession } from '../session/session';
 import { NoEvents } from './no-events';
 import { useTopicName } from './queries';
 
@@ -64,6 +65,23 @@ function TimeDialog({ event, onClose }: Closable & { event: Scheduled }) {
   );
 }
 
+/** For a key that may not choose an event's time. */
+function RetryDialog({ event, onClose }: Closable & { event: Scheduled }) {
+  return (
+    <ConfirmRequest
+      title={`Retry ${event.id}?`}
+      action="Try again now"
+      send={() => api('PATCH', PATH, { ...addressOf(event), body: { delaySeconds: 0 } })}
+      changes={QUERY_KEY}
+      onClose={onClose}
+    >
+      <Notice tone="warn" title="Publishing has failed.">
+        {event.error?.message}
+      </Notice>
+    </ConfirmRequest>
+  );
+}
+
 function CancelDialog({ event, onClose }: Closable & { event: Scheduled }) {
   return (
     <ConfirmRequest
@@ -80,14 +98,17 @@ function CancelDialog({ event, onClose }: Closable & { event: Scheduled }) {
 }
 
 function Actions({ event }: { event: Scheduled }) {
+  const { can } = useSession();
+  if (!can('operate')) return null;
+  const Dialog = can('manage') ? TimeDialog : RetryDialog;
   return (
     <Menu
       label={`Actions of ${event.id}`}
       items={[
-        {
+        (can('manage') || event.status === 'failed') && {
           label: event.status === 'failed' ? 'Retry' : 'Move',
           icon: 'clock',
-          dialog: (close) => <TimeDialog event={event} onClose={close} />,
+          dialog: (close) => <Dialog event={event} onClose={close} />,
         },
         {
           label: 'Cancel',

@@ -13,16 +13,16 @@ import { checkingOf, retentionOf } from './topic-words';
 
 const SCHEDULED = '/topics/$topic/scheduled';
 
-/** One of a view's scopes is enough. */
+/** One of a view's abilities is enough. */
 const VIEWS = [
-  { to: '/topics/$topic', label: 'Live', scopes: ['consume'] },
-  { to: '/topics/$topic/search', label: 'Search', scopes: ['consume'] },
-  { to: '/topics/$topic/subscriptions', label: 'Subscriptions', scopes: ['manage'] },
-  { to: '/topics/$topic/activity', label: 'Activity', scopes: ['manage'] },
-  { to: '/topics/$topic/types', label: 'Event types', scopes: ['consume', 'manage'] },
-  { to: '/topics/$topic/publish', label: 'Publish', scopes: ['publish'] },
-  { to: SCHEDULED, label: 'Scheduled', scopes: ['manage'] },
-  { to: '/topics/$topic/settings', label: 'Settings', scopes: ['manage'] },
+  { to: '/topics/$topic', label: 'Live', needs: ['findEvents'] },
+  { to: '/topics/$topic/search', label: 'Search', needs: ['findEvents'] },
+  { to: '/topics/$topic/subscriptions', label: 'Subscriptions', needs: ['inspect'] },
+  { to: '/topics/$topic/activity', label: 'Activity', needs: ['inspect'] },
+  { to: '/topics/$topic/types', label: 'Event types', needs: ['findEvents', 'inspect'] },
+  { to: '/topics/$topic/publish', label: 'Publish', needs: ['publish'] },
+  { to: SCHEDULED, label: 'Scheduled', needs: ['inspect'] },
+  { to: '/topics/$topic/settings', label: 'Settings', needs: ['inspect'] },
 ] as const;
 
 const summaryOf = (topic: Schemas['TopicView']) =>
@@ -38,11 +38,11 @@ const summaryOf = (topic: Schemas['TopicView']) =>
 
 function Views({ topic, path }: { topic: string; path?: string }) {
   const session = useSession();
-  const { scopes } = VIEWS.find(({ to }) => to === path) ?? VIEWS[0];
+  const { needs } = VIEWS.find(({ to }) => to === path) ?? VIEWS[0];
   return (
     <>
       <Tabs label="Views of the topic">
-        {VIEWS.filter((view) => view.scopes.some(session.can)).map(({ to, label }) => (
+        {VIEWS.filter((view) => view.needs.some(session.can)).map(({ to, label }) => (
           <Link
             key={to}
             to={to}
@@ -53,7 +53,7 @@ function Views({ topic, path }: { topic: string; path?: string }) {
           </Link>
         ))}
       </Tabs>
-      <NeedsScope scope={scopes.find(session.can) ?? scopes[0]}>
+      <NeedsScope to={needs.find(session.can) ?? needs[0]}>
         <Outlet key={topic} />
       </NeedsScope>
     </>
@@ -84,7 +84,7 @@ export function TopicPage() {
   const allowed = session.topics?.includes(name) ?? true;
   const { data, error, refetch, isLoading } = useQuery({
     ...topicQuery(name),
-    enabled: allowed && session.can('manage'),
+    enabled: allowed && session.can('inspect'),
   });
   return (
     <>
@@ -102,7 +102,7 @@ export function TopicPage() {
         <Empty title="Your key may not see this topic." />
       ) : hasStatus(error, 404) ? (
         <>
-          <Missing topic={name} isAdoptable={offersAdoption(error)} />
+          <Missing topic={name} isAdoptable={session.can('manage') && offersAdoption(error)} />
           {path === SCHEDULED && <Outlet />}
         </>
       ) : (

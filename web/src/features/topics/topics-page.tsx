@@ -63,7 +63,7 @@ function NoTopics({ searched }: { searched: boolean }) {
 function TopicList() {
   const { sort, cursor, ...search } = useSearch({ from: '/app/topics' });
   const q = useDebounced(search.q, TYPING_MS);
-  const seesFigures = useSession().can('manage');
+  const seesFigures = useSession().can('inspect');
   const order = sort?.startsWith('-') ? 'desc' : undefined;
   const query = { q, cursor, sort: sort?.replace(/^-/, ''), order } as FiguresQuery;
   const figures = useFigures(query, seesFigures);
@@ -110,10 +110,12 @@ export function TopicsPage() {
   return (
     <>
       <PageHeader title="Topics" actions={create} />
-      {session.can('manage') || session.can('consume') ? (
+      {session.can('inspect') || session.can('findEvents') ? (
         <TopicList />
       ) : (
-        <Empty title="Your key may not list topics.">It needs the scope consume or manage.</Empty>
+        <Empty title="Your key may not list topics.">
+          It needs the scope consume, manage or inspect.
+        </Empty>
       )}
     </>
   );

@@ -19,6 +19,8 @@ import { EventPanel, OpenEventButton } from '../../events/event-panel';
 import { STATES } from '../../events/fate-words';
 import { ResendButton } from '../../events/resend-button';
 import { Steps } from '../../events/steps';
+import { Hidden } from '../../session/needs-scope';
+import { useSession } from '../../session/session';
 import { subscriptionQuery, type Subscription } from '../queries';
 import { RecordSummary } from './record';
 
@@ -61,10 +63,12 @@ function Contents({
   attempts: Schemas['AttemptView'][];
 }) {
   const { event, id: messageId, request, partition, offset } = delivery;
+  const shows = useSession().can('readOutcomes');
+  const payload = event ? <Payload event={event} /> : <Empty title="The event has expired." />;
   return (
     <>
       <Section title="Payload">
-        {event ? <Payload event={event} /> : <Empty title="The event has expired." />}
+        {shows ? payload : <Hidden what="Payloads, requests and answers" />}
       </Section>
       <RecordSummary record={delivery} />
       {attempts.length > 0 && (
@@ -72,7 +76,7 @@ function Contents({
           <Steps row={{ attempts }} />
         </Section>
       )}
-      {request && <Request {...request} />}
+      {shows && request && <Request {...request} />}
       <Section title="Details">
         <EventDetails event={event ?? {}} {...{ messageId, partition, offset }} />
       </Section>

@@ -1,7 +1,8 @@
 import { useQuery } from '@tanstack/react-query';
 import { getRouteApi, Link, Outlet } from '@tanstack/react-router';
 import { hasStatus } from '../../../api/client';
-import { Badge, Empty, Id, Loaded, PageHeader, Panel } from '../../../components';
+import { Badge, Empty, Loaded, PageHeader, Panel } from '../../../components';
+import { GuardedUrl } from '../../session/needs-scope';
 import { useSession } from '../../session/session';
 import { OpenedDelivery } from '../deliveries/delivery-table';
 import { DeadLetters, HealthChip } from '../health';
@@ -43,7 +44,7 @@ function Header() {
           <Badge>{KINDS[kind].label}</Badge>
         </>
       }
-      description={url ? <Id value={url} label="Copy the URL" /> : `Events of ${topic}`}
+      description={url ? <GuardedUrl value={url} label="Copy the URL" /> : `Events of ${topic}`}
       actions={<Actions />}
     />
   );
@@ -65,7 +66,7 @@ export function SubscriptionPage() {
   const { id } = route.useParams();
   const { operation } = route.useSearch();
   const session = useSession();
-  const allowed = session.can('manage') && (session.subscriptions?.includes(id) ?? true);
+  const allowed = session.can('inspect') && (session.subscriptions?.includes(id) ?? true);
   const query = useQuery({
     ...subscriptionQuery(id),
     enabled: allowed,
@@ -75,7 +76,8 @@ export function SubscriptionPage() {
   if (!allowed)
     return (
       <Unavailable id={id} title="Your key may not open this subscription.">
-        Sign in with a key that has the scope manage and is not limited to other subscriptions.
+        Sign in with a key that has the scope manage or inspect, and is not limited to other
+        subscriptions.
       </Unavailable>
     );
   if (hasStatus(query.error, 404))

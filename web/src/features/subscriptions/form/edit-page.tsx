@@ -69,7 +69,7 @@ export function EditPage() {
   return (
     <>
       <PageHeader title={`Edit ${title}`} crumbs={crumbs} />
-      <NeedsScope scope="manage">
+      <NeedsScope to="manage">
         <LoadedForm id={id} />
       </NeedsScope>
     </>

@@ -20,7 +20,7 @@ function ListPage(scope: Pick<Scope, 'kind'>) {
         title={scope.kind ? `${KINDS[scope.kind].label}s` : 'Subscriptions'}
         actions={create}
       />
-      <NeedsScope scope="manage">
+      <NeedsScope to="inspect">
         <SubscriptionList {...scope} />
       </NeedsScope>
     </>

@@ -57,7 +57,7 @@ function NoSubscriptions({ scope, conditions }: { scope: Scope; conditions: obje
 /**
  * The subscriptions that the key sees, with their figures: all, or those of a topic or a tenant.
  * Millrace searches, sorts and pages them. It uses the search parameters `q`, `kind`, `health`,
- * `topic`, `tenant`, `sort` and `cursor`, and needs the scope `manage`.
+ * `topic`, `tenant`, `sort` and `cursor`, and needs the ability `inspect`.
  */
 export function SubscriptionList(scope: Scope) {
   const { conditions, paging } = useConditions();

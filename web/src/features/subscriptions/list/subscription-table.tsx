@@ -4,6 +4,7 @@ import type { Schemas } from '../../../api/client';
 import { Icon, ListChanged, Name, Sparkline, Table, Time, type Column } from '../../../components';
 import { useSteadyRows } from '../../../hooks/use-steady-rows';
 import { formatCompact, formatCount, formatShare } from '../../../lib/format';
+import { TenantLink } from '../../tenants/tenant-access';
 import { DeadLetters, HealthChip, RecentLoss } from '../health';
 import { KINDS } from '../kinds';
 import { toneOfErrors } from '../shares';
@@ -89,18 +90,7 @@ const TOPIC: Column<Row> = {
 const TENANT: Column<Row> = {
   header: 'Tenant',
   cell: ({ tenant }) =>
-    tenant ? (
-      <Link
-        className="list-owner truncate"
-        to="/tenants/$id"
-        params={{ id: tenant }}
-        title={tenant}
-      >
-        {tenant}
-      </Link>
-    ) : (
-      NOTHING
-    ),
+    tenant ? <TenantLink className="list-owner truncate" id={tenant} /> : NOTHING,
 };
 
 const FIGURES: Column<Row>[] = [

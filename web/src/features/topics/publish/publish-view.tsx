@@ -41,7 +41,7 @@ function Stored({
   offset: number;
   duplicate?: boolean;
 }) {
-  const link = useSession().can('consume') && (
+  const link = useSession().can('findEvents') && (
     <EventLink position={{ topic, partition, offset }}>See its deliveries</EventLink>
   );
   return (

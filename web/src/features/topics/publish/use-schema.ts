@@ -5,7 +5,7 @@ import { ANY_TYPE, typeQuery, typesQuery } from '../types/queries';
 /** The types of the catalogue, and the schema and the first example of one type. */
 export function useSchema(topic: string, eventType: string) {
   const { can } = useSession();
-  const readable = can('manage') || can('consume');
+  const readable = can('inspect') || can('findEvents');
   const list = useQuery({ ...typesQuery(topic), enabled: readable });
   const find = (name: string) => list.data?.find(({ type }) => type === name);
   const checked = [eventType, ANY_TYPE].find((name) => find(name)?.newestVersion);

@@ -8,6 +8,7 @@ import { plural } from '../../../lib/format';
 import { OfflineNotice } from '../../cluster/notices';
 import { keyTextOf } from '../../events/event-key';
 import { OpenedEvent } from '../../events/event-panel';
+import { Hidden, NeedsScope } from '../../session/needs-scope';
 import { useSession } from '../../session/session';
 import { EventTable } from '../event-table';
 import { NoEvents } from '../no-events';
@@ -45,7 +46,7 @@ function statusOf({ received, skipped }: Tail, tenant: string | null): string {
 
 function LiveTail({ topic, search }: TailProps) {
   const { data: latest, error, refetch } = useTail({ topic, search });
-  const { tenant } = useSession();
+  const { can, tenant } = useSession();
   const list = useRef<HTMLDivElement>(null);
   const reading = useReading(list);
   const [paused, setPaused] = useState(false);
@@ -78,6 +79,7 @@ function LiveTail({ topic, search }: TailProps) {
         </p>
         <Chip tone={error ? 'bad' : held ? 'warn' : 'good'}>{error ? 'Interrupted' : state}</Chip>
       </div>
+      {!can('browse') && <Hidden what="Payloads" />}
       <OfflineNotice partitions={latest?.offline} />
       {!rows && !error && <Loading what="the newest events" />}
       {rows && (
@@ -118,7 +120,9 @@ export function TailView() {
           )}
         </Notice>
       )}
-      <LiveTail key={`${filter} ${shownKey}`} topic={topic} search={{ filter, key, keyBase64 }} />
+      <NeedsScope to={filter ? 'browse' : 'findEvents'}>
+        <LiveTail key={`${filter} ${shownKey}`} topic={topic} search={{ filter, key, keyBase64 }} />
+      </NeedsScope>
       <OpenedEvent topic={topic} />
     </>
   );

@@ -33,7 +33,7 @@ export async function readTypes(topic: string, signal?: AbortSignal): Promise<Ty
   return types;
 }
 
-/** A topic's event types. Needs the scope `consume` or `manage`. */
+/** A topic's event types. Needs the ability `findEvents` or `inspect`. */
 export const typesQuery = (topic: string) =>
   queryOptions({
     queryKey: ['schemas', topic],

@@ -16,6 +16,8 @@ import {
   type Closable,
 } from '../../../components';
 import { useParam, useSetParams } from '../../../hooks/use-param';
+import { Hidden } from '../../session/needs-scope';
+import { useSession } from '../../session/session';
 import { useChangesCatalog } from '../queries';
 import { CHECKINGS } from '../topic-words';
 import { ANY_TYPE, TYPE_PATH, typeQuery, typesQuery, type StoredType } from './queries';
@@ -29,6 +31,8 @@ function useClosePanel(): () => void {
 }
 
 function Examples({ examples }: Pick<EventType, 'examples'>) {
+  const { can } = useSession();
+  if (!can('browse') && !can('manage')) return <Hidden what="Examples" />;
   const views = examples.map((example, index) => {
     const label = `Example ${index + 1}`;
     return [label, <JsonView key={label} label={label} value={example} />] as const;

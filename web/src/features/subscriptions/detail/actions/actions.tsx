@@ -44,21 +44,28 @@ function useActions(change: (verb: 'pause' | 'resume') => void): Action[] {
   const { can } = useSession();
   const navigate = useNavigate();
   const edit = () => void navigate({ to: '/subscriptions/$id/edit', params: { id } });
+  const resume: Action | false = (status === 'paused' || status === 'disabled') && {
+    label: 'Resume',
+    icon: 'play',
+    onAction: () => change('resume'),
+  };
+  const pause: Action | false = status === 'active' && {
+    label: 'Pause',
+    icon: 'pause',
+    onAction: () => change('pause'),
+  };
+  if (!can('operate')) return [];
   const actions: (Action | false)[] = [
-    (status === 'paused' || status === 'disabled') && {
-      label: 'Resume',
-      icon: 'play',
-      onAction: () => change('resume'),
-    },
+    resume,
     kind === 'webhook' && TEST,
     kind === 'batch' && status === 'active' && FLUSH,
     REPLAY,
     { label: 'Edit', icon: 'edit', onAction: edit },
-    status === 'active' && { label: 'Pause', icon: 'pause', onAction: () => change('pause') },
-    kind === 'queue' && can('consume') && PURGE,
+    pause,
+    kind === 'queue' && can('purge') && PURGE,
     DELETE,
   ];
-  return actions.filter((action) => action !== false);
+  return (can('manage') ? actions : [resume, pause]).filter((action) => action !== false);
 }
 
 /** One main action, and a menu with the others. */
@@ -70,9 +77,10 @@ export function Actions() {
       api('POST', `/v1/subscriptions/{id}/${verb}`, { params: { id } }),
     onSettled: () => client.invalidateQueries(subscriptionQuery(id)),
   });
-  const [main = DELETE, ...others] = useActions(change.mutate);
+  const [main, ...others] = useActions(change.mutate);
   // The action stays the one that was clicked, even if the status changes meanwhile.
   const [opened, open] = useState<Action>();
+  if (!main) return null;
   if (status === 'broken') return <Menu items={[DELETE]} />;
   return (
     <>

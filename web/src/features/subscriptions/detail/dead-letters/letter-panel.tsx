@@ -17,6 +17,8 @@ import {
 import { EventDetails, Payload, titleOf } from '../../../events/event-content';
 import { readPlace } from '../../../events/event-name';
 import { OpenEventButton } from '../../../events/event-panel';
+import { Hidden, IfAble } from '../../../session/needs-scope';
+import { useSession } from '../../../session/session';
 import { nounsOf } from '../../kinds';
 import { FaultView } from '../fault';
 import { useSubscription } from '../use-subscription';
@@ -26,10 +28,11 @@ import { RetryDialog } from './retry-dialog';
 type Letter = Schemas['DeadLetterWithEventView'];
 
 function Contents({ letter }: { letter: Letter }) {
+  const { can } = useSession();
   return (
     <>
       <Section title="Payload">
-        <Payload event={letter.event} />
+        {can('readOutcomes') ? <Payload event={letter.event} /> : <Hidden what="Payloads" />}
       </Section>
       {letter.moveError && (
         <Section title="Not moved to the dead-letter topic">
@@ -61,17 +64,21 @@ function LetterActions({ letter }: { letter: Letter }) {
   return (
     <>
       <OpenEventButton position={{ topic, ...letter }} />
-      <DialogButton
-        small
-        variant="primary"
-        dialog={(close) => <RetryDialog {...choice} onClose={close} />}
-      >
-        Retry
-      </DialogButton>
-      <Menu
-        label={`Actions of the ${nounsOf(kind).one}`}
-        items={[{ label: 'Delete', icon: 'trash', danger: true, dialog: remove }]}
-      />
+      <IfAble to="operate">
+        <DialogButton
+          small
+          variant="primary"
+          dialog={(close) => <RetryDialog {...choice} onClose={close} />}
+        >
+          Retry
+        </DialogButton>
+      </IfAble>
+      <IfAble to="manage">
+        <Menu
+          label={`Actions of the ${nounsOf(kind).one}`}
+          items={[{ label: 'Delete', icon: 'trash', danger: true, dialog: remove }]}
+        />
+      </IfAble>
     </>
   );
 }

@@ -1,6 +1,7 @@
 import { api, type ResponseOf } from '../../../../api/client';
 import { CopyButton, Empty, Panel, Time, type Column } from '../../../../components';
 import { formatBytes, formatCount } from '../../../../lib/format';
+import { IfAble } from '../../../session/needs-scope';
 import { List, useList } from './list';
 import { offsetRange } from './offset-range';
 
@@ -24,7 +25,11 @@ const columns: Column<WrittenFile>[] = [
   {
     header: 'Copy',
     hideHeader: true,
-    cell: ({ url }) => <CopyButton text={url} label="Copy the URL" />,
+    cell: ({ url }) => (
+      <IfAble to="manage">
+        <CopyButton text={url} label="Copy the URL" />
+      </IfAble>
+    ),
   },
 ];
 
@@ -33,7 +38,8 @@ export function FilesTab() {
   const list = useList(
     ['files'],
     (request) => api('GET', '/v1/subscriptions/{id}/files', request),
-    (file: WrittenFile) => file.url,
+    // Hidden URLs are all alike.
+    (file: WrittenFile) => [file.url, file.partition, offsetRange(file), file.writtenAt].join(),
   );
   return (
     <Panel title="Files" description="Oldest first.">

@@ -13,6 +13,8 @@ import {
 } from '../../../../components';
 import { useParam } from '../../../../hooks/use-param';
 import { formatCount } from '../../../../lib/format';
+import { IfAble } from '../../../session/needs-scope';
+import { useSession } from '../../../session/session';
 import { nounsOf } from '../../kinds';
 import { retryNow, useOperation } from '../actions/use-operation';
 import { DeleteLettersDialog } from '../dead-letters/delete-letters-dialog';
@@ -64,14 +66,16 @@ function Actions(row: Group) {
       <DialogButton {...letters} dialog={(close) => <RetryDialog group={group} onClose={close} />}>
         Retry dead
       </DialogButton>
-      <DialogButton
-        {...letters}
-        dialog={(close) => (
-          <DeleteLettersDialog group={group} cause={`${type}: ${titleOf(row)}`} onClose={close} />
-        )}
-      >
-        Delete
-      </DialogButton>
+      <IfAble to="manage">
+        <DialogButton
+          {...letters}
+          dialog={(close) => (
+            <DeleteLettersDialog group={group} cause={`${type}: ${titleOf(row)}`} onClose={close} />
+          )}
+        >
+          Delete
+        </DialogButton>
+      </IfAble>
       <Failure error={retry.error} title="Could not start the retry." />
     </div>
   );
@@ -94,6 +98,8 @@ const COLUMNS: Column<Group>[] = [
 export function FailuresPanel() {
   const { id, uid, kind } = useSubscription();
   const [cursor] = useParam('cursor');
+  const { can } = useSession();
+  const columns = COLUMNS.filter(({ header }) => header !== 'Actions' || can('operate'));
   const request = { params: { id }, query: { limit: 10, cursor } };
   const { data: page, error } = useQuery({
     queryKey: ['delivery', uid, 'failure-groups', cursor],
@@ -109,7 +115,7 @@ export function FailuresPanel() {
     >
       <Failure error={error} title="Could not load the failures." />
       {page && (
-        <Table label="Failures" columns={COLUMNS} rows={page.data} rowKey={(row) => row.id} />
+        <Table label="Failures" columns={columns} rows={page.data} rowKey={(row) => row.id} />
       )}
       <Pager nextCursor={page?.nextCursor} />
     </Panel>

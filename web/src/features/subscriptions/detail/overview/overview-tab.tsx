@@ -1,3 +1,4 @@
+import { useSession } from '../../../session/session';
 import { ActivityPlots } from '../../../start/activity-plots';
 import { useSubscription } from '../use-subscription';
 import { FailuresPanel } from './failures-panel';
@@ -12,6 +13,7 @@ import { SettingsPanel } from './settings-panel';
 /** How the subscription is doing, and how it is set up. */
 export function OverviewTab() {
   const { id, kind } = useSubscription();
+  const { can } = useSession();
   return (
     <>
       <Figures />
@@ -26,7 +28,7 @@ export function OverviewTab() {
         </div>
         <div className="stack">
           <SettingsPanel />
-          {kind === 'webhook' && <SecretPanel />}
+          {kind === 'webhook' && can('manage') && <SecretPanel />}
           <OneOwnerPanel />
         </div>
       </div>

@@ -3,6 +3,7 @@ import type { Schemas } from '../../../../api/client';
 import { Facts, Id, JsonView, Panel, Section, Time, TopicLink } from '../../../../components';
 import { formatBytes, formatCount, formatSeconds, plural } from '../../../../lib/format';
 import { useSession } from '../../../session/session';
+import { TenantLink } from '../../../tenants/tenant-access';
 import type { Subscription } from '../../queries';
 import { useSubscription } from '../use-subscription';
 
@@ -93,8 +94,9 @@ export function SettingsPanel() {
   const { id, topic, tenant, allTenants, status, filter, webhook, queue, batch, ...more } =
     useSubscription();
   const isBroken = status === 'broken';
-  const isLinked = useSession().readsTopic(topic) && !isBroken;
-  const edit = !isBroken && (
+  const { can, readsTopic } = useSession();
+  const isLinked = readsTopic(topic) && !isBroken;
+  const edit = !isBroken && can('manage') && (
     <Link className="button small" to="/subscriptions/$id/edit" params={{ id }}>
       Edit
     </Link>
@@ -107,13 +109,7 @@ export function SettingsPanel() {
           Topic: !more.topics && (isLinked ? <TopicLink topic={topic} /> : topic),
           [more.topics === 'portal' ? 'Topics of the portal' : 'Topics']:
             more.currentTopics?.join(', '),
-          Tenant: tenant ? (
-            <Link to="/tenants/$id" params={{ id: tenant }}>
-              {tenant}
-            </Link>
-          ) : (
-            allTenants && 'All tenants'
-          ),
+          Tenant: tenant ? <TenantLink id={tenant} /> : allTenants && 'All tenants',
           Filter: !filter && 'None',
           ...(webhook && webhookFacts(webhook, tenant)),
           ...(queue && queueFacts(queue)),

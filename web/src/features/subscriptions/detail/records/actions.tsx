@@ -1,7 +1,7 @@
 import { api } from '../../../../api/client';
 import { Button, ConfirmRequest, DialogButton, Failure } from '../../../../components';
 import { CancelJob } from '../../../events/cancel-button';
-import { useSession } from '../../../session/session';
+import { IfAble } from '../../../session/needs-scope';
 import type { WorkRecord } from '../../deliveries/record';
 import { retryNow, useOperation } from '../actions/use-operation';
 import { DeleteLettersDialog } from '../dead-letters/delete-letters-dialog';
@@ -41,12 +41,14 @@ export function DeadActions({ which, ...choice }: Choice & { which?: string }) {
       <DialogButton {...button} dialog={(close) => <RetryDialog {...choice} onClose={close} />}>
         Retry {which}
       </DialogButton>
-      <DialogButton
-        {...button}
-        dialog={(close) => <DeleteLettersDialog {...deleted} onClose={close} />}
-      >
-        Delete {which}
-      </DialogButton>
+      <IfAble to="manage">
+        <DialogButton
+          {...button}
+          dialog={(close) => <DeleteLettersDialog {...deleted} onClose={close} />}
+        >
+          Delete {which}
+        </DialogButton>
+      </IfAble>
     </>
   );
 }
@@ -69,7 +71,6 @@ function RunAgain({ job: { partition, offset } }: { job: WorkRecord }) {
 /** What a row's state allows. A delivery is resent from its side panel. */
 export function RowActions({ record }: { record: WorkRecord }) {
   const { id, kind } = useSubscription();
-  const { can } = useSession();
   const { state, reason, partition, offset } = record;
   const row = { ids: [record.id], partition, offset };
   const isJob = (...states: WorkRecord['state'][]) => kind === 'queue' && states.includes(state);
@@ -78,9 +79,7 @@ export function RowActions({ record }: { record: WorkRecord }) {
       {isKeptDead(record) && <DeadActions {...row} />}
       {state === 'retrying' && <RunNow label="Retry now" {...row} />}
       {state === 'delayed' && <RunNow label="Run now" {...row} />}
-      {isJob('waiting', 'delayed', 'running', 'retrying') && can('consume') && (
-        <CancelJob queue={id} job={record} />
-      )}
+      {isJob('waiting', 'delayed', 'running', 'retrying') && <CancelJob queue={id} job={record} />}
       {isJob('completed', 'cancelled', 'skipped') && reason !== 'superseded' && (
         <RunAgain job={record} />
       )}

@@ -4,6 +4,8 @@ import { useDebounced } from '../../../../hooks/use-debounced';
 import { useParam } from '../../../../hooks/use-param';
 import { placeText, readPlace, usePanel } from '../../../events/event-name';
 import { EventPanel } from '../../../events/event-panel';
+import { HiddenContents } from '../../../session/needs-scope';
+import { useSession } from '../../../session/session';
 import { RecordSummary, type WorkRecord } from '../../deliveries/record';
 import { nounsOf } from '../../kinds';
 import { LetterPanel } from '../dead-letters/letter-panel';
@@ -86,6 +88,7 @@ function Filters() {
 /** Acts on all pages of a state, or of a failure group in it. */
 function ActionsForAll({ state, group }: { state?: State; group?: string }) {
   const { kind } = useSubscription();
+  const { can } = useSession();
   const which = group ? 'the group' : 'all';
   // A retry also makes a webhook probe at once, for those that wait behind its breaker.
   if (state === 'retrying' || (state === 'waiting' && kind === 'webhook'))
@@ -93,7 +96,7 @@ function ActionsForAll({ state, group }: { state?: State; group?: string }) {
   if (state !== 'dead') return null;
   return (
     <div className="row">
-      {!group && (
+      {!group && can('readOutcomes') && (
         <DialogButton small dialog={(close) => <RetryDialog byFilter onClose={close} />}>
           Retry by filter
         </DialogButton>
@@ -110,11 +113,12 @@ export function RecordList({ state }: { state?: State }) {
   const { list, isSearch } = useRecords(state);
   const present = list.rows.filter((row) => !list.isGone(row));
   const selection = useSelection(present, list.rowKey);
-  const hasRows = list.rows.length > 0;
+  const operates = useSession().can('operate');
+  const hasActions = operates && list.rows.length > 0;
   const columns = columnsFor(One, list.rows, state);
-  if (state === 'dead') columns.unshift(selection.column);
+  if (operates && state === 'dead') columns.unshift(selection.column);
   // In the list of all, new rows soon push the shown ones to later pages, so their states age.
-  if (state)
+  if (operates && state)
     columns.push({
       header: 'Actions',
       hideHeader: true,
@@ -126,15 +130,16 @@ export function RecordList({ state }: { state?: State }) {
       <div className="toolbar record-filters">
         <Filters />
         {/* They ignore a search, and would reach hidden rows. */}
-        {hasRows && !isSearch && <ActionsForAll state={state} group={group} />}
-        {state === 'delayed' && present.length > 0 && (
+        {hasActions && !isSearch && <ActionsForAll state={state} group={group} />}
+        {operates && state === 'delayed' && present.length > 0 && (
           <RunNow label="Run this page now" ids={present.map(({ id }) => id)} />
         )}
       </div>
-      {state === 'dead' && hasRows && selection.bar}
+      {state === 'dead' && hasActions && selection.bar}
       {list.query.data?.isPartial && (
         <Notice>Some {many} could not be read, and may be missing.</Notice>
       )}
+      <HiddenContents />
       <List
         list={list}
         label={Many}
