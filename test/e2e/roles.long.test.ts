@@ -311,7 +311,7 @@ describe('the roles', () => {
     visits.push({ name: cancel, body, code: undefined });
     expect(leaks(visits, [...kinds.payloads, ...kinds.texts])).toEqual([]);
     const marked = [...documented].flatMap(([name, route]) =>
-      route['x-shows-payloads'] ? [name] : [],
+      route['x-shows-payloads'] && route['x-narrow-scope'] ? [name] : [],
     );
     expect(namesOf(visits.filter((visit) => leaks([visit], kinds.texts).length > 0))).toEqual(
       marked.toSorted(),

@@ -1,6 +1,6 @@
 import * as s from '#common/json/schema.js';
 import { roles, scopes } from './access.contracts.js';
-import { defineEvent } from './contract.js';
+import { defineEvent, defineRequest } from './contract.js';
 import * as sample from './samples.js';
 
 /** What the audit log records. docs/keys.md explains each action. */
@@ -18,7 +18,7 @@ export const auditActions = [
   ...(['dead-letters.deleted', 'dead-letters.expired'] as const),
   ...(['subscription.redriven', 'subscription.resent', 'subscription.retried'] as const),
   ...(['subscription.flushed', 'message.cancelled'] as const),
-  ...(['secret.read', 'secret.rotated'] as const),
+  ...(['secret.read', 'secret.rotated', 'payloads.read'] as const),
   ...(['schedule.created', 'schedule.changed', 'schedule.deleted'] as const),
   ...(['schedule.paused', 'schedule.resumed'] as const),
   ...(['source.created', 'source.changed', 'source.deleted'] as const),
@@ -78,12 +78,15 @@ const details = s.object({
   operationId: s.optional(s.string('Of the operation that the action has started.')),
   deadLetterId: s.optional(s.string('Only in entries of 0.2.0 and older.')),
   count: s.optional(s.integer('Of dead letters, scheduled events or requests.')),
+  resources: s.optional(s.array(s.string(), 'Where payloads were read, such as `topics/orders`.')),
   messageId: s.optional(s.string()),
   formerKeys: s.optional(s.array(s.string(), 'The encryption keys that a new one replaces.')),
   now: s.optional(s.boolean('Whether an encryption key was retired with `now`.')),
   force: s.optional(s.boolean("Whether a tenant's id was released with `force`.")),
   isExport: s.optional(s.boolean('Whether a new job writes files.')),
-  since: s.optional(s.time('The start of the time that a failover may have lost.')),
+  since: s.optional(
+    s.time('The start of the time that a failover may have lost, or of the reads.'),
+  ),
   until: s.optional(s.time('The end of that time.')),
   change: s.optional(
     s.choice(
@@ -124,4 +127,15 @@ export const actionRecorded = defineEvent({
     subject: { type: 'subscription', uid: sample.uid, id: 'mail', topic: 'orders', tenant: null },
     details: { fields: ['filter'] },
   },
+});
+
+/** A read has no transaction, so every process sends this itself. It may wait while `activity` is down. */
+export const recordReads = defineRequest({
+  name: 'activity.reads.record.v1',
+  owner: 'activity',
+  access: 'internal',
+  description: 'Stores the entries of the audit log that sum up reads of payloads.',
+  schema: s.closed({ entries: s.array(auditEntrySchema) }),
+  replySchema: s.object({}),
+  timeoutMs: 3_600_000,
 });

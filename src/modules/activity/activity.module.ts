@@ -62,6 +62,7 @@ import { ListDeliveries } from './use-cases/attempts/list-deliveries.js';
 import { StoreReports } from './use-cases/attempts/store-reports.js';
 import { ExpireAuditEntries } from './use-cases/audit/expire-audit-entries.js';
 import { ListAuditEntries } from './use-cases/audit/list-audit-entries.js';
+import { SaveReads } from './use-cases/audit/save-reads.js';
 import { GetRetention } from './use-cases/get-retention.js';
 import { SummarizeAttempts } from './use-cases/attempts/summarize-attempts.js';
 import { BuildFilters } from './use-cases/blocks/build-filters.js';
@@ -151,6 +152,7 @@ import { SurveyChains } from './use-cases/timeline/survey-chains.js';
     AuditStore,
     ExpireAuditEntries,
     ListAuditEntries,
+    SaveReads,
     // Lookups
     SummarizeAttempts,
     BlockFilters,

@@ -9,6 +9,7 @@ import { principalOfCall } from './current-principal.decorator.js';
 import type { KeyUses } from './key-uses.js';
 import type { KeyVerifier } from './key-verifier.js';
 import type { OpenTopics } from './open-topics.js';
+import type { PayloadReads } from './payload-reads.js';
 import type { PortalTokens } from './portal-tokens.js';
 import { ADMIN, type Principal } from './principal.js';
 import type { ReadTokens } from './read-tokens.js';
@@ -48,6 +49,7 @@ describe('the guard', () => {
     uses,
     {} as PortalTokens,
     {} as OpenTopics,
+    {} as PayloadReads,
   );
 
   const ask = (type: 'http' | 'rpc', name: keyof Handlers, authorization?: string, query = {}) => {

@@ -12,6 +12,7 @@ import { KeyVerifier } from './key-verifier.js';
 import type { HiddenPart } from './narrow-scopes/masks.js';
 import { maskResponse } from './narrow-scopes/response-masks.js';
 import { OpenTopics } from './open-topics.js';
+import { areReadsAudited, PayloadReads } from './payload-reads.js';
 import { hasScope, requireAnyScope, requireUnlimited } from './permissions.js';
 import { PORTAL_SCOPE, PortalTokens } from './portal-tokens.js';
 import type { Principal } from './principal.js';
@@ -31,7 +32,7 @@ export const PORTAL_WRITES = 'millrace:portal-writes';
 /** Metadata key of a handler's `Opening`. */
 export const OPEN_TO = 'millrace:open-to';
 
-/** Metadata key of handlers that can return payloads to `browse`. */
+/** Metadata key of handlers that can return payloads. */
 export const SHOWS_PAYLOADS = 'millrace:shows-payloads';
 
 /** The narrow scope that may call a handler, and what it does not see there. */
@@ -40,7 +41,13 @@ export interface Opening {
   readonly hidden: readonly HiddenPart[];
 }
 
+/** The start of a path, such as `topics/orders`. The query may quote a payload. */
+const RESOURCE = /(?<=\/v1\/)[^/?]+(\/[^/?]+)?/;
+/** A request passes the guard twice: as the global one, and as that of its route. */
+const countedReads = new WeakSet<HttpRequest>();
+
 interface HttpRequest extends BrowserRequest {
+  readonly url: string;
   readonly params?: { readonly topic?: string };
   readonly query: { readonly access_token?: unknown };
 }
@@ -66,6 +73,7 @@ export class AuthGuard implements CanActivate {
     private readonly uses: KeyUses,
     private readonly portal: PortalTokens,
     private readonly openTopics: OpenTopics,
+    private readonly reads: PayloadReads,
     @Optional() private readonly calls?: CallTracer,
   ) {}
 
@@ -80,7 +88,9 @@ export class AuthGuard implements CanActivate {
       if (access?.open === false && access.scope === PORTAL_SCOPE)
         return this.admitCustomer(context, request);
       const verify = () => this.callerOf(context, request);
-      return this.admit(context, access ?? DEFAULT_ACCESS, request, verify, request.params?.topic);
+      await this.admit(context, access ?? DEFAULT_ACCESS, request, verify, request.params?.topic);
+      this.noteRead(context, request);
+      return true;
     }
     const call = context.switchToRpc().getContext<KafkaCall>();
     const verify = () =>
@@ -92,6 +102,14 @@ export class AuthGuard implements CanActivate {
     await this.admit(context, access, call, verify, command?.topic);
     requireInTime(call.deadline);
     return true;
+  }
+
+  private noteRead(context: ExecutionContext, request: HttpRequest): void {
+    const caller = principalOfCall(request);
+    if (caller === undefined || !areReadsAudited(caller) || countedReads.has(request)) return;
+    if (!this.reflector.get<boolean | undefined>(SHOWS_PAYLOADS, context.getHandler())) return;
+    countedReads.add(request);
+    this.reads.note(caller, RESOURCE.exec(request.url)?.[0] ?? request.url);
   }
 
   /** Only this path reads portal tokens, so every other route rejects them. */

@@ -8,6 +8,7 @@ import { KeyVerifier } from './key-verifier.js';
 import { LargeBodyGate } from './large-body.gate.js';
 import { ResponseMasks } from './narrow-scopes/response-masks.js';
 import { OpenTopics } from './open-topics.js';
+import { PayloadReads } from './payload-reads.js';
 import { PortalTokens } from './portal-tokens.js';
 import { ReadTokens } from './read-tokens.js';
 import { RequestVerifier } from './request-verifier.js';
@@ -25,6 +26,7 @@ import { TenantDirectory } from './tenant-directory.js';
     KeyUses,
     AuthGuard,
     OpenTopics,
+    PayloadReads,
     PortalTokens,
     ReadTokens,
     Sessions,
@@ -41,6 +43,7 @@ import { TenantDirectory } from './tenant-directory.js';
     KeyUses,
     AuthGuard,
     OpenTopics,
+    PayloadReads,
     PortalTokens,
     ReadTokens,
     RequestVerifier,

@@ -10,9 +10,9 @@ import { untilPasses } from '../../support/until-passes.js';
 /** What each module records in the audit log. */
 export function describeAuditLog(millrace: () => MillraceClient): void {
   /** A client with a new key, and a function that waits for so many entries about its actions. */
-  async function actor() {
+  async function actor(scope: 'admin' | 'browse' = 'admin') {
     const keyId = uniqueName('key');
-    const key = await millrace().createKey({ id: keyId, scopes: ['admin'] });
+    const key = await millrace().createKey({ id: keyId, scopes: [scope] });
     const path = `/v1/activity/audit?keyId=${keyId}`;
     const read = async () => (await millrace().must<{ data: AuditEntry[] }>('GET', path)).data;
     const entries = async (count: number) =>
@@ -131,6 +131,16 @@ export function describeAuditLog(millrace: () => MillraceClient): void {
         ['topic.deleted', { dataDeleted: true }],
         ['key.created', { scopes: ['read'] }],
         ['key.revoked', {}],
+      ]);
+    });
+
+    it('counts the requests that read payloads, and no others', async () => {
+      const { client, entries } = await actor('browse');
+      const topic = await millrace().createTopic({ partitions: 1 });
+      await client.must('GET', '/v1/subscriptions');
+      await client.must('GET', `/v1/topics/${topic}/events?key=hush`);
+      expect(await entries(1)).toMatchObject([
+        { action: 'payloads.read', details: { count: 1, resources: [`topics/${topic}`] } },
       ]);
     });
 

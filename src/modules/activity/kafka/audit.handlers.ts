@@ -1,11 +1,12 @@
 import { Controller } from '@nestjs/common';
 import { Ctx, Payload } from '@nestjs/microservices';
 
-import { actionRecorded, type AuditEntry } from '#kafka/contracts/audit.contracts.js';
-import { HandlesEvent } from '#kafka/transport/server/handles.decorators.js';
+import { actionRecorded, recordReads, type AuditEntry } from '#kafka/contracts/audit.contracts.js';
+import { HandlesEvent, HandlesRequest } from '#kafka/transport/server/handles.decorators.js';
 import { MessageContext } from '#kafka/transport/server/message-context.js';
 import { AuditStore } from '../persistence/audit.store.js';
 import { ExpireAuditEntries } from '../use-cases/audit/expire-audit-entries.js';
+import { SaveReads } from '../use-cases/audit/save-reads.js';
 import { AnnounceFailover } from '../use-cases/notifications/announce-failover.js';
 
 /** Stores the entries of the audit log that the modules publish. */
@@ -15,7 +16,16 @@ export class AuditHandlers {
     private readonly store: AuditStore,
     private readonly expiry: ExpireAuditEntries,
     private readonly announceFailover: AnnounceFailover,
+    private readonly saveReads: SaveReads,
   ) {}
+
+  @HandlesRequest(recordReads)
+  async onReads(
+    @Payload() { entries }: { readonly entries: readonly AuditEntry[] },
+  ): Promise<object> {
+    await this.saveReads.execute(entries);
+    return {};
+  }
 
   @HandlesEvent(actionRecorded, 'activity')
   onAction(@Payload() entry: AuditEntry, @Ctx() context: MessageContext): Promise<void> {

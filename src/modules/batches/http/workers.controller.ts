@@ -22,6 +22,7 @@ import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
 import { Quotas } from '#common/quota/quotas.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import { holderOf } from '#shared/auth/holder.js';
+import { ShowsPayloads } from '#shared/auth/narrow-scopes/open-to.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { leaseText } from '../domain/jobs/slice.js';
@@ -89,6 +90,7 @@ export class JobWorkersController {
   }
 
   @Get('events')
+  @ShowsPayloads()
   @RequireScope('consume')
   @Explain({
     summary: 'Read a leased slice',

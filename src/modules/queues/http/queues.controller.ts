@@ -56,6 +56,7 @@ export class QueuesController {
   ) {}
 
   @Post('receive')
+  @ShowsPayloads()
   @HttpCode(200)
   @RequireScope('consume')
   @Explain({

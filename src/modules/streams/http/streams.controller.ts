@@ -16,6 +16,7 @@ import type { FastifyReply } from 'fastify';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
 import * as sample from '#kafka/contracts/samples.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
+import { ShowsPayloads } from '#shared/auth/narrow-scopes/open-to.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope, TakesReadToken } from '#shared/auth/require-scope.decorator.js';
 import { FormatUnknown } from '../domain/streams.errors.js';
@@ -43,6 +44,7 @@ export class StreamsController {
   ) {}
 
   @Get('events')
+  @ShowsPayloads()
   @RequireScope('consume')
   @TakesReadToken()
   @Explain({

@@ -19,6 +19,6 @@ export const OpenTo = (scope: NarrowScope, hidden: readonly HiddenPart[]): Metho
     ...(hidden.length > 0 ? [UseInterceptors(new ReplyMasks())] : []),
   );
 
-/** Marks a route that can return payloads, progress or results to `browse`. */
+/** Marks a route that can return payloads, progress or results. The audit log counts its reads. */
 export const ShowsPayloads = (): MethodDecorator =>
   applyDecorators(SetMetadata(SHOWS_PAYLOADS, true), ApiExtension('x-shows-payloads', true));

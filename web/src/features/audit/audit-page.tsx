@@ -55,6 +55,7 @@ const ACTIONS: Record<Entry['action'], string> = {
   'message.cancelled': 'Cancelled a job',
   'secret.read': 'Read a secret',
   'secret.rotated': 'Rotated a secret',
+  'payloads.read': 'Read payloads',
   'schedule.created': 'Created a schedule',
   'schedule.changed': 'Changed a schedule',
   'schedule.paused': 'Paused a schedule',
