@@ -41,15 +41,13 @@ export interface Opening {
   readonly hidden: readonly HiddenPart[];
 }
 
-/** The start of a path, such as `topics/orders`. The query may quote a payload. */
-const RESOURCE = /(?<=\/v1\/)[^/?]+(\/[^/?]+)?/;
 /** A request passes the guard twice: as the global one, and as that of its route. */
 const countedReads = new WeakSet<HttpRequest>();
 
 interface HttpRequest extends BrowserRequest {
-  readonly url: string;
-  readonly params?: { readonly topic?: string };
-  readonly query: { readonly access_token?: unknown };
+  readonly routeOptions: { readonly url: string };
+  readonly params?: Readonly<Record<string, string>>;
+  readonly query: { readonly access_token?: unknown; readonly topic?: unknown };
 }
 
 interface KafkaCall {
@@ -88,7 +86,13 @@ export class AuthGuard implements CanActivate {
       if (access?.open === false && access.scope === PORTAL_SCOPE)
         return this.admitCustomer(context, request);
       const verify = () => this.callerOf(context, request);
-      await this.admit(context, access ?? DEFAULT_ACCESS, request, verify, request.params?.topic);
+      await this.admit(
+        context,
+        access ?? DEFAULT_ACCESS,
+        request,
+        verify,
+        request.params?.['topic'],
+      );
       this.noteRead(context, request);
       return true;
     }
@@ -109,7 +113,10 @@ export class AuthGuard implements CanActivate {
     if (caller === undefined || !areReadsAudited(caller) || countedReads.has(request)) return;
     if (!this.reflector.get<boolean | undefined>(SHOWS_PAYLOADS, context.getHandler())) return;
     countedReads.add(request);
-    this.reads.note(caller, RESOURCE.exec(request.url)?.[0] ?? request.url);
+    // The router's view, because a caller can spell one URL in many ways.
+    const [, , kind, parameter = ''] = request.routeOptions.url.split('/');
+    const name = request.params?.[parameter.slice(1)] ?? request.query.topic;
+    this.reads.note(caller, typeof name === 'string' ? `${kind}/${name}` : kind!);
   }
 
   /** Only this path reads portal tokens, so every other route rejects them. */

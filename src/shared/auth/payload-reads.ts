@@ -30,11 +30,11 @@ interface Sum {
 }
 
 /**
- * Whether the audit log counts a caller's reads: in the console, or with a key for browsing. Workers
- * and other programs read payloads all day.
+ * Whether the audit log counts a caller's reads: those of a person, a session, or a key for
+ * browsing. Workers and other programs read payloads all day.
  */
 export const areReadsAudited = (caller: Principal): boolean =>
-  caller.sessionExpiresAt === undefined
+  (caller.person ?? caller.sessionExpiresAt) === undefined
     ? caller.scopes.has('browse') && !caller.scopes.has('admin')
     : hasScope(caller, 'browse') || hasScope(caller, 'consume') || hasScope(caller, 'manage');
 

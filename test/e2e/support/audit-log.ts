@@ -10,7 +10,7 @@ import { untilPasses } from '../../support/until-passes.js';
 /** What each module records in the audit log. */
 export function describeAuditLog(millrace: () => MillraceClient): void {
   /** A client with a new key, and a function that waits for so many entries about its actions. */
-  async function actor(scope: 'admin' | 'browse' = 'admin') {
+  async function actor(scope: 'admin' | 'browse' | 'operate' = 'admin') {
     const keyId = uniqueName('key');
     const key = await millrace().createKey({ id: keyId, scopes: [scope] });
     const path = `/v1/activity/audit?keyId=${keyId}`;
@@ -138,10 +138,18 @@ export function describeAuditLog(millrace: () => MillraceClient): void {
       const { client, entries } = await actor('browse');
       const topic = await millrace().createTopic({ partitions: 1 });
       await client.must('GET', '/v1/subscriptions');
-      await client.must('GET', `/v1/topics/${topic}/events?key=hush`);
+      await client.must('GET', `/v1/topics/${topic.replace('t', '%74')}/events?key=hush`);
       expect(await entries(1)).toMatchObject([
         { action: 'payloads.read', details: { count: 1, resources: [`topics/${topic}`] } },
       ]);
+    });
+
+    it('records who has cancelled a waiting scheduled event with the scope operate', async () => {
+      const { client, entries } = await actor('operate');
+      const topic = await millrace().createTopic({ partitions: 1 });
+      await millrace().library().schedule(topic, { id: 'reminder' }, { delaySeconds: 600 });
+      await client.must('DELETE', `/v1/topics/${topic}/scheduled-events/reminder`);
+      expect(actionsOf(await entries(1))).toEqual(['scheduled-event.deleted']);
     });
 
     it('reveals no secret whose reading it cannot record', async () => {

@@ -33,12 +33,15 @@ type Stay = readonly [place: string, name: string, seconds: number];
 const REQUEST_SECONDS = 75 * 60;
 /** Attempts pass through Kafka, and Postgres drops a fourteenth at a time. */
 const ATTEMPTS = { inKafka: 30 * 3_600, slack: 15 / 14 };
+/** A receiver may stretch each pause to this. */
+const LONGEST_RETRY_AFTER = 86_400;
 const NAMES_SHOWN = 3;
 
 /** No setting limits these, because each stays until somebody acts. */
 const ALWAYS = [
   'schedules, and scheduled events before their time',
   "a webhook's retries while it is paused, disabled or down, and events that you retry",
+  "a queue's outcomes while their topic refuses them",
   'backups, exported files, and the results of batch jobs until 30 days after their end',
 ];
 
@@ -82,7 +85,9 @@ function* staysIn(
   if (age === Infinity) return;
   // A webhook's retry has its own copy, and a queue's ends with the topic's retention.
   const { scheduleSeconds: pauses = [], jitter = 0 } = kind === 'webhook' ? settings.retry : {};
-  const end = age + pauses.reduce((sum, pause) => sum + pause * (1 + jitter), 0);
+  const end =
+    age +
+    pauses.reduce((sum, pause) => sum + Math.max(pause * (1 + jitter), LONGEST_RETRY_AFTER), 0);
   yield ['the retries of', id, end];
   if (dead < Infinity) yield ['the dead letters of', id, end + dead];
   if (kind === 'queue') yield ['the results of', id, end + (settings.resultSeconds ?? 0)];

@@ -127,6 +127,7 @@ export class EventDeliveriesController {
   }
 
   @Post('topics/:topic/waits')
+  @ShowsPayloads()
   @HttpCode(200)
   @RequireScope('manage', 'publish', 'consume')
   @Explain({

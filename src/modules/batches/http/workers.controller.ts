@@ -72,6 +72,7 @@ export class JobWorkersController {
   ) {}
 
   @Post('claim')
+  @ShowsPayloads()
   @HttpCode(200)
   @RequireScope('consume')
   @Explain({

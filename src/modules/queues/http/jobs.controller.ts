@@ -140,6 +140,7 @@ export class QueueJobsController {
   }
 
   @Post(':jobId/tokens')
+  @ShowsPayloads()
   @RequireScope('consume')
   @Header('cache-control', 'no-store')
   @Explain({

@@ -10,7 +10,7 @@ import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable, InjectUnitOfWork } from '#kafka/transport/tokens.js';
-import { requireAnyScope } from '#shared/auth/permissions.js';
+import { hasAnyScope, requireAnyScope } from '#shared/auth/permissions.js';
 import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
 import { recordAction } from '#shared/telemetry/audit/record-action.js';
 import type { Principal } from '#shared/auth/principal.js';
@@ -58,8 +58,9 @@ export class ChangeScheduledEvent {
     if (topic === undefined) throw new TopicNotFound(name.topic);
     const moved = await this.unitOfWork.runWithoutWaiting(async (transaction) => {
       const event = await this.lock(transaction, { ...change, name }, 'scheduled-event.retried');
-      // `operate` only retries.
-      if (event.status !== 'failed') requireAnyScope(change.principal, 'publish', 'manage');
+      // `operate` only retries, and chooses no time.
+      if (event.status !== 'failed' || time.delaySeconds !== 0)
+        requireAnyScope(change.principal, 'publish', 'manage');
       await this.store.move(transaction.manager, event, timing, topic.uid);
       return theOnly(await this.store.find(event, transaction.manager));
     });
@@ -80,7 +81,7 @@ export class ChangeScheduledEvent {
     });
   }
 
-  /** Only the repair of a failed event is audited. The rest is daily traffic, like publishing. */
+  /** Repairs and what staff does are audited. The rest is daily traffic, like publishing. */
   private async lock(
     transaction: UnitOfWorkTransaction,
     { principal, name, ifMatch }: Change,
@@ -89,7 +90,8 @@ export class ChangeScheduledEvent {
     const event = theOnly(await this.store.lock(transaction.manager, name));
     requireChangeable(event);
     requireIfMatch(ifMatch, event);
-    if (event.status === 'failed')
+    const isStaff = principal.person !== undefined || !hasAnyScope(principal, 'publish', 'manage');
+    if (event.status === 'failed' || isStaff)
       recordAction(transaction, auditEntry(principal, action, subjectOf('scheduled-event', event)));
     return event;
   }

@@ -4,6 +4,7 @@ import { ApiBody, ApiResponse, ApiTags } from '@nestjs/swagger';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
 import * as sample from '#kafka/contracts/samples.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
+import { ShowsPayloads } from '#shared/auth/narrow-scopes/open-to.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import {
   DEFAULT_TOKEN_SECONDS,
@@ -22,6 +23,7 @@ export class ReadTokensController {
   constructor(private readonly issueReadToken: IssueReadToken) {}
 
   @Post()
+  @ShowsPayloads()
   @RequireScope('consume')
   @Header('cache-control', 'no-store')
   @Explain({
