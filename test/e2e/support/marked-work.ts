@@ -119,7 +119,7 @@ export async function plantMarkers(client: MillraceClient, receiver: Receiver, s
   const schema = { additionalProperties: { type: 'string' } };
   await put(`${path}/schemas/asked`, { schema, examples: [{ note: mark('example') }] });
   const own = { tenant, start: 'earliest' };
-  const queue = await client.createQueue(topic, own);
+  const queue = await client.createQueue(topic, { ...own, queue: { resultSeconds: 3_600 } });
   const stream = await client.createStream(topic, own);
   const webhooks = await createWebhooks(client, topic, tenant, receiver);
   const files = {

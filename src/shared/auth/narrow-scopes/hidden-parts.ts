@@ -1,6 +1,7 @@
 /** What the narrow scopes do not see of each kind of response. See docs/keys.md. */
 import type { Scope } from '#kafka/contracts/access.contracts.js';
 import type { Health } from '#kafka/contracts/health.contracts.js';
+import { originOf } from '#kafka/contracts/stored-url.js';
 import { HIDDEN_VALUE } from '#kafka/contracts/webhook-settings.js';
 import { masked, NEEDS_BROWSE, onlyOrigin, type HiddenPart, type Mask } from './masks.js';
 import { OPEN_ATTRIBUTES } from './open-attributes.js';
@@ -42,7 +43,8 @@ const definition = {
   webhook: {
     url,
     headers: values,
-    oauth2: { tokenUrl: url, clientId: value, parameters: values },
+    // Its schema demands a URI, which may have no brackets in its path.
+    oauth2: { tokenUrl: originOf, clientId: value, parameters: values },
     clientCertificate: { certificate: value, ca: value },
   },
 };
