@@ -1,18 +1,23 @@
+import { Matches } from 'class-validator';
+
 import { Field, OptionalField } from '#common/http/fields.js';
 import * as s from '#common/json/schema.js';
 import { roles } from '#kafka/contracts/access.contracts.js';
 import type { PersonKey } from '../domain/person.js';
 
+/** A browser takes `//host` and `/\host` for another site. */
+const PAGE = String.raw`^/([\w?#][!-~]*)?$`;
+
 /** Body of POST /v1/sign-in/start. */
 export class StartSignInBody {
   @OptionalField(
     s.string({
-      // A browser takes `//host` and `/\host` for another site.
-      pattern: String.raw`^/([\w?#][!-~]*)?$`,
+      pattern: PAGE,
       maxLength: 1_000,
       description: 'The page to open afterwards: a path below `/console`.',
     }),
   )
+  @Matches(PAGE, '', { message: 'next must be a path like /topics' })
   readonly next?: string;
 }
 
