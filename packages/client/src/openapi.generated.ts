@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: b2233bc666dae94c23b32b5aa27bfe94bb2ef21a32b5083d2cb95513ea88420d
+ * Source: d0817842b8bca96f974895b805c4539cfdff60e65b1cc7087274551aaecba667
  */
 export interface paths {
     "/livez": {

@@ -1,11 +1,11 @@
 import { Inject, Injectable } from '@nestjs/common';
 
 import { TaskRunner } from '#common/async/task-runner.js';
+import { newUid } from '#common/entities/ids.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { recordReads, type AuditEntry } from '#kafka/contracts/audit.contracts.js';
 import { sendItems } from '#kafka/transport/client/request-client.js';
 import { TransportCore } from '#kafka/transport/transport-core.js';
-import { auditEntry } from '#shared/telemetry/audit/audit-entry.js';
 import { hasScope } from './permissions.js';
 import type { Principal } from './principal.js';
 
@@ -85,12 +85,20 @@ export class PayloadReads {
   }
 
   private end({ reader, count, since, until, resources }: Sum): void {
-    const { keyUid: uid, keyId: id, tenant } = reader;
+    const { keyUid: uid, keyId: id, tenant, person } = reader;
     if (count === 0) return void this.sums.delete(uid);
     if (this.unsent.length >= MAX_UNSENT) return;
     const subject = { type: 'key', uid, id, topic: null, tenant } as const;
     const details = { count, resources: [...resources], since, until };
-    this.unsent.push(auditEntry(reader, 'payloads.read', subject, details));
+    const actor = { keyId: id, keyUid: uid, tenant, person };
+    this.unsent.push({
+      id: newUid(),
+      at: until!,
+      action: 'payloads.read',
+      actor,
+      subject,
+      details,
+    });
     this.begin(reader, SUM_UP_MS);
   }
 
