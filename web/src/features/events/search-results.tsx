@@ -97,7 +97,7 @@ function Findings({
         </Notice>
       )}
       {!can('browse') && <Hidden what="Payloads" />}
-      <div className="event-table found-events">
+      <div className={can('browse') ? 'event-table found-events' : 'event-table'}>
         <Table
           label="Events"
           columns={COLUMNS.filter(({ header }) => header !== 'Payload' || can('browse'))}

@@ -3,6 +3,7 @@ import { useNavigate } from '@tanstack/react-router';
 import { useState } from 'react';
 import { api } from '../../api/client';
 import { Confirm, TextField } from '../../components';
+import { useSession } from '../session/session';
 
 /** Creates or adopts a topic. It sends no setting that could change an existing one. */
 export function NewTopicDialog({ onClose }: { onClose: () => void }) {
@@ -10,6 +11,7 @@ export function NewTopicDialog({ onClose }: { onClose: () => void }) {
   const [partitions, setPartitions] = useState('');
   const [replicas, setReplicas] = useState('');
   const navigate = useNavigate();
+  const { topics, readsTopic } = useSession();
   const create = useMutation({
     mutationFn: () =>
       api('PUT', '/v1/topics/{topic}', {
@@ -27,9 +29,11 @@ export function NewTopicDialog({ onClose }: { onClose: () => void }) {
       action="Create the topic"
       onConfirm={create.mutate}
       onClose={onClose}
+      disabled={!readsTopic(topic)}
       busy={create.isPending}
       error={create.error}
     >
+      {topics && <p>You are limited to these names: {topics.join(', ')}.</p>}
       <TextField
         label="Name"
         required
