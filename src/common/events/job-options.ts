@@ -1,4 +1,5 @@
 /** The options with which an event overrides the settings of queues (ADR 317). */
+import { CAPPED } from './retry-options.js';
 
 const OPTIONS = ['delaySeconds', 'runAt', 'maxAttempts', 'backoffSeconds', 'uniqueKey'];
 
@@ -6,6 +7,9 @@ const OPTIONS = ['delaySeconds', 'runAt', 'maxAttempts', 'backoffSeconds', 'uniq
 export const EXTENSION_OF_OPTION: ReadonlyMap<string, string> = new Map(
   OPTIONS.map((name) => [name, name.toLowerCase()]),
 );
+
+/** These steer one job, so the events that Millrace derives from it drop them. */
+export const JOB_EXTENSIONS: readonly string[] = [...EXTENSION_OF_OPTION.values(), CAPPED];
 
 /** Writes an option's value in the types of CloudEvents, which has no lists and no fractions. */
 export function asExtension(value: unknown): unknown {

@@ -8,8 +8,6 @@ const MAX_ATTEMPTS = 'maxattempts';
 const BACKOFF_SECONDS = 'backoffseconds';
 /** Marks the options from a tenant's key. It only restricts, so anyone may set it, to any value. */
 export const CAPPED = 'millracecapped';
-/** They steer one job, so the events that Millrace derives from it drop them. */
-export const RETRY_EXTENSIONS = [MAX_ATTEMPTS, BACKOFF_SECONDS, CAPPED];
 
 /** As in `queueLimits`. */
 const retryLimits = { attempts: 1_000, pauses: 32 } as const;

@@ -5,7 +5,7 @@ import type { Person } from '#kafka/contracts/access.contracts.js';
 import { NoRole } from './access.errors.js';
 import type { ApiKeyRecord } from './api-key-record.js';
 
-/** What the provider says about a person. */
+/** The provider's claims about a person. */
 export interface Claims extends Readonly<Record<string, unknown>> {
   readonly iss: string;
   readonly sub: string;

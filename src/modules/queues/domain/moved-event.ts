@@ -2,9 +2,8 @@
 import { plainEvent, type CloudEvent, type ExtensionValue } from '#common/events/cloud-event.js';
 import { causedBy } from '#common/events/correlation.js';
 import { DEAD_LETTER_DELIVERIES, DEAD_LETTER_SOURCE } from '#common/events/dead-letter.js';
-import { UNIQUE_KEY } from '#common/events/event-key.js';
 import { messageId } from '#common/events/message-id.js';
-import { RETRY_EXTENSIONS } from '#common/events/retry-options.js';
+import { JOB_EXTENSIONS } from '#common/events/job-options.js';
 import type { Hiding } from '#shared/subscriptions/domain/target-topics.js';
 
 /** A publisher may have set the count to anything. With nine digits, the sum is still an Integer. */
@@ -21,10 +20,7 @@ export function movedEvent(
     ...causedBy(event, messageId(queue.topic, event), queue.id),
   };
   const earlier = String(extensions[DEAD_LETTER_DELIVERIES]);
-  delete extensions['delayseconds'];
-  delete extensions['runat'];
-  delete extensions[UNIQUE_KEY];
-  for (const name of RETRY_EXTENSIONS) delete extensions[name];
+  for (const name of JOB_EXTENSIONS) delete extensions[name];
   extensions[DEAD_LETTER_SOURCE] = queue.id;
   extensions[DEAD_LETTER_DELIVERIES] = deliveries + (COUNT.test(earlier) ? Number(earlier) : 0);
   return { ...plainEvent(event), extensions };

@@ -7,9 +7,9 @@ import {
   CORRELATION_ID,
 } from '#common/events/correlation.js';
 import { EventData } from '#common/events/event-data.js';
-import { TOMBSTONE, UNIQUE_KEY } from '#common/events/event-key.js';
+import { TOMBSTONE } from '#common/events/event-key.js';
 import { RESERVED_EXTENSIONS } from '#common/events/reserved-sources.js';
-import { RETRY_EXTENSIONS } from '#common/events/retry-options.js';
+import { JOB_EXTENSIONS } from '#common/events/job-options.js';
 import type { AttemptFault, GapReason } from '#kafka/contracts/delivery-shapes.js';
 import type { AckResult } from '#kafka/contracts/lease-shapes.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
@@ -21,12 +21,9 @@ const TOO_LARGE = "It does not fit the outcome topic's maxEventBytes.";
 /** These steer the message, or describe only it. */
 const DROPPED = new Set([
   ...RESERVED_EXTENSIONS,
-  ...RETRY_EXTENSIONS,
+  ...JOB_EXTENSIONS,
   TOMBSTONE,
   'millracemessageid',
-  'delayseconds',
-  'runat',
-  UNIQUE_KEY,
   CAUSATION_ID,
   CAUSATION_SUBSCRIPTION,
 ]);

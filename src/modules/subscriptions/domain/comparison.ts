@@ -30,7 +30,7 @@ type Definition = Partial<Record<'kind' | 'topic' | 'tenant' | 'filter' | 'trans
   readonly queue?: object | null;
 };
 
-/** What null stands for in a setting, where it is no value of its own. */
+/** In these settings, null selects the default. */
 const DEFAULTS: Fields = s.defaultsOf({
   ...queueFields,
   backoffSeconds: queueRetrySchema.properties.backoffSeconds,

@@ -1,4 +1,4 @@
-/** What the narrow scopes do not see of each kind of response. See docs/keys.md. */
+/** The parts of each response that the narrow scopes do not see. See docs/keys.md. */
 import type { Scope } from '#kafka/contracts/access.contracts.js';
 import type { Health } from '#kafka/contracts/health.contracts.js';
 import { originOf } from '#kafka/contracts/stored-url.js';

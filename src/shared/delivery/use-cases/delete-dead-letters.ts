@@ -100,7 +100,7 @@ export class DeleteDeadLetters {
     const onStart: InTransaction = (manager) =>
       this.unitOfWork.join(manager, (transaction) => {
         recordAction(transaction, audit);
-        // Whoever has set a subscription's own retention expects its deletions.
+        // A subscription's own retention needs no notification, because its owner chose it.
         if (seconds !== subscription.deadLetterRetentionSeconds)
           transaction.publishEvent(incidentReported, uid, {
             type: 'dead-letters.expired',

@@ -43,7 +43,7 @@ const columns = (end: (person: Person) => void): Column<Person>[] => [
   },
 ];
 
-/** Who is signed in through the identity provider. It needs the scope `admin`. */
+/** Lists the people who are signed in through the identity provider. It needs the scope `admin`. */
 export function PeoplePanel() {
   const [cursor] = useParam('people');
   const people = useQuery(peopleQuery(cursor));

@@ -2,7 +2,7 @@ import type { Scope, Session } from './session';
 
 const INSPECTING = ['inspect', 'browse', 'operate'] as const;
 
-/** What the console offers, and the scopes that allow it. One of them is enough, and so is `admin`. */
+/** The console's features, and the scopes that allow each. One of them is enough, and so is `admin`. */
 const ABILITIES = {
   /** See definitions, states and figures. */
   inspect: ['manage', ...INSPECTING],
@@ -28,7 +28,7 @@ export type Ability = keyof typeof ABILITIES;
 /** The scopes to ask for: "manage or inspect". Further ones only include the second. */
 export const scopesFor = (ability: Ability): string => ABILITIES[ability].slice(0, 2).join(' or ');
 
-/** What a session's scopes and limits allow. */
+/** The abilities that a session's scopes and limits give it. */
 export function abilitiesOf({ scopes, tenant, topics, subscriptions }: Session) {
   const can = (ability: Ability) =>
     scopes.includes('admin') || ABILITIES[ability].some((scope) => scopes.includes(scope));
