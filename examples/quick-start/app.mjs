@@ -1,8 +1,9 @@
 import { Millrace } from '@millrace/client';
 
 const millrace = new Millrace(); // finds the local address and key
-await millrace.publish('orders', { type: 'order.placed', key: '42', data: { total: 12.5 } });
+const invoices = millrace.queue('invoices', { topic: 'orders' });
 
-// If the handler throws or its process dies, the order comes back.
-const invoice = ({ key, event }) => console.log(`invoice for order ${key}: ${event.data.total}`);
-await millrace.queue('invoices', { topic: 'orders' }).work(invoice);
+await invoices.add('order.placed', { total: 12.5 }, { key: '42' });
+
+// If the handler throws or crashes, the job is retried.
+await invoices.work((job) => console.log(`invoice for order ${job.key}: ${job.data.total}`));

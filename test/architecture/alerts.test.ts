@@ -8,18 +8,20 @@ const read = (path: string): string => readFileSync(join(DEPLOY, path), 'utf8');
 const rules = alertRules();
 
 describe('the alert rules and the dashboard', () => {
-  it('use only metrics that docs/metrics.md lists', () => {
+  it('use only metrics that docs/reference/metrics.md lists', () => {
     const queries = [...rules.map(({ expr }) => expr), ...dashboardQueries()];
     const used = queries.flatMap((query) => query.match(/millrace_\w+/g) ?? []);
-    const page = read('../docs/metrics.md');
+    const page = read('../docs/reference/metrics.md');
     expect(used.length).toBeGreaterThan(30);
     expect(
       used.filter((name) => !page.includes(`| \`${name.replace(/_(bucket|count)$/, '')}\``)),
     ).toEqual([]);
   });
 
-  it('have each rule in docs/metrics.md, with its severity and its time', () => {
-    const rows = read('../docs/metrics.md').matchAll(/^\| `(Millrace\w+)` +\| (\w+) +\| (\w*)/gm);
+  it('have each rule in docs/reference/metrics.md, with its severity and its time', () => {
+    const rows = read('../docs/reference/metrics.md').matchAll(
+      /^\| `(Millrace\w+)` +\| (\w+) +\| (\w*)/gm,
+    );
     expect(Array.from(rows, ([, ...cells]) => cells)).toEqual(
       rules.map((rule) => [rule.alert, rule.labels.severity, rule.for ?? '']),
     );

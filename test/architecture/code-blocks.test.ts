@@ -4,7 +4,7 @@ import { uncovered } from '../docs/support/uncovered.js';
 describe('the code blocks of README and docs/', () => {
   it('are all run by test/docs, or parsed for a stated reason', () => {
     const pages = readPages();
-    expect(pages.map(({ path }) => path)).toContain('docs/queues.md');
+    expect(pages.map(({ path }) => path)).toContain('docs/jobs/retries.md');
     expect(pages.flatMap(({ blocks }) => uncovered(blocks))).toEqual([]);
   });
 

@@ -19,12 +19,14 @@ const isPythonHere = await hasPython();
 
 const REQUIRED = { image: { repository: 'millrace' }, settings: { KAFKA_BROKERS: 'kafka:9092' } };
 const SPLIT = { ...REQUIRED, layout: 'split' };
-/** The values of all examples on the chart's page. */
+const PAGES = ['docs/operations/kubernetes.md', 'docs/reference/helm-chart.md'];
+/** The values of all examples on the chart's pages. */
 const DOCUMENTED: object = Object.assign(
   {},
   ...readPages()
-    .find(({ path }) => path === 'docs/kubernetes.md')!
-    .blocks.filter(({ language }) => language === 'yaml')
+    .filter(({ path }) => PAGES.includes(path))
+    .flatMap(({ blocks }) => blocks)
+    .filter(({ language }) => language === 'yaml')
     .map(({ code }) => parse(code)),
 );
 const SECRETS: Readonly<Record<string, string>> = {

@@ -9,8 +9,8 @@ const root = resolve(import.meta.dirname, '../..');
 const namesIn = (text: string, pattern: RegExp): readonly string[] =>
   [...text.matchAll(pattern)].map(([, name]) => name ?? '').sort();
 
-describe('the metrics of docs/metrics.md', () => {
-  const page = readFileSync(join(root, 'docs/metrics.md'), 'utf8');
+describe('the metrics of docs/reference/metrics.md', () => {
+  const page = readFileSync(join(root, 'docs/reference/metrics.md'), 'utf8');
   const documented = namesIn(page, /^\| `(millrace_[a-z_]+)`/gm);
   const made = readSources(root, 'src').flatMap(({ text }) =>
     namesIn(text, /'(millrace_[a-z_]+)'/g),

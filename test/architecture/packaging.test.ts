@@ -16,7 +16,7 @@ const packaging: Packaging = {
   Dockerfile: read('Dockerfile'),
   '.dockerignore': read('.dockerignore'),
   'docker-compose.yml': read('docker-compose.yml'),
-  'docs/deployment.md': read('docs/deployment.md'),
+  'docs/reference/deployment.md': read('docs/reference/deployment.md'),
 };
 
 /** The packaging with one text of one file replaced, wherever it stands. */
@@ -40,13 +40,25 @@ describe('the packaging', () => {
     expect(packagingFaults(packaging, project)).toEqual([]);
   });
 
-  it.each(['backup', 'encryption-key', 'own-servers', 'production'])(
-    'has each setting that docs/%s.md names',
-    (page) => {
-      const named = read(`docs/${page}.md`).match(/\bMILLRACE_[A-Z_]+/g)!;
-      expect(named.filter((name) => !project.variables.has(name))).toEqual([]);
-    },
-  );
+  it.each([
+    'operations/backup',
+    'operations/docker-compose',
+    'operations/upgrade',
+    'reference/recovery',
+    'operations/encryption-key',
+    'reference/encryption',
+    'kafka/own-cluster',
+    'kafka/permissions',
+    'reference/kafka-cluster',
+    'reference/migration',
+    'operations/production',
+    'operations/sizing',
+    'reference/capacity',
+    'reference/server-faults',
+  ])('has each setting that docs/%s.md names', (page) => {
+    const named = read(`docs/${page}.md`).match(/\bMILLRACE_[A-Z_]+/g)!;
+    expect(named.filter((name) => !project.variables.has(name))).toEqual([]);
+  });
 
   it('gives the containers no address, port or directory from a .env for npm start', () => {
     const compose = packaging['docker-compose.yml'];

@@ -59,15 +59,17 @@ describe('the public contracts', () => {
     expect(codes.filter((code) => !page.includes(`### \`${code}\``))).toEqual([]);
   });
 
-  it('have their headers and domain events in docs/kafka.md', () => {
+  it('have their headers and domain events in docs/reference/kafka-commands.md', () => {
     const headers = Object.values(headerSchemas).flatMap((each) => Object.keys(each.properties));
     const names = [...headers, ...domainEvents.map(({ name }) => `millrace.${name}`)];
-    const page = read('docs/kafka.md');
+    const page = read('docs/reference/kafka-commands.md');
     expect(names.filter((name) => !page.includes(`\`${name}\``))).toEqual([]);
   });
 
   it('have their prefix wherever the text of a page names them', () => {
-    const pages = readdirSync(join(root, 'docs')).filter((name) => name.endsWith('.md'));
+    const pages = readdirSync(join(root, 'docs'), { recursive: true, encoding: 'utf8' }).filter(
+      (name) => name.endsWith('.md') && !/^(adr|design)\//.test(name),
+    );
     const bare = ['README.md', ...pages.map((name) => `docs/${name}`)].flatMap((page) =>
       [...publicCommands, ...domainEvents]
         .filter(({ name }) => read(page).includes(`\`${name}\``))

@@ -7,11 +7,13 @@ const { faultsOf } = (await import(join(SHOP, 'demo/faults.js'))) as {
   faultsOf(orders: readonly object[], books: object): string[];
 };
 
-describe('the guide', () => {
+describe('the tutorial', () => {
   it.each(readdirSync(SHOP).filter((name) => /\.(js|html)$/.test(name)))(
     "shows the shop's %s as it is",
     (name) => {
-      const lastVersion = read('../../docs/guide.md').split(`test: file ${name} `).at(-1)!;
+      const lastVersion = read('../../docs/getting-started/tutorial.md')
+        .split(`test: file ${name} `)
+        .at(-1)!;
       expect(/```\w+\n(.*?)```/s.exec(lastVersion)?.[1]).toBe(read(name));
     },
   );

@@ -1,5 +1,5 @@
 /**
- * Runs each row of a table in docs/switching.md on both systems. The row's first cell names a
+ * Runs each row of a table in docs/reference/bullmq.md on both systems. The row's first cell names a
  * scenario, the next two have its code, and the last one has the sentence that it must return.
  */
 import { spawn, spawnSync } from 'node:child_process';
@@ -18,8 +18,8 @@ import { openMillrace, startBullmq, type AnyQueue, type Handler } from './switch
 const millrace = useMillrace();
 const hasRedis = spawnSync('redis-server', ['--version']).status === 0;
 
-const ROWS = readFileSync(join(import.meta.dirname, '../../docs/switching.md'), 'utf8')
-  .split('### Attempts, delays, ids and stopping')[1]!
+const ROWS = readFileSync(join(import.meta.dirname, '../../docs/reference/bullmq.md'), 'utf8')
+  .split('## Attempts, delays, ids and stopping')[1]!
   .match(/(^\|.*\n)+/m)![0]
   .trim()
   .split('\n')
@@ -254,7 +254,7 @@ const SCENARIOS: Record<string, Scenario> = {
   'a job of 2 MB': (trial) => isAccepted(trial.add('x'.repeat(2_000_000))),
 };
 
-it("has a scenario for each row of switching.md's table, and no other", () => {
+it("has a scenario for each row of bullmq.md's table, and no other", () => {
   expect(ROWS.map(([name]) => name)).toEqual(Object.keys(SCENARIOS));
 });
 

@@ -1,4 +1,4 @@
-/** Kafka's permissions of Millrace's user, as docs/own-servers.md lists them. */
+/** Kafka's permissions of Millrace's user, as docs/kafka/permissions.md lists them. */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import kafkajs from 'kafkajs';
@@ -6,7 +6,7 @@ import kafkajs from 'kafkajs';
 const { AclOperationTypes, AclPermissionTypes, AclResourceTypes, Kafka } = kafkajs;
 const { logLevel, ResourcePatternTypes } = kafkajs;
 
-const DOCUMENT = join(import.meta.dirname, '../../docs/own-servers.md');
+const DOCUMENT = join(import.meta.dirname, '../../docs/kafka/permissions.md');
 const ROW = /^\| (topic|group|cluster) +\| `(.+?)` +\| \w+ +\| (.+?) +\|/gm;
 /**
  * How the names of the tests' topics begin, for each name of the document. `topic` is Millrace's
@@ -34,11 +34,11 @@ async function rowsAfter(text) {
 
 /** Grants a user just the required ones, on a Kafka at whose address nobody needs any. */
 export const grantDocumentedPermissions = async (address, user) =>
-  grant(address, user, await rowsAfter('### A Kafka that checks permissions'));
+  grant(address, user, await rowsAfter('## Required ACLs'));
 
 /** Grants those that complete the description of the cluster. */
 export const grantOptionalPermissions = async (address, user) =>
-  grant(address, user, await rowsAfter("These permissions of Millrace's user are optional."));
+  grant(address, user, await rowsAfter('## Optional ACLs'));
 
 /** Grants operations on the topics or groups that begin with a prefix. */
 export const grantOnPrefix = (address, user, type, prefix, operations) =>

@@ -8,7 +8,7 @@ import { expectText } from '../console/support/index.js';
 import { blocksIn, ROOT } from '../docs/support/blocks.js';
 import type { Stage } from './support/stage.js';
 
-const PAGE = 'docs/cluster.md';
+const PAGE = 'docs/kafka/lose-a-broker.md';
 const PARTITIONS = '/cluster/partitions?topic=parcels';
 const GROUP = '/cluster/groups/shipping';
 const UNAVAILABLE = { allowErrors: /status of 50[34]/ };

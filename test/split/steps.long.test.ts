@@ -10,7 +10,7 @@ import { hasNginx } from './support/nginx.js';
 
 const STEPS_MS = 600_000;
 
-/** The blocks of one section of docs/modules.md. */
+/** The blocks of one section of docs/operations/modules.md. */
 function stepsUnder(heading: string): readonly Block[] {
   const page = readFileSync(join(ROOT, MODULES_PAGE), 'utf8');
   const [before, rest] = page.split(`\n## ${heading}\n`) as [string, string];
@@ -46,7 +46,7 @@ const hasPostgres = ['initdb', 'pg_dump'].every((name) =>
   existsSync(join(postgresPrograms ?? '', name)),
 );
 
-describe('the steps of docs/modules.md', () => {
+describe('the steps of docs/operations/modules.md', () => {
   it(
     'add a module that handles a domain event',
     async () => {
@@ -56,7 +56,7 @@ describe('the steps of docs/modules.md', () => {
          tar -C "$ROOT" --exclude=dist/bundle -cf - dist | tar -xf -`,
       );
       const database = await freshDatabase();
-      const steps = [copy, ...stepsUnder('How do I add a module?')];
+      const steps = [copy, ...stepsUnder('Add a module')];
       const run = runPage(steps, { ...onSharedKafka(), DATABASE_URL: database.url });
       await expect(run.finally(database.drop)).resolves.toBeUndefined();
     },
@@ -65,7 +65,7 @@ describe('the steps of docs/modules.md', () => {
 });
 
 (hasPostgres ? describe : describe.skip)(
-  "the steps of docs/modules.md, with Postgres's programs",
+  "the steps of docs/operations/modules.md, with Postgres's programs",
   () => {
     it(
       'move a module with its data to a database of its own',
@@ -79,7 +79,7 @@ describe('the steps of docs/modules.md', () => {
             background: 'postgres',
             prints: 'ready to accept connections',
           }),
-          ...stepsUnder('How do I move a module into its own deployable?'),
+          ...stepsUnder('Move a module into its own service'),
           command('stop queues; stop millrace'),
         ];
         const PATH = [postgresPrograms, process.env['PATH']].join(delimiter);

@@ -211,7 +211,7 @@ describeWithPython('on Python', () => {
       );
       expect(surprises).toEqual([]);
       const passed = counted.filter(({ outcome }) => outcome === 'passed');
-      const docs = await readFile(join(ROOT, 'docs/sqs.md'), 'utf8');
+      const docs = await readFile(join(ROOT, 'docs/reference/sqs.md'), 'utf8');
       expect(/passes \d+ of \d+/.exec(docs)?.[0]).toBe(
         `passes ${passed.length} of ${results.length}`,
       );

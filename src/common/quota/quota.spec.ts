@@ -34,7 +34,7 @@ describe.each(Object.entries(capacitiesOf(small)))('the resource %s', (resource,
   });
 
   it('is in the docs', () => {
-    expect(readFileSync('docs/reliability.md', 'utf8')).toContain(`| \`${resource}\``);
+    expect(readFileSync('docs/reference/limits.md', 'utf8')).toContain(`| \`${resource}\``);
   });
 });
 

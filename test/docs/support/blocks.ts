@@ -9,10 +9,10 @@ export const START_SCRIPT: string = JSON.parse(readFileSync(join(ROOT, 'package.
   .scripts.start;
 
 /** This page needs librdkafka, so it runs with the foreign clients, in test/clients. */
-export const KAFKA_PAGE = 'docs/kafka.md';
+export const KAFKA_PAGE = 'docs/kafka/clients.md';
 
 /** This page edits the sources and needs servers of its own, so test/split checks and runs it. */
-export const MODULES_PAGE = 'docs/modules.md';
+export const MODULES_PAGE = 'docs/operations/modules.md';
 
 /** A fenced block, or the commands of a `test-only` comment. */
 export interface Block {

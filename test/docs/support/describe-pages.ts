@@ -16,9 +16,18 @@ import { SharedMillrace, sharesMillrace } from './shared-millrace.js';
 
 const PAGE_MS = 1_500_000;
 /** These pages show a first start, so their `npm start` and their first `npx` go through npm. */
-const FIRST_STARTS = ['README.md', 'docs/guide.md'];
+const FIRST_STARTS = ['README.md', 'docs/getting-started/tutorial.md'];
 /** These pages install packages, compile a project, or restart Millrace several times. */
-const SLOW_PAGES = ['docs/guide.md', 'docs/nestjs.md', 'docs/encryption-key.md'];
+const SLOW_PAGES = [
+  'docs/getting-started/tutorial.md',
+  'docs/getting-started/installation.md',
+  'docs/getting-started/testing.md',
+  'docs/nestjs/setup.md',
+  'docs/nestjs/webhooks.md',
+  'docs/nestjs/outbox.md',
+  'docs/nestjs/kafka-transport.md',
+  'docs/operations/encryption-key.md',
+];
 const isPythonHere = await hasPython();
 const isMicromambaHere = await hasMicromamba();
 

@@ -151,3 +151,13 @@ new_nest_project() {
   cd "$1"
   ln -s "$CHECKOUT/node_modules" node_modules
 }
+
+# copy_files_of PAGE PATH…: saves the `file` blocks of another page, with their ports as written.
+copy_files_of() {
+  local path
+  for path in "${@:2}"; do
+    mkdir -p "$(dirname "$path")"
+    sed -n "\\|test: file $path |,"'/^```$/p' "$CHECKOUT/docs/$1" | sed '1,3d; $d' > "$path"
+    test -s "$path"
+  done
+}

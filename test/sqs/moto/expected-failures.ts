@@ -1,4 +1,4 @@
-/** moto's tests that fail against Millrace, by reason. docs/sqs.md explains the reasons. */
+/** moto's tests that fail against Millrace, by reason. docs/reference/sqs.md explains the reasons. */
 export const EXPECTED_FAILURES: Readonly<Record<string, readonly string[]>> = {
   'no IAM': ['test_permissions', 'test_add_permission_errors', 'test_remove_permission_errors'],
   'a fixed address, and regions': [

@@ -12,7 +12,10 @@ const hook = (webhook: string) =>
 
 describe('a file of definitions', () => {
   it('can be the example of the docs', async () => {
-    const page = readFileSync(join(import.meta.dirname, '../../../../docs/definitions.md'), 'utf8');
+    const page = readFileSync(
+      join(import.meta.dirname, '../../../../docs/operations/definitions.md'),
+      'utf8',
+    );
     const env = { CRM_TOKEN: 'a: #b', STRIPE_SECRET: 'whsec_1' };
     const { definitions } = await parse(/```yaml\n([^`]+)/.exec(page)![1]!, env);
     expect(definitions.sources!['shop-stripe']!.secrets).toEqual(['whsec_1']);

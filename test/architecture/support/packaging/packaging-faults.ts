@@ -15,7 +15,7 @@ export interface Packaging {
   readonly Dockerfile: string;
   readonly '.dockerignore': string;
   readonly 'docker-compose.yml': string;
-  readonly 'docs/deployment.md': string;
+  readonly 'docs/reference/deployment.md': string;
 }
 
 /** What whoever starts the compose file must give. */
@@ -47,16 +47,16 @@ function composeFaults(packaging: Packaging, project: ProjectFacts): readonly st
 
 /** Settings that the page names but nobody reads, and variables of the compose file that it lacks. */
 function pageFaults(packaging: Packaging, project: ProjectFacts): readonly string[] {
-  const page = packaging['docs/deployment.md'];
+  const page = packaging['docs/reference/deployment.md'];
   const named = page.match(/\bMILLRACE_[A-Z_]+/g) ?? [];
   const asked = variablesIn(packaging['docker-compose.yml']);
   return [
     ...named
       .filter((name) => !project.variables.has(name))
-      .map((name) => `docs/deployment.md: ${name} is no setting`),
+      .map((name) => `docs/reference/deployment.md: ${name} is no setting`),
     ...asked
       .filter((name) => !page.includes(name))
-      .map((name) => `docs/deployment.md: says nothing of ${name}`),
+      .map((name) => `docs/reference/deployment.md: says nothing of ${name}`),
   ];
 }
 

@@ -154,5 +154,5 @@ export const violations: readonly Violation[] = [
   ...ofTheDockerfile.map((each): Violation => ['Dockerfile', ...each]),
   ...ofTheContext.map((each): Violation => ['.dockerignore', ...each]),
   ...ofTheComposeFile.map((each): Violation => ['docker-compose.yml', ...each]),
-  ...ofThePage.map((each): Violation => ['docs/deployment.md', ...each]),
+  ...ofThePage.map((each): Violation => ['docs/reference/deployment.md', ...each]),
 ];
