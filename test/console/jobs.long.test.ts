@@ -142,14 +142,14 @@ describe("a queue's jobs", () => {
     await client
       .queue(worker.id)
       .cancel((await client.queue(worker.id).list({ state: 'delayed' })).data[0]!);
-    await expectText(first(page), 'Has left this page');
+    await expectText(first(page), 'No longer on this page');
     const [request] = await Promise.all([
       page.waitForRequest(/\/retry$/),
       press(page, 'Run this page now'),
     ]);
     expect(request.postDataJSON().ids).toHaveLength(1);
     await show(page, 'Skipped');
-    await expectText(first(page), 'A later event of its key took its place.');
+    await expectText(first(page), 'A later event with the same key replaced it.');
     expect(await first(page).getByRole('button', { name: 'Run again' }).count()).toBe(0);
   });
 

@@ -84,7 +84,7 @@ async function expectFigures(dead: number): Promise<void> {
   const waiting = missing() - dead;
   await expectFigure(stat(portal, 'Waiting'), waiting);
   await expectFigure(stat(portal, 'Dead'), dead);
-  if (waiting > 0) await expectText(portal, new RegExp(`^${waiting} events wait`));
+  if (waiting > 0) await expectText(portal, new RegExp(`^${waiting} events are waiting`));
   if (dead > 0) await expectText(portal, new RegExp(`\\b${dead} deliveries are dead`));
   await follow('Endpoints');
   await expectFigure(cell(portal, 'Waiting'), waiting);

@@ -33,7 +33,7 @@ type View = [path: string, text: string, link?: string];
 const AREAS: Record<string, (shop: Shop) => View[]> = {
   'topics and events': ({ topic, queue }) => [
     [`/topics/${topic}`, PRIVATE, 'order-0'],
-    [`/topics/${topic}/search?q=order-1`, 'What became of the newest match'],
+    [`/topics/${topic}/search?q=order-1`, 'What happened to the newest match'],
     [`/topics/${topic}/subscriptions`, queue],
     [`/topics/${topic}/activity`, 'Show as table'],
     [`/topics/${topic}/types`, 'Registered', 'order.placed'],
@@ -128,7 +128,9 @@ describe('the console', () => {
       const faults = [
         ...offers.filter((text) => NOT_OFFERED[role].some((words) => words.test(text))),
         ...(await page
-          .getByText(/Could not|may not (see|open|read|list)|undefined|NaN/)
+          .getByText(
+            /Could not|(may not|not allowed to) (see|open|read|list)|not have access|undefined|NaN/,
+          )
           .allTextContents()),
         ...(isLimited ? await page.locator('a[href*="/tenants"]').allTextContents() : []),
         ...(role === 'viewer' ? await page.getByText(PRIVATE).allTextContents() : []),
@@ -145,7 +147,7 @@ describe('the console', () => {
         await row.click();
       }
       const shown =
-        role === 'viewer' && text === PRIVATE ? 'are hidden. They need the scope browse' : text;
+        role === 'viewer' && text === PRIVATE ? 'are hidden. You need the browse scope' : text;
       await expectText(page.getByRole(link ? 'dialog' : 'main'), shown);
       await check();
     }

@@ -161,8 +161,8 @@ describe('the overview', () => {
       },
     });
     await expectText(panel(page, 'Activity'), 'Could not load the activity.');
-    await expectText(page, 'The module queues does not answer');
-    await expectText(page, 'Not known now');
+    await expectText(page, 'The module queues is not responding');
+    await expectText(page, 'Currently unknown');
     await panel(page, 'Busiest topics').waitFor();
     series = { json: { data: HOUR } };
     const published = HOUR.reduce((sum, minute) => sum + minute.published, 0);
@@ -204,6 +204,9 @@ describe('the overview', () => {
 
   it('explains itself to a key without the scope manage', async () => {
     const key = await harness.millrace.createKey({ scopes: ['consume'] });
-    await expectText(await harness.open('/', { key }), 'This key may not see the overview.');
+    await expectText(
+      await harness.open('/', { key }),
+      'This key is not allowed to see the overview.',
+    );
   });
 });

@@ -303,7 +303,10 @@ describe('subscription page: deliveries', () => {
       return harness.open(`/subscriptions/${hook.id}`, { key, allowErrors });
     };
     await expectText(await openWith({ tenant: 'red' }, /404/), 'There is no such subscription.');
-    await expectText(await openWith({ subscriptions: ['other'] }), 'Your key may not open');
+    await expectText(
+      await openWith({ subscriptions: ['other'] }),
+      'Your key is not allowed to open',
+    );
     const page = await openWith({ subscriptions: [hook.id] });
     await expectText(page, 'The endpoint has accepted nothing since');
     await openTab(page, 'Deliveries');
@@ -420,7 +423,7 @@ describe('subscription page: actions', () => {
     await page.getByRole('link', { name: 'See the dead jobs' }).click();
     await press(page, 'Retry all');
     await press(page, 'Retry 1 dead job');
-    await expectText(page, 'The jobs wait for workers.');
+    await expectText(page, 'The jobs are waiting for workers.');
     await expectGoodLooks(page, 'subscription-progress');
     await chooseAction(page, 'Delete');
     await page.getByLabel(`Type ${id} to confirm`).fill(id);
@@ -443,7 +446,7 @@ describe('subscription page: actions', () => {
         json: { topic, kind: 'batch', batch, start: { offsets: { 0: 0 } } },
       });
       const page = await harness.open(`/subscriptions/${id}`);
-      await expectText(page, 'It collects events for the next files.');
+      await expectText(page, 'It is collecting events for the next files.');
       await openTab(page, 'Files');
       await expectText(page, 'There are no files yet.');
       await press(page, 'Flush');

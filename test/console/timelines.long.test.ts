@@ -39,7 +39,8 @@ describe('the page of a timeline', () => {
       .getByRole('row', { name: /order.refunded/ })
       .getByRole('link', name)
       .click();
-    const story = /placed.*paid.*by billing.*No carrier.*Reminder fired.*refunded.*Reminder waits/s;
+    const story =
+      /placed.*paid.*by billing.*No carrier.*Reminder fired.*refunded.*Reminder scheduled/s;
     await expectText(page.getByRole('list', name), story);
     await expectGoodLooks(page, 'timeline');
     await page.getByRole('link', { name: 'order.paid' }).click();

@@ -103,7 +103,7 @@ describe("a topic's event types", () => {
     await press(page, 'New event type');
     await field(page, 'Type').fill(type);
     await press(page, 'Save the event type');
-    await expectText(page, 'exists already');
+    await expectText(page, 'already exists');
     await press(page, 'Cancel');
 
     await page.getByRole('link', { name: type }).click();
@@ -144,7 +144,7 @@ describe('a record with a schema', () => {
     const page = await harness.open(`/topics/${topic}/events/0/0`);
     await expectText(page, 'seems to be encoded with the schema urn:schema-registry:id:');
     await page.goto(harness.url(`/topics/${topic}/events/0/0?match=filtered`));
-    await expectText(page, 'The filter could not look into the payload.');
+    await expectText(page, 'The filter could not read the payload.');
 
     await millrace.must('PUT', `/v1/topics/${topic}`, { json: { decode: 'registry' } });
     await untilMatches(() => millrace.must('GET', `/v1/topics/${topic}/events/0/0`), {
@@ -246,7 +246,7 @@ describe('the ways into a topic', () => {
     await expectText(page, /-02-29 09:30:00/);
     await create();
     await press(page, 'Save the schedule');
-    await expectText(page, 'exists already');
+    await expectText(page, 'already exists');
     await confirm(page, 'Cancel');
 
     await chooseAction(page, 'Edit', `Actions of ${id}`);
@@ -263,7 +263,7 @@ describe('the ways into a topic', () => {
     await expectText(page, /-02-29 09:45:00/);
     await chooseAction(page, 'Delete', `Actions of ${id}`);
     await confirm(page, 'Delete the schedule');
-    await expectText(page, 'There are no such schedules.');
+    await expectText(page, 'No schedules found.');
   });
 
   it("finds a source's wrong secret, and keeps what an edit leaves alone", async () => {
@@ -276,11 +276,11 @@ describe('the ways into a topic', () => {
       Id: id,
       Topic: topic,
       Secret: 'the-wrong-long-token',
-      'Further settings': '{"typeFrom":"body:kind"}',
+      'Advanced settings': '{"typeFrom":"body:kind"}',
     });
     await confirm(page, 'Save the source');
     await expectText(page, `/in/${id}`);
-    await expectText(page, 'It has refused no request.');
+    await expectText(page, 'No requests have been refused.');
     const send = () =>
       millrace.call('POST', `/in/${id}`, { key: 'the-right-long-token', json: { kind: 'paid' } });
     const read = () => millrace.must<{ health: { state: string } }>('GET', `/v1/sources/${id}`);

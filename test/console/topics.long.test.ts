@@ -111,7 +111,7 @@ describe('topics', () => {
     const page = await harness.open(`/topics/${topic}`, { allowErrors: /status of 502/ });
     await expectText(page, 'No recent events.');
     await page.route('**/events?*', (route) => route.fulfill({ status: 502 }));
-    await expectText(page, 'The module that serves this part does not answer.');
+    await expectText(page, 'The module that serves this page is not responding.');
     await expectText(page, '4 partitions');
     await publishAll(harness.millrace, topic, numbered(6_000));
     await page.unrouteAll({ behavior: 'wait' });
@@ -125,7 +125,7 @@ describe('topics', () => {
   it('searches by filter, type and time, and says how far it has scanned', async () => {
     const topic = await topicWith([...githubEvents('issues.opened').slice(0, 2), ...numbered(60)]);
     const page = await harness.open(`/topics/${topic}/search`);
-    await expectText(page, /Found 50 events.*not searched yet/);
+    await expectText(page, /Found 50 events.*not been searched yet/);
     await press(page, 'Search further back');
     await expectText(page, 'Found 62 events. Searched 1 topic back to the oldest event.');
     await field(page, 'Type').fill('n5*');
@@ -154,7 +154,7 @@ describe('topics', () => {
       allowErrors: /status of 400/,
     });
     await shown(page, 'oldest');
-    await expectText(page, /not searched yet.*exactly this id or key/);
+    await expectText(page, /not been searched yet.*exactly this id or key/);
 
     await page.route(/[?&]exact=/, (route) => route.fulfill({ status: 400 }));
     await page.reload();
@@ -382,6 +382,6 @@ describe('an event', () => {
     await expectText(page, event.messageId);
     await expectText(page, 'your key needs the scope manage');
     await page.goto(harness.url(pathOf({ ...event, topic: 'other' })));
-    await expectText(page, 'Your key may not read this topic.');
+    await expectText(page, 'Your key is not allowed to read this topic.');
   });
 });

@@ -11,7 +11,7 @@ export function CopyButton({ text, label = 'Copy' }: { text: string; label?: str
       await navigator.clipboard.writeText(text);
       setOutcome(COPIED);
     } catch {
-      setOutcome('The browser refused. Select the text to copy it.');
+      setOutcome('The browser blocked the clipboard. Select the text to copy it.');
     }
   }
   return (

@@ -44,7 +44,7 @@ function Closed({ now }: { now: Exclude<Access, { state: 'open' }> }) {
     return (
       <Empty
         icon="alert"
-        title="The server does not answer"
+        title="The server is not responding"
         action={<Button onClick={now.retry}>Try again</Button>}
       >
         Check your connection, or wait a moment.

@@ -6,7 +6,7 @@ import { stringifySearch } from '../lib/search-params';
 export type PortalPath<M extends Method> = PathOf<M> & `/v1/portal/${string}`;
 
 const TIMEOUT_MS = 90_000;
-const NO_ANSWER = 'The server does not answer. Check your connection, and try again.';
+const NO_ANSWER = 'The server is not responding. Check your connection, and try again.';
 
 /** A request has failed. The message is for the customer. */
 export class RequestFailed extends Error {

@@ -91,5 +91,5 @@ async function retry(session: Session, id: string, ids: string[], options: Retry
     await session.show(answer, `Dead letters: ${answer.total}. To send exactly these:\n${next}`);
   } else if (wait)
     await finish(session, answer, ({ delivered, total }) => `Delivered ${delivered} of ${total}.`);
-  else await session.show(answer, `Dead letters that Millrace sends again: ${answer.total}.`);
+  else await session.show(answer, `Dead letters being retried: ${answer.total}.`);
 }

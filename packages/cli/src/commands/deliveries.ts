@@ -25,7 +25,7 @@ export function addDeliveries(program: Command, session: () => Session): void {
   const deliveries = program
     .command('deliveries')
     .summary('find out what was sent to whom, and with which result')
-    .description("Shows a webhook's deliveries. An attempt appears some seconds after its end.")
+    .description("Shows a webhook's deliveries. An attempt appears a few seconds after it ends.")
     .addHelpText(
       'after',
       examples(
@@ -40,7 +40,7 @@ export function addDeliveries(program: Command, session: () => Session): void {
     .option('--state <state>', 'only those in this state, such as waiting, retrying or dead')
     .option('--type <type>', 'only events of this type')
     .option('--group <id>', 'only those of this failure group')
-    .option('--limit <count>', 'at most so many', atLeast(1), 50)
+    .option('--limit <count>', 'the maximum number to show', atLeast(1), 50)
     .action((id, options) => listDeliveries(session(), id, options));
   deliveries
     .command('attempts [subscription]')
@@ -51,7 +51,7 @@ export function addDeliveries(program: Command, session: () => Session): void {
     .option('--event-id <id>', 'only events with this id')
     .option('--message-id <id>', 'only the event with this webhook-id')
     .option('--last <duration>', 'how far to look back: 30m, 12h', duration)
-    .option('--limit <count>', 'at most so many', atLeast(1), 50)
+    .option('--limit <count>', 'the maximum number to show', atLeast(1), 50)
     .action((id, options, command) => {
       if (id !== undefined && options.tenant !== undefined)
         command.error('error: name a subscription or --tenant, not both');
@@ -158,7 +158,7 @@ async function show(session: Session, named: Named) {
   });
   const lines = request
     ? [
-        'The request, rebuilt from the present settings:',
+        'The request, rebuilt from the current settings:',
         `${request.method} ${request.url}`,
         ...request.headers.map(({ name, value }) => `${name}: ${value}`),
         '',

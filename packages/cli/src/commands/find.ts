@@ -25,7 +25,7 @@ export function addFind(program: Command, session: () => Session): void {
     )
     .option('--topic <topic>', 'only this topic')
     .option('--tenant <tenant>', 'only this tenant')
-    .option('--limit <count>', 'at most so many', atLeast(1), 50)
+    .option('--limit <count>', 'the maximum number to show', atLeast(1), 50)
     .addHelpText('after', examples('find order-1042'))
     .action((text, options) => find(session(), text, options));
 }
@@ -42,7 +42,10 @@ function find(session: Session, text: string, { contains, limit: left, ...scope 
       isPartial ||= searched.skippedTopics.length > 0;
       isEmpty &&= data.length === 0;
       if (isPartial && isEmpty && !nextCursor)
-        throw new Failure('failed', 'The readable parts have no such event. Try again.');
+        throw new Failure(
+          'failed',
+          'No match was found, but some data could not be read. Try again.',
+        );
       left -= data.length;
       if (left <= 0 && nextCursor) session.note('There may be more. Raise --limit to see them.');
       return { data, nextCursor: left > 0 ? nextCursor : null };

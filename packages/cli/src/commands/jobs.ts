@@ -25,7 +25,7 @@ export function addJobs(program: Command, session: () => Session): void {
     .option('--type <type>', 'only this event type')
     .option('--tenant <tenant>', 'only this tenant')
     .option('--key <key>', 'only this key')
-    .option('--limit <count>', 'at most so many', atLeast(1), 50)
+    .option('--limit <count>', 'the maximum number to show', atLeast(1), 50)
     .action((id, options) => list(session(), id, options));
   const add = (name: string, description: string, run: typeof show) =>
     jobs
@@ -35,7 +35,7 @@ export function addJobs(program: Command, session: () => Session): void {
       .option('--source <uri>', "the event's source, if you gave it one")
       .action((id, jobId, query) => run(session(), { id, jobId }, query));
   add('show', 'show its state, data, attempts, times, and result or last error', show);
-  add('cancel', 'end it if it waits, or tell its worker to stop', cancel);
+  add('cancel', 'cancel it if it is waiting, or tell its worker to stop', cancel);
 }
 
 function list(session: Session, queue: string, options: { limit: number }) {

@@ -187,7 +187,7 @@ async function test(session: Session, id: string, type: string | undefined) {
 async function retry(session: Session, id: string, ids: string[]) {
   const body = ids.length > 0 ? { ids } : ({ state: 'retrying' } as const);
   const started = await session.request('POST', `${PATH}/retry`, { params: { id }, body });
-  await session.show(started, `Events that Millrace tries now: ${started.total}.`);
+  await session.show(started, `Events being retried now: ${started.total}.`);
 }
 
 const changeStatus = (verb: 'pause' | 'resume') => async (session: Session, id: string) => {

@@ -11,7 +11,7 @@ const MAX_INDENT = 20;
 export function addTimeline(program: Command, session: () => Session): void {
   program
     .command('timeline <id>')
-    .summary('show all that an event has caused')
+    .summary('show everything that an event caused')
     .description('The id is a correlation id, or the message id of any event in the chain.')
     .option('--tenant <tenant>', 'needed if several tenants use the id; "" for no tenant')
     .option('--view <view>', 'folded, all or failed', 'folded')
@@ -25,10 +25,11 @@ function linesOf(event: TimelineEvent, start: number): string[] {
   const lines = [
     `${type} ${eventId} in ${topic}, by ${publishedBy ?? source}`,
     depth === 0 && event.causationId && `- its cause ${event.causationId} is not in this timeline`,
-    reminder && `- reminder: ${position ? 'fired' : (reminder.error ?? `waits until ${event.at}`)}`,
+    reminder &&
+      `- reminder: ${position ? 'fired' : (reminder.error ?? `scheduled for ${event.at}`)}`,
     ...event.deliveries.map(({ subscription, attempts, ...rest }) => {
       const error = rest.error ?? attempts.findLast((attempt) => attempt.error)?.error;
-      return `- ${subscription.id}: ${stateText(rest)}${error ? `, after: ${error.message} ${rest.answer ?? ''}` : ''}`.trimEnd();
+      return `- ${subscription.id}: ${stateText(rest)}${error ? `, last error: ${error.message} ${rest.answer ?? ''}` : ''}`.trimEnd();
     }),
     event.moreDeliveries > 0 && `- ${counted(event.moreDeliveries, 'more subscription')}`,
     event.foldedAfter > 0 && `... ${counted(event.foldedAfter, 'more event')} (--view all)`,
@@ -51,7 +52,7 @@ async function show(session: Session, id: string, options: TimelineOptions): Pro
     throw new Failure(
       'failed',
       unread.length > 0
-        ? 'The readable parts have no such event. Try again.'
+        ? 'No match was found, but some data could not be read. Try again.'
         : 'No event has this correlation id or message id. For a key or an id, use "millrace find".',
     );
   const counts = Object.entries(totals)

@@ -112,20 +112,20 @@ const verdict = (
 const iso = (time: string | number | Date): string => new Date(time).toISOString();
 
 const SLOW = {
-  stream: 'Its readers are slower than the events arrive, or do not commit.',
+  stream: 'Its readers are not keeping up, or are not committing.',
   queue: 'Workers have not taken or finished its messages.',
   webhook: 'It is catching up with earlier events.',
   batch: 'It is catching up with earlier events.',
 };
 
 const STUCK = {
-  stream: 'A reader is connected, but commits nothing in a partition where events wait.',
-  queue: 'Workers finish none of the oldest jobs. Check that they run.',
-  webhook: 'It sends nothing from a partition where events wait.',
-  batch: 'It writes no file for a partition where events wait.',
+  stream: 'A reader is connected, but is not committing in a partition that has a backlog.',
+  queue: 'The oldest jobs are not being finished. Check that the workers are running.',
+  webhook: 'It is not sending from a partition that has a backlog.',
+  batch: 'It is not writing files for a partition that has a backlog.',
 };
 
-const LIMITED = 'Events wait for the limits of their tenant or key. Its stats say whose.';
+const LIMITED = 'Events are held back by per-tenant or per-key limits. Its stats show which.';
 
 const NO_ROOM =
   'It has no room for more undelivered events. Retry its waiting events, or retry or delete its dead letters.';
@@ -139,7 +139,7 @@ const REPLACED_MS = 3_600_000;
 
 /** Tenants read it, so the cause is only in the log. */
 const NO_REGISTRY =
-  "It needs a schema that the schema registry does not deliver at present. Millrace's log has the cause. It goes on by itself when the registry answers.";
+  "It needs a schema that the schema registry cannot provide right now. Millrace's log has the cause. Delivery resumes automatically when the registry responds.";
 
 const SKIPS =
   'Its filter has skipped records that could not be decoded. Repair their schema, then seek back to get them.';
@@ -246,12 +246,12 @@ function delay(seen: Observation, limits: HealthLimits): Verdict | undefined {
       ? verdict('behind', 'limited', facts.heldBy ?? LIMITED)
       : verdict('behind', 'slow', SLOW[subscription.kind]);
   if (facts.failed)
-    return verdict('behind', 'retrying', 'Events have failed, and wait for their next attempt.');
+    return verdict('behind', 'retrying', 'Events have failed, and are waiting to be retried.');
   if (!isExpiring(seen)) return undefined;
   return verdict(
     'behind',
     'short-retention',
-    'Its topic keeps events hardly as long as they wait.',
+    'Its events wait about as long as the topic retains them.',
   );
 }
 

@@ -30,7 +30,7 @@ const ACTIONS: Record<Entry['action'], string> = {
   'tenant.released': "Released a tenant's id",
   'portal-link.created': 'Created a portal link',
   'portal-link.used': 'Opened the portal',
-  'encryption-key.rotated': 'Began to encrypt anew',
+  'encryption-key.rotated': 'Started re-encryption',
   'encryption-key.retired': 'Retired an encryption key',
   'topic.created': 'Created a topic',
   'topic.rejected': 'Kafka rejected a new topic',
@@ -134,9 +134,9 @@ function Entries() {
     <>
       <div className="toolbar">
         <ChoiceField label="Action" param="action" options={ACTIONS} />
-        <SearchField label="Person" param="person" placeholder="A person’s whole name" />
-        <SearchField label="Key" param="keyId" placeholder="A key’s whole id" />
-        <SearchField label="Subject" param="subject" placeholder="A subject’s whole id" />
+        <SearchField label="Person" param="person" placeholder="Exact name" />
+        <SearchField label="Key" param="keyId" placeholder="Exact key id" />
+        <SearchField label="Subject" param="subject" placeholder="Exact subject id" />
       </div>
       <Loaded query={entries} what="the audit log">
         {({ data }) => (
@@ -147,7 +147,7 @@ function Entries() {
             rowKey={({ id }) => id}
             onRowClick={open}
             selectedKey={opened?.id}
-            empty={<Empty title="There are no such entries." icon="list" />}
+            empty={<Empty title="No entries found." icon="list" />}
           />
         )}
       </Loaded>
@@ -161,7 +161,7 @@ function Entries() {
 export function AuditPage() {
   return (
     <>
-      <PageHeader title="Audit log" description="Who has changed something, or read a secret." />
+      <PageHeader title="Audit log" description="Who changed what, and who read a secret." />
       <NeedsScope to="manage">
         <Entries />
       </NeedsScope>

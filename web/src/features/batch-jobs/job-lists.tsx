@@ -74,7 +74,7 @@ export function Slices({ id, slices: counts }: Job) {
             columns={SLICE_COLUMNS}
             rows={data}
             rowKey={({ number }) => number}
-            empty={<Empty title="There are no such slices." />}
+            empty={<Empty title="No slices found." />}
           />
         )}
       </Loaded>
@@ -102,7 +102,7 @@ export function Files({ id, slices, offsets }: Job) {
             columns={FILE_COLUMNS}
             rows={data}
             rowKey={({ name }) => name}
-            empty={<Empty title="It has written no file." />}
+            empty={<Empty title="No files have been written." />}
           />
         )}
       </Loaded>

@@ -46,7 +46,7 @@ function Actions({ id, status, slices }: Job) {
   );
   const cancel = question(
     'Cancel the batch job',
-    'It ends for good. Its results so far stay.',
+    'You cannot resume it later. Its results so far are kept.',
     () => api('POST', '/v1/batch-jobs/{id}/cancel', { params }),
   );
   const operates = can('operate') && (status === 'running' || status === 'failed');
@@ -64,7 +64,11 @@ function Actions({ id, status, slices }: Job) {
             label: 'Delete',
             icon: 'trash',
             danger: true,
-            dialog: question('Delete the batch job', 'Its results go. Its files stay.', remove),
+            dialog: question(
+              'Delete the batch job',
+              'This deletes its results, but keeps its files.',
+              remove,
+            ),
           },
         ]}
       />
@@ -78,7 +82,7 @@ function Details(job: Job) {
     <>
       {error && (
         <Notice tone="bad" title={error.message}>
-          It began to fail <Time value={error.since} relative />.
+          It started failing <Time value={error.since} relative />.
         </Notice>
       )}
       {gaps.count > 0 && (

@@ -44,7 +44,7 @@ const columns: Column<Broker>[] = [
     ),
   },
   { header: 'Leads', sort: 'leaders', numeric: true, cell: ({ leaders }) => count(leaders) },
-  { header: 'Copies', sort: 'replicas', numeric: true, cell: ({ replicas }) => count(replicas) },
+  { header: 'Replicas', sort: 'replicas', numeric: true, cell: ({ replicas }) => count(replicas) },
   { header: 'Stored', sort: 'used', numeric: true, cell: (broker) => bytes(usedOf(broker)) },
   { header: 'Free disk', numeric: true, cell: freeOf },
 ];
@@ -63,7 +63,7 @@ export function Brokers({ brokers, omissions }: Cluster) {
   return (
     <Panel
       title="Brokers"
-      description="A broker is a server that stores copies of partitions, and leads some of them."
+      description="A broker is a server that stores replicas of partitions, and leads some of them."
       actions={<ListChanged {...changes} />}
     >
       <Table label="Brokers" columns={columns} rows={rows} rowKey={idOf} defaultSort="id" />

@@ -8,7 +8,9 @@ import { clusterQuery } from './queries';
 /** Says that a list of events lacks some partitions. */
 export const OfflineNotice = ({ partitions }: { partitions?: readonly number[] }) =>
   partitions && (
-    <Notice tone="warn">{offlineText(partitions)} This list lacks the events there.</Notice>
+    <Notice tone="warn">
+      {offlineText(partitions)} Events stored there are missing from this list.
+    </Notice>
   );
 
 /** Explains why partitions look healthy although Millrace cannot reach their broker. */

@@ -62,7 +62,7 @@ export function PartitionList() {
       {(topic || broker) && (
         <Notice action={<Button onClick={showAll}>Show all</Button>}>
           Only partitions{topic && ` of ${topic}`}
-          {broker && ` with a copy on broker ${broker}`}.
+          {broker && ` with a replica on broker ${broker}`}.
         </Notice>
       )}
       <LiveList

@@ -30,7 +30,7 @@ export function Controller({ controller }: Cluster) {
     >
       <p>
         {controller === null
-          ? 'Kafka names no controller now.'
+          ? 'Kafka reports no active controller.'
           : `Broker ${controller} is the controller.`}
       </p>
     </Panel>

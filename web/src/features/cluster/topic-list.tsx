@@ -37,7 +37,7 @@ const columns: Column<Topic>[] = [
     cell: (row) => count(row.partitionCount),
   },
   {
-    header: 'Copies',
+    header: 'Replicas',
     sort: 'replicationFactor',
     numeric: true,
     cell: (row) => row.replicationFactor,
@@ -72,7 +72,7 @@ export function TopicList() {
   return (
     <Panel
       title="Topics in Kafka"
-      description="Kafka accepts an event only while the minimum of copies is in sync. The size is that of one copy."
+      description="Kafka accepts an event only while the minimum number of replicas is in sync. Sizes are per replica."
     >
       <TopicFilters />
       <LiveList

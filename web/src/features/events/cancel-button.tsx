@@ -31,7 +31,7 @@ export function CancelJob({ queue, job, label = 'Cancel', onResult }: Props) {
   const ask = (close: () => void) => (
     <ConfirmRequest danger {...words} send={send} changes="delivery" onClose={close}>
       <p>
-        No worker gets it from now on, and a worker that has it is told to stop. Other subscriptions
+        The job will not start again, and any worker running it is told to stop. Other subscriptions
         still get the event.
       </p>
     </ConfirmRequest>

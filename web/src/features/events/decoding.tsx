@@ -5,7 +5,7 @@ type CloudEvent = Record<string, unknown>;
 const ERRORS: Partial<Record<string, string>> = {
   'unknown-schema': 'The schema registry does not know its schema.',
   'unusable-schema': 'Its schema cannot be used.',
-  'does-not-fit': 'It does not fit its schema.',
+  'does-not-fit': 'It does not match its schema.',
   'too-large': 'Its JSON would be too large.',
 };
 

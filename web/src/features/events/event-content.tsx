@@ -31,7 +31,7 @@ export const titleOf = (type: unknown): string =>
 function Data({ event }: { event: CloudEvent }) {
   const { data, data_base64: base64, millracetombstone: isTombstone } = event;
   if (isTombstone)
-    return <Empty title="This event is a tombstone.">It says that its key is deleted.</Empty>;
+    return <Empty title="This event is a tombstone.">It marks its key as deleted.</Empty>;
   if (typeof base64 === 'string')
     return (
       <>
@@ -114,7 +114,7 @@ export function RepeatsLink({ stored: { messageId, topic, storedAt } }: { stored
   const from = storedAt ? new Date(Date.parse(storedAt) - DAY_MS).toISOString() : undefined;
   return (
     <Link className="small" to="/events" search={{ q: messageId, topic, from }}>
-      Look for repeats
+      Look for duplicates
     </Link>
   );
 }

@@ -58,7 +58,7 @@ export function EventPage() {
           )}
         </div>
       ) : (
-        <Notice>Your key may not read this topic.</Notice>
+        <Notice>Your key is not allowed to read this topic.</Notice>
       )}
     </>
   );

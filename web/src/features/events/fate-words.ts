@@ -21,15 +21,15 @@ export const STATES: Words<SubscriptionFate['state'], [label: string, tone: Tone
 /** What comes next. */
 export const STEPS: Words<NonNullable<SubscriptionFate['next']>['step']> = {
   attempt: 'Next attempt',
-  lease: 'Goes to a worker that asks',
-  read: 'Waits for a reader to commit it',
+  lease: 'Available to workers',
+  read: 'Waiting for a reader to commit it',
   file: 'The next file closes',
-  'lease-end': 'The worker’s time ends',
-  response: 'Waits for the response',
-  'earlier-event': 'Waits for an earlier event of its key',
-  probe: 'Waits for a probe to succeed',
-  resume: 'Waits until you resume the subscription',
-  retry: 'Waits until you retry it',
+  'lease-end': 'Lease expires',
+  response: 'Waiting for the response',
+  'earlier-event': 'Waiting for an earlier event with the same key',
+  probe: 'Waiting for a probe to succeed',
+  resume: 'On hold until the subscription is resumed',
+  retry: 'Needs a manual retry',
 };
 
 /** The name and the colour of an attempt's result. */
@@ -48,21 +48,22 @@ const REASONS: Words<NonNullable<SubscriptionFate['reason']>> = {
   paused: 'The subscription is paused.',
   disabled: 'The subscription is disabled.',
   broken: 'The subscription is broken.',
-  ordering: 'An earlier event of its key comes first.',
+  ordering: 'An earlier event with the same key has to finish first.',
   cancelling: 'It is cancelled, and ends when its worker stops.',
   removed: 'It was deleted, or moved to a dead-letter topic.',
-  superseded: 'A later event of its key took its place.',
-  'not-matched': 'The subscription does not want the event.',
+  superseded: 'A later event with the same key replaced it.',
+  'not-matched': 'The event does not match the subscription.',
   unreadable: 'The event became unreadable before the subscription read it.',
   'not-recorded': 'The subscription is past the event, and the outcome is no longer known.',
-  unavailable: 'The module that delivers this kind did not reply, so the present state is unknown.',
-  breaker: 'The endpoint keeps failing, so its breaker is open.',
+  unavailable:
+    'The module that delivers this kind did not respond, so the current state is unknown.',
+  breaker: 'The endpoint keeps failing, so its circuit breaker is open.',
   backlog: 'The subscription is behind.',
   'no-reader': 'No reader is connected.',
   destination: 'Millrace cannot write to the destination.',
-  'perTenant.concurrency': 'Its tenant is at its limit of concurrent deliveries.',
+  'perTenant.concurrency': 'Its tenant is at its concurrency limit.',
   'perTenant.maxPerSecond': 'Its tenant is at its rate limit.',
-  'perKey.concurrency': 'Its key is at its limit of concurrent deliveries.',
+  'perKey.concurrency': 'Its key is at its concurrency limit.',
   'perKey.maxPerSecond': 'Its key is at its rate limit.',
 };
 

@@ -48,7 +48,7 @@ export function MatchReason({ row: { match, subscription } }: { row: Subscriptio
   if (result === 'unknown') return null;
   const name = filter?.isCurrent
     ? 'Its filter'
-    : `Its filter of that time (revision ${filter?.revision})`;
+    : `Its filter at the time (revision ${filter?.revision})`;
   const reasons = {
     matched: filter ? `${name} accepts the event:` : 'No filter applies.',
     filtered: `${name} rejects the event:`,
@@ -67,7 +67,7 @@ export function MatchReason({ row: { match, subscription } }: { row: Subscriptio
         </ul>
       )}
       {filter?.unreadPayload && (
-        <p>The filter could not look into the payload. {UNREAD[filter.unreadPayload]}</p>
+        <p>The filter could not read the payload. {UNREAD[filter.unreadPayload]}</p>
       )}
     </div>
   );

@@ -56,7 +56,7 @@ function NewestFate({ row: { topic, partition, offset, type, eventId } }: { row:
   const position = { topic, partition, offset };
   return (
     <Panel
-      title="What became of the newest match"
+      title="What happened to the newest match"
       description={<EventName type={type} id={eventId} />}
       actions={<OpenEventButton position={position} />}
     >
@@ -84,7 +84,7 @@ function Findings({
       <Empty title="No match so far." />
     ) : (
       <Empty icon="search" title="No event matches.">
-        A tenant and a type must be complete. A search finds only events that your key may read, and
+        Tenant and type must match exactly. A search finds only events that your key may read, and
         that have not expired.
       </Empty>
     );
@@ -155,7 +155,7 @@ export function SearchResults({ search }: { search: Search }) {
           back to{' '}
           {hasNextPage || search.from ? <Time value={searched.backTo} /> : 'the oldest event'}.{' '}
           {hasNextPage &&
-            (isRunning ? 'The search continues…' : 'Older events are not searched yet.')}
+            (isRunning ? 'Still searching…' : 'Older events have not been searched yet.')}
           {hasNextPage &&
             exact.isComplete &&
             ' Older events with exactly this id or key are included.'}

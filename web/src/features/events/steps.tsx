@@ -36,7 +36,7 @@ function AttemptStep({
           <summary>{error.message}</summary>
           <TextView
             text={details}
-            label={debug?.stack ? 'Stack trace' : 'The start of the answer'}
+            label={debug?.stack ? 'Stack trace' : 'The start of the response'}
           />
         </details>
       ) : (

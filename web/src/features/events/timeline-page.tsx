@@ -30,7 +30,7 @@ function Tree({ timeline: { data, totals, ended } }: { timeline: Timeline }) {
   return (
     <section className="panel timeline">
       <div className="row">
-        <Chip tone={ended ? 'neutral' : 'info'}>{ended ? 'Ended' : 'Not ended'}</Chip>
+        <Chip tone={ended ? 'neutral' : 'info'}>{ended ? 'Ended' : 'In progress'}</Chip>
         {plural(totals.events, 'event')}:{' '}
         {Object.entries(totals)
           .filter(([name, count]) => name !== 'events' && count > 0)
@@ -115,9 +115,7 @@ function Lookup({ id }: { id: string }) {
         <Button type="submit">Show</Button>
       </form>
       {query.isLoading && found !== undefined && (
-        <output className="muted small">
-          Found {plural(found, 'event')}. The search continues…
-        </output>
+        <output className="muted small">Found {plural(found, 'event')}. Still searching…</output>
       )}
       {id && (
         <Loaded query={query} what="the timeline">
@@ -135,7 +133,10 @@ export function TimelinePage() {
   const { id = '' } = route.useSearch();
   return (
     <>
-      <PageHeader title="Timelines" description="All that one event has caused, across topics." />
+      <PageHeader
+        title="Timelines"
+        description="Everything that one event caused, across topics."
+      />
       <NeedsScope to="inspect">
         <NeedsScope to="findEvents">
           <Lookup key={id} id={id} />

@@ -108,7 +108,7 @@ export function TimelineRow({
           {reminder && (
             <div className="row small">
               <Chip tone={reminder.error ? 'bad' : position ? 'warn' : 'info'}>
-                Reminder {reminder.error ? 'failed' : position ? 'fired' : 'waits'}
+                Reminder {reminder.error ? 'failed' : position ? 'fired' : 'scheduled'}
               </Chip>
               {reminder.error ?? <Time value={at} />}
             </div>

@@ -35,7 +35,7 @@ export function KeyFields({
     <>
       <TextField
         label="Id"
-        hint="Name the user of the key. Without an id, Millrace generates one."
+        hint="Name it after the service or person that will use it. Without an id, Millrace generates one."
         error={idFault(draft)}
         {...text('id')}
       />

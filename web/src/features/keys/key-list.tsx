@@ -56,7 +56,7 @@ export function KeyList() {
       icon="key"
       code={curl('POST', '/v1/keys', { id: 'shop', scopes: ['publish'], topics: ['orders'] })}
     >
-      Give each program and each person a key with only the rights that they need. The
+      Give each program and each person a key with only the permissions they need. The
       installation's admin key is not listed.
     </Empty>
   );

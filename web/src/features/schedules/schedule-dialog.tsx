@@ -52,7 +52,7 @@ async function create(draft: Draft) {
     if (hasStatus(error, 404)) return api('PUT', PATH, requestOf(draft));
     throw error;
   }
-  throw new Error(`The schedule ${draft.id} exists already. Choose another id.`);
+  throw new Error(`The schedule ${draft.id} already exists. Choose another id.`);
 }
 
 function Preview({ draft }: { draft: Draft }) {
@@ -114,7 +114,7 @@ export function ScheduleDialog({
             {...field('timezone')}
           />
         )}
-        <SelectField label="After a downtime" {...field('missed')} options={MISSED} />
+        <SelectField label="After downtime" {...field('missed')} options={MISSED} />
       </div>
       <JsonEditor
         label="Event"

@@ -47,13 +47,13 @@ const QUESTIONS = {
     icon: 'pause',
     method: 'POST',
     path: '/v1/schedules/{id}/pause',
-    text: 'It has no runs until you resume it.',
+    text: 'It will not run until you resume it.',
   },
   Resume: {
     icon: 'play',
     method: 'POST',
     path: '/v1/schedules/{id}/resume',
-    text: 'It continues with its next run, and does not make up for the pause.',
+    text: 'It continues with its next run. Runs missed during the pause are skipped.',
   },
   Delete: {
     icon: 'trash',
@@ -216,7 +216,7 @@ const NoSchedules = () => (
     icon="clock"
     code={curl('PUT', '/v1/schedules/daily-report', EXAMPLE)}
   >
-    A schedule publishes an event again and again, by a cron expression or at an interval.
+    A schedule publishes a recurring event, on a cron expression or at an interval.
   </Empty>
 );
 
@@ -236,9 +236,9 @@ function Schedules() {
     <>
       <div className="toolbar">
         <SearchField
-          label="Of the topic"
+          label="Filter by topic"
           param="topic"
-          placeholder="Filter by a topic’s whole name"
+          placeholder="Filter by exact topic name"
         />
       </div>
       <Loaded query={schedules} what="the schedules">
@@ -249,9 +249,7 @@ function Schedules() {
             rows={data}
             rowKey={({ uid }) => uid}
             selectedKey={openedUid}
-            empty={
-              topic || cursor ? <Empty title="There are no such schedules." /> : <NoSchedules />
-            }
+            empty={topic || cursor ? <Empty title="No schedules found." /> : <NoSchedules />}
           />
         )}
       </Loaded>

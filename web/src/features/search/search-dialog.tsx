@@ -101,7 +101,7 @@ export function SearchDialog({ onClose }: Closable) {
       placeholder={
         can('browse') || !can('findEvents')
           ? 'A name, an id, or text in an event'
-          : 'A name, or an event’s whole id or key'
+          : 'A name, or an event’s exact id or key'
       }
       text={typed}
       onType={setTyped}

@@ -59,7 +59,7 @@ export function LoginPage() {
           login.mutate();
         }}
       >
-        <PageHeader title="Sign in" description="The console shows what you may see." />
+        <PageHeader title="Sign in" description="What you see depends on your permissions." />
         {reason === 'ended' && <Notice>Your session has expired, or it was revoked.</Notice>}
         {signInUrl && (
           <>

@@ -7,7 +7,7 @@ import { useSession } from './session';
 export function NeedsScope({ to, children }: { to: Ability; children: ReactNode }) {
   if (useSession().can(to)) return children;
   return (
-    <Empty title="Your key may not see this.">
+    <Empty title="Your key does not have access to this.">
       Sign in with a key that has the scope {scopesFor(to)}.
     </Empty>
   );
@@ -22,7 +22,7 @@ export function IfAble({ to, children }: { to: Ability; children: ReactNode }) {
 export function Hidden({ what }: { what: string }) {
   return (
     <p className="muted small">
-      {what} are hidden. They need the scope browse, which the role support has.
+      {what} are hidden. You need the browse scope, which the support role has.
     </p>
   );
 }
@@ -37,5 +37,5 @@ export function HiddenContents() {
 /** A URL to copy. Without `manage`, Millrace gives only its origin, which is not worth copying. */
 export function GuardedUrl(props: { value: string; label: string }) {
   if (useSession().can('manage')) return <Id {...props} />;
-  return <code title="The whole URL needs the scope manage.">{props.value}</code>;
+  return <code title="You need the manage scope to see the full URL.">{props.value}</code>;
 }

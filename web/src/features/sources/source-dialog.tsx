@@ -135,12 +135,12 @@ export function SourceDialog(props: Closable & { stored?: { body: Source; etag: 
         <TextField
           label="Verify token"
           required
-          hint="Choose a word, and enter it at Meta too. It is no secret."
+          hint="Choose a word, and enter it at Meta too. It is not a secret."
           {...field('verifyToken')}
         />
       )}
       <JsonEditor
-        label="Further settings"
+        label="Advanced settings"
         rows={5}
         placeholder={draft.provider === 'hmac' ? '{ "hmac": { "header": "X-Signature" } }' : '{}'}
         hint="As in the REST API: hmac, keepHeaders, typeFrom, maxBodyBytes and others."

@@ -58,7 +58,7 @@ function Refusals({ id, refused }: Source) {
             columns={COLUMNS}
             rows={data}
             rowKey={(row) => data.indexOf(row)}
-            empty={<Empty title="It has refused no request." />}
+            empty={<Empty title="No requests have been refused." />}
           />
         )}
       </Loaded>
@@ -76,7 +76,7 @@ function Details(source: Source) {
     <>
       {health.state === 'failing' && (
         <Notice tone="bad" title={health.message ?? undefined}>
-          It began to fail <Time value={health.since} relative />, and is healthy again when it
+          It started failing <Time value={health.since} relative />, and is healthy again when it
           accepts a request.
         </Notice>
       )}
@@ -86,7 +86,7 @@ function Details(source: Source) {
         </Notice>
       )}
       {secretCount === 0 && (
-        <Notice tone="warn" title="It has no secret yet, so it accepts no event.">
+        <Notice tone="warn" title="It has no secret yet, so it cannot accept events.">
           Give the URL to the provider, and enter the secret that you get there.
         </Notice>
       )}

@@ -70,9 +70,9 @@ function Sources() {
     <>
       <div className="toolbar">
         <SearchField
-          label="Of the topic"
+          label="Filter by topic"
           param="topic"
-          placeholder="Filter by a topic’s whole name"
+          placeholder="Filter by exact topic name"
         />
       </div>
       <Loaded query={sources} what="the sources">
@@ -82,7 +82,7 @@ function Sources() {
             columns={COLUMNS}
             rows={data}
             rowKey={({ uid }) => uid}
-            empty={topic || cursor ? <Empty title="There are no such sources." /> : <NoSources />}
+            empty={topic || cursor ? <Empty title="No sources found." /> : <NoSources />}
           />
         )}
       </Loaded>

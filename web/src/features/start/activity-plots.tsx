@@ -49,7 +49,7 @@ function Minutes({ charts, points }: ViewProps) {
         columns={[{ header: 'Minute', cell: ({ at }: Point) => clockTime(at) }, ...figures]}
         rows={steady.rows}
         rowKey={({ at }) => at}
-        empty={<Empty title="No activity in this time." />}
+        empty={<Empty title="No activity in this period." />}
       />
       <ListChanged {...steady} />
     </>

@@ -36,7 +36,7 @@ const rates: Chart = {
   ],
   ...ofEvents,
   accumulates: true,
-  empty: 'No events in this time.',
+  empty: 'No events in this period.',
 };
 
 const latency: Chart = {
@@ -48,7 +48,7 @@ const latency: Chart = {
   format: formatSeconds,
   formatAxis: formatSeconds,
   leastTop: 0.004,
-  empty: 'No attempts in this time.',
+  empty: 'No attempts in this period.',
 };
 
 const backlog: Chart = {

@@ -31,11 +31,11 @@ function Step(props: { title: ReactNode; isDone: boolean; children: ReactNode })
 function Receive({ subscription }: Reached) {
   if (!subscription) return null;
   if (subscription.kind !== 'queue')
-    return <div className="muted">The subscription's page shows what it waits for.</div>;
+    return <div className="muted">The subscription's page shows what it is waiting for.</div>;
   const path = `/v1/queues/${subscription.id}`;
   return (
     <>
-      <div className="muted">Ask the queue for it. Then acknowledge it with its receipt.</div>
+      <div className="muted">Fetch it from the queue. Then acknowledge it with its receipt.</div>
       <CodeBlock
         label="Receive"
         code={curl('POST', `${path}/receive`, { waitSeconds: 20, leaseSeconds: 300 })}

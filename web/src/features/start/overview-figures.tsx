@@ -72,7 +72,7 @@ export function OverviewFigures({ overview }: { overview: Overview }) {
   // While a module is away, a zero would read as good news.
   const partial = overview.unavailable.some((part) => part !== 'kafka');
   const unknownIfZero = (count: number) =>
-    partial && count === 0 && { value: '–', hint: 'Not known now' };
+    partial && count === 0 && { value: '–', hint: 'Currently unknown' };
   return (
     <>
       <Stats>
@@ -109,8 +109,8 @@ export function OverviewFigures({ overview }: { overview: Overview }) {
       {overview.unavailable.map((part) => (
         <Notice key={part} tone="warn">
           {part === 'kafka'
-            ? 'Kafka does not answer, so the newest events are missing here.'
-            : `The module ${MODULES[part]} does not answer, so its health and its undelivered and dead counts are missing here.`}
+            ? 'Kafka is not responding, so the newest events are missing here.'
+            : `The module ${MODULES[part]} is not responding, so its health and its undelivered and dead counts are missing here.`}
         </Notice>
       ))}
     </>

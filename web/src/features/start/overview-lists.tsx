@@ -128,7 +128,7 @@ export function Trouble({ overview }: { overview: Overview }) {
         list={unhealthy}
         columns={healthColumns}
         rowKey={idOf}
-        empty={unavailable.length > 0 ? 'None is known, but some figures are missing.' : undefined}
+        empty={unavailable.length > 0 ? 'None found, but some data is unavailable.' : undefined}
       />
       <TopList id="gaps" title="Lost events" list={withGaps} columns={gapColumns} rowKey={idOf} />
       <FailingPublishers />

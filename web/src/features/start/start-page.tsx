@@ -48,7 +48,7 @@ export function StartPage() {
     <>
       <PageHeader
         title="Overview"
-        description={tenant !== null && `Of the tenant ${tenant}`}
+        description={tenant !== null && `For the tenant ${tenant}`}
         actions={can('inspect') && <Actions />}
       />
       {can('admin') && <ClusterNotice />}
@@ -57,7 +57,7 @@ export function StartPage() {
       ) : (
         <Panel>
           <Empty
-            title="This key may not see the overview."
+            title="This key is not allowed to see the overview."
             action={
               can('findEvents') && (
                 <Link to="/topics" className="button">

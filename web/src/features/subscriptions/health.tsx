@@ -17,7 +17,7 @@ export const HEALTH: Record<Health['state'], { label: string; tone: Tone }> = {
 
 /** The state in one word. Its tooltip has the reason. Null: the state is unknown. */
 export function HealthChip({ health }: { health: Health | null }) {
-  if (!health) return <Chip title="The module that delivers it does not answer.">Unknown</Chip>;
+  if (!health) return <Chip title="The module that delivers it is not responding.">Unknown</Chip>;
   const { label, tone } = HEALTH[health.state];
   return (
     <Chip tone={tone} title={`Since ${formatTime(health.since)}. ${health.message ?? ''}`.trim()}>

@@ -15,6 +15,6 @@ export const isNone = ({ events, isExact }: Undelivered): boolean => isExact && 
 
 /** The figure as a sentence. */
 export function waitingText({ events, isExact }: Undelivered): string {
-  if (events === 0) return isExact ? 'No event waits.' : 'Events may wait.';
-  return `${isExact ? '' : 'At least '}${plural(events, 'event waits', 'events wait')}.`;
+  if (events === 0) return isExact ? 'No events are waiting.' : 'Events may be waiting.';
+  return `${isExact ? '' : 'At least '}${plural(events, 'event is waiting', 'events are waiting')}.`;
 }

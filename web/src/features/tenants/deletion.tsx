@@ -30,8 +30,8 @@ export function DeleteDialog({ id, onClose }: Props) {
       onClose={onClose}
     >
       <p>
-        This ends its keys and its portal, and deletes its subscriptions with their jobs and
-        deliveries, batch jobs, schedules and sources. Nothing can undo it. Its events stay until
+        This revokes its keys and portal access, and deletes its subscriptions with their jobs and
+        deliveries, batch jobs, schedules and sources. You cannot undo this. Its events stay until
         retention ends.
       </p>
     </ConfirmRequest>

@@ -27,7 +27,7 @@ export function PortalLinkDialog({ id, onClose }: Closable & { id: string }) {
         <p>The portal shows this tenant its endpoints and deliveries.</p>
         <Checkbox
           label="Read-only"
-          hint="The link then changes nothing, and reveals no secret."
+          hint="Visitors cannot change anything or see secrets."
           checked={readOnly}
           onChange={setReadOnly}
         />

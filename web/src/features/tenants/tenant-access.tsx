@@ -16,7 +16,7 @@ export function NeedsTenants({ children }: { children: ReactNode }) {
   if (useSession().readsTenants) return children;
   return (
     <NeedsScope to="inspect">
-      <Empty title="Your key may not see tenants.">
+      <Empty title="Your key is not allowed to see tenants.">
         A tenant spans all topics, and your key is limited to some topics or subscriptions.
       </Empty>
     </NeedsScope>

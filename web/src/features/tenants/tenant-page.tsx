@@ -121,7 +121,7 @@ function LastDeliveries({ id }: { id: string }) {
             label="Last attempts"
             rows={data}
             titles={titles}
-            empty={<Empty icon="webhook" title="Its webhooks have had no delivery yet." />}
+            empty={<Empty icon="webhook" title="Its webhooks have no deliveries yet." />}
           />
         )}
       </Loaded>

@@ -27,7 +27,7 @@ export function useManagesTenants(): boolean {
 export function TenantChip({ status, health, deadLetters }: Tenant) {
   if (status === 'deleting') return <Chip tone="warn">Deleting</Chip>;
   if (status === 'deleted') return <Chip>Deleted</Chip>;
-  if (!health) return <Chip title="The module of subscriptions does not answer.">Unknown</Chip>;
+  if (!health) return <Chip title="The subscriptions module is not responding.">Unknown</Chip>;
   const counts = Object.entries(health.subscriptions).filter(([, count]) => count > 0);
   if (counts.length === 0) return <Chip>No subscriptions</Chip>;
   const { label, tone } = HEALTH[health.state];

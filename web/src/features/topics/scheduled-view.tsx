@@ -41,7 +41,7 @@ function TimeDialog({ event, onClose }: Closable & { event: Scheduled }) {
   );
   return (
     <ConfirmRequest
-      title={`Another time for ${event.id}`}
+      title={`Reschedule ${event.id}`}
       action={event.status === 'failed' ? 'Try again at this time' : 'Change the time'}
       send={() =>
         api('PATCH', PATH, { ...addressOf(event), body: { publishAt: fromLocalInput(time) } })
@@ -50,7 +50,7 @@ function TimeDialog({ event, onClose }: Closable & { event: Scheduled }) {
       onClose={onClose}
     >
       {event.error && (
-        <Notice tone="warn" title="Publishing has failed.">
+        <Notice tone="warn" title="Publishing failed.">
           {event.error.message}
         </Notice>
       )}
@@ -75,7 +75,7 @@ function RetryDialog({ event, onClose }: Closable & { event: Scheduled }) {
       changes={QUERY_KEY}
       onClose={onClose}
     >
-      <Notice tone="warn" title="Publishing has failed.">
+      <Notice tone="warn" title="Publishing failed.">
         {event.error?.message}
       </Notice>
     </ConfirmRequest>
@@ -179,7 +179,7 @@ export function ScheduledEvents({ topic, empty }: { topic: string; empty: ReactN
             columns={COLUMNS}
             rows={data}
             rowKey={({ tenant, source, id }) => JSON.stringify([tenant, source, id])}
-            empty={status ? <Empty icon="search" title="There are no such events." /> : empty}
+            empty={status ? <Empty icon="search" title="No events found." /> : empty}
           />
         )}
       </Loaded>
@@ -191,7 +191,7 @@ export function ScheduledEvents({ topic, empty }: { topic: string; empty: ReactN
 /** The scheduled events on a topic's page. */
 export function ScheduledView() {
   const empty = (
-    <NoEvents title="No event waits for its time." delaySeconds={3600}>
+    <NoEvents title="No events are scheduled." delaySeconds={3600}>
       Millrace can keep an event, and publish it later.
     </NoEvents>
   );

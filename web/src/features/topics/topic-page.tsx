@@ -99,7 +99,7 @@ export function TopicPage() {
         description={data ? summaryOf(data) : isLoading && '…'}
       />
       {!allowed ? (
-        <Empty title="Your key may not see this topic." />
+        <Empty title="Your key is not allowed to see this topic." />
       ) : hasStatus(error, 404) ? (
         <>
           <Missing topic={name} isAdoptable={session.can('manage') && offersAdoption(error)} />

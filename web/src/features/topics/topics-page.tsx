@@ -113,7 +113,7 @@ export function TopicsPage() {
       {session.can('inspect') || session.can('findEvents') ? (
         <TopicList />
       ) : (
-        <Empty title="Your key may not list topics.">
+        <Empty title="Your key is not allowed to list topics.">
           It needs the scope consume, manage or inspect.
         </Empty>
       )}

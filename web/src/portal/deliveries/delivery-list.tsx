@@ -162,7 +162,7 @@ function Nothing({ filtered }: { filtered: boolean }) {
     );
   return (
     <Empty icon="send" title="No recent deliveries">
-      An event appears here some seconds after it has happened.
+      An event appears here a few seconds after it happens.
     </Empty>
   );
 }

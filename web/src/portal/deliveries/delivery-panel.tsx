@@ -33,7 +33,7 @@ function Payload({ body, bodyEncoding, bodyBytes, bodyTruncated }: Request) {
       <TextView label="Payload" text={body} json={bodyEncoding === 'utf8' && isJson(body)} />
       {bodyEncoding === 'base64' && <p className="muted small">Binary, shown in Base64.</p>}
       {bodyTruncated && (
-        <p className="muted small">This is the start. The whole has {formatBytes(bodyBytes)}.</p>
+        <p className="muted small">Truncated. The full size is {formatBytes(bodyBytes)}.</p>
       )}
     </>
   );
@@ -69,7 +69,7 @@ function RequestHead({ method, url, headers }: Request) {
     <Section title="Request">
       <TextView label="Request headers" text={[`${method} ${url}`, ...lines].join('\n')} />
       <p className="muted small">
-        Shown with the endpoint’s present settings. Signatures and credentials are hidden.
+        Shown with the endpoint’s current settings. Signatures and credentials are hidden.
       </p>
     </Section>
   );
@@ -143,10 +143,10 @@ export function DeliveryPanel({
       {resend.data && resend.variables === last?.at && (
         <Notice>
           {resend.data.events === 0
-            ? 'The event is on its way already.'
+            ? 'The event is already on its way.'
             : endpoint && isStopped(endpoint)
               ? 'The event will be sent again when the endpoint is active.'
-              : 'The event is being sent again. Its attempt appears here in some seconds.'}
+              : 'The event is being sent again. Its attempt appears here in a few seconds.'}
         </Notice>
       )}
       <Loaded query={query} what="the delivery">

@@ -37,7 +37,7 @@ export function DeliveryStatus({ state }: Pick<ListedDelivery, 'state'>) {
 const WAITS_FOR: Partial<Record<NonNullable<ListedDelivery['reason']>, string>> = {
   paused: 'When the endpoint is active',
   disabled: 'When the endpoint is active',
-  breaker: 'When the endpoint works',
+  breaker: 'When the endpoint recovers',
   ordering: 'After an earlier event',
 };
 

@@ -123,7 +123,7 @@ export function EndpointDialog({ endpoint, onClose }: Closable & { endpoint?: En
               </p>
             )}
             {opened.events === 'custom' &&
-              choice('custom', 'Keep the present selection', 'It covers only some events.')}
+              choice('custom', 'Keep the current selection', 'It covers only some events.')}
             {choice('all', 'All events', 'Includes types that are added later.')}
             {types.length + opened.chosen.length > 0 && choice('chosen', 'Selected events')}
             {draft.events === 'chosen' && (

@@ -49,8 +49,8 @@ function DeleteDialog({ endpoint, onClose }: Closable & { endpoint: Endpoint }) 
       onClose={onClose}
     >
       <p>
-        <code>{url}</code> will get no more events. Its secret, its deliveries and the events that
-        wait for it are lost. To stop it for a while, pause it instead.
+        <code>{url}</code> will get no more events. Its secret, its deliveries and any events still
+        waiting for it are lost. To stop it for a while, pause it instead.
       </p>
     </Confirm>
   );

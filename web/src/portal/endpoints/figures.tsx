@@ -75,7 +75,7 @@ export function Figures({ id }: { id: string }) {
         label="Dead"
         value={dead ? <a href={deadList}>{formatCount(dead)}</a> : (dead ?? '–')}
         tone={dead ? 'bad' : undefined}
-        hint="No retry follows"
+        hint="No more automatic retries"
       />
       <Stat
         label="Success rate"

@@ -69,8 +69,8 @@ export function RetryDialog({ endpoint, onClose }: Closable & { endpoint: Endpoi
       onClose={onClose}
     >
       <p>
-        Events that have used up their retries since this time are sent again. All events that wait
-        are sent at once.
+        Events that have used up their retries since this time are sent again. All waiting events
+        are sent immediately.
       </p>
       <SelectField
         label="Failed since"
@@ -89,7 +89,7 @@ export function RetryDialog({ endpoint, onClose }: Closable & { endpoint: Endpoi
           onChange={edit(setTime)}
         />
       )}
-      <output className="muted">{sending && 'There was nothing to recover.'}</output>
+      <output className="muted">{sending && 'There was nothing to retry.'}</output>
     </Confirm>
   );
 }

@@ -56,7 +56,7 @@ function RotateDialog(props: Closable & { id: string; onRotated: (all: Secret[])
       onClose={props.onClose}
     >
       <SelectField
-        label="The present secret expires"
+        label="The current secret expires"
         options={OVERLAPS}
         value={overlap}
         onChange={setOverlap}

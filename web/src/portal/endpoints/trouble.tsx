@@ -33,7 +33,8 @@ function causeOf({ status, statusMessage }: Endpoint, progress?: Progress): stri
 function Counts({ waiting, dead, nextAttemptAt }: Progress) {
   return (
     <p>
-      {waiting.events > 0 && `${countOfEvents(waiting, 'event waits', 'events wait')}. `}
+      {waiting.events > 0 &&
+        `${countOfEvents(waiting, 'event is waiting', 'events are waiting')}. `}
       {dead > 0 && `${plural(dead, 'delivery is', 'deliveries are')} dead. `}
       {nextAttemptAt && (
         <>

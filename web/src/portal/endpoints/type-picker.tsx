@@ -20,7 +20,7 @@ export function TypePicker({ types, chosen, saved, onChange }: Props) {
     .map((type) => ({
       type,
       description: isPattern(type)
-        ? 'All types that start like this, also future ones.'
+        ? 'All types with this prefix, including future ones.'
         : 'Not among the listed types.',
       deprecated: false,
     }));

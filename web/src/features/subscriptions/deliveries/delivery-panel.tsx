@@ -47,7 +47,7 @@ function Request({ method, url, headers, body, ...facts }: NonNullable<Delivery[
         }}
       />
       <p className="muted small">
-        Rebuilt from the present settings, without signatures and credentials.{' '}
+        Rebuilt from the current settings, without signatures and credentials.{' '}
         {!isText && 'The body is binary, and shown in base64. '}
         {facts.bodyTruncated && `This is the start of a body of ${formatBytes(facts.bodyBytes)}.`}
       </p>
@@ -68,7 +68,7 @@ function Contents({
   return (
     <>
       <Section title="Payload">
-        {shows ? payload : <Hidden what="Payloads, requests and answers" />}
+        {shows ? payload : <Hidden what="Payloads, requests and responses" />}
       </Section>
       <RecordSummary record={delivery} />
       {attempts.length > 0 && (

@@ -10,7 +10,7 @@ export function FaultView({ fault }: { fault: Fault }) {
       <p className="small">
         {fault.message} <code className="muted">{fault.code}</code>
       </p>
-      {fault.answer && <TextView label="The receiver's answer" text={fault.answer} />}
+      {fault.answer && <TextView label="The receiver's response" text={fault.answer} />}
     </>
   );
 }

@@ -75,7 +75,7 @@ export function SubscriptionPage() {
   });
   if (!allowed)
     return (
-      <Unavailable id={id} title="Your key may not open this subscription.">
+      <Unavailable id={id} title="Your key is not allowed to open this subscription.">
         Sign in with a key that has the scope manage or inspect, and is not limited to other
         subscriptions.
       </Unavailable>

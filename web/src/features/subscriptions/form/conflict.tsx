@@ -35,7 +35,7 @@ export function Conflict(props: {
   return (
     <Notice
       tone="bad"
-      title="Your changes are not saved, because the subscription has changed meanwhile."
+      title="Your changes were not saved, because the subscription changed while you were editing."
       action={
         newer && <Button onClick={() => props.onAdopt(newer)}>Load it and keep my changes</Button>
       }

@@ -46,7 +46,7 @@ export function NewPage() {
       {creates ? (
         <NewForm />
       ) : (
-        <Empty title="Your key may not create subscriptions.">
+        <Empty title="Your key is not allowed to create subscriptions.">
           It needs the scope manage and access to a topic.
         </Empty>
       )}

@@ -80,7 +80,7 @@ export function SubscriptionForm({ form, cancel, conflict }: SubscriptionFormPro
         {conflict || (
           <Failure
             error={form.failure}
-            title={save.isError ? 'Saving has failed.' : 'The check has failed.'}
+            title={save.isError ? 'Could not save.' : 'Could not check the settings.'}
           />
         )}
         <div className="row">

@@ -88,7 +88,7 @@ export function TransformPanel(props: {
   return (
     <Panel
       title="Shape the payload"
-      description="Millrace rehearses it on the matching events, and sends nothing."
+      description="Millrace previews it on the matching events, and sends nothing."
     >
       <div className="filter-editor">
         <JsonEditor
@@ -111,7 +111,7 @@ export function TransformPanel(props: {
         )}
       </div>
       {trial && (
-        <Loaded query={trial} what="the rehearsal">
+        <Loaded query={trial} what="the preview">
           {(result) => <Rehearsal {...result} />}
         </Loaded>
       )}

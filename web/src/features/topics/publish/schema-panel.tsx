@@ -8,7 +8,11 @@ function Content({ readable, schema, loading, error, types }: Lookup) {
   if (error) return <Failure title="Could not load the schema." error={error} />;
   if (loading) return <Loading what="the schema" />;
   if (!readable)
-    return <Empty title="Your key may not read schemas.">The editor checks only the syntax.</Empty>;
+    return (
+      <Empty title="Your key is not allowed to read schemas.">
+        The editor checks only the syntax.
+      </Empty>
+    );
   return (
     <Empty title="This type has no schema.">
       The editor checks only the syntax.{' '}

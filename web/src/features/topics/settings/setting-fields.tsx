@@ -77,7 +77,7 @@ export function SettingFields({ topic, draft, onEdit, readOnly }: Props) {
         {draft.customersSee !== 'all' && (
           <Field
             label="Fields"
-            hint="One path in each line, such as items.cost. It also applies to stored events and present endpoints."
+            hint="One path per line, such as items.cost. It also applies to stored events and existing endpoints."
           >
             {(control) => (
               <textarea
@@ -115,7 +115,7 @@ export function SettingFields({ topic, draft, onEdit, readOnly }: Props) {
         />
         <Checkbox
           label="Decode with the schema registry"
-          hint="Turns Avro and Protobuf into JSON, also for the subscriptions that exist. It needs SCHEMA_REGISTRY_URL."
+          hint="Turns Avro and Protobuf into JSON, including for existing subscriptions. It needs SCHEMA_REGISTRY_URL."
           {...flag('decodes')}
         />
         {draft.decodes && (

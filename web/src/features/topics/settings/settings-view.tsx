@@ -38,9 +38,7 @@ function useSettings({ body: topic, etag }: Stored) {
 function Risks({ deletes, reorders }: ReturnType<typeof risksOf>) {
   return (
     <>
-      {deletes && (
-        <p>The topic deletes the events beyond the new limit, also those that are not delivered.</p>
-      )}
+      {deletes && <p>The topic deletes the events beyond the new limit, even undelivered ones.</p>}
       {reorders && (
         <p>
           With more partitions, a key's new events may overtake its old ones, so a debounced key can

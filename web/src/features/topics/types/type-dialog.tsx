@@ -47,7 +47,7 @@ const draftOf = (type?: StoredType['body']) => ({
 /** PUT would change a type that exists. */
 async function requireNew(topic: string, type: string): Promise<void> {
   if ((await readTypes(topic)).some((each) => each.type === type))
-    throw new Error(`The event type ${type} exists already.`);
+    throw new Error(`The event type ${type} already exists.`);
 }
 
 /** Adds an event type, or changes `stored`. Millrace checks the examples and the compatibility. */

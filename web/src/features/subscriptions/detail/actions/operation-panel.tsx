@@ -25,7 +25,7 @@ function Patience({ type }: Pick<Operation, 'type'>) {
   const { status, kind } = useSubscription();
   if (WORDS[type] !== EVENTS) return null;
   if (status !== 'active') return `They wait while the subscription is ${status}.`;
-  if (kind === 'queue') return 'The jobs wait for workers.';
+  if (kind === 'queue') return 'The jobs are waiting for workers.';
   return type !== 'retry' && 'A delivery that fails again follows the retry schedule.';
 }
 
@@ -86,7 +86,7 @@ export function OperationPanel({ id }: { id: string }) {
           operation.subscriptionUid === uid ? (
             <Outcome operation={operation} />
           ) : (
-            <Notice>The operation in this address belongs to another subscription.</Notice>
+            <Notice>The operation in this URL belongs to another subscription.</Notice>
           )
         }
       </Loaded>

@@ -31,8 +31,8 @@ export function DeleteDialog({ onClose }: Closable) {
       onClose={onClose}
     >
       <p>
-        Delivery ends, and Millrace deletes its position, its gaps, and all that waits or is dead.
-        You cannot undo this. The topic keeps its events.
+        Delivery ends, and Millrace deletes its position, its gaps, and everything that is waiting
+        or dead. You cannot undo this. The topic keeps its events.
       </p>
     </Confirm>
   );
@@ -67,8 +67,8 @@ export function PurgeDialog({ onClose }: Closable) {
         </p>
       )}
       <p>
-        A purge drops all unfinished jobs: also running, delayed and retrying ones, and those that
-        arrive until you confirm. Dead jobs stay. To skip a fixed range, use Replay.
+        A purge drops all unfinished jobs: running, delayed and retrying ones too, and any that
+        arrive before you confirm. Dead jobs stay. To skip a fixed range, use Replay.
       </p>
     </Confirm>
   );

@@ -26,7 +26,8 @@ function Counted({ total }: { total: number }) {
   if (total === 0) return <Notice title={`No dead ${nounsOf(kind).one} matches.`} />;
   return (
     <Notice title={`Millrace counted ${deadText(kind, total)}.`}>
-      It retries only these, with all their attempts. Those that fail after the count stay dead.
+      Only these are retried, each with a fresh set of attempts. Those that fail after the count
+      stay dead.
       {status !== 'active' && ` They wait while the subscription is ${status}.`}
     </Notice>
   );

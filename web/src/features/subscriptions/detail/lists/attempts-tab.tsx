@@ -97,7 +97,7 @@ export function AttemptsTab() {
   const isNarrowed = Object.values(filters).some((value) => value !== undefined);
   const unmatched = (
     <Empty icon="search" title="No attempt matches.">
-      A type or an id must be complete.
+      A type or an id must match exactly.
     </Empty>
   );
   return (

@@ -15,7 +15,7 @@ export function NoAttempts({ isRecorded }: { isRecorded: boolean }) {
   const code = curl('POST', `/v1/topics/${topic}/events?${query}`, { id: 42 });
   return (
     <Empty title="No attempts are recorded." code={code}>
-      Publish an event. Each attempt appears here some seconds after it has ended.
+      Publish an event. Each attempt appears here a few seconds after it ends.
     </Empty>
   );
 }

@@ -60,7 +60,9 @@ describe('findings', () => {
   });
 
   it('do not call a subscription up to date that has lost events', () => {
-    expect(explain(webhook(0), 'active', { events: 30 })).toMatch(/^No event waits now.*lost\.$/);
+    expect(explain(webhook(0), 'active', { events: 30 })).toMatch(
+      /^No events are waiting now.*lost\.$/,
+    );
   });
 
   it.each<[RegExp, object]>([
@@ -74,13 +76,13 @@ describe('findings', () => {
         pending: 11,
       }),
     ],
-    [/breaker has opened/, webhook(9, 'breaker', { failingSince })],
+    [/breaker is open/, webhook(9, 'breaker', { failingSince })],
     [/^It is catching up on 9 deliveries/, webhook(9, 'breaker')],
     [/faster than.*5 requests per second/, webhook(9, 'full')],
     [/normal for a webhook that sends batches/, webhook(9, 'batch')],
     [/^It has 100 dead deliveries/, webhook(0, undefined, { dead: 100 })],
     [
-      /^3 deliveries are unfinished.*2 deliveries of the same key/,
+      /^3 deliveries are unfinished.*2 deliveries with the same key/,
       webhook(3, undefined, { pending: 3, waitingInOrder: 2 }),
     ],
     [/none is running/, queue({ waiting: 3 })],

@@ -32,15 +32,19 @@ export const finding = (
 /** The warning about events without a tenant or key ends a day after the last one. */
 const LACK_SHOWN_MS = 86_400_000;
 
-const UP_TO_DATE = finding('good', 'It is up to date.', 'No event waits for this subscription.');
+const UP_TO_DATE = finding(
+  'good',
+  'It is up to date.',
+  'No events are waiting for this subscription.',
+);
 const AFTER_LOSS = finding(
   'info',
-  'No event waits now.',
-  'It has gone on without the events that it lost.',
+  'No events are waiting now.',
+  'It has moved past the events that it lost.',
 );
 const MAY_WAIT = finding(
   'info',
-  'More events may wait.',
+  'More events may be waiting.',
   'Millrace has not counted each waiting event, so the figures here are not exact.',
 );
 
@@ -109,7 +113,7 @@ function* ofQueue(
     yield finding(
       'warn',
       'Jobs are waiting, but none is running.',
-      `Check that workers run and ask this queue.${limit}`,
+      `Check that a worker is running and polling this queue.${limit}`,
     );
   else if (running > 0)
     yield finding(
@@ -127,7 +131,7 @@ function* ofQueue(
     yield finding(
       'info',
       `${plural(held, 'job')} cannot run yet.`,
-      'They wait for their time, or for an earlier job of their key.',
+      'They are not due yet, or are behind an earlier job with the same key.',
       'jobs',
       heldState(stats),
     );
@@ -141,11 +145,12 @@ function webhookPace(
   const { events: count, isExact } = stats.undelivered;
   const events = `${isExact ? '' : 'at least '}${plural(count, 'delivery', 'deliveries')}`;
   const limits = [
-    webhook.maxPerSecond && `It may start ${webhook.maxPerSecond} requests per second.`,
-    webhook.concurrency && `It may run ${plural(webhook.concurrency, 'request')} at a time.`,
+    webhook.maxPerSecond && `It is limited to ${webhook.maxPerSecond} requests per second.`,
+    webhook.concurrency && `It is limited to ${plural(webhook.concurrency, 'request')} at a time.`,
     webhook.ordering === 'key' && 'Events with the same key go one at a time.',
   ];
-  const pace = limits.filter(Boolean).join(' ') || "The receiver's speed sets the pace.";
+  const pace =
+    limits.filter(Boolean).join(' ') || 'Throughput depends on how fast the receiver responds.';
   if (reasons.has('full'))
     return finding(
       'warn',
@@ -158,7 +163,7 @@ function webhookPace(
   if (reasons.has('batch'))
     return finding(
       'good',
-      'It collects events for the next request.',
+      'It is collecting events for the next request.',
       'Some lag is normal for a webhook that sends batches.',
     );
   return finding(
@@ -177,7 +182,7 @@ function* ofWebhook(
   const retrying = pending - waitingInOrder;
   if (stats.failingSince) {
     const advice = stats.partitions?.some(({ behind }) => behind?.reason === 'breaker')
-      ? 'Its breaker has opened: Millrace sends single probes until one succeeds. Other events wait, and use up no attempts.'
+      ? 'Its circuit breaker is open: Millrace sends single probes until one succeeds. Other events wait, and use up no attempts.'
       : 'A delivery that uses up its attempts is dead.';
     yield finding(
       'warn',
@@ -195,12 +200,12 @@ function* ofWebhook(
   ) {
     const behind =
       waitingInOrder > 0 && !stats.limited
-        ? `, and ${plural(waitingInOrder, 'delivery of the same key waits', 'deliveries of the same key wait')} for it`
+        ? `, and ${plural(waitingInOrder, 'delivery with the same key is waiting', 'deliveries with the same key are waiting')} for it`
         : '';
     yield finding(
       'warn',
       unfinishedText(stats),
-      `An attempt has failed or is slow${behind}. You can retry now.`,
+      `An attempt has failed or is slow${behind}.`,
       'deliveries',
       stats.retrying > 0 ? 'retrying' : stats.waiting > 0 ? 'waiting' : undefined,
     );
@@ -220,7 +225,7 @@ function* ofBatch(
   else if (undeliveredOf(stats).events > 0)
     yield finding(
       'good',
-      'It collects events for the next files.',
+      'It is collecting events for the next files.',
       `Millrace writes a file when it is full, or after ${formatSeconds(batch.maxSeconds)}. Flush to write it now.`,
     );
 }
@@ -230,8 +235,8 @@ function* ofLimits(stats: StatsWith<'backlog'> | StatsWith<'pending'>): Generato
   if (stats.limited)
     yield finding(
       'info',
-      `${plural(stats.limited, `${one} waits`, `${many} wait`)} for the limit of a tenant or key.`,
-      'Other tenants and keys go on.',
+      `${plural(stats.limited, `${one} is`, `${many} are`)} held back by a per-tenant or per-key limit.`,
+      'Other tenants and keys are not affected.',
     );
   const lacks = [
     ['tenant', stats.lastWithoutTenantAt],
@@ -242,7 +247,7 @@ function* ofLimits(stats: StatsWith<'backlog'> | StatsWith<'pending'>): Generato
       yield finding(
         'warn',
         `It got events without a ${what}, the last at ${formatTime(at)}.`,
-        `Its settings for each ${what} do not apply to them. Publish them with a ${what}.`,
+        `Its per-${what} settings do not apply to them. Publish them with a ${what}.`,
       );
 }
 
@@ -295,7 +300,7 @@ export function findingsOf(subscription: Subscription, stats: SubscriptionStats)
         `It has ${deadText(subscription.kind, dead)}.`,
         retention
           ? `Millrace deletes each after ${formatSeconds(retention)}.`
-          : 'Millrace keeps them until you retry or delete them, unless the installation has a limit.',
+          : 'Millrace keeps them until they are retried or deleted, unless the installation has a limit.',
         nounsOf(subscription.kind).many,
         'dead',
       ),

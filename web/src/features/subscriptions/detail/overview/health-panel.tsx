@@ -9,10 +9,10 @@ import { findingsOf, type Finding } from './findings';
 
 const FIX_AND_RESUME = 'Fix the receiver or change the URL, then resume it.';
 const ADVICE: Record<string, string> = {
-  requested: 'Resume it to continue.',
+  requested: 'Delivery continues once it is resumed.',
   gone: FIX_AND_RESUME,
   failing: FIX_AND_RESUME,
-  'topic-deleted': 'It cannot get events again. Delete it, and create another subscription.',
+  'topic-deleted': 'It can no longer receive events. Delete it, and create another subscription.',
 };
 
 function Line(line: Omit<Finding, 'advice'> & { advice: ReactNode }) {

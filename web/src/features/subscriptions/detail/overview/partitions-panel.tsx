@@ -8,13 +8,13 @@ type Partition = NonNullable<Exclude<SubscriptionStats, { backlog: number }>['pa
 
 const SHOWN_AT_FIRST = 12;
 const BEHIND = {
-  start: 'Reads from its start',
-  full: 'Too many events waited',
+  start: 'Catching up from its start position',
+  full: 'Too many events were waiting',
   halted: 'Behind since it was paused or disabled',
-  breaker: 'Behind since its breaker opened',
-  filter: 'Went back for a changed filter',
+  breaker: 'Behind since its circuit breaker opened',
+  filter: 'Rereading after a filter change',
   seek: 'Behind since a replay',
-  batch: 'Collects a batch',
+  batch: 'Collecting a batch',
   registry: 'Behind since it waited for the schema registry',
 };
 
@@ -22,7 +22,7 @@ function stateOf(row: Partition): string {
   if ('leased' in row) return row.leased ? 'Has a reader' : 'No reader';
   if (row.lag === 0) return 'Read to the end';
   if (!('behind' in row)) return 'Not in a file yet';
-  return row.behind ? BEHIND[row.behind.reason] : 'Follows the topic';
+  return row.behind ? BEHIND[row.behind.reason] : 'Following the topic';
 }
 
 const columns: Column<Partition>[] = [

@@ -94,7 +94,7 @@ export function SecretPanel() {
   const actions = (
     <>
       <Button small icon="eye" onClick={() => setShown(!shown)}>
-        {shown ? 'Conceal' : 'Reveal'}
+        {shown ? 'Hide' : 'Reveal'}
       </Button>
       <DialogButton
         small

@@ -32,11 +32,11 @@ const retryFacts = ({
   maxAttempts,
   backoffSeconds,
 }: Omit<Schemas['QueueRetryView'], 'maxLostLeases'>) => ({
-  'Attempts at most': maxAttempts ?? 'No limit',
+  'Max attempts': maxAttempts ?? 'No limit',
   'Retries after':
     maxAttempts === 1
       ? 'No retries'
-      : pauses(backoffSeconds.slice(0, (maxAttempts ?? Infinity) - 1)) || 'No pause',
+      : pauses(backoffSeconds.slice(0, (maxAttempts ?? Infinity) - 1)) || 'No backoff',
 });
 
 const webhookFacts = (webhook: Schemas['WebhookView'], tenant: string | null) => ({
@@ -60,7 +60,7 @@ const webhookFacts = (webhook: Schemas['WebhookView'], tenant: string | null) =>
 const queueFacts = (queue: Schemas['QueueView']) => ({
   Lease: formatSeconds(queue.leaseSeconds),
   ...retryFacts(queue.retry),
-  'Lost leases at most': queue.retry.maxLostLeases ?? 'They count as attempts',
+  'Max lost leases': queue.retry.maxLostLeases ?? 'They count as attempts',
   'Dead-letter topic': queue.deadLetterTopic,
   'Outcome topic': queue.outcomeTopic,
   Order: ORDER[queue.ordering],
@@ -114,7 +114,7 @@ export function SettingsPanel() {
           ...(webhook && webhookFacts(webhook, tenant)),
           ...(queue && queueFacts(queue)),
           ...(batch && batchFacts(batch)),
-          'Kept when dead for':
+          'Dead letters kept for':
             more.deadLetterRetentionSeconds && formatSeconds(more.deadLetterRetentionSeconds),
           Decoding: more.raw && 'None: raw bytes',
           'Kafka headers': more.recordHeaders.join(', ') || null,

@@ -122,7 +122,7 @@ export function RecordList({ state }: { state?: State }) {
     columns.push({
       header: 'Actions',
       hideHeader: true,
-      cell: (row) => (list.isGone(row) ? 'Has left this page' : <RowActions record={row} />),
+      cell: (row) => (list.isGone(row) ? 'No longer on this page' : <RowActions record={row} />),
     });
   const such = isSearch || group ? 'such ' : '';
   return (

@@ -81,7 +81,7 @@ function Records() {
       )}
       {state === 'expired' && (
         <p className="muted small">
-          Events that the topic no longer has are in no list.{' '}
+          Events that the topic no longer has are not listed.{' '}
           <Link to="/subscriptions/$id/gaps" params={{ id }}>
             Gaps
           </Link>{' '}
@@ -91,7 +91,7 @@ function Records() {
       {view === 'scheduled' ? (
         <>
           <p className="muted small">
-            These events of {topic} become jobs at their time, if they match the queue.
+            These events of {topic} become jobs when they are due, if they match the queue.
           </p>
           <ScheduledEvents topic={topic} empty={<Empty title="No event is scheduled." />} />
         </>

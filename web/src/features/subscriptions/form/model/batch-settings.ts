@@ -57,7 +57,7 @@ export const BATCH: readonly Group[] = [
       { path: 'batch.maxBytes', label: 'Bytes per file', type: 'number' },
       {
         path: 'batch.maxSeconds',
-        label: 'Longest wait (seconds)',
+        label: 'Max wait (seconds)',
         hint: 'The first of the three limits closes a file.',
         type: 'number',
       },

@@ -59,7 +59,7 @@ export const ALL_TENANTS: Setting = {
 export const NAME: Setting = {
   path: 'name',
   label: 'Name',
-  hint: 'For people. You can change it.',
+  hint: 'A display name. You can change it later.',
 };
 
 /** The filter, which has its own panel. */
@@ -87,8 +87,8 @@ export const RECORD_HEADERS: Setting = {
 /** The retention of a queue's or webhook's dead letters. */
 export const RETENTION: Setting = {
   path: 'deadLetterRetentionSeconds',
-  label: 'Keep when dead (seconds)',
-  hint: 'Older ones are deleted, also existing ones. Empty: they stay.',
+  label: 'Keep dead letters (seconds)',
+  hint: 'Older ones are deleted, including existing ones. Empty: they are kept.',
   type: 'number',
 };
 

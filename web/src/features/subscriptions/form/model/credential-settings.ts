@@ -32,7 +32,7 @@ export const CREDENTIALS: readonly Group[] = [
         },
         {
           path: 'parameters',
-          label: 'Further parameters',
+          label: 'Extra parameters',
           hint: 'Such as {"audience": "orders"}.',
           type: 'json',
         },
@@ -65,8 +65,8 @@ export const CREDENTIALS: readonly Group[] = [
         },
         {
           path: 'ca',
-          label: "Authorities of the receiver's certificate",
-          hint: 'In PEM. Empty: the usual ones.',
+          label: 'Trusted certificate authorities',
+          hint: 'In PEM, to verify the receiver. Empty: the default CAs.',
           type: 'pem',
         },
       ],

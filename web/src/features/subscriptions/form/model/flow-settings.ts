@@ -27,7 +27,7 @@ export const flowGroups = (kind: 'queue' | 'webhook'): readonly Group[] => [
     settings: switched(
       {
         path: `${kind}.debounce`,
-        label: 'Only the newest of a key',
+        label: 'Only the newest event per key',
         hint: 'Events without a key are all delivered.',
       },
       { path: 'seconds', label: 'Quiet time (seconds)', required: true },

@@ -9,12 +9,12 @@ export const QUEUE: readonly Group[] = [
       {
         path: 'queue.leaseSeconds',
         label: 'Lease (seconds)',
-        hint: 'How long a worker has a job.',
+        hint: 'How long a job stays reserved for its worker.',
         type: 'number',
       },
       {
         path: 'queue.retry.maxAttempts',
-        label: 'Attempts at most',
+        label: 'Max attempts',
         hint: 'After this many failures, the job is dead. Or "unlimited".',
         type: 'limit',
       },
@@ -32,13 +32,13 @@ export const QUEUE: readonly Group[] = [
       },
       {
         path: 'queue.retry.backoffSeconds',
-        label: 'Pauses before retries (seconds)',
+        label: 'Retry backoff (seconds)',
         hint: 'Separated by commas, or "none". The last one is repeated.',
         type: 'numbers',
       },
       {
         path: 'queue.retry.maxLostLeases',
-        label: 'Lost leases at most',
+        label: 'Max lost leases',
         hint: 'After this many crashes, the job is dead. Or "attempts": each counts as one.',
         type: 'limit',
         nullWord: 'attempts',
@@ -46,7 +46,7 @@ export const QUEUE: readonly Group[] = [
       {
         path: 'queue.concurrency',
         label: 'Concurrency',
-        hint: 'Jobs that all workers together may run at a time.',
+        hint: 'How many jobs can run at once, across all workers.',
         type: 'number',
       },
       {
@@ -73,7 +73,7 @@ export const QUEUE: readonly Group[] = [
       {
         path: 'queue.resultSeconds',
         label: 'Keep results (seconds)',
-        hint: 'Empty: what workers return is not kept.',
+        hint: 'Empty: return values are discarded.',
         type: 'number',
       },
       RETENTION,

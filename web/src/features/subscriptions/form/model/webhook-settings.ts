@@ -24,20 +24,20 @@ export const WEBHOOK: readonly Group[] = [
     settings: [
       {
         path: 'webhook.retry.maxAttempts',
-        label: 'Attempts at most',
+        label: 'Max attempts',
         hint: 'After this many failures, the delivery is dead.',
         type: 'limit',
       },
       {
         path: 'webhook.retry.backoffSeconds',
-        label: 'Pauses before retries (seconds)',
+        label: 'Retry backoff (seconds)',
         hint: 'Separated by commas, or "none". The last one is repeated.',
         type: 'numbers',
       },
       {
         path: 'webhook.retry.jitter',
         label: 'Jitter',
-        hint: 'The share of a pause that is added at random.',
+        hint: 'Adds a random delay, up to this fraction of the backoff.',
         type: 'number',
       },
       { path: 'webhook.timeoutSeconds', label: 'Timeout (seconds)', type: 'number' },
@@ -101,7 +101,7 @@ export const WEBHOOK: readonly Group[] = [
       { path: 'webhook.batch.maxBytes', label: 'Bytes per batch', type: 'number', when: batched },
       {
         path: 'webhook.batch.maxSeconds',
-        label: 'Longest wait (seconds)',
+        label: 'Max wait (seconds)',
         type: 'number',
         when: batched,
       },
