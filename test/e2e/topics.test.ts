@@ -104,7 +104,10 @@ describe('topics', () => {
         ['GET', `${path}/schemas`, {}],
       ] as const) {
         const ask = async () => (await millrace().call(method, url, { ...options, key })).body;
-        await untilMatches(ask, { status: 404, detail: `There is no topic "${name}".` });
+        await untilMatches(ask, {
+          status: 404,
+          detail: `There is no topic "${name}". Check the name, or create the topic first.`,
+        });
         expect(await ask()).not.toHaveProperty('adoptable');
       }
       expect((await millrace().call('GET', list, { key })).status).toBe(403);

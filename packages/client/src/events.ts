@@ -174,8 +174,11 @@ export const encodeEvent = (
   } = event;
   for (const name of Object.keys(event))
     if (!FIELDS.includes(name)) throw eventInvalid(unknownField(name));
-  if (uniqueKey !== undefined && (!key || key !== uniqueKey || event.keyBase64 !== undefined))
-    throw eventInvalid('"uniqueKey" is also its key. Set a non-empty string, and no other key');
+  if (
+    uniqueKey !== undefined &&
+    (!key || !isString(key) || key !== uniqueKey || event.keyBase64 !== undefined)
+  )
+    throw eventInvalid('"uniqueKey" must be a non-empty string, with no other key set');
   if (!isString(key ?? '')) throw eventInvalid('"key" must be a string');
   try {
     const own: Record<string, unknown> = {

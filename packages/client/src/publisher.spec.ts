@@ -215,6 +215,11 @@ describe('publish', () => {
     });
   });
 
+  it('names uniqueKey if that is not a string', async () => {
+    const event: object = { uniqueKey: 42 };
+    await expect(setUp().millrace.publish('t', event)).rejects.toThrow('"uniqueKey" must be');
+  });
+
   it.each<[object]>([[[]], [[{ data: 1 }]]])('rejects the list %j', async (list) => {
     await expect(setUp().millrace.publish('t', list)).rejects.toThrow('one call for each event');
   });

@@ -68,7 +68,7 @@ const CALL_BYTES = 500;
 const bufferFull = () =>
   new MillraceError(
     'CLIENT.BUFFER_FULL',
-    'Too many events wait for Millrace. Await earlier calls, or raise maxPendingBytes.',
+    'Too many events are pending. Await earlier calls, or raise maxPendingBytes.',
     { transient: true },
   );
 

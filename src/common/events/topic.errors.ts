@@ -7,7 +7,7 @@ export class TopicNotFound extends errorClass('CATALOG.TOPIC_NOT_FOUND', 'not-fo
     super(
       adoptable
         ? `Kafka has the topic "${topic}", but the catalog does not. Adopt it with PUT /v1/topics/${topic}.`
-        : `There is no topic "${topic}".`,
+        : `There is no topic "${topic}". Check the name, or create the topic first.`,
       adoptable ? { topic, adoptable } : { topic },
     );
   }

@@ -77,10 +77,18 @@ export class MethodNotAllowed extends errorClass(
   }
 }
 
+/** Retry settings that sit one level too high, or have BullMQ's names. */
+const MISPLACED_RETRY =
+  /^(queue|webhook)\.(maxAttempts|attempts|backoff(Seconds)?|defaultJobOptions)$/;
+
 /** The request has an unknown body field or query parameter. */
 export class UnknownField extends errorClass('REQUEST.UNKNOWN_FIELD', 'invalid') {
   constructor(fields: readonly string[]) {
-    super(`Unknown ${fields.length === 1 ? 'field' : 'fields'}: ${fields.join(', ')}.`, { fields });
+    const noun = fields.length === 1 ? 'field' : 'fields';
+    const hint = fields.some((field) => MISPLACED_RETRY.test(field))
+      ? ' To configure retries, use retry.maxAttempts and retry.backoffSeconds.'
+      : '';
+    super(`Unknown ${noun}: ${fields.join(', ')}.${hint}`, { fields });
   }
 }
 

@@ -19,4 +19,14 @@ describe('validationFailure', () => {
     const errors = validateSync(Object.assign(new Body(), { ack }));
     expect(validationFailure(errors).message).toBe(message);
   });
+
+  it.each([
+    ['maxAttempts', true],
+    ['defaultJobOptions', true],
+    ['colour', false],
+  ])('points from queue.%s to the retry settings: %s', (property, hints) => {
+    const children = [{ property, constraints: { whitelistValidation: '' } }];
+    const { message } = validationFailure([{ property: 'queue', children }]);
+    expect(message.includes('retry.maxAttempts')).toBe(hints);
+  });
 });

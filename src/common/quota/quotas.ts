@@ -15,7 +15,10 @@ const TURN_WITHIN_MS = 30_000;
 /** The caller has as much of a shared resource as it may have. */
 export class ShareUsedUp extends errorClass('REQUEST.SHARE_USED_UP', 'overloaded') {
   constructor(resource: Resource) {
-    super(`You use your whole share of the resource ${resource}. Try again later.`, { resource });
+    super(
+      `You have reached your quota for the resource ${resource}. Try again later, or send fewer requests at once.`,
+      { resource },
+    );
   }
 }
 

@@ -32,7 +32,7 @@ export class LogForbidden extends LogUnavailable {
 export class LogTooOld extends LogUnavailable {}
 
 /** The public words for trouble with Kafka's credentials. */
-export const SIGN_IN_TROUBLE = "Millrace's credentials for Kafka fail. Its log has the reason.";
+export const SIGN_IN_TROUBLE = 'Millrace cannot authenticate with Kafka. Its log has the reason.';
 
 /** The message quotes the issuer or the broker, so it is only for the log. */
 export class LogSignInFailed extends LogUnavailable {

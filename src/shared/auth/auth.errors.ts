@@ -10,7 +10,7 @@ export class KeyMissing extends errorClass('AUTH.KEY_MISSING', 'unauthenticated'
 /** The key is malformed, unknown or revoked; the response does not reveal which. */
 export class KeyInvalid extends errorClass('AUTH.KEY_INVALID', 'unauthenticated') {
   constructor() {
-    super('The API key is not valid.');
+    super('The API key is not valid. Check that it is complete and has not been revoked.');
   }
 }
 
@@ -108,22 +108,25 @@ export class TopicForbidden extends errorClass('AUTH.TOPIC_FORBIDDEN', 'forbidde
   constructor(topic: string, needsOpening = false) {
     const advice = needsOpening
       ? ' The key belongs to a tenant. The operator must set "openToTenants" on the topic, or create a key that names it in "topics".'
-      : '';
-    super(`This key may not use the topic "${topic}".${advice}`, { topic });
+      : ' Use a key that includes it in "topics".';
+    super(`This key has no access to the topic "${topic}".${advice}`, { topic });
   }
 }
 
 /** The key is limited to other subscriptions. */
 export class SubscriptionForbidden extends errorClass('AUTH.SUBSCRIPTION_FORBIDDEN', 'forbidden') {
   constructor(subscription: string) {
-    super(`This key may not use the subscription "${subscription}".`, { subscription });
+    super(
+      `This key has no access to the subscription "${subscription}". Use a key that includes it.`,
+      { subscription },
+    );
   }
 }
 
 /** A tenant's key names another tenant. */
 export class TenantForbidden extends errorClass('AUTH.TENANT_FORBIDDEN', 'forbidden') {
   constructor() {
-    super('This key belongs to a tenant and may not name another one.');
+    super('This key can only act for its own tenant. Leave the tenant out, or use another key.');
   }
 }
 

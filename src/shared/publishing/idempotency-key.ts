@@ -25,7 +25,10 @@ export class IdempotencyKeyReused extends errorClass(
 ) {
   /** @param index of the event, if it makes a whole batch fail */
   constructor(index?: number) {
-    super('This idempotency key was used with other content. Use a new key.', { index });
+    super(
+      'This idempotency key was already used with different content. Use a new key, or repeat the original request unchanged.',
+      { index },
+    );
   }
 }
 

@@ -32,7 +32,7 @@ const QUIET_ROUNDS = 10;
 export const conflict = (id: string, has: string): MillraceError =>
   new MillraceError(
     'CLIENT.QUEUE_CONFLICT',
-    `The subscription "${id}" exists with ${has}. Name that, or use another id.`,
+    `The subscription "${id}" exists with ${has}. Match that, or use another id.`,
   );
 
 /**

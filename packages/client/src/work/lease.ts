@@ -12,7 +12,7 @@ const WATCH_EVERY_MS = 3_000;
 
 /** The error for a lease that has ended without a result. */
 export const leaseLost = (cause?: unknown): MillraceError =>
-  new MillraceError('CLIENT.LEASE_LOST', 'The lease has ended, so the message may come again.', {
+  new MillraceError('CLIENT.LEASE_LOST', 'The lease has ended, so the job may run again.', {
     cause,
   });
 

@@ -25,7 +25,7 @@ export const jsonOf = (value: unknown, maxBytes: number): string => {
       throw new TypeError(`It has the key ${key}.`);
     return member;
   });
-  if (json === undefined) throw new TypeError('It is no JSON value.');
+  if (json === undefined) throw new TypeError('It is not JSON.');
   if (byteLength(json) > maxBytes) throw tooLarge();
   return json;
 };

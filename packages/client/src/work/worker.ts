@@ -62,7 +62,7 @@ export class Worker<Data> {
   #router!: Router<Data>;
   #isStopping = false;
   #isPastGrace = false;
-  readonly #stopReason = new MillraceError('CLIENT.WORKER_STOPPED', 'The worker stops.');
+  readonly #stopReason = new MillraceError('CLIENT.WORKER_STOPPED', 'The worker is stopping.');
   /** Lets `until` check its condition again. */
   #wake = (): void => {};
 

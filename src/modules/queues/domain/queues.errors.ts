@@ -3,7 +3,9 @@ import { errorClass } from '#common/errors/millrace-error.js';
 /** The text is no receipt, or belongs to another queue. */
 export class ReceiptInvalid extends errorClass('QUEUES.RECEIPT_INVALID', 'invalid') {
   constructor() {
-    super('This is not a receipt, or it belongs to another queue.');
+    super(
+      'The receipt is malformed or belongs to another queue. Send it exactly as you received it.',
+    );
   }
 }
 
@@ -13,8 +15,8 @@ export class JobNotFound extends errorClass('JOBS.NOT_FOUND', 'not-found') {
     const tenant = searched?.tenant ? `the tenant ${searched.tenant}` : 'no tenant';
     super(
       searched
-        ? `The queue has no job with this id, the source ${searched.source} and ${tenant}. Give the source and tenant that you published it with. A scheduled event is in no queue before its time.`
-        : 'The queue has no such job. Its event may have left the topic. A scheduled event is in no queue before its time.',
+        ? `The queue has no job with this id, the source ${searched.source} and ${tenant}. Pass the source and tenant that you published it with. A scheduled event only becomes a job when it is due.`
+        : 'The queue has no such job. Its event may have left the topic. A scheduled event only becomes a job when it is due.',
     );
   }
 }
@@ -32,7 +34,9 @@ export class DelayInvalid extends errorClass('QUEUES.DELAY_INVALID', 'invalid') 
 /** The message's lease has ended, and the settlement needs one. */
 export class LeaseEnded extends errorClass('QUEUES.LEASE_ENDED', 'conflict') {
   constructor() {
-    super('The lease has ended. The message is delivered again, or it is finished.');
+    super(
+      'The lease has ended, so the job is either finished or will be delivered again. For long work, raise leaseSeconds.',
+    );
   }
 }
 
@@ -40,7 +44,7 @@ export class LeaseEnded extends errorClass('QUEUES.LEASE_ENDED', 'conflict') {
 export class LeasedAgain extends errorClass('QUEUES.LEASED_AGAIN', 'conflict') {
   constructor() {
     super(
-      'The lease has ended, and the message was leased again or retried. For long work, raise leaseSeconds.',
+      'The lease has ended, and the job has since been leased again or retried. For long work, raise leaseSeconds.',
     );
   }
 }
@@ -48,7 +52,7 @@ export class LeasedAgain extends errorClass('QUEUES.LEASED_AGAIN', 'conflict') {
 /** The message became a dead letter since. */
 export class MessageDead extends errorClass('QUEUES.MESSAGE_DEAD', 'conflict') {
   constructor() {
-    super('The message has become a dead letter.');
+    super('The job is already a dead letter. If its work is done, delete the dead letter.');
   }
 }
 
@@ -62,7 +66,7 @@ export class ReceiptOutdated extends errorClass('QUEUES.RECEIPT_OUTDATED', 'conf
 /** Postgres does not respond, so no result can be saved. */
 export class ResultsNotSaved extends errorClass('QUEUES.RESULTS_NOT_SAVED', 'unavailable') {
   constructor() {
-    super('Results cannot be saved at present. They may count. Send them again.');
+    super('Millrace could not confirm that the results were saved. Send them again.');
   }
 }
 

@@ -4,14 +4,17 @@ import { FieldInvalid, RequestInvalid } from '#common/http/request-errors.js';
 /** Another subscription already has this id. */
 export class SubscriptionIdTaken extends errorClass('SUBSCRIPTIONS.ID_TAKEN', 'conflict') {
   constructor(id: string) {
-    super(`Another subscription already has the id ${id}.`, { id });
+    super(`Another subscription already has the id ${id}. Choose a different id.`, { id });
   }
 }
 
 /** This installation does not support the kind. */
 export class UnknownKind extends errorClass('SUBSCRIPTIONS.UNKNOWN_KIND', 'invalid') {
   constructor(kind: string, known: readonly string[]) {
-    super(`${kind} is not a kind of subscription.`, { kind, known });
+    super(`${kind} is not a kind of subscription. Use one of: ${known.join(', ')}.`, {
+      kind,
+      known,
+    });
   }
 }
 
@@ -20,7 +23,7 @@ export class FieldImmutable extends errorClass('SUBSCRIPTIONS.FIELD_IMMUTABLE', 
   constructor(field: string) {
     const advice =
       field === 'tenant'
-        ? 'Name its present tenant to replace it, or choose another id.'
+        ? 'Pass its current tenant to replace it, or choose another id.'
         : 'Create another subscription.';
     super(`A subscription cannot change its ${field}. ${advice}`, { field });
   }

@@ -80,7 +80,10 @@ export function connectionFailure(error: Error): ConnectionFailure {
   if (isTimeout(error))
     return failed('WEBHOOKS.TIMEOUT_CONNECT', 'Connecting to the receiver took too long.');
   if (nameCode.test(cause))
-    return failed('WEBHOOKS.NAME_UNRESOLVED', `The receiver's name has no address (${cause}).`);
+    return failed(
+      'WEBHOOKS.NAME_UNRESOLVED',
+      `The receiver's host name could not be resolved (${cause}).`,
+    );
   if (tlsCode.test(cause))
     return failed(
       'WEBHOOKS.TLS_FAILED',

@@ -74,7 +74,7 @@ export const acceptEvent = (event: CloudEvent, admission: Admission): AcceptedEv
   const capped = admission.wasScheduled ? event : cappedFor(admission.tenant, event);
   const accepted = completed(keyedIfUnique(capped), admission);
   if (admission.requireTenant && !accepted.tenant)
-    throw new TenantRequired('The topic requires a tenant, and the event has none.');
+    throw new TenantRequired('The topic requires a tenant. Set "tenant" on the event.');
   if (accepted.tenant !== undefined && admission.isDeleted?.(accepted.tenant))
     throw TenantDeleted.of(accepted.tenant);
   checkKey(accepted);
@@ -88,7 +88,7 @@ export const acceptEvent = (event: CloudEvent, admission: Admission): AcceptedEv
   const bytes = eventBytes(record);
   if (bytes > maxEventBytes) {
     throw new EventTooLarge(
-      `Key, headers and data take ${bytes} bytes; the topic's maxEventBytes is ${maxEventBytes}.`,
+      `Key, headers and data take ${bytes} bytes; the topic's maxEventBytes is ${maxEventBytes}. Make the event smaller, or send a reference to its data.`,
       { bytes, maxEventBytes },
     );
   }
@@ -109,10 +109,13 @@ export const MAX_BATCH_EVENTS = 1_000;
 /** @throws BatchTooLarge if a request may not have this number of events */
 export const requireBatchSize = (events: number): void => {
   if (events <= MAX_BATCH_EVENTS) return;
-  throw new BatchTooLarge(`A request may contain at most ${MAX_BATCH_EVENTS} events.`, {
-    events,
-    maxEvents: MAX_BATCH_EVENTS,
-  });
+  throw new BatchTooLarge(
+    `A request may contain at most ${MAX_BATCH_EVENTS} events. Split the batch.`,
+    {
+      events,
+      maxEvents: MAX_BATCH_EVENTS,
+    },
+  );
 };
 
 /**

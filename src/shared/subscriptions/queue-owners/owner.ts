@@ -8,7 +8,11 @@ const HALF_LIFE_MS = 1_500;
 /** The process that owns a partition of the queue does not respond, or another one takes over. */
 export class OwnerUnavailable extends errorClass('QUEUES.OWNER_UNAVAILABLE', 'unavailable') {
   constructor(options?: ErrorOptions) {
-    super('No process serves this queue at present. Try again.', {}, options);
+    super(
+      'No Millrace process is serving this queue right now. Try again, and check /readyz if it keeps happening.',
+      {},
+      options,
+    );
   }
 }
 
