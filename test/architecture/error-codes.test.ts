@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
 import { formerCodes } from '#kafka/contracts/former-codes.js';
+import { errorsPage } from '../../scripts/reference/errors.mjs';
 import {
   codesIn,
   documentedCodes,
@@ -14,15 +15,19 @@ import { readSources } from './support/sources.js';
 
 const root = resolve(import.meta.dirname, '../..');
 
-describe('docs/errors.md', () => {
+describe('docs/reference/errors.md', () => {
   const sources = readSources(root, 'src').filter(
     ({ path }) => !path.endsWith('.spec.ts') && !path.includes('/testing/'),
   );
-  const page = readFileSync(join(root, 'docs/errors.md'), 'utf8');
+  const page = readFileSync(join(root, 'docs/reference/errors.md'), 'utf8');
   const used = new Set([...codesIn(sources)].filter((code) => !(code in formerCodes)));
   const documented = documentedCodes(page);
 
-  it('has every code that the source can answer with', () => {
+  it('is fresh; `npm run docs:reference` updates it', () => {
+    expect(page).toBe(errorsPage());
+  });
+
+  it('explains every code of the source, from a docstring with @remedy', () => {
     expect(used.size).toBeGreaterThan(20);
     expect([...used].filter((code) => !documented.includes(code)).sort()).toEqual([]);
   });
@@ -51,10 +56,6 @@ describe('docs/errors.md', () => {
 
   it('keeps the codes that older programs and stored data rely on', () => {
     expect(FROZEN_CODES.filter((code) => !documented.includes(code))).toEqual([]);
-  });
-
-  it('is sorted', () => {
-    expect(documented).toEqual([...documented].sort());
   });
 
   it.each([

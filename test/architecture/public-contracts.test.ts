@@ -55,7 +55,7 @@ describe('the public contracts', () => {
     const all = [...commandErrors, ...publicCommands.flatMap(({ errors }) => errors)];
     expect(all).toEqual(expect.arrayContaining(Object.keys(formerCodes)));
     const codes = all.filter((code) => !(code in formerCodes));
-    const page = read('docs/errors.md');
+    const page = read('docs/reference/errors.md');
     expect(codes.filter((code) => !page.includes(`### \`${code}\``))).toEqual([]);
   });
 

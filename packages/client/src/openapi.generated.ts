@@ -6154,7 +6154,7 @@ export interface operations {
                     };
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -6202,7 +6202,7 @@ export interface operations {
                     };
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -6231,7 +6231,7 @@ export interface operations {
                     "text/plain": string;
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -6276,7 +6276,7 @@ export interface operations {
                     };
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -6316,7 +6316,7 @@ export interface operations {
                     };
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -6356,7 +6356,7 @@ export interface operations {
                     };
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -6406,7 +6406,7 @@ export interface operations {
                 };
                 content?: never;
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -6458,7 +6458,7 @@ export interface operations {
                     "application/json": components["schemas"]["SessionView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -6484,7 +6484,7 @@ export interface operations {
                 };
                 content?: never;
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -6543,7 +6543,7 @@ export interface operations {
                     "application/json": components["schemas"]["EncryptionView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -6611,7 +6611,7 @@ export interface operations {
                     "application/json": components["schemas"]["EncryptionView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -6668,7 +6668,7 @@ export interface operations {
                     "application/json": components["schemas"]["KeyPageView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -6732,7 +6732,7 @@ export interface operations {
                     "application/json": components["schemas"]["CreatedKeyView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -6783,7 +6783,7 @@ export interface operations {
                     "application/json": components["schemas"]["KeyView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -6812,7 +6812,7 @@ export interface operations {
                 };
                 content?: never;
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -6860,7 +6860,7 @@ export interface operations {
                     "application/json": components["schemas"]["PersonPageView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -6889,7 +6889,7 @@ export interface operations {
                 };
                 content?: never;
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -6939,7 +6939,7 @@ export interface operations {
                     "application/json": components["schemas"]["PortalLinkView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -6992,7 +6992,7 @@ export interface operations {
                     "application/json": components["schemas"]["PortalSessionView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -7027,7 +7027,7 @@ export interface operations {
                     };
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -7071,7 +7071,7 @@ export interface operations {
                     };
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -7115,7 +7115,7 @@ export interface operations {
                     };
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -7152,7 +7152,7 @@ export interface operations {
                     };
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -7228,7 +7228,7 @@ export interface operations {
                     "application/json": components["schemas"]["TenantDetailsPageView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -7293,7 +7293,7 @@ export interface operations {
                     "application/json": components["schemas"]["TenantDetailsView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -7384,7 +7384,7 @@ export interface operations {
                     "application/json": components["schemas"]["TenantView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -7440,7 +7440,7 @@ export interface operations {
                     "application/json": components["schemas"]["TenantDeletionView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -7494,7 +7494,7 @@ export interface operations {
                     "application/json": components["schemas"]["TenantDeletionView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -7532,7 +7532,7 @@ export interface operations {
                 };
                 content?: never;
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -7597,7 +7597,7 @@ export interface operations {
                     "application/json": components["schemas"]["TopicPageView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -7654,7 +7654,7 @@ export interface operations {
                     "application/json": components["schemas"]["TopicView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -7762,7 +7762,7 @@ export interface operations {
                     "application/json": components["schemas"]["TopicView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -7794,7 +7794,7 @@ export interface operations {
                 };
                 content?: never;
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -7846,7 +7846,7 @@ export interface operations {
                     };
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -7895,7 +7895,7 @@ export interface operations {
                     };
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -7946,7 +7946,7 @@ export interface operations {
                     "application/json": components["schemas"]["SchemaSummaryPageView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -8011,7 +8011,7 @@ export interface operations {
                     "application/json": components["schemas"]["SchemaView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -8146,7 +8146,7 @@ export interface operations {
                     "application/json": components["schemas"]["SchemaView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -8177,7 +8177,7 @@ export interface operations {
                 };
                 content?: never;
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -8244,7 +8244,7 @@ export interface operations {
                     "application/json": components["schemas"]["SchemaView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -8375,7 +8375,7 @@ export interface operations {
                     "application/json": components["schemas"]["SchemaView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -8417,7 +8417,7 @@ export interface operations {
                     "application/json": components["schemas"]["TestDeliveryView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -8457,7 +8457,7 @@ export interface operations {
                     "application/json": components["schemas"]["PortalEventTypesView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -8505,7 +8505,7 @@ export interface operations {
                     "application/json": components["schemas"]["PortalEventTypeView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -8547,7 +8547,7 @@ export interface operations {
                     "application/json": components["schemas"]["PortalTestView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -8619,7 +8619,7 @@ export interface operations {
                     };
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -8679,7 +8679,7 @@ export interface operations {
                     "application/json": components["schemas"]["ScheduledEventPageView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -9046,7 +9046,7 @@ export interface operations {
                     };
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -9112,7 +9112,7 @@ export interface operations {
                     "application/json": components["schemas"]["ScheduledEventView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -9148,7 +9148,7 @@ export interface operations {
                 };
                 content?: never;
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -9211,7 +9211,7 @@ export interface operations {
                     "application/json": components["schemas"]["ScheduledEventView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -9281,7 +9281,7 @@ export interface operations {
                     "application/json": components["schemas"]["SchedulePageView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -9344,7 +9344,7 @@ export interface operations {
                     "application/json": components["schemas"]["ScheduleView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -9464,7 +9464,7 @@ export interface operations {
                     "application/json": components["schemas"]["ScheduleView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -9496,7 +9496,7 @@ export interface operations {
                 };
                 content?: never;
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -9553,7 +9553,7 @@ export interface operations {
                     "application/json": components["schemas"]["ScheduleView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -9616,7 +9616,7 @@ export interface operations {
                     "application/json": components["schemas"]["ScheduleView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -9687,7 +9687,7 @@ export interface operations {
                     "application/json": components["schemas"]["SourcePageView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -9796,7 +9796,7 @@ export interface operations {
                     "application/json": components["schemas"]["SourceView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -9855,7 +9855,7 @@ export interface operations {
                     "application/json": components["schemas"]["SourceView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -9967,7 +9967,7 @@ export interface operations {
                     "application/json": components["schemas"]["SourceView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -9996,7 +9996,7 @@ export interface operations {
                 };
                 content?: never;
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -10045,7 +10045,7 @@ export interface operations {
                     "application/json": components["schemas"]["RefusalPageView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -10159,7 +10159,7 @@ export interface operations {
                     "application/json": components["schemas"]["SubscriptionPageView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -10356,7 +10356,7 @@ export interface operations {
                     "application/json": components["schemas"]["SubscriptionView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -10450,7 +10450,7 @@ export interface operations {
                     "application/json": components["schemas"]["SubscriptionView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -10649,7 +10649,7 @@ export interface operations {
                     "application/json": components["schemas"]["SubscriptionView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -10678,7 +10678,7 @@ export interface operations {
                 };
                 content?: never;
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -10794,7 +10794,7 @@ export interface operations {
                     "application/json": components["schemas"]["SubscriptionView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -10860,7 +10860,7 @@ export interface operations {
                     };
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -10954,7 +10954,7 @@ export interface operations {
                     "application/json": components["schemas"]["SubscriptionView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -11048,7 +11048,7 @@ export interface operations {
                     "application/json": components["schemas"]["SubscriptionView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -11132,7 +11132,7 @@ export interface operations {
                     "application/json": components["schemas"]["StartedSeekView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -11408,7 +11408,7 @@ export interface operations {
                     };
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -11470,7 +11470,7 @@ export interface operations {
                     };
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -11534,7 +11534,7 @@ export interface operations {
                     };
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -11580,7 +11580,7 @@ export interface operations {
                     "application/json": components["schemas"]["OperationView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -11634,7 +11634,7 @@ export interface operations {
                     "application/json": components["schemas"]["PortalEndpointPageView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -11691,7 +11691,7 @@ export interface operations {
                     "application/json": components["schemas"]["PortalEndpointView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -11738,7 +11738,7 @@ export interface operations {
                     "application/json": components["schemas"]["PortalEndpointView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -11767,7 +11767,7 @@ export interface operations {
                 };
                 content?: never;
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -11825,7 +11825,7 @@ export interface operations {
                     "application/json": components["schemas"]["PortalEndpointView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -11872,7 +11872,7 @@ export interface operations {
                     "application/json": components["schemas"]["PortalEndpointView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -11919,7 +11919,7 @@ export interface operations {
                     "application/json": components["schemas"]["PortalEndpointView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -11965,7 +11965,7 @@ export interface operations {
                     "application/json": components["schemas"]["PortalProgressView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -12006,7 +12006,7 @@ export interface operations {
                     "application/json": components["schemas"]["SecretsView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -12056,7 +12056,7 @@ export interface operations {
                     "application/json": components["schemas"]["SecretsView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -12096,7 +12096,7 @@ export interface operations {
                     "application/json": components["schemas"]["PortalTestView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -12134,7 +12134,7 @@ export interface operations {
                     "application/json": components["schemas"]["PortalSendingView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -12180,7 +12180,7 @@ export interface operations {
                     "application/json": components["schemas"]["UndeliveredView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -12221,7 +12221,7 @@ export interface operations {
                     "application/json": components["schemas"]["SecretsView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -12276,7 +12276,7 @@ export interface operations {
                     "application/json": components["schemas"]["SecretsView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -12334,7 +12334,7 @@ export interface operations {
                     "application/json": components["schemas"]["DeadLetterSummaryPageView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -12403,7 +12403,7 @@ export interface operations {
                     "application/json": components["schemas"]["DeadLetterWithEventView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -12439,7 +12439,7 @@ export interface operations {
                 };
                 content?: never;
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -12512,7 +12512,7 @@ export interface operations {
                     "application/json": components["schemas"]["OperationView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -12579,7 +12579,7 @@ export interface operations {
                     "application/json": components["schemas"]["FailureGroupPageView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -12652,7 +12652,7 @@ export interface operations {
                     "application/json": components["schemas"]["OperationView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -12709,7 +12709,7 @@ export interface operations {
                     "application/json": components["schemas"]["OperationView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -12769,7 +12769,7 @@ export interface operations {
                     "application/json": components["schemas"]["TestDeliveryView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -12813,7 +12813,7 @@ export interface operations {
                     "application/json": components["schemas"]["OperationView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -12922,7 +12922,7 @@ export interface operations {
                     };
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -12970,7 +12970,7 @@ export interface operations {
                     };
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -13016,7 +13016,7 @@ export interface operations {
                     "application/json": components["schemas"]["ReadTokenView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -13165,7 +13165,7 @@ export interface operations {
                     "application/x-ndjson": string;
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -13561,7 +13561,7 @@ export interface operations {
                     };
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -13651,7 +13651,7 @@ export interface operations {
                     };
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -13718,7 +13718,7 @@ export interface operations {
                     "application/json": components["schemas"]["FilterTrialView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -13798,7 +13798,7 @@ export interface operations {
                     "application/json": components["schemas"]["AttemptPageView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -13871,7 +13871,7 @@ export interface operations {
                     "application/json": components["schemas"]["AttemptPageView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -13945,7 +13945,7 @@ export interface operations {
                     "application/json": components["schemas"]["AttemptPageView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -14019,7 +14019,7 @@ export interface operations {
                     "application/json": components["schemas"]["AuditEntryPageView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -14066,7 +14066,7 @@ export interface operations {
                     };
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -14114,7 +14114,7 @@ export interface operations {
                     "application/json": components["schemas"]["CountsView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -14341,7 +14341,7 @@ export interface operations {
                     };
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -14415,7 +14415,7 @@ export interface operations {
                     };
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -14673,7 +14673,7 @@ export interface operations {
                     };
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -14857,7 +14857,7 @@ export interface operations {
                     };
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -14976,7 +14976,7 @@ export interface operations {
                     };
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -15088,7 +15088,7 @@ export interface operations {
                     };
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -15152,7 +15152,7 @@ export interface operations {
                     "application/json": components["schemas"]["PortalDeliveryPageView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -15224,7 +15224,7 @@ export interface operations {
                     "application/json": components["schemas"]["PortalAttemptPageView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -15287,7 +15287,7 @@ export interface operations {
                     "application/json": components["schemas"]["PortalDeliveryView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -15390,7 +15390,7 @@ export interface operations {
                     "application/json": components["schemas"]["SubscriptionFiguresPageView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -15472,7 +15472,7 @@ export interface operations {
                     "application/json": components["schemas"]["TopicFiguresPageView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -15663,7 +15663,7 @@ export interface operations {
                     };
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -15738,7 +15738,7 @@ export interface operations {
                     "application/json": components["schemas"]["DeliveryPageView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -15841,7 +15841,7 @@ export interface operations {
                     "application/json": components["schemas"]["DeliveryView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -16002,7 +16002,7 @@ export interface operations {
                     };
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -16062,7 +16062,7 @@ export interface operations {
                     };
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -16156,7 +16156,7 @@ export interface operations {
                     };
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -16271,7 +16271,7 @@ export interface operations {
                     };
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -16367,7 +16367,7 @@ export interface operations {
                     };
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -16463,7 +16463,7 @@ export interface operations {
                     };
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -16549,7 +16549,7 @@ export interface operations {
                     };
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -16605,7 +16605,7 @@ export interface operations {
                     "application/json": components["schemas"]["DeadLetterPageView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -16667,7 +16667,7 @@ export interface operations {
                     };
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -16826,7 +16826,7 @@ export interface operations {
                     };
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -16895,7 +16895,7 @@ export interface operations {
                     };
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -16966,7 +16966,7 @@ export interface operations {
                     };
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -17035,7 +17035,7 @@ export interface operations {
                     };
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -17105,7 +17105,7 @@ export interface operations {
                     };
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -17175,7 +17175,7 @@ export interface operations {
                     };
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -17265,7 +17265,7 @@ export interface operations {
                     };
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -17371,7 +17371,7 @@ export interface operations {
                     };
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -17448,7 +17448,7 @@ export interface operations {
                     "application/json": components["schemas"]["JobPageView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -17522,7 +17522,7 @@ export interface operations {
                     "application/json": components["schemas"]["JobView"] | components["schemas"]["JobProgressView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -17591,7 +17591,7 @@ export interface operations {
                     "application/json": components["schemas"]["JobView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -17648,7 +17648,7 @@ export interface operations {
                     "application/json": components["schemas"]["ReadTokenView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -17701,7 +17701,7 @@ export interface operations {
                     "application/json": components["schemas"]["StartedSeekView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -17775,7 +17775,7 @@ export interface operations {
                     "application/json": components["schemas"]["BatchJobPageView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -17893,7 +17893,7 @@ export interface operations {
                     "application/json": components["schemas"]["BatchJobView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -17959,7 +17959,7 @@ export interface operations {
                     "application/json": components["schemas"]["BatchJobView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -17989,7 +17989,7 @@ export interface operations {
                 };
                 content?: never;
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -18047,7 +18047,7 @@ export interface operations {
                     "application/json": components["schemas"]["SlicePageView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -18099,7 +18099,7 @@ export interface operations {
                     "application/json": components["schemas"]["ExportFilePageView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -18165,7 +18165,7 @@ export interface operations {
                     "application/json": components["schemas"]["BatchJobView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -18231,7 +18231,7 @@ export interface operations {
                     "application/json": components["schemas"]["BatchJobView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -18282,7 +18282,7 @@ export interface operations {
                     "application/json": components["schemas"]["ClaimView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -18381,7 +18381,7 @@ export interface operations {
                     };
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -18443,7 +18443,7 @@ export interface operations {
                     "application/json": components["schemas"]["SliceView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -18504,7 +18504,7 @@ export interface operations {
                     "application/json": components["schemas"]["SliceView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -18561,7 +18561,7 @@ export interface operations {
                     "application/json": components["schemas"]["SliceView"];
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -18801,7 +18801,7 @@ export interface operations {
                     };
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;
@@ -19051,7 +19051,7 @@ export interface operations {
                     };
                 };
             };
-            /** @description An error; docs/errors.md explains the codes. */
+            /** @description An error; docs/reference/errors.md explains the codes. */
             default: {
                 headers: {
                     [name: string]: unknown;

@@ -10,7 +10,13 @@ export interface AwsCredentials {
   readonly expiration?: Date;
 }
 
-/** The message names only the kind of the cause, because a tenant may read it. */
+/**
+ * Millrace should use its machine's role, and found no credentials. A subscription or job shows
+ * this as its last failure.
+ * @remedy Give the machine [a role](docs/batches/s3.md). In a container on EC2, the instance
+ * metadata needs a hop limit of 2.
+ * @privateRemarks The message names only the kind of the cause, because a tenant may read it.
+ */
 export class RoleUnavailable extends errorClass('AWS.ROLE_UNAVAILABLE', 'unavailable') {
   constructor(reason: string, options?: ErrorOptions) {
     super(

@@ -2,7 +2,14 @@ import { errorCode } from '#common/errors/error-code.js';
 import { isError } from '#common/errors/is-error.js';
 import { errorClass, MillraceError } from '#common/errors/millrace-error.js';
 
-/** Postgres is not reachable or has ended the session. The same request may succeed soon. */
+/**
+ * Postgres cannot be reached, accepts no new connection within 10 s, is
+ * [read-only](docs/operations/postgres.md) or ended the session, has [just failed
+ * over](docs/operations/failover.md), or all [connections](docs/operations/postgres.md) of the
+ * module were in use for 15 s.
+ * @remedy Try again after `Retry-After`. Publishing continues meanwhile, unless it is
+ * [deduplicated](docs/events/idempotency.md).
+ */
 export class DatabaseUnavailable extends errorClass('DATABASE.UNAVAILABLE', 'unavailable') {
   constructor(options?: ErrorOptions, fault = 'The database is not available.') {
     super(`${fault} Try again in a second.`, {}, options);

@@ -12,7 +12,13 @@ const VERSION = 'v1.';
 const KEY_LABEL = 'millrace.encryption.v1';
 const NONCE_LABEL = 'millrace.nonces.v1';
 
-/** An encrypted text was changed, belongs to another context, or was encrypted with another key. */
+/**
+ * A stored secret or header cannot be decrypted: it was encrypted with an abandoned key, or changed
+ * since. Attempts fail with this code and send nothing, until the circuit breaker opens. The code
+ * also appears in attempts and dead letters.
+ * @remedy Create the subscription again: see [a lost encryption
+ * key](docs/operations/encryption-key.md).
+ */
 export class DecryptionFailed extends errorClass('ENCRYPTION.DECRYPTION_FAILED', 'internal') {
   constructor(why: string, options?: ErrorOptions) {
     super(

@@ -6,7 +6,10 @@ export interface Versioned {
   readonly version: number;
 }
 
-/** `If-Match` does not match the current state. */
+/**
+ * `If-Match` does not match the current state, because another request changed it.
+ * @remedy Read it again, and repeat the change.
+ */
 export class PreconditionFailed extends errorClass(
   'REQUEST.PRECONDITION_FAILED',
   'precondition-failed',

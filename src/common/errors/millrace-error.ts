@@ -23,7 +23,8 @@ export type ErrorDetails = Readonly<Record<string, unknown>>;
 
 /**
  * Base of every error that a caller may see. Each subclass has a stable `code` of the form
- * `RESOURCE.WHAT_HAPPENED`, which docs/errors.md explains. `message` is for people.
+ * `RESOURCE.WHAT_HAPPENED`, and a `message` for people. Its docstring, with the fix under the tag
+ * `remedy`, becomes the code's section in docs/reference/errors.md.
  */
 export abstract class MillraceError extends Error {
   abstract readonly code: string;

@@ -6,7 +6,11 @@ import { eventErrorClass } from './event.errors.js';
 
 const DEFAULT_SOURCE = /^\/topics\/([\w.-]+)$/;
 
-/** The topic ignores the headers in which Millrace would store an event's attributes. */
+/**
+ * The topic [ignores CloudEvents headers](docs/kafka/stream-processors.md), so a published event
+ * would lose its id, type and tenant.
+ * @remedy Publish to another topic.
+ */
 export class HeadersIgnored extends eventErrorClass('CATALOG.HEADERS_IGNORED', 'invalid') {
   constructor() {
     super(

@@ -40,47 +40,84 @@ export const eventErrorClass = (code: string, kind: ErrorKind) =>
     readonly kind = kind;
   };
 
-/** The body or the event's JSON data is not valid JSON. */
+/**
+ * The body, or an event's data that must be JSON, cannot be parsed.
+ * @remedy Correct the JSON.
+ */
 export class MalformedJson extends eventErrorClass('REQUEST.MALFORMED_JSON', 'invalid') {}
 
-/** Bytes that must be text are not valid UTF-8. */
+/**
+ * Bytes that must be text are not valid UTF-8. Millrace does not replace invalid bytes.
+ * @remedy Send UTF-8, or an event's binary data as `data_base64`.
+ */
 export class InvalidUtf8 extends eventErrorClass('REQUEST.INVALID_UTF8', 'invalid') {}
 
-/** The JSON is neither an event nor a batch. */
+/**
+ * The JSON is not an event or a batch of events.
+ * @remedy Compare it with CloudEvents' JSON format.
+ */
 export class NotAnEvent extends eventErrorClass('EVENTS.NOT_AN_EVENT', 'invalid') {}
 
-/** A required attribute (id, source, type, specversion) is missing. */
+/**
+ * A required attribute (`id`, `source`, `type`, `specversion`) is missing.
+ * @remedy Send it.
+ */
 export class AttributeMissing extends eventErrorClass('EVENTS.ATTRIBUTE_MISSING', 'invalid') {}
 
-/** An attribute's name breaks CloudEvents' naming rule. */
+/**
+ * An attribute's name contains characters other than a-z and 0-9.
+ * @remedy Rename it.
+ */
 export class AttributeNameInvalid extends eventErrorClass(
   'EVENTS.ATTRIBUTE_NAME_INVALID',
   'invalid',
 ) {}
 
-/** An attribute's value breaks the rule of its type. */
+/**
+ * An attribute's value is not valid for its type (CloudEvents 1.0).
+ * @remedy Correct the attribute that `detail` names.
+ */
 export class AttributeInvalid extends eventErrorClass('EVENTS.ATTRIBUTE_INVALID', 'invalid') {}
 
-/** The event has a CloudEvents version other than 1.0. */
+/**
+ * The event is not a CloudEvents 1.0 event.
+ * @remedy Send `specversion` `1.0`.
+ */
 export class SpecversionUnsupported extends eventErrorClass(
   'EVENTS.SPECVERSION_UNSUPPORTED',
   'invalid',
 ) {}
 
-/** The event has both `data` and `data_base64`, or their value does not match the content type. */
+/**
+ * The event has both `data` and `data_base64`, or the value does not match the content type.
+ * @remedy Send one of them, in the form that the content type requires.
+ */
 export class DataInvalid extends eventErrorClass('EVENTS.DATA_INVALID', 'invalid') {}
 
-/** The batch contains no event. */
+/**
+ * The batch has no event.
+ * @remedy Send at least one.
+ */
 export class BatchEmpty extends eventErrorClass('EVENTS.BATCH_EMPTY', 'invalid') {}
 
-/** The query has a parameter that this publish format does not support. */
+/**
+ * The body has an unknown field, or the query an unknown parameter; `fields` lists them.
+ * @remedy Remove or correct them.
+ */
 export class ParameterUnknown extends eventErrorClass('REQUEST.UNKNOWN_FIELD', 'invalid') {}
 
-/** No publish format has this content type. */
+/**
+ * The route does not accept this content type.
+ * @remedy Send `application/json`. Events may also be structured, binary or batched CloudEvents.
+ */
 export class ContentTypeUnsupported extends eventErrorClass(
   'REQUEST.UNSUPPORTED_CONTENT_TYPE',
   'unsupported-media-type',
 ) {}
 
-/** A JSON Schema is invalid, has an unsupported draft or refers to another schema. */
+/**
+ * The JSON Schema is not valid in its draft, uses an unsupported draft, or refers to another
+ * document.
+ * @remedy Correct the schema; `detail` says where.
+ */
 export class SchemaInvalid extends errorClass('SCHEMAS.INVALID', 'invalid') {}

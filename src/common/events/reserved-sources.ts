@@ -19,7 +19,11 @@ export const RESERVED_EXTENSIONS = [
   'sqsdeduplicationid',
 ];
 
-/** A publisher has set a source or an extension that only Millrace may set. */
+/**
+ * The event has a source or an extension that [only Millrace may set](docs/events/publish.md);
+ * `attribute` names it.
+ * @remedy Use a source of your own, and omit the extension.
+ */
 export class AttributeReserved extends eventErrorClass('EVENTS.ATTRIBUTE_RESERVED', 'invalid') {}
 
 /** Whether only Millrace may give an event this source. */

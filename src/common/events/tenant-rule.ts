@@ -2,10 +2,19 @@
 import { errorClass } from '#common/errors/millrace-error.js';
 import { eventErrorClass } from './event.errors.js';
 
-/** The topic requires a tenant, and an event, subscription, batch job or source has none. */
+/**
+ * The topic [requires a tenant](docs/webhooks/tenants.md), and the event, schedule, source,
+ * subscription or batch job has none.
+ * @remedy Name its tenant. A subscription or job that should get the events of all tenants needs
+ * `"allTenants": true`.
+ */
 export class TenantRequired extends eventErrorClass('CATALOG.TENANT_REQUIRED', 'invalid') {}
 
-/** A subscription or batch job has a tenant, and also asks for the events of all. */
+/**
+ * A subscription or batch job has `"allTenants": true` and a tenant. With a tenant's key, it always
+ * has one.
+ * @remedy Send only one of them.
+ */
 export class AllTenantsConflict extends errorClass('REQUEST.ALL_TENANTS_CONFLICT', 'invalid') {}
 
 /** Whose events a subscription or batch job gets. */

@@ -1,6 +1,10 @@
 import { eventErrorClass } from './event.errors.js';
 
-/** The tenant is deleted, and the operator has not released its id. */
+/**
+ * The request or an event names a [deleted tenant](docs/webhooks/tenants.md). This request has
+ * stored nothing.
+ * @remedy Leave that tenant out, or release its id.
+ */
 export class TenantDeleted extends eventErrorClass('ACCESS.TENANT_DELETED', 'conflict') {
   static of(tenant: string): TenantDeleted {
     return new TenantDeleted(

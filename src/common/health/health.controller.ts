@@ -7,7 +7,10 @@ import * as s from '#common/json/schema.js';
 import { Explain } from '#common/openapi/explain.decorator.js';
 import { HealthRegistry, type CheckResult } from './health-registry.js';
 
-/** The process runs, but is not ready; `checks` gives the reason. */
+/**
+ * The process is running but cannot work at the moment; `checks` lists each check with its reason.
+ * @remedy Wait, and send requests to another instance meanwhile.
+ */
 export class NotReady extends errorClass('HEALTH.NOT_READY', 'unavailable') {
   constructor(checks: readonly CheckResult[]) {
     const failing = checks.filter(({ ok }) => !ok).map(({ name }) => name);

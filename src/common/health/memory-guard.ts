@@ -23,7 +23,11 @@ const RESERVE = defineGauge(
   'Free memory at which new definitions are refused.',
 );
 
-/** The process has only its reserve of memory left. */
+/**
+ * Millrace has only its [reserve of memory](docs/operations/troubleshooting.md) left, and has
+ * created nothing. Publishing, delivery, changes and deletions continue.
+ * @remedy Add memory, or delete subscriptions. `millrace doctor` names the limit.
+ */
 export class MemoryFull extends errorClass('HEALTH.MEMORY_FULL', 'unavailable') {
   constructor() {
     super(

@@ -10,7 +10,7 @@ import { problemSchema } from './problem-schema.js';
 const METHODS = ['get', 'put', 'post', 'delete', 'patch', 'head'] as const;
 
 const problemResponse = {
-  description: 'An error; docs/errors.md explains the codes.',
+  description: 'An error; docs/reference/errors.md explains the codes.',
   content: { [PROBLEM_JSON]: { schema: { $ref: '#/components/schemas/Problem' } } },
 };
 

@@ -12,7 +12,11 @@ import { Quota, type Holder } from './quota.js';
 /** A scan takes a few seconds at most, so a caller that waits this long sends too many. */
 const TURN_WITHIN_MS = 30_000;
 
-/** The caller has as much of a shared resource as it may have. */
+/**
+ * The key, its tenant or the subscription has used up its [share](docs/reference/limits.md) of the
+ * resource that `resource` names.
+ * @remedy Send again after `Retry-After`, or fewer requests at once.
+ */
 export class ShareUsedUp extends errorClass('REQUEST.SHARE_USED_UP', 'overloaded') {
   constructor(resource: Resource) {
     super(

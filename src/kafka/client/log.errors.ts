@@ -9,7 +9,10 @@ const logErrorClass = (code: string, kind: ErrorKind) =>
     readonly kind = kind;
   };
 
-/** Kafka does not respond, or cannot serve the request now. A sent record may be stored. */
+/**
+ * Kafka does not respond, or cannot handle the request now. The events are _possibly_ stored.
+ * @remedy Send again after `Retry-After`, with the same ids.
+ */
 export class LogUnavailable extends logErrorClass('LOG.UNAVAILABLE', 'unavailable') {}
 
 /** A partition has no leader. That lasts until a broker with an in-sync replica returns. */
@@ -41,7 +44,12 @@ export class LogSignInFailed extends LogUnavailable {
   }
 }
 
-/** The broker keeps the rest of its disk as a reserve. The record was not stored. */
+/**
+ * The disk of the embedded servers has only its [reserve](docs/operations/troubleshooting.md) left.
+ * The event was not stored. Delivery continues.
+ * @remedy Free disk space, shorten a topic's retention, or delete a topic. Then send the event
+ * again.
+ */
 export class LogDiskFull extends logErrorClass('LOG.DISK_FULL', 'unavailable') {
   constructor() {
     super(
@@ -54,25 +62,43 @@ export class LogDiskFull extends logErrorClass('LOG.DISK_FULL', 'unavailable') {
   }
 }
 
-/** Too many bytes wait to be sent. Nothing of this call was sent. */
+/**
+ * Too many events are waiting to be written to Kafka. Nothing in the request was stored.
+ * @remedy Send again after `Retry-After`, more slowly.
+ */
 export class LogOverloaded extends logErrorClass('LOG.OVERLOADED', 'overloaded') {}
 
-/** The record exceeds the topic's size limit. */
+/**
+ * Kafka rejects a record of this size in this topic.
+ * @remedy Make it smaller, or raise the topic's `max.message.bytes`.
+ */
 export class LogRecordTooLarge extends logErrorClass('LOG.RECORD_TOO_LARGE', 'too-large') {}
 
-/** The topic does not exist, or was recreated under the same name. */
+/**
+ * The topic does not exist in Kafka, or was deleted and created again.
+ * @remedy Register it again.
+ */
 export class LogTopicGone extends logErrorClass('LOG.TOPIC_GONE', 'not-found') {}
 
-/** The topic already exists. */
+/**
+ * The topic already exists in Kafka.
+ * @remedy Adopt it, or choose another name.
+ */
 export class LogTopicExists extends logErrorClass('LOG.TOPIC_EXISTS', 'conflict') {}
 
-/** Kafka rejects the request, for example because of an invalid topic name or config. */
+/**
+ * Kafka rejected the request: a name, a config or a partition count is invalid.
+ * @remedy Correct it; `detail` has Kafka's message.
+ */
 export class LogRequestInvalid extends logErrorClass('LOG.REQUEST_INVALID', 'invalid') {}
 
 /** Kafka has fewer brokers than a topic needs replicas. That passes if others are still starting. */
 export class LogTooFewBrokers extends LogRequestInvalid {}
 
-/** The offset is before the log's start or after its end. */
+/**
+ * The position is before the log's start or after its end.
+ * @remedy Start between `startOffset` and `endOffset`.
+ */
 export class LogOffsetOutOfRange extends logErrorClass('LOG.OFFSET_OUT_OF_RANGE', 'conflict') {
   /** @param leaderEpoch the leader epoch for a position within the bounds; undefined: unknown */
   constructor(
@@ -90,11 +116,18 @@ export class LogOffsetOutOfRange extends logErrorClass('LOG.OFFSET_OUT_OF_RANGE'
   }
 }
 
-/** This process is no longer a member of the group, or does not own the partition. */
+/**
+ * This process is no longer in the current generation of its consumer group. Another process owns
+ * the partition, or will own it shortly.
+ * @remedy Nothing. The process joins again by itself, and the partition's next owner continues.
+ */
 export class LogMembershipLost extends logErrorClass('LOG.MEMBERSHIP_LOST', 'conflict') {}
 
 /**
- * No replica can return the records at this offset, or they have an unknown codec or an old format.
+ * Kafka has the event, but it is [unreadable](docs/operations/troubleshooting.md); `detail` says
+ * why.
+ * @remedy Read the next event, or publish this one again.
+ * @privateRemarks No replica can return the records, or they have an unknown codec or an old format.
  * Thrown only if that is certain. Reading can continue at `nextOffset`.
  */
 export class LogUnreadable extends logErrorClass('LOG.UNREADABLE', 'not-found') {

@@ -5,7 +5,10 @@ import {
   type ErrorKind,
 } from '#common/errors/millrace-error.js';
 
-/** No reply came before the deadline. The request may have been executed. */
+/**
+ * Another module did not respond in time. The request was _possibly_ executed.
+ * @remedy Check whether it was, and try again after `Retry-After`.
+ */
 export class RequestTimedOut extends errorClass('TRANSPORT.REQUEST_TIMED_OUT', 'unavailable') {
   constructor(contract: string, timeoutMs: number) {
     super(
@@ -15,17 +18,28 @@ export class RequestTimedOut extends errorClass('TRANSPORT.REQUEST_TIMED_OUT', '
   }
 }
 
-/** Kafka does not respond, so the message was not sent. */
+/**
+ * Kafka does not respond, so Millrace cannot reach another module, or cannot find out whether a
+ * topic, key or subscription exists.
+ * @remedy Try again after `Retry-After`.
+ */
 export class TransportUnavailable extends errorClass('TRANSPORT.UNAVAILABLE', 'unavailable') {}
 
-/** Too many requests of one contract wait in a module, so it did not execute this one. */
+/**
+ * Too many requests of this kind wait in another module, or it was handing them over to another
+ * process. It refused this one.
+ * @remedy Try again after `Retry-After`, with fewer requests at once.
+ */
 export class ModuleOverloaded extends errorClass('TRANSPORT.OVERLOADED', 'unavailable') {
   constructor(module: string, contract: string) {
     super(`Too many requests of ${contract} wait in ${module}.`, { module, contract });
   }
 }
 
-/** A module got a request that it has no handler for, probably from a newer process. */
+/**
+ * A module does not know a request of another module, which probably runs a newer version.
+ * @remedy Finish the upgrade of all processes, and try again.
+ */
 export class ContractUnknown extends errorClass('TRANSPORT.CONTRACT_UNKNOWN', 'unavailable') {
   constructor(module: string, contract: string) {
     super(
@@ -35,7 +49,10 @@ export class ContractUnknown extends errorClass('TRANSPORT.CONTRACT_UNKNOWN', 'u
   }
 }
 
-/** The request arrived after its deadline and was not executed. */
+/**
+ * A Kafka request arrived after its deadline and was not executed.
+ * @remedy Send it again, with a later deadline.
+ */
 export class DeadlinePassed extends errorClass('TRANSPORT.DEADLINE_PASSED', 'timeout') {}
 
 /**
@@ -49,16 +66,30 @@ export function requireInTime(deadline: number | undefined): void {
     throw new DeadlinePassed('A lookup ended after the deadline of the request.', { deadline });
 }
 
-/** A message does not fit its contract's schema, or is no JSON. */
+/**
+ * A message between modules does not match its contract's schema, or the deadline header of a
+ * command is not a time.
+ * @remedy See `/asyncapi.json`.
+ */
 export class ContractViolated extends errorClass('TRANSPORT.CONTRACT_VIOLATED', 'invalid') {}
 
-/** A handler's result does not fit its contract's reply schema, which is a bug of the handler. */
+/**
+ * A module's reply does not match its contract: a bug in Millrace.
+ * @remedy Report it with the log entry.
+ */
 export class ReplyInvalid extends errorClass('TRANSPORT.REPLY_INVALID', 'internal') {}
 
-/** A request names no usable place for its reply, and was not executed. */
+/**
+ * A command names no [usable place for its reply](docs/reference/kafka-commands.md), and was not
+ * executed. The log says so too.
+ * @remedy Create the reply topic, and set both `kafka_replyTopic` and `kafka_correlationId`.
+ */
 export class ReplyAddressInvalid extends errorClass('TRANSPORT.REPLY_ADDRESS_INVALID', 'invalid') {}
 
-/** A reply does not fit one record of its topic. The request itself has had its effect. */
+/**
+ * A command was handled, but its reply does not fit a record of the reply topic.
+ * @remedy Raise the topic's `max.message.bytes`, or use REST.
+ */
 export class ReplyTooLarge extends errorClass('TRANSPORT.REPLY_TOO_LARGE', 'too-large') {
   constructor() {
     super(
@@ -67,7 +98,11 @@ export class ReplyTooLarge extends errorClass('TRANSPORT.REPLY_TOO_LARGE', 'too-
   }
 }
 
-/** Kafka has returned a command that Millrace began before, so it was not executed again. */
+/**
+ * Kafka returned a command that Millrace began before a crash or a rebalance. It was _possibly_
+ * executed then, and is [not executed again](docs/reference/kafka-commands.md).
+ * @remedy Read the current state, and send the command again if needed.
+ */
 export class CommandRepeated extends errorClass('TRANSPORT.COMMAND_REPEATED', 'conflict') {
   constructor() {
     super(
@@ -76,35 +111,66 @@ export class CommandRepeated extends errorClass('TRANSPORT.COMMAND_REPEATED', 'c
   }
 }
 
-/** An event's handler did not end in time. The attempt counts as failed. */
+/**
+ * A domain event's handler did not finish in time. The event is retried, then becomes a dead
+ * letter.
+ * @remedy Fix the cause, then retry the dead letter.
+ */
 export class HandlerTimedOut extends errorClass('TRANSPORT.HANDLER_TIMED_OUT', 'timeout') {}
 
-/** Every attempt to handle an event ended with the process, or did not end at all. */
+/**
+ * In every attempt to handle a domain event, the process ended or the attempt was interrupted. The
+ * event became a dead letter.
+ * @remedy Find out from the log why the process ended. Fix the cause, then retry the dead letter.
+ */
 export class HandlingNeverEnded extends errorClass('TRANSPORT.HANDLING_NEVER_ENDED', 'internal') {}
 
-/** Kafka has an event that is damaged or in an unknown format. */
+/**
+ * Kafka has a message between modules that is damaged or in an unknown format. The module's dead
+ * letters contain only its position.
+ * @remedy Find the cause with the partition and offset in the dead letter. If another program wrote
+ * the message, nothing was lost.
+ */
 export class MessageUnreadable extends errorClass('TRANSPORT.UNREADABLE', 'internal') {}
 
-/** Somebody else created or changed an internal topic of Millrace, which is unusable now. */
+/**
+ * One of Millrace's internal topics in Kafka has several partitions, or is not compacted, so
+ * Millrace did not create it. Or [Kafka's policy or quota](docs/kafka/own-cluster.md) refuses the
+ * topic. The process does not start.
+ * @remedy Change the topic, the policy or the quota as the message says, or set another
+ * `MILLRACE_KAFKA_PREFIX`.
+ */
 export class InternalTopicMisshapen extends errorClass('TRANSPORT.TOPIC_MISSHAPEN', 'internal') {}
 
 /** Kafka refuses to create an internal topic, even with only its required configs. */
 export class InternalTopicRefused extends InternalTopicMisshapen {}
 
-/** An internal message lacks the signature with the installation's key. */
+/**
+ * An internal message has no valid signature made with the installation's encryption key.
+ * @remedy Give all processes the same `MILLRACE_ENCRYPTION_KEY`.
+ */
 export class MessageNotAuthentic extends errorClass('TRANSPORT.NOT_AUTHENTIC', 'unauthenticated') {
   constructor(fault: string) {
     super(`${fault} All processes need the same MILLRACE_ENCRYPTION_KEY.`);
   }
 }
 
-/** A state or event is too large for one Kafka record. */
+/**
+ * The definition is too large for one Kafka record.
+ * @remedy Make it smaller.
+ */
 export class OutboxRecordTooLarge extends errorClass('TRANSPORT.RECORD_TOO_LARGE', 'too-large') {}
 
-/** No module of this name runs in this process, so it cannot serve its dead letters. */
+/**
+ * This process does not run the module.
+ * @remedy Send the request to the process that runs it.
+ */
 export class ModuleNotHere extends errorClass('TRANSPORT.MODULE_NOT_HERE', 'not-found') {}
 
-/** No waiting dead letter has this id. */
+/**
+ * The module has no dead letter with this id.
+ * @remedy List them.
+ */
 export class ModuleDeadLetterNotFound extends errorClass(
   'TRANSPORT.DEAD_LETTER_NOT_FOUND',
   'not-found',

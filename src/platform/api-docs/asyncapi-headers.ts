@@ -42,7 +42,7 @@ export const headerSchemas = {
 
 /** The JSON in the error header of a reply. */
 export const commandErrorSchema = s.named('CommandError', {
-  code: s.string('Stable, and the same as over REST. docs/errors.md explains each.'),
+  code: s.string('Stable, and the same as over REST. docs/reference/errors.md explains each.'),
   kind: s.string('The category. After `timeout`, `unavailable` or `overloaded`, try again.'),
   message: s.string('For people; it may change.'),
   details: s.anyObject(),

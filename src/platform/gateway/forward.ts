@@ -10,7 +10,11 @@ import { errorClass } from '#common/errors/millrace-error.js';
 import { problemOf } from '#common/http/problem.js';
 import type { Upstream } from './upstreams.js';
 
-/** The gateway got no response from the process of a route's module. */
+/**
+ * Each module has its own process, and the gateway got no response from the one in `module`. If the
+ * process ended during the request, the request may have taken effect.
+ * @remedy Check that process, and try again after `Retry-After`.
+ */
 export class ModuleAway extends errorClass('GATEWAY.MODULE_UNAVAILABLE', 'unavailable') {
   constructor(module: string) {
     super(`The module "${module}" does not respond. Check its process, and try again.`, { module });

@@ -1,7 +1,10 @@
 import { errorClass } from '#common/errors/millrace-error.js';
 import type { RecordPosition } from '#kafka/client/read-record.js';
 
-/** The subscription has no dead letter with this id. */
+/**
+ * The subscription has no dead letter with this id; it may have been retried or deleted.
+ * @remedy List the dead letters.
+ */
 export class DeliveryDeadLetterNotFound extends errorClass(
   'SUBSCRIPTIONS.DEAD_LETTER_NOT_FOUND',
   'not-found',
@@ -11,7 +14,12 @@ export class DeliveryDeadLetterNotFound extends errorClass(
   }
 }
 
-/** A deletion cannot be undone, so it does not guess which of several duplicates is meant. */
+/**
+ * Several dead letters share this message id, because their event was published more than once.
+ * Nothing was deleted.
+ * @remedy Delete each by itself, with the `partition` and `offset` that the list shows.
+ * @privateRemarks A deletion cannot be undone, so it does not guess which is meant.
+ */
 export class DeadLetterAmbiguous extends errorClass(
   'SUBSCRIPTIONS.DEAD_LETTER_AMBIGUOUS',
   'conflict',
@@ -22,7 +30,11 @@ export class DeadLetterAmbiguous extends errorClass(
   }
 }
 
-/** The event does not fit into a reply over Kafka. The topic may still have it. */
+/**
+ * The event does not fit into the response, or its data is nested thousands of levels deep. It is
+ * still stored, and can be retried.
+ * @remedy Read it from its topic, at the `partition` and `offset` in the error.
+ */
 export class DeadLetterTooLarge extends errorClass(
   'SUBSCRIPTIONS.DEAD_LETTER_TOO_LARGE',
   'too-large',
@@ -33,7 +45,11 @@ export class DeadLetterTooLarge extends errorClass(
   }
 }
 
-/** The events to resend are too large for one request. */
+/**
+ * The events to resend are larger than 32 MiB together; `index` is the first one over the limit.
+ * None of them is sent.
+ * @remedy Send the list in parts.
+ */
 export class ChosenEventsTooLarge extends errorClass(
   'SUBSCRIPTIONS.RESEND_TOO_LARGE',
   'too-large',

@@ -12,13 +12,22 @@ export const IDEMPOTENCY_SECONDS = 24 * 60 * 60;
 const VALID_KEY = /^[ -~]{1,255}$/;
 const FINGERPRINT_BYTES = 16;
 
-/** An idempotency key is empty, too long or not ASCII, or the request cannot have one there. */
+/**
+ * The header `Idempotency-Key` or an event's `idempotencyKey` is empty, has more than 255
+ * characters, or is not ASCII. Or the request has the header together with such a member, or with
+ * `partial=true`.
+ * @remedy Send a UUID or another short text, either for the request or for each event.
+ */
 export class IdempotencyKeyInvalid extends eventErrorClass(
   'INGEST.IDEMPOTENCY_KEY_INVALID',
   'invalid',
 ) {}
 
-/** An earlier request or event with this idempotency key had other content. */
+/**
+ * In the last 24 hours, or earlier in the batch, this idempotency key named other events or
+ * parameters. This request has stored nothing; with `partial=true`, only this event is refused.
+ * @remedy Repeat the first request unchanged, or use a new key for a new request.
+ */
 export class IdempotencyKeyReused extends errorClass(
   'INGEST.IDEMPOTENCY_KEY_REUSED',
   'unprocessable',

@@ -19,7 +19,10 @@ import { IdempotencyKeyInvalid, idempotencyOf, type Idempotency } from './idempo
 
 const NO_BODY = Buffer.alloc(0);
 
-/** The request has no body. Only binary CloudEvents may have none. */
+/**
+ * The request has no body. Only a binary CloudEvent may omit it.
+ * @remedy Send the event.
+ */
 export class BodyEmpty extends errorClass('INGEST.BODY_EMPTY', 'invalid') {}
 
 interface Request extends Pick<HttpEventRequest, 'query'> {

@@ -1,6 +1,9 @@
 import { errorClass } from '#common/errors/millrace-error.js';
 
-/** A topic cannot decode its records, because Millrace has no schema registry. */
+/**
+ * A topic can have `"decode": "registry"` only if Millrace has a schema registry.
+ * @remedy Set `SCHEMA_REGISTRY_URL` for every process, and start them again.
+ */
 export class RegistryNotConfigured extends errorClass('REGISTRY.NOT_CONFIGURED', 'conflict') {
   constructor() {
     super(
@@ -9,7 +12,12 @@ export class RegistryNotConfigured extends errorClass('REGISTRY.NOT_CONFIGURED',
   }
 }
 
-/** The schema registry gave no usable answer. A later request may get one. */
+/**
+ * A record needs a schema that this process has not cached, and the schema registry does not
+ * answer, or refuses Millrace.
+ * @remedy Try again, or ask for the bytes with `raw`. The log and `millrace doctor` give the
+ * operator the cause.
+ */
 export class RegistryUnavailable extends errorClass('REGISTRY.UNAVAILABLE', 'unavailable') {
   /** @param fault follows "The schema registry". Tenants see it, so it names no address. */
   constructor(fault: string) {

@@ -14,7 +14,7 @@ export function codesIn(sources: readonly Source[]): ReadonlySet<string> {
   );
 }
 
-/** The codes that have a section of their own in docs/errors.md, in its order. */
+/** The codes that have a section of their own in docs/reference/errors.md, in its order. */
 export function documentedCodes(markdown: string): readonly string[] {
   return [...markdown.matchAll(HEADING)].map((match) => match[1] ?? '');
 }
@@ -45,9 +45,9 @@ export function statusesIn(sources: readonly Source[]): ReadonlyMap<string, numb
   );
 }
 
-/** The status that docs/errors.md gives for a code. */
+/** The status that docs/reference/errors.md gives for a code. */
 export function documentedStatus(markdown: string, code: string): number {
-  return Number(markdown.split(`### \`${code}\``)[1]?.trimStart().slice(0, 3));
+  return Number(markdown.split(`### \`${code}\``)[1]?.match(/^\s+\*\*(\d+)/)?.[1]);
 }
 
 /** Finds settings that a code's section names, but the source of its message does not. */

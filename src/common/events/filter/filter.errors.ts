@@ -1,14 +1,26 @@
 import { errorClass } from '#common/errors/millrace-error.js';
 
-/** A filter expression is invalid; `details.path` names the part. */
+/**
+ * The filter is not valid; `path` names the part.
+ * @remedy Correct that part.
+ */
 export class FilterInvalid extends errorClass('FILTER.INVALID', 'invalid') {}
 
-/** A dialect that is not one of exact, prefix, suffix, all, any, not, data. */
+/**
+ * A dialect is not one of `exact`, `prefix`, `suffix`, `all`, `any`, `not`, `data`, or `data` has
+ * an unknown test.
+ * @remedy Use one that the message lists.
+ * @status 400
+ */
 export class FilterDialectUnknown extends FilterInvalid {
   override readonly code = 'FILTER.UNKNOWN_DIALECT';
 }
 
-/** The expression is nested too deep or has too many conditions. */
+/**
+ * The filter is nested too deeply or has too many conditions or values.
+ * @remedy Make it simpler, or use several subscriptions.
+ * @status 400
+ */
 export class FilterTooLarge extends FilterInvalid {
   override readonly code = 'FILTER.TOO_LARGE';
 }

@@ -1,6 +1,10 @@
 import { errorClass } from '#common/errors/millrace-error.js';
 
-/** A transform is invalid; `details.path` names the part. */
+/**
+ * The [transform](docs/events/transforms.md) is not valid, or has [a near
+ * miss](docs/events/transforms.md); `path` names the part.
+ * @remedy Correct that part.
+ */
 export class TransformInvalid extends errorClass('TRANSFORM.INVALID', 'invalid') {}
 
 /** The extension of an event whose data was withheld. Its value is a `TransformFailure`. */
@@ -14,7 +18,11 @@ export const failureMessages = {
 } as const;
 export type TransformFailure = keyof typeof failureMessages;
 
-/** An event stays a dead letter, because it cannot be shaped. */
+/**
+ * A transform [could not shape the event](docs/events/transforms.md), so Millrace did not send it.
+ * This is the error of a dead letter or a test.
+ * @remedy Change the transform and retry the event, or delete the dead letter.
+ */
 export class TransformFailed extends errorClass('TRANSFORM.FAILED', 'invalid') {
   constructor(failure: TransformFailure) {
     super(failureMessages[failure]);

@@ -1,7 +1,11 @@
 import { errorClass, MillraceError } from '#common/errors/millrace-error.js';
 import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
 
-/** Writing has failed for a reason that only the operator may see. */
+/**
+ * In `lastFailure`. Writing files has failed for an unexpected reason. No event is lost.
+ * @remedy Read the log of the module `batches`.
+ * @privateRemarks Only the operator may see the reason.
+ */
 export class FilesNotWritten extends errorClass('BATCHES.FILES_NOT_WRITTEN', 'unavailable') {
   constructor() {
     super('Millrace cannot write files now. Its log has the reason.');
@@ -14,14 +18,22 @@ export function faultOf(error: unknown): AttemptFault {
   return { code, message };
 }
 
-/** Only an active subscription writes files. */
+/**
+ * The subscription is paused or broken, so it writes no files.
+ * @remedy Resume it first.
+ */
 export class FlushRefused extends errorClass('BATCHES.FLUSH_REFUSED', 'conflict') {
   constructor(status: string) {
     super(`Cannot flush a subscription that is ${status}.`, { status });
   }
 }
 
-/** A file could not be collected. The message names no path, because tenants see it. */
+/**
+ * Millrace could not collect a file in `spool/` of its data directory. No event is lost: it reads
+ * them again.
+ * @remedy Check that `MILLRACE_DATA_DIR` is writable and has free space. The log gives the cause.
+ * @privateRemarks The message names no path, because tenants see it.
+ */
 export class SpoolFailed extends errorClass('BATCHES.SPOOL_FAILED', 'unavailable') {
   constructor(cause: unknown) {
     const { code } = cause as { code?: string };

@@ -1,6 +1,9 @@
 import { errorClass } from '#common/errors/millrace-error.js';
 
-/** The text is no receipt, or belongs to another queue. */
+/**
+ * The text is not a receipt, is truncated, or belongs to another queue.
+ * @remedy Send the `receipt` of a received message, unchanged.
+ */
 export class ReceiptInvalid extends errorClass('QUEUES.RECEIPT_INVALID', 'invalid') {
   constructor() {
     super(
@@ -9,7 +12,11 @@ export class ReceiptInvalid extends errorClass('QUEUES.RECEIPT_INVALID', 'invali
   }
 }
 
-/** The queue's topic has no such event, or the queue does not get it. */
+/**
+ * The topic has no event with this id, source and tenant, or the queue's filter excludes it. The
+ * event may have expired, or still be scheduled.
+ * @remedy Give the `source` and `tenant` that you published it with.
+ */
 export class JobNotFound extends errorClass('JOBS.NOT_FOUND', 'not-found') {
   constructor(searched?: { readonly source?: string; readonly tenant?: string }) {
     const tenant = searched?.tenant ? `the tenant ${searched.tenant}` : 'no tenant';
@@ -21,17 +28,32 @@ export class JobNotFound extends errorClass('JOBS.NOT_FOUND', 'not-found') {
   }
 }
 
-/** One request was too short to search the whole topic. */
+/**
+ * The search for an event's id needs more than one request, or waits for an open transaction of a
+ * Kafka producer.
+ * @remedy Repeat the request: the search continues. With `partition` and `offset`, nothing is
+ * searched.
+ */
 export class SearchUnfinished extends errorClass('QUEUES.SEARCH_UNFINISHED', 'unavailable') {
   constructor() {
     super('The search for this id is not finished. Repeat the request to continue it.');
   }
 }
 
-/** A nack asks for a pause that outlasts the topic's retention. */
+/**
+ * A subscription's `delaySeconds`, `debounce.seconds` or a pause in a queue's
+ * `retry.backoffSeconds` is more than the topic's `retentionSeconds`. Or the `delaySeconds` of a
+ * `nack` ends after the event may have expired, `retentionSeconds` after its Kafka timestamp. The
+ * lease goes on. As the error of a dead letter: the event's [delay](docs/jobs/delayed-jobs.md) or
+ * [snooze](docs/jobs/delayed-jobs.md) cannot be obeyed, and the message says why.
+ * @remedy Use a shorter delay, or raise the retention. A retry delivers the dead letter at once.
+ */
 export class DelayInvalid extends errorClass('QUEUES.DELAY_INVALID', 'invalid') {}
 
-/** The message's lease has ended, and the settlement needs one. */
+/**
+ * The lease ran out, or an earlier request ended it, and it [cannot go on](docs/jobs/timeouts.md).
+ * @remedy Drop the message. If its work is done, an ack may still count.
+ */
 export class LeaseEnded extends errorClass('QUEUES.LEASE_ENDED', 'conflict') {
   constructor() {
     super(
@@ -40,7 +62,10 @@ export class LeaseEnded extends errorClass('QUEUES.LEASE_ENDED', 'conflict') {
   }
 }
 
-/** Another worker has received the message since. */
+/**
+ * The lease has ended, and the message was leased again or retried.
+ * @remedy Raise `leaseSeconds`, or extend leases during long work.
+ */
 export class LeasedAgain extends errorClass('QUEUES.LEASED_AGAIN', 'conflict') {
   constructor() {
     super(
@@ -49,34 +74,54 @@ export class LeasedAgain extends errorClass('QUEUES.LEASED_AGAIN', 'conflict') {
   }
 }
 
-/** The message became a dead letter since. */
+/**
+ * The message became a dead letter before this ack.
+ * @remedy Delete the dead letter if its work is done.
+ */
 export class MessageDead extends errorClass('QUEUES.MESSAGE_DEAD', 'conflict') {
   constructor() {
     super('The job is already a dead letter. If its work is done, delete the dead letter.');
   }
 }
 
-/** A seek, a purge or a new topic of the same name came after the lease. */
+/**
+ * Since the lease, the queue was moved or purged, or its topic was created again or has lost the
+ * event.
+ * @remedy Drop the receipt, and receive again.
+ */
 export class ReceiptOutdated extends errorClass('QUEUES.RECEIPT_OUTDATED', 'conflict') {
   constructor() {
     super('The queue was moved or purged, or its topic was created again, after this lease.');
   }
 }
 
-/** Postgres does not respond, so no result can be saved. */
+/**
+ * Postgres or Kafka does not respond. The result may count or not, and workers get no messages
+ * meanwhile.
+ * @remedy Send the request again.
+ */
 export class ResultsNotSaved extends errorClass('QUEUES.RESULTS_NOT_SAVED', 'unavailable') {
   constructor() {
     super('Millrace could not confirm that the results were saved. Send them again.');
   }
 }
 
-/** The dead-letter topic could drop the event. */
+/**
+ * Only in a dead letter's `moveError`. The queue's `deadLetterTopic` has `deduplicationSeconds` by
+ * now, so it could drop the event. Or it would show a tenant [hidden
+ * fields](docs/webhooks/tenants.md).
+ * @remedy Change the setting that the message names, or choose another topic.
+ */
 export class DeadLetterTopicInvalid extends errorClass(
   'QUEUES.DEAD_LETTER_TOPIC_INVALID',
   'conflict',
 ) {}
 
-/** A dead letter would go round in a circle of queues. */
+/**
+ * Only in a dead letter's `moveError`. The event was moved before, and the queue's
+ * `deadLetterTopic` leads back to its topic.
+ * @remedy Retry or delete the letter, or break the loop.
+ */
 export class DeadLetterLoop extends errorClass('QUEUES.DEAD_LETTER_LOOP', 'invalid') {
   constructor() {
     super(
@@ -85,10 +130,18 @@ export class DeadLetterLoop extends errorClass('QUEUES.DEAD_LETTER_LOOP', 'inval
   }
 }
 
-/** The outcome topic is missing, would disclose an outcome, or leads back to the queue. */
+/**
+ * `queue.outcomeTopic` is the queue's own topic, is compacted, has `requireTenant`, or [would show
+ * tenants too much](docs/jobs/outcomes.md). In a queue's health and in the log: the topic is
+ * missing, is no longer fit, or leads back to the queue.
+ * @remedy Follow the message. The outcomes wait meanwhile.
+ */
 export class OutcomeTopicInvalid extends errorClass('QUEUES.OUTCOME_TOPIC_INVALID', 'invalid') {}
 
-/** A job has ended before the request to cancel it. */
+/**
+ * It is too late to [cancel the message](docs/jobs/manage.md). `state` says how it has ended.
+ * @remedy Undo its work in your application, if it has run.
+ */
 export class JobFinished extends errorClass('JOBS.FINISHED', 'conflict') {
   constructor(state: string) {
     super(`It is too late to cancel the job. Its state is "${state}".`, { state });

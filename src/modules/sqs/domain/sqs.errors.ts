@@ -97,7 +97,7 @@ const TYPE_OF_KIND: Readonly<Partial<Record<ErrorKind, SqsErrorType>>> = {
   unavailable: 'ServiceUnavailable',
 };
 
-/** An error of Millrace in SQS's terms. Its message keeps the code that docs/errors.md explains. */
+/** An error of Millrace in SQS's terms. Its message keeps Millrace's own code. */
 export function translate({ kind, code, publicMessage }: MillraceError): SqsError {
   if (kind === 'internal') return new SqsError('InternalFailure', `See Millrace's log. (${code})`);
   // An error between the modules is never the caller's fault.

@@ -1,6 +1,11 @@
 import { errorClass } from '#common/errors/millrace-error.js';
 
-/** Another reader has taken over a partition, or a seek has moved it. Its cursor is void. */
+/**
+ * Another reader has taken over partitions of the cursor, or a [seek](docs/events/replay.md) has
+ * moved them; `lost` lists them.
+ * @remedy Continue with the events that come now. Events of the lost partitions may be delivered
+ * again.
+ */
 export class LeaseLost extends errorClass('STREAMS.LEASE_LOST', 'conflict') {
   constructor(lost: readonly number[], committed: readonly number[]) {
     super(
@@ -10,7 +15,10 @@ export class LeaseLost extends errorClass('STREAMS.LEASE_LOST', 'conflict') {
   }
 }
 
-/** Events from before `to` may still be on their way to Kafka. */
+/**
+ * `to` is so recent that earlier events may still be on their way to Kafka.
+ * @remedy Try again after `Retry-After`, or use `to=latest`.
+ */
 export class RangeNotOver extends errorClass('STREAMS.RANGE_NOT_OVER', 'unavailable') {
   constructor(private readonly seconds: number) {
     super(`Events from before \`to\` may still arrive. Try again in ${seconds} s.`);
@@ -20,7 +28,11 @@ export class RangeNotOver extends errorClass('STREAMS.RANGE_NOT_OVER', 'unavaila
   }
 }
 
-/** The caller has as many readers in this process as it may have. */
+/**
+ * The key, the token or the tenant has used up its [share](docs/reference/limits.md) of the
+ * readers.
+ * @remedy Connect again after `Retry-After`, or to another instance.
+ */
 export class TooManyReaders extends errorClass('STREAMS.TOO_MANY_READERS', 'overloaded') {
   constructor() {
     super('You use your whole share of readers. Close one, or try again later.');
@@ -30,7 +42,10 @@ export class TooManyReaders extends errorClass('STREAMS.TOO_MANY_READERS', 'over
   }
 }
 
-/** The client accepts none of the supported formats. */
+/**
+ * Millrace supports none of the formats in `Accept`.
+ * @remedy Accept `text/event-stream`, `application/x-ndjson` or `application/json`.
+ */
 export class FormatUnknown extends errorClass('STREAMS.FORMAT_UNKNOWN', 'invalid') {
   constructor() {
     super('`Accept` must allow text/event-stream, application/x-ndjson or application/json.');

@@ -1,14 +1,20 @@
 import { errorClass } from '#common/errors/millrace-error.js';
 import { FieldInvalid, RequestInvalid } from '#common/http/request-errors.js';
 
-/** Another subscription already has this id. */
+/**
+ * Another subscription has this id.
+ * @remedy Choose another id.
+ */
 export class SubscriptionIdTaken extends errorClass('SUBSCRIPTIONS.ID_TAKEN', 'conflict') {
   constructor(id: string) {
     super(`Another subscription already has the id ${id}. Choose a different id.`, { id });
   }
 }
 
-/** This installation does not support the kind. */
+/**
+ * This installation does not support the kind; `known` lists the supported ones.
+ * @remedy Use one of them.
+ */
 export class UnknownKind extends errorClass('SUBSCRIPTIONS.UNKNOWN_KIND', 'invalid') {
   constructor(kind: string, known: readonly string[]) {
     super(`${kind} is not a kind of subscription. Use one of: ${known.join(', ')}.`, {
@@ -18,7 +24,11 @@ export class UnknownKind extends errorClass('SUBSCRIPTIONS.UNKNOWN_KIND', 'inval
   }
 }
 
-/** A request changes a field that is fixed for the lifetime of a subscription. */
+/**
+ * The request changes a field that is fixed for the subscription's lifetime. A PUT without `tenant`
+ * gets it if the subscription belongs to a tenant.
+ * @remedy Keep its value, or create another subscription.
+ */
 export class FieldImmutable extends errorClass('SUBSCRIPTIONS.FIELD_IMMUTABLE', 'conflict') {
   constructor(field: string) {
     const advice =
@@ -29,14 +39,21 @@ export class FieldImmutable extends errorClass('SUBSCRIPTIONS.FIELD_IMMUTABLE', 
   }
 }
 
-/** The subscription's status does not allow the request. */
+/**
+ * The subscription's status does not allow this action.
+ * @remedy Read its `status` and `reason`.
+ */
 export class TransitionRefused extends errorClass('SUBSCRIPTIONS.TRANSITION_REFUSED', 'conflict') {
   constructor(verb: string, status: string) {
     super(`Cannot ${verb} a subscription that is ${status}.`, { status });
   }
 }
 
-/** The subscription's kind does not support the request. */
+/**
+ * Subscriptions of this kind do not have the requested resource: a stream has no dead letters and
+ * no secret.
+ * @remedy Use a subscription of a kind that has it.
+ */
 export class UnsupportedByKind extends errorClass('SUBSCRIPTIONS.KIND_LACKS', 'conflict') {
   /** @param what for example "dead letters" */
   constructor(subscriptionKind: string, what: string) {
@@ -61,7 +78,11 @@ export class ConfirmationNotAlone extends FieldInvalid {
   }
 }
 
-/** Millrace cannot do what the dry run of a redrive or seek showed. */
+/**
+ * The [dry run](docs/events/replay.md) of a retry or seek no longer applies; the message says why.
+ * This request changed nothing.
+ * @remedy Repeat the dry run, check its result, and confirm that one.
+ */
 export class ConfirmationOutdated extends errorClass(
   'SUBSCRIPTIONS.CONFIRMATION_OUTDATED',
   'conflict',
@@ -71,7 +92,10 @@ export class ConfirmationOutdated extends errorClass(
   }
 }
 
-/** The event of a test delivery is too large. */
+/**
+ * The event of a test delivery is larger than `limit` bytes as JSON.
+ * @remedy Test with a smaller one.
+ */
 export class TestEventTooLarge extends errorClass(
   'SUBSCRIPTIONS.TEST_EVENT_TOO_LARGE',
   'too-large',
@@ -84,7 +108,10 @@ export class TestEventTooLarge extends errorClass(
   }
 }
 
-/** A tenant's key asked for record headers that the operator has not chosen. */
+/**
+ * A tenant's key tried to add a record header that the subscription does not forward yet.
+ * @remedy Ask the operator to add it to `recordHeaders`.
+ */
 export class RecordHeadersForbidden extends errorClass(
   'SUBSCRIPTIONS.RECORD_HEADERS_FORBIDDEN',
   'forbidden',
@@ -112,7 +139,11 @@ export class SettingsUnexpected extends FieldInvalid {
 /** A queue's delay, or a pause of its backoff, outlasts the topic's retention. */
 export class QueueDelayInvalid extends errorClass('QUEUES.DELAY_INVALID', 'invalid') {}
 
-/** Limits or a debounce are incomplete, or contradict another setting. */
+/**
+ * `perTenant`, `perKey` or `debounce` is incomplete, or contradicts another setting. `field` names
+ * it, and `detail` has the reason.
+ * @remedy Correct it, or set it to null.
+ */
 export class FlowControlInvalid extends errorClass(
   'SUBSCRIPTIONS.FLOW_CONTROL_INVALID',
   'invalid',
@@ -122,13 +153,20 @@ export class FlowControlInvalid extends errorClass(
   }
 }
 
-/** A queue's dead-letter topic is its own, or could drop dead letters. */
+/**
+ * `queue.deadLetterTopic` is the queue's own topic, or has `deduplicationSeconds`, which would drop
+ * an event that fails a second time.
+ * @remedy Choose another topic.
+ */
 export class DeadLetterTopicUnfit extends errorClass(
   'SUBSCRIPTIONS.DEAD_LETTER_TOPIC_INVALID',
   'invalid',
 ) {}
 
-/** A queue's dead-letter topic does not exist. */
+/**
+ * `queue.deadLetterTopic` names no topic.
+ * @remedy Create the topic first.
+ */
 export class DeadLetterTopicMissing extends errorClass(
   'SUBSCRIPTIONS.DEAD_LETTER_TOPIC_MISSING',
   'invalid',
@@ -141,7 +179,10 @@ export class DeadLetterTopicMissing extends errorClass(
 /** A queue's outcome topic is its own, could refuse outcomes, or would disclose them. */
 export class OutcomeTopicUnfit extends errorClass('QUEUES.OUTCOME_TOPIC_INVALID', 'invalid') {}
 
-/** A queue's outcome topic does not exist. */
+/**
+ * `queue.outcomeTopic` names no topic.
+ * @remedy Create the topic first.
+ */
 export class OutcomeTopicMissing extends errorClass(
   'SUBSCRIPTIONS.OUTCOME_TOPIC_MISSING',
   'invalid',
@@ -158,17 +199,28 @@ export class BatchLimitInvalid extends FieldInvalid {
   }
 }
 
-/** The tenant has as many webhook subscriptions as its limit `endpoints` allows. */
+/**
+ * The tenant has as many webhook subscriptions as its [limit](docs/webhooks/tenants.md) allows,
+ * which `limit` shows.
+ * @remedy Delete one, or have the operator raise the limit.
+ */
 export class TooManyEndpoints extends errorClass('SUBSCRIPTIONS.TOO_MANY_ENDPOINTS', 'conflict') {
   constructor(limit: number) {
     super(`The tenant has reached its limit of ${limit} endpoints.`, { limit });
   }
 }
 
-/** `topics` is malformed, or contradicts another field. */
+/**
+ * A definition has both `topic` and `topics`, or neither, or its `topics` break [a
+ * rule](docs/webhooks/quick-start.md).
+ * @remedy Follow the message.
+ */
 export class TopicsInvalid extends errorClass('SUBSCRIPTIONS.TOPICS_INVALID', 'invalid') {}
 
-/** A webhook asks for the topics of the portal, and there are none. */
+/**
+ * A webhook asks for the topics of the portal, and there are none.
+ * @remedy Give a topic `"portal": true` first.
+ */
 export class PortalEmpty extends errorClass('SUBSCRIPTIONS.PORTAL_EMPTY', 'conflict') {
   constructor() {
     super('The portal has no topic yet. Give a topic `"portal": true` first.');

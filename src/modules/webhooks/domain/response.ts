@@ -3,6 +3,7 @@ import { TextDecoder } from 'node:util';
 
 import type { AttemptFault, RejectedEvents } from '#kafka/contracts/delivery-shapes.js';
 import { parseRetryAfter } from './retry-after.js';
+import type { AttemptCode } from './webhooks.errors.js';
 
 /** The result of one attempt. */
 export type AttemptResult =
@@ -95,7 +96,7 @@ const describe = (response: WebhookResponse): string => {
   return `The receiver answered ${status}. Millrace does not follow redirects${target}.`;
 };
 
-const faultOf = (response: WebhookResponse, code: string): AttemptFault => ({
+const faultOf = (response: WebhookResponse, code: AttemptCode): AttemptFault => ({
   code,
   message: describe(response),
   status: response.status,

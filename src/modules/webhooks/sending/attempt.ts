@@ -8,6 +8,7 @@ import {
   type AttemptResult,
   type WebhookResponse,
 } from '../domain/response.js';
+import type { AttemptCode } from '../domain/webhooks.errors.js';
 import {
   connectionFailure,
   isLostConnection,
@@ -287,7 +288,7 @@ export class Attempt implements Dispatcher.DispatchHandler {
     );
   }
 
-  private fail(code: string, message: string): void {
+  private fail(code: AttemptCode, message: string): void {
     const failed: ConnectionFailure = { outcome: 'failed', error: { code, message } };
     this.finish((durationMs) => failure(failed, durationMs));
   }

@@ -5,6 +5,7 @@ import { ProxyFailed } from '#common/net/egress-proxy.js';
 import { AddressForbidden } from '#common/net/guarded-lookup.js';
 import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
 import { connectionLostText } from '../domain/batch-response.js';
+import type { AttemptCode } from '../domain/webhooks.errors.js';
 
 /** An attempt that ended without a complete response. */
 export interface ConnectionFailure {
@@ -42,7 +43,7 @@ const isInvalidResponse = (error: Error): boolean =>
   // A 101 has no error class of its own either.
   (error instanceof errors.SocketError && error.message === 'bad upgrade');
 
-const failed = (code: string, message: string): ConnectionFailure => ({
+const failed = (code: AttemptCode, message: string): ConnectionFailure => ({
   outcome: 'failed',
   error: { code, message },
 });

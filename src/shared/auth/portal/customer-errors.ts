@@ -4,21 +4,32 @@
  */
 import { errorClass, MillraceError, type ErrorKind } from '#common/errors/millrace-error.js';
 
-/** Something that a customer cannot mend has failed for now. */
+/**
+ * A route of the portal cannot answer now. It stands for every temporary error, because their texts
+ * are not for customers.
+ * @remedy Try again. If it lasts, look at `/readyz`.
+ */
 class PortalUnavailable extends errorClass('PORTAL.UNAVAILABLE', 'unavailable') {
   constructor() {
     super('This is not possible right now. Try again in a moment.');
   }
 }
 
-/** A request was refused for a reason that only the operator may know. */
+/**
+ * A route of the portal has refused a request with an error whose text is not for customers, such
+ * as a body that is not JSON.
+ * @remedy Try the same with the route for keys, which gives the reason.
+ */
 class PortalRefused extends errorClass('PORTAL.REFUSED', 'conflict') {
   constructor() {
     super('This is not possible. Please contact support.');
   }
 }
 
-/** A topic is missing or not open to the portal. */
+/**
+ * A topic was deleted, or has left the portal, during a customer's request.
+ * @remedy Send the request again.
+ */
 class GroupNotFound extends errorClass('PORTAL.GROUP_NOT_FOUND', 'not-found') {
   constructor() {
     super('These events are not available.');

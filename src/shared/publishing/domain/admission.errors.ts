@@ -1,23 +1,43 @@
 import { errorClass } from '#common/errors/millrace-error.js';
 import { eventErrorClass } from '#common/events/event.errors.js';
 
-/** Key, headers and data of the event exceed the topic's limit. */
+/**
+ * The event's key, headers and data together exceed the topic's limit.
+ * @remedy Make the event smaller, or send a reference to its data.
+ */
 export class EventTooLarge extends eventErrorClass('INGEST.EVENT_TOO_LARGE', 'too-large') {}
 
-/** The event's `delayseconds` is no number of seconds, or longer than a queue or the topic allows. */
+/**
+ * The event's `delaySeconds` is not a number of seconds, its `runAt` is not a time, or it has both.
+ * Or the delay is more than seven days, or more than the topic's `retentionSeconds`.
+ * @remedy Send a shorter delay without a unit, or raise the retention. See
+ * [delays](docs/jobs/delayed-jobs.md), or [schedule the event](docs/events/scheduled-events.md).
+ */
 export class DelayInvalid extends eventErrorClass('INGEST.DELAY_INVALID', 'invalid') {}
 
-/** The request contains too many events. */
+/**
+ * The request has more events than allowed.
+ * @remedy Send several smaller batches.
+ */
 export class BatchTooLarge extends errorClass('INGEST.BATCH_TOO_LARGE', 'too-large') {}
 
 /** The event's tenant differs from the key's. */
 export class TenantMismatch extends eventErrorClass('AUTH.TENANT_FORBIDDEN', 'forbidden') {}
 
-/** The topic enforces schemas, and the event does not match its schema. */
+/**
+ * The topic enforces schemas, and this event does not match its schema.
+ * @remedy Correct the event; `detail` says where.
+ */
 export class SchemaMismatch extends eventErrorClass('INGEST.SCHEMA_MISMATCH', 'invalid') {}
 
-/** The topic requires schemas, and there is none for the event's type or for `*`. */
+/**
+ * The topic requires schemas, and the event's type has none.
+ * @remedy Register one for the type or for `*`, or turn off `requireSchemas`.
+ */
 export class SchemaMissing extends eventErrorClass('INGEST.SCHEMA_MISSING', 'invalid') {}
 
-/** A registered schema cannot be compiled, so its events cannot be checked. */
+/**
+ * A registered schema cannot be compiled, so events of its type cannot be checked.
+ * @remedy Register a new version of the schema.
+ */
 export class SchemaUnusable extends eventErrorClass('INGEST.SCHEMA_UNUSABLE', 'internal') {}

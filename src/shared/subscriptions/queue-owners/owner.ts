@@ -5,7 +5,11 @@ import type { OwnerStatus } from '#kafka/contracts/lease-shapes.js';
 export const WATCH_MS = 2_000;
 const HALF_LIFE_MS = 1_500;
 
-/** The process that owns a partition of the queue does not respond, or another one takes over. */
+/**
+ * No process serves the queue, or a partition that the request needs: one is taking over, Kafka is
+ * down, or the topic is missing in Kafka.
+ * @remedy Send the request again. If the error stays, check `/readyz` and the topic.
+ */
 export class OwnerUnavailable extends errorClass('QUEUES.OWNER_UNAVAILABLE', 'unavailable') {
   constructor(options?: ErrorOptions) {
     super(

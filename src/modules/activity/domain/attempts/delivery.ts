@@ -5,7 +5,11 @@ import type { EventInTopic } from '#kafka/contracts/delivery-shapes.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { Attempt } from './attempt.js';
 
-/** The subscription has no delivery with this id that the caller may see. */
+/**
+ * The subscription has no delivery with this id. The event does not match, belongs to another
+ * tenant, or is no longer kept.
+ * @remedy Give the message id, or your own id with its `source` and `tenant`.
+ */
 export class DeliveryNotFound extends errorClass('DELIVERIES.NOT_FOUND', 'not-found') {
   constructor(id: string, deliveryId: string | null) {
     super(
@@ -15,7 +19,11 @@ export class DeliveryNotFound extends errorClass('DELIVERIES.NOT_FOUND', 'not-fo
   }
 }
 
-/** The search has not covered the subscription's topics, so the delivery may exist. */
+/**
+ * Millrace could not search all of the subscription's topics for this id in time.
+ * @remedy Repeat the request, with fewer ids if it has several. The search gets quicker once the
+ * [block filters](docs/operations/attempt-log.md) are built.
+ */
 export class DeliverySearchUnfinished extends errorClass(
   'DELIVERIES.SEARCH_UNFINISHED',
   'unavailable',

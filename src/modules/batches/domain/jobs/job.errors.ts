@@ -1,20 +1,30 @@
 import { errorClass } from '#common/errors/millrace-error.js';
 
-/** No job has this id, or the key does not see it. */
+/**
+ * No batch job has this id, or the key cannot see it. Millrace deletes a job 30 days after its end.
+ * @remedy Check the id and the key's limits.
+ */
 export class JobNotFound extends errorClass('BATCH_JOBS.NOT_FOUND', 'not-found') {
   constructor(id: string) {
     super(`There is no batch job ${id}.`, { id });
   }
 }
 
-/** A job with another definition has this id. */
+/**
+ * A batch job with other fields, or one that the key cannot see, has this id. For a tenant's key,
+ * the id follows from `name`.
+ * @remedy Choose another id or name, or delete that job.
+ */
 export class JobIdTaken extends errorClass('BATCH_JOBS.ID_TAKEN', 'conflict') {
   constructor(id: string) {
     super(`Another batch job already has the id ${id}.`, { id });
   }
 }
 
-/** The range needs more slices than a job may have. */
+/**
+ * The range needs more than 10,000 slices.
+ * @remedy Raise `sliceEvents`, or shorten the range.
+ */
 export class TooManySlices extends errorClass('BATCH_JOBS.TOO_MANY_SLICES', 'invalid') {
   constructor(slices: number, limit: number) {
     super(`The job needs ${slices} slices, but may have ${limit}. Raise \`sliceEvents\`.`, {
@@ -24,7 +34,10 @@ export class TooManySlices extends errorClass('BATCH_JOBS.TOO_MANY_SLICES', 'inv
   }
 }
 
-/** The slice has ended, or has a newer lease. */
+/**
+ * The slice was claimed again after its lease ran out, or it has ended.
+ * @remedy Claim another slice. Save progress more often, or use a higher `leaseSeconds`.
+ */
 export class LeaseLost extends errorClass('BATCH_JOBS.LEASE_LOST', 'conflict') {
   constructor() {
     super(
@@ -33,28 +46,40 @@ export class LeaseLost extends errorClass('BATCH_JOBS.LEASE_LOST', 'conflict') {
   }
 }
 
-/** A cancelled job accepts no more work. */
+/**
+ * The batch job was cancelled.
+ * @remedy Stop working on it. To run it again, create a new job.
+ */
 export class JobCancelled extends errorClass('BATCH_JOBS.CANCELLED', 'conflict') {
   constructor(id: string) {
     super(`The batch job ${id} was cancelled.`, { id });
   }
 }
 
-/** A worker called an export. */
+/**
+ * A worker called a job that has `files`. Millrace does such a job itself.
+ * @remedy Create a job without `files`.
+ */
 export class JobIsExport extends errorClass('BATCH_JOBS.IS_EXPORT', 'conflict') {
   constructor(id: string) {
     super(`The batch job ${id} is an export, which has no workers.`, { id });
   }
 }
 
-/** An offset is not in the leased slice. */
+/**
+ * `from` or `nextOffset` is not in the leased slice.
+ * @remedy Use `nextOffset` of a page of this slice.
+ */
 export class OffsetOutsideSlice extends errorClass('BATCH_JOBS.OFFSET_OUTSIDE_SLICE', 'invalid') {
   constructor(fromOffset: number, toOffset: number) {
     super(`The offset must be between ${fromOffset} and ${toOffset}.`, { fromOffset, toOffset });
   }
 }
 
-/** The result of a slice is too large. */
+/**
+ * A slice's result has more than 16 KiB as JSON.
+ * @remedy Store it elsewhere, and send its address.
+ */
 export class ResultTooLarge extends errorClass('BATCH_JOBS.RESULT_TOO_LARGE', 'too-large') {
   constructor(bytes: number, limit: number) {
     super(`The result has ${bytes} bytes as JSON. It may have at most ${limit}.`, { bytes, limit });

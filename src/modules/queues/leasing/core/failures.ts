@@ -2,7 +2,11 @@
 import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
 import type { Settlement } from '#kafka/contracts/lease-shapes.js';
 
-/** A lease has run out. */
+/**
+ * In dead letters. The worker did not settle the message before its lease ended. The error's
+ * message says so if that also happened when it [ran alone](docs/jobs/timeouts.md).
+ * @remedy Check whether the message crashes workers, or raise `leaseSeconds`.
+ */
 export const EXPIRED: AttemptFault = {
   code: 'QUEUES.LEASE_EXPIRED',
   message:
@@ -19,15 +23,30 @@ export const NO_LEASE: AttemptFault = {
   ...EXPIRED,
   message: 'The worker asked for a lease of 0 seconds.',
 };
-/** The worker has released a message that it cannot handle. */
+/**
+ * In retries and dead letters. The workers have [no handler for the event's
+ * type](docs/jobs/workers.md).
+ * @remedy Deploy a worker that has one, and retry the dead letters. If the queue should not get
+ * this type, give it a filter.
+ */
 export const NO_HANDLER: AttemptFault = {
   code: 'QUEUES.NO_HANDLER',
   message: 'The worker has no handler for the message.',
 };
+/**
+ * In dead letters. The worker returned the message with `nack`. The error's message is the worker's
+ * `reason`, if it gave one.
+ * @remedy Fix the cause, then retry it.
+ */
 const RETURNED: AttemptFault = {
   code: 'QUEUES.RETURNED',
   message: 'The worker returned the message.',
 };
+/**
+ * In dead letters. The worker rejected the message; the text is its `reason`.
+ * @remedy Fix the cause and retry it, or delete it.
+ */
+const REJECTED = 'QUEUES.REJECTED';
 
 /** Why a delivery has failed. Only the operator may see the stack. */
 export interface Failure {
@@ -38,10 +57,8 @@ export interface Failure {
 /** The failure that a worker reports. */
 export const failureOf = (settlement: Settlement & { verb: 'nack' | 'reject' }): Failure => {
   const { reason, stack } = settlement;
-  if (settlement.verb === 'reject') {
-    const error = { code: 'QUEUES.REJECTED', message: settlement.reason };
-    return { error: { ...error, code: settlement.ownCode ?? error.code }, stack };
-  }
+  if (settlement.verb === 'reject')
+    return { error: { code: settlement.ownCode ?? REJECTED, message: settlement.reason }, stack };
   const fault = settlement.unhandledMs === undefined ? RETURNED : NO_HANDLER;
   return { error: reason ? { ...fault, message: reason } : fault, stack };
 };

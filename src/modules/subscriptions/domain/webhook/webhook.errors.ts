@@ -1,7 +1,11 @@
 import { errorClass } from '#common/errors/millrace-error.js';
 import { FieldInvalid } from '#common/http/request-errors.js';
 
-/** The endpoint's URL is invalid or not allowed. */
+/**
+ * The webhook's `url` is missing, is not an absolute http or https URL, is too long, or has a user
+ * name, password or fragment. The code also appears in attempts and dead letters.
+ * @remedy Correct it; `detail` says which.
+ */
 export class WebhookUrlInvalid extends errorClass('WEBHOOKS.URL_INVALID', 'invalid') {
   constructor(
     readonly rule: string,
@@ -11,7 +15,13 @@ export class WebhookUrlInvalid extends errorClass('WEBHOOKS.URL_INVALID', 'inval
   }
 }
 
-/** The endpoint's host is, or resolves to, an address that webhooks must not reach. */
+/**
+ * The URL's host is, or resolves to, an address that webhooks may not reach; nothing was sent. The
+ * code also appears in attempts and dead letters.
+ * @remedy Use a public address, or ask the operator to allow its network with
+ * `MILLRACE_WEBHOOK_ALLOW_CIDRS`, or for a tenant's webhook with
+ * `MILLRACE_WEBHOOK_TENANT_ALLOW_CIDRS`.
+ */
 export class WebhookAddressForbidden extends errorClass('WEBHOOKS.ADDRESS_FORBIDDEN', 'invalid') {
   constructor(host: string) {
     super(
@@ -21,14 +31,21 @@ export class WebhookAddressForbidden extends errorClass('WEBHOOKS.ADDRESS_FORBID
   }
 }
 
-/** The signing secret does not have the format of Standard Webhooks. */
+/**
+ * The secret is not `whsec_` followed by the base64, with padding, of 24 to 64 bytes. The code also
+ * appears in attempts and dead letters.
+ * @remedy Correct it, or leave it out to have one generated. Rotate a stored one.
+ */
 export class WebhookSecretInvalid extends errorClass('WEBHOOKS.SECRET_INVALID', 'invalid') {
   constructor(rule: string) {
     super(`A signing secret ${rule}.`);
   }
 }
 
-/** A change of the definition contains another secret than the present one. */
+/**
+ * PUT or PATCH has a secret other than the current one.
+ * @remedy Leave it out, and rotate with `POST /v1/subscriptions/{id}/secret/rotate`.
+ */
 export class WebhookSecretImmutable extends errorClass(
   'SUBSCRIPTIONS.WEBHOOK_SECRET_IMMUTABLE',
   'conflict',
@@ -38,7 +55,11 @@ export class WebhookSecretImmutable extends errorClass(
   }
 }
 
-/** Too many former secrets still sign, so there is no room for another one. */
+/**
+ * The webhook already signs with `limit` secrets, and another one would end one of them early.
+ * @remedy Wait until `freeAt`, or rotate with `previousExpiresInSeconds: 0`, which ends all
+ * previous secrets at once.
+ */
 export class TooManySecrets extends errorClass('SUBSCRIPTIONS.TOO_MANY_SECRETS', 'conflict') {
   constructor(limit: number, freeAt: string) {
     super(
@@ -48,7 +69,12 @@ export class TooManySecrets extends errorClass('SUBSCRIPTIONS.TOO_MANY_SECRETS',
   }
 }
 
-/** An extra request header is invalid, or Millrace sets it itself. */
+/**
+ * An extra header has a name or value that HTTP does not allow, is set by Millrace itself, or
+ * appears twice; there are too many; or its value is needed again because the URL is new. `header`
+ * names it.
+ * @remedy Correct it; see [webhooks](docs/webhooks/quick-start.md).
+ */
 export class WebhookHeadersInvalid extends errorClass(
   'SUBSCRIPTIONS.WEBHOOK_HEADERS_INVALID',
   'invalid',
@@ -58,7 +84,12 @@ export class WebhookHeadersInvalid extends errorClass(
   }
 }
 
-/** A field of `webhook.oauth2` or `webhook.clientCertificate` is missing or cannot be used. */
+/**
+ * A field of a webhook's [`oauth2`](docs/webhooks/authentication.md) or
+ * [`clientCertificate`](docs/webhooks/authentication.md) is missing or cannot be used, or the
+ * change needs the secret or the key again.
+ * @remedy Correct the field that `field` names; `detail` says how.
+ */
 export class WebhookCredentialsInvalid extends errorClass(
   'SUBSCRIPTIONS.WEBHOOK_CREDENTIALS_INVALID',
   'invalid',
