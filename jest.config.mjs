@@ -53,8 +53,8 @@ const PACKAGING = [
 ];
 /** E2e files and groups whose result depends on the broker. */
 const ON_THE_BROKER = ['publishing-and-reading', 'deliveries', 'kafka-commands'];
-/** E2e files and groups about HTTP alone. They run in one process on the embedded broker. */
-const ABOUT_HTTP = ['openapi', 'http'];
+/** E2e files and groups about HTTP or Nest alone. They run in one process on the embedded broker. */
+const ABOUT_HTTP = ['openapi', 'http', 'app'];
 /** Together they make modules exchange states, events and requests, and wait for each other. */
 const BETWEEN_MODULES = ['kafka-commands', 'read-your-writes.long'];
 /** The groups that `split-rest` runs. `.ci/run` leaves their run in one process to `together`. */
