@@ -1,12 +1,13 @@
 /**
- * `npm run bench -- https [--against COMMIT] [--rounds 1] [--plain] [kept] [wide]`: webhooks to
- * customers with a host each, on nginx; see README.md. Linux only.
+ * `npm run bench -- https [--against COMMIT] [--rounds 1] [--plain] [--github] [kept] [wide]`:
+ * webhooks to customers with a host each, on nginx; see README.md. Linux only.
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { getReadyToRun } from '../../scripts/ready-to-run.mjs';
 import { cpuSecondsOf } from '../support/cpu-seconds.mjs';
 import { checkOut } from '../support/former-build.mjs';
+import { githubPayloads } from '../support/github-payloads.mjs';
 import { residentMegabytes } from '../support/meters.mjs';
 import { median } from '../support/statistics.mjs';
 import { Platform } from '../webhooks/platform.mjs';
@@ -22,10 +23,12 @@ const { values, positionals } = parseArgs({
   options: {
     against: { type: 'string' },
     rounds: { type: 'string', default: '1' },
+    github: { type: 'boolean' },
     plain: { type: 'boolean' },
   },
   allowPositionals: true,
 });
+const payloadOf = values.github ? githubPayloads() : () => ({ note: 'n'.repeat(300) });
 
 /** One Millrace, whose customers have a webhook each. */
 class Trial {
@@ -97,7 +100,7 @@ class Trial {
       type: 'order.placed',
       id: String((this.#events += 1)),
       tenant: `tenant-${customerOf()}`,
-      data: { note: 'n'.repeat(300) },
+      data: payloadOf(this.#events),
     }));
     const path = `/v1/topics/${topic}/events`;
     return this.platform.call('POST', path, batch, 'application/cloudevents-batch+json');

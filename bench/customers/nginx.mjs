@@ -9,11 +9,15 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { freePort } from '../support/free-port.mjs';
 
 /** With a wildcard beside them, nginx serves all addresses with one socket. */
-function configOf(port, { key, chains }, isSecure) {
+function configOf(port, { key, chains }, isSecure, upstream) {
   const ssl = isSecure ? 'ssl' : '';
+  const answer = upstream
+    ? `access_log off; client_max_body_size 16m;
+       location / { proxy_pass http://millrace; proxy_http_version 1.1; proxy_set_header Connection ""; }`
+    : 'return 204;';
   const servers = chains.map(({ file, hosts }) => {
     const listen = hosts.map((host) => `listen ${host}:${port} ${ssl};`).join(' ');
-    return `server { ${listen} ssl_certificate ${file}; ssl_certificate_key ${key}; return 204; }`;
+    return `server { ${listen} ssl_certificate ${file}; ssl_certificate_key ${key}; ${answer} }`;
   });
   const temporary = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'];
   return `daemon off; master_process off; pid nginx.pid; error_log stderr crit;
@@ -23,6 +27,7 @@ function configOf(port, { key, chains }, isSecure) {
       log_format short '$msec $connection_requests $http_webhook_id'; access_log requests.log short;
       ssl_protocols TLSv1.2 TLSv1.3;
       server { listen ${port} ${ssl} backlog=4096; ssl_reject_handshake on; return 444; }
+      ${upstream ? `upstream millrace { server ${upstream}; keepalive 64; }` : ''}
       ${servers.join('\n')}
     }`;
 }
@@ -36,11 +41,15 @@ const accepts = (port) =>
 export class Nginx {
   #readBytes = 0;
 
-  static async start(certificates, isSecure) {
+  /** @param upstream with this `host:port`, nginx is a reverse proxy instead */
+  static async start(certificates, isSecure, upstream) {
     const nginx = new Nginx();
     nginx.port = await freePort();
     nginx.folder = await mkdtemp(join(tmpdir(), 'millrace-bench-nginx-'));
-    await writeFile(join(nginx.folder, 'nginx.conf'), configOf(nginx.port, certificates, isSecure));
+    await writeFile(
+      join(nginx.folder, 'nginx.conf'),
+      configOf(nginx.port, certificates, isSecure, upstream),
+    );
     await nginx.#run();
     nginx.log = await open(join(nginx.folder, 'requests.log'));
     return nginx;

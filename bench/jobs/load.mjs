@@ -1,6 +1,7 @@
 /** The application that calls one system, in a process of its own. Each call uses a new queue. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { cpuSecondsByName } from '../queues/processes.mjs';
+import { githubPayloads } from '../support/github-payloads.mjs';
 import { percentile } from '../support/statistics.mjs';
 import { answerCalls } from '../support/worker.mjs';
 import { systems } from './systems.mjs';
@@ -15,8 +16,8 @@ const PATIENCE_MS = 120_000;
 const FRAME_BYTES = 40;
 
 let jobs = 0;
-let note;
-const newJob = () => ({ n: (jobs += 1), at: performance.now(), note });
+let noteOf;
+const newJob = () => ({ n: (jobs += 1), at: performance.now(), note: noteOf(jobs) });
 const times = (length, work) => Promise.all(Array.from({ length }, work));
 
 /** Keeps a number of calls under way. */
@@ -185,8 +186,9 @@ const loads = {
 };
 
 answerCalls({
-  async measure({ system, target, load, bytes = 300, ...options }) {
-    note = 'n'.repeat(bytes - FRAME_BYTES);
+  async measure({ system, target, load, bytes = 300, github, ...options }) {
+    const note = 'n'.repeat(bytes - FRAME_BYTES);
+    noteOf = github ? githubPayloads() : () => note;
     const queue = await systems[system].open(target, `jobs-${Date.now()}`, options);
     const figures = await loads[load](queue, options);
     await queue.remove();

@@ -1,13 +1,14 @@
 /**
  * `npm run bench -- jobs [scenario …] [--against COMMIT] [--systems a,b] [--rounds 3] [--scale 1]
- * [--far] [--chart FILE]`: Millrace as applications call it, beside peers and a floor.
- * See ../README.md.
+ * [--far] [--https] [--github] [--chart FILE]`: Millrace as applications call it, beside peers and a
+ * floor. See ../README.md.
  */
 import { writeFile } from 'node:fs/promises';
 import { cpus } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { getReadyToRun } from '../../scripts/ready-to-run.mjs';
+import { Certificates } from '../customers/certificates.mjs';
 import { choose, positive } from '../queues/options.mjs';
 import { checkOut } from '../support/former-build.mjs';
 import { Worker } from '../support/worker.mjs';
@@ -23,6 +24,8 @@ const { positionals, values } = parseArgs({
     against: { type: 'string' },
     systems: { type: 'string' },
     far: { type: 'boolean' },
+    https: { type: 'boolean' },
+    github: { type: 'boolean' },
     chart: { type: 'string' },
     rounds: { type: 'string', default: '3' },
     scale: { type: 'string', default: '1' },
@@ -63,12 +66,21 @@ async function measure(name) {
 await getReadyToRun();
 const former = values.against === undefined ? undefined : await checkOut(values.against);
 const far = values.far ? new FarLinks() : undefined;
+const certificates = values.https ? new Certificates(['127.0.0.1']) : undefined;
+// The processes of the load inherit it.
+if (certificates) process.env.NODE_EXTRA_CA_CERTS = certificates.authority;
 try {
   for (const system of wanted) {
     if (!names.some((name) => scenarios[name].systems.includes(system))) continue;
     const root = system === 'before' ? former.folder : undefined;
-    const server = await startSystem(system, { root, far });
-    entrants.push({ system, server, far, load: new Worker(join(import.meta.dirname, 'load.mjs')) });
+    const server = await startSystem(system, { root, far, certificates });
+    entrants.push({
+      system,
+      server,
+      far,
+      github: values.github,
+      load: new Worker(join(import.meta.dirname, 'load.mjs')),
+    });
   }
   const rows = [];
   for (const name of names) rows.push(...(await measure(name)));
@@ -86,5 +98,6 @@ try {
     await server.stop();
   }
   far?.stop();
+  certificates?.remove();
   await former?.remove();
 }

@@ -21,8 +21,8 @@ const rate = (title, aims) => ({ title, figure: 'perSecond', unit: '/s', aims })
 const cost = (title, figure, unit, aims) => ({ title, figure, unit, aims, isCost: true });
 const thousands = (count) => Math.ceil(count / 1000) * 1000;
 
-const run = ({ system, server: { target, processes }, load: worker }, load, options) =>
-  worker.call('measure', { system, target, processes, load, ...options });
+const run = ({ system, server: { target, processes }, load: worker, github }, load, options) =>
+  worker.call('measure', { system, target, processes, load, github, ...options });
 const forSeconds = (load, seconds, calls) => (entrant, scale) =>
   run(entrant, load, { seconds: seconds * scale, calls });
 const backlog = (concurrency) => (entrant, scale) =>

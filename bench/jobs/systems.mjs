@@ -6,6 +6,7 @@
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
+import { Nginx } from '../customers/nginx.mjs';
 import { loadPackage } from '../queues/clients.mjs';
 import { startSyncedPostgres } from '../queues/servers.mjs';
 import { bullmq, loadBullmq } from '../queues/systems/bullmq.mjs';
@@ -29,7 +30,18 @@ const fail = (error) => {
   throw error;
 };
 
-const startMillrace = (options) => (options.far ? startFarMillrace : millrace.start)(options);
+/** With `options.certificates`, its clients reach it over HTTPS, through nginx. */
+async function startMillrace(options) {
+  const server = await (options.far ? startFarMillrace : millrace.start)(options);
+  if (!options.certificates) return server;
+  const nginx = await Nginx.start(options.certificates, true, new URL(server.target.origin).host);
+  return {
+    ...server,
+    target: { ...server.target, origin: `https://127.0.0.1:${nginx.port}` },
+    processes: { ...server.processes, nginx: nginx.child.pid },
+    stop: () => nginx.remove().then(server.stop),
+  };
+}
 
 /** A handler that returns a small result, if `kept` is `values`. */
 const handlerOf =
@@ -196,7 +208,7 @@ export const systems = {
 };
 
 /** Starts a system. `root` is a checkout of Millrace, and `far` the `FarLinks` of `--far`. */
-export async function startSystem(system, { root, far }) {
-  const server = await systems[system].start({ root, far });
+export async function startSystem(system, { root, far, certificates }) {
+  const server = await systems[system].start({ root, far, certificates });
   return far ? { ...server, target: await far.targetFor(server.target) } : server;
 }

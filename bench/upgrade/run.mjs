@@ -1,6 +1,6 @@
 /**
  * `npm run bench -- upgrade [kill] [rolling] [--customers 2000] [--from COMMIT]`: this build takes
- * over from a real 0.1.0 with unfinished work; see README.md. Linux only.
+ * over from a real release with unfinished work; see README.md. Linux only.
  */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
@@ -17,10 +17,10 @@ import { Application, until } from './application.mjs';
 import { checkHistory, customers, otherWork, startLoad } from './work.mjs';
 
 const LOAD_MS = 5_000;
-/** Holds a migration after it has rewritten the webhooks' failures, and before its commit. */
+/** Holds a migration after it has indexed the webhooks' failures, and before its commit. */
 const HOLD_MIGRATION = `
   CREATE FUNCTION hold() RETURNS event_trigger LANGUAGE plpgsql AS $$ BEGIN
-    IF current_schema() = 'webhooks' AND to_regclass('pending_records_failed') IS NOT NULL
+    IF current_schema() = 'webhooks' AND to_regclass('pending_records_dead_by_message') IS NOT NULL
     THEN PERFORM pg_sleep(600); END IF;
   END $$;
   CREATE EVENT TRIGGER hold ON ddl_command_end EXECUTE FUNCTION hold()`;
@@ -28,7 +28,7 @@ const HOLD_MIGRATION = `
 const { values, positionals } = parseArgs({
   options: {
     customers: { type: 'string', default: '2000' },
-    from: { type: 'string', default: 'a5df3aa1' },
+    from: { type: 'string', default: '4f39e69f' },
   },
   allowPositionals: true,
 });
@@ -72,10 +72,10 @@ async function expectRefusal(platform) {
   const start = launch(platform, former.folder);
   await expectState(start, 'ended');
   assert.match(start.log, /has a format that this Millrace cannot read/);
-  say('0.1.0 refuses the migrated data.');
+  say('The release refuses the migrated data.');
 }
 
-/** Each returns the `serving` instances of 0.1.0, and a function that upgrades them. */
+/** Each returns the `serving` instances of the release, and a function that upgrades them. */
 const scenarios = {
   async kill(defer) {
     const platform = await Platform.create({ root: former.folder, without: ['DATABASE_URL'] });
@@ -83,7 +83,7 @@ const scenarios = {
     async function upgrade() {
       await query(platform, HOLD_MIGRATION);
       await platform.kill();
-      say('Killed 0.1.0.');
+      say('Killed the release.');
       const start = launch(platform);
       const held = `SELECT FROM pg_stat_activity WHERE wait_event = 'PgSleep'`;
       await until(async () => assert((await query(platform, held)).rowCount, start.log));
@@ -122,7 +122,7 @@ const scenarios = {
       await until(() => checkHistory(app));
       await pause(LOAD_MS);
       assert.equal(start.state, 'starting', start.log);
-      say('This build waits, and the other instance of 0.1.0 delivers.');
+      say('This build waits, and the other instance of the release delivers.');
       const stoppedAt = performance.now();
       await other.stop();
       await expectState(start, 'started');
@@ -184,12 +184,12 @@ async function prove(scenario, defer) {
   defer(() => report(app));
 
   const work = [await customers(app)];
-  say(`0.1.0 has ${app.customers} customers.`);
+  say(`The release has ${app.customers} customers.`);
   work.push(...(await Promise.all(otherWork.map((leave) => leave(app)))));
   const checkUnfinished = () => Promise.all(work.map(({ check }) => until(check)));
   await until(() => checkHistory(app));
   await checkUnfinished();
-  say('0.1.0 has delivered the history, and shows all other work as unfinished.');
+  say('The release has delivered the history, and shows all other work as unfinished.');
   const stopLoad = await startLoad(app);
   await pause(LOAD_MS);
   await upgrade(app);

@@ -35,9 +35,23 @@ const TROUBLES = [
 export const checkHistory = ({ ledger }) =>
   assert.deepEqual(ledger.balance().find(({ receiver }) => receiver === 'history').lost, []);
 
+/** Gives the counts of 0.1.0 and 0.2.0 their present names. */
+function withPresentNames(stats) {
+  const { leased, delayed, retrying, blocked, parked, deadLetters } = {
+    ...stats.pending,
+    ...stats,
+  };
+  return {
+    running: leased,
+    retrying: delayed ?? retrying,
+    waitingInOrder: blocked ?? parked,
+    dead: deadLetters,
+    ...stats,
+  };
+}
+
 async function checkStats(app, id, wanted) {
-  const stats = await app.call('GET', `subscriptions/${id}/stats`);
-  Object.assign(stats, stats.pending);
+  const stats = withPresentNames(await app.call('GET', `subscriptions/${id}/stats`));
   for (const [name, value] of Object.entries(wanted)) {
     const holds = typeof value === 'function' ? value(stats[name]) : stats[name] === value;
     assert(holds, `${id} has a wrong ${name}: ${JSON.stringify(stats)}`);
@@ -105,7 +119,7 @@ export async function customers(app) {
   const isBehind = {
     partitions: (partitions) => partitions.some(({ behind, lag }) => behind && lag > 0),
   };
-  const signs = [{ retrying: 3, parked: 3 }, { deadLetters: 6 }, isBehind, isBehind];
+  const signs = [{ retrying: 3, waitingInOrder: 3 }, { dead: 6 }, isBehind, isBehind];
   return {
     check: () => forEach(troubled, ({ at, id }) => checkStats(app, id, signs[at % 40])),
     greet: () => round('later webhook events', all),
@@ -136,7 +150,7 @@ async function jobs(app) {
   const [held, abandoned] = [await lease(app, 'jobs', 50), await lease(app, 'jobs', 50)];
   return {
     check: () =>
-      checkStats(app, 'jobs', { leased: 100, delayed: 50, blocked: 300, deadLetters: 100 }),
+      checkStats(app, 'jobs', { running: 100, retrying: 50, waitingInOrder: 300, dead: 100 }),
     async finish() {
       app.work('jobs');
       await settle(app, 'jobs', 'ack', held);

@@ -1,0 +1,7 @@
+import { loadPayloads } from '../../examples/github-webhooks/payloads.mjs';
+
+/** @returns a function that gives the nth of GitHub's example webhooks as an object, round and round */
+export function githubPayloads() {
+  const payloads = loadPayloads().map(({ body }) => JSON.parse(body));
+  return (nth) => payloads[nth % payloads.length];
+}
