@@ -9,9 +9,9 @@ import { describeDatabase, type Session } from '#common/database/session.js';
 import { moduleNames } from '#kafka/contracts/module-names.js';
 
 /** The content of the file `format` in a data directory with embedded servers. */
-export const DIRECTORY_FORMAT = '3';
-/** The contents that this build can read. 0.1.0 wrote the first. */
-export const READABLE_FORMATS: readonly string[] = ['2', DIRECTORY_FORMAT];
+export const DIRECTORY_FORMAT = '4';
+/** The contents that this build can read. 0.1.0 wrote the first, and 0.2.0 the second. */
+export const READABLE_FORMATS: readonly string[] = ['2', '3', DIRECTORY_FORMAT];
 /** Its content while `millrace restore` fills the directory. */
 export const RESTORING = 'restoring';
 /** No migration has a lower timestamp, except the marks of formats. */

@@ -208,12 +208,13 @@ describe("the Helm chart's files", () => {
   it.each([
     [REQUIRED, ['millrace']],
     [SPLIT, moduleNames.map((module) => `millrace-${module}`).toSorted()],
-  ])('replaces the Deployments of 0.1.0 when the image leaves that version', (values, former) => {
+  ])('replaces the Deployments when the image has a newer format', (values, former) => {
     const namesWith = (tag: string) =>
       ofKind(render({ ...values, image: { ...values.image, tag } }), 'Deployment')
         .map(({ metadata }) => metadata.name)
         .filter((name) => name !== 'millrace-gateway');
     expect(namesWith('0.1.0')).toEqual(former);
+    expect(namesWith('v0.2.0')).toEqual(former.map((name) => `${name}-v2`));
     expect(namesWith('')).toEqual(former.map((name) => `${name}-v${FORMAT}`));
   });
 

@@ -22,7 +22,7 @@ import { poolOf } from './connection-pool.js';
 import { dataSourceOptions, type EntityClass, type ModuleSchema } from './data-source-options.js';
 import { translateDatabaseError } from './database.errors.js';
 import { FailoverWatch } from './failover/failover-watch.js';
-import { MarkFormat0000000000002 } from './format-mark.js';
+import { formatMarks } from './format-mark.js';
 import { migrateSchema } from './migrate-schema.js';
 import { CreateFailover1798588800080 } from './failover/persistence/migrations/1798588800080-create-failover.js';
 import { RowProbe } from './row-probe.js';
@@ -102,7 +102,7 @@ export class DatabaseModule implements OnModuleInit, OnApplicationShutdown {
   ) {}
 
   static forModule(own: ModuleSchema): DynamicModule {
-    const migrations = [MarkFormat0000000000002, CreateFailover1798588800080, ...own.migrations];
+    const migrations = [...formatMarks, CreateFailover1798588800080, ...own.migrations];
     const schema = { ...own, migrations };
     DatabaseModule.schemas.set(schema.module, schema);
     const token = getDataSourceToken(schema.module);

@@ -21,7 +21,8 @@ kind: ServiceAccount
 Versions with different formats of the data cannot run side by side, so a rolling update would never
 end. With the format in its name, Helm replaces a Deployment instead (ADR 282).
 */}}
-{{- $suffix := regexMatch "^v?0\\.1\\." (toString .Values.image.tag) | ternary "" "-v2" }}
+{{- $minor := toString .Values.image.tag | trimPrefix "v" | trunc 4 }}
+{{- $suffix := dig $minor "-v3" (dict "0.1." "" "0.2." "-v2") }}
 {{- range $component, $own := $split | ternary .Values.modules (dict "all" dict) }}
 {{- $values := mergeOverwrite (pick $.Values "replicas" "resources" "settings" "secrets" | deepCopy) $own }}
 {{- $part := dict "root" $ "component" $component }}
