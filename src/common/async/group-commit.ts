@@ -19,7 +19,10 @@ export class GroupCommit<Call, Result> {
   private readonly waiting: Waiting<Call, Result>[] = [];
   private isRunning = false;
 
-  constructor(private readonly execute: (calls: readonly Call[]) => Promise<Result>) {}
+  constructor(
+    private readonly execute: (calls: readonly Call[]) => Promise<Result>,
+    private readonly rowsPerRun = ROWS_PER_RUN,
+  ) {}
 
   get isIdle(): boolean {
     return !this.isRunning;
@@ -51,7 +54,7 @@ export class GroupCommit<Call, Result> {
 
   private takeWaiting(): readonly Waiting<Call, Result>[] {
     let count = 0;
-    for (let rows = 0; rows < ROWS_PER_RUN && count < this.waiting.length; count += 1) {
+    for (let rows = 0; rows < this.rowsPerRun && count < this.waiting.length; count += 1) {
       rows += this.waiting[count]!.rows;
     }
     return this.waiting.splice(0, count);

@@ -141,8 +141,8 @@ export class ListingStore {
 
   /** See `keptRecords`. */
   records(subscriptionUid: string, partition: number, messages: readonly KnownMessage[]) {
-    const names = messages.map((each) => ({ ...each, subscriptionUid }));
-    return keptRecords(this.dataSource.manager, partition, names);
+    const names = messages.map((each) => ({ ...each, subscriptionUid, partition }));
+    return keptRecords(this.dataSource.manager, names);
   }
 
   /** By partition: where the newest seek has put the queue. */

@@ -35,7 +35,7 @@ import {
   type Statement,
   type StoredBefore,
 } from './floors.js';
-import { keptRecords } from './kept-records.js';
+import { sharedRecordReads } from './kept-records.js';
 import { limitRanges, type PageRange } from './lane-pages.js';
 import { lanesOf, lanesWithFloors, storeLanes } from './lanes.js';
 import { outcomesWithFloors } from './outcomes.js';
@@ -73,8 +73,11 @@ export class PostgresCheckpointStore implements CheckpointStore {
   private readonly epochs = new Map<string, number>();
   /** The partitions whose last response with redriven pending records was lost. */
   private readonly unanswered = new Set<string>();
+  private readonly readRecords: ReturnType<typeof sharedRecordReads>;
 
-  constructor(private readonly dataSource: DataSource) {}
+  constructor(private readonly dataSource: DataSource) {
+    this.readRecords = sharedRecordReads(dataSource.manager);
+  }
 
   async acquire(
     partitions: readonly PartitionName[],
@@ -128,7 +131,9 @@ export class PostgresCheckpointStore implements CheckpointStore {
     { partition }: PartitionName,
     names: readonly PendingName[],
   ): Promise<readonly (KeptRecord | undefined)[]> {
-    return names.length === 0 ? [] : keptRecords(this.dataSource.manager, partition, names);
+    return names.length === 0
+      ? []
+      : this.readRecords(names.map((name) => ({ ...name, partition })));
   }
 
   async hasRequests(): Promise<boolean> {

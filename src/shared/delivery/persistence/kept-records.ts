@@ -1,5 +1,6 @@
 import type { EntityManager } from 'typeorm';
 
+import { GroupCommit } from '#common/async/group-commit.js';
 import { ROWS_PER_STATEMENT } from '#common/collections/chunks-of.js';
 import { columnsOf } from '#common/database/columns-of.js';
 import type { EventNames } from '#kafka/contracts/delivery-shapes.js';
@@ -107,19 +108,42 @@ export const recordOf = (row: RecordColumns): KeptRecord | undefined =>
         names: row.summary ?? undefined,
       };
 
-/** The Kafka records that a partition's rows store, in the order of the names; undefined: none. */
+type RowName = PendingName & { readonly partition: number };
+
+/** The Kafka records that rows store, in the order of the names; undefined: none. */
 export async function keptRecords(
   manager: EntityManager,
-  partition: number,
-  names: readonly PendingName[],
+  names: readonly RowName[],
 ): Promise<readonly (KeptRecord | undefined)[]> {
   const rows = await manager.query<RecordColumns[]>(
     `SELECT ${RECORD_COLUMNS}
-     FROM (SELECT $1::int, * FROM unnest($2::uuid[], $3::text[], $4::bigint[]) WITH ORDINALITY)
+     FROM unnest($1::int[], $2::uuid[], $3::text[], $4::bigint[]) WITH ORDINALITY
          AS n (partition, subscription_uid, topic_id, "offset", ordinal)
        LEFT JOIN LATERAL ${pendingAt('n')} AS e ON true
      ORDER BY n.ordinal`,
-    [partition, ...columnsOf(names, 'subscriptionUid', 'topicId', 'offset')],
+    columnsOf(names, 'partition', 'subscriptionUid', 'topicId', 'offset'),
   );
   return rows.map(recordOf);
+}
+
+/** Few, because a record may have a megabyte. */
+const RECORDS_PER_READ = 32;
+
+/**
+ * Like `keptRecords`, but concurrent callers share a query, and all use one connection. Each retry
+ * reads its record. With a query for each, a thousand failing endpoints would keep the pool's queue
+ * full, and checkpoints and stats would wait behind them.
+ */
+export function sharedRecordReads(
+  manager: EntityManager,
+): (names: readonly RowName[]) => Promise<readonly (KeptRecord | undefined)[]> {
+  const reads = new GroupCommit(async (calls: readonly (readonly RowName[])[]) => {
+    const names = calls.flat();
+    const records = await keptRecords(manager, names);
+    return new Map(names.map((name, at) => [name, records[at]]));
+  }, RECORDS_PER_READ);
+  return async (names) => {
+    const records = await reads.run(names, names.length);
+    return names.map((name) => records.get(name));
+  };
 }

@@ -1,0 +1,40 @@
+import { jest } from '@jest/globals';
+import { randomUUID } from 'node:crypto';
+
+import { PostgresCheckpointStore } from '#shared/delivery/persistence/checkpoint.store.js';
+import {
+  acquireOne,
+  checkpoint,
+  freshPartitions,
+  openDeliverySchema,
+  record,
+  retry,
+  type DeliverySchema,
+} from './delivery-schema.js';
+
+let schema: DeliverySchema;
+beforeAll(async () => {
+  schema = await openDeliverySchema();
+});
+afterAll(() => schema.close());
+
+it('reads the records of concurrent retries in shared queries, and gives each its own', async () => {
+  const store = new PostgresCheckpointStore(schema.dataSource);
+  const uids = Array.from({ length: 50 }, () => randomUUID());
+  const retries = [];
+  for (const [at, partition] of freshPartitions(2).entries()) {
+    // The offsets are the same, so only the sizes show whose record it is.
+    const writes = uids.map((uid, nth) => retry(uid, 7, { record: record(100 * at + nth) }));
+    const { ownerEpoch } = await acquireOne(store, partition);
+    await store.write([checkpoint(partition, ownerEpoch, { writes })]);
+    retries.push(...writes.map((row) => ({ partition, row })));
+  }
+
+  const query = jest.spyOn(schema.dataSource.manager, 'query');
+  const read = await Promise.all(
+    retries.map(({ partition, row }) => store.records(partition, [{ ...row, offset: 8 }, row])),
+  );
+
+  expect(read).toEqual(retries.map(({ row }) => [undefined, row.record]));
+  expect(query).toHaveBeenCalledTimes(Math.ceil(200 / 32));
+});
