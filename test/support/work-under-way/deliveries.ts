@@ -6,6 +6,7 @@ import type { FailureGroup } from '#kafka/contracts/delivery-shapes.js';
 import { BatchJob } from '../batch-job.js';
 import { eventually } from '../eventually.js';
 import { rowsOf } from '../file-rows.js';
+import { produce } from '../produce.js';
 import { Receiver, verifySignature } from '../receiver.js';
 import { untilMatches } from '../until-passes.js';
 import {
@@ -111,6 +112,29 @@ const cancellation: Part<{ id: string; finishedAt: string }> = {
       ...job,
       state: 'cancelled',
     }),
+};
+
+/** A job has used one of its own two attempts, and waits for its own backoff. */
+const ownRetries: Part<string> = {
+  async leave(site) {
+    await site.putTopic('own-retries');
+    await site.subscribe('own-retries', 'queue', { topic: 'own-retries' });
+    const event = { ce_specversion: '1.0', ce_id: 'job', ce_source: '/shop', ce_type: 'job' };
+    const headers = { ...event, ce_maxattempts: '2', ce_backoffseconds: String(LEASE_SECONDS) };
+    await produce([site.address.kafka], 'own-retries', [{ value: '{}', headers }]);
+    await untilMatches(() => site.call('GET', 'queues/own-retries/stats'), { waiting: 1 });
+    const [job] = await site.receive('own-retries', 1);
+    await site.call('POST', 'queues/own-retries/nack', { receipts: [job!.receipt] });
+    return job!.messageId;
+  },
+  async check(site, _orders, id, isFresh) {
+    const job = () => site.call('GET', `queues/own-retries/jobs/${id}`);
+    await untilMatches(job, { attempts: 1, ...(isFresh && { state: 'retrying' }) });
+    await site.call('POST', 'subscriptions/own-retries/retry', { ids: [id] });
+    const [again] = await site.receive('own-retries', 1);
+    await site.call('POST', 'queues/own-retries/nack', { receipts: [again!.receipt] });
+    await untilMatches(job, { state: 'dead', attempts: 2 });
+  },
 };
 
 /** Beside the backlog and the event `delayed`, a message is in each of these states. */
@@ -302,6 +326,7 @@ export const deliveries = {
   outcomes,
   results,
   cancellation,
+  ownRetries,
   tenant,
   retries,
   deadLetter,
