@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 
@@ -59,7 +60,7 @@ function entriesOf(page: string): readonly string[] {
 describe('llms.txt', () => {
   it('has the format of llmstxt.org: a title, a summary, text without headings, lists of files', () => {
     expect(read('llms.txt')).toMatch(
-      /^# Millrace\n\n> .+\n(?:(?!#).*\n)*(?:## .+\n\n(?:- \[.+\]\(\S+\): .+\n)+\n?)+$/,
+      /^# Millrace\n\n> .+\n(?:(?!#).*\n)*(?:## .+\n\n(?:- \[.+\]\(\S+\)\n)+\n?)+$/,
     );
   });
 
@@ -70,7 +71,7 @@ describe('llms.txt', () => {
 
   it('lists the pages of the index, in its order and with its words', () => {
     expect(entriesOf('llms.txt')).toEqual(entriesOf('docs/README.md'));
-    expect(entriesOf('llms.txt').join()).toContain('Reference: [queues.md](docs/queues.md): ');
+    expect(entriesOf('llms.txt').join()).toContain('Jobs: [Workers](docs/jobs/workers.md)');
   });
 });
 
@@ -88,15 +89,37 @@ describe('the Markdown pages', () => {
 
   it('of docs/ are all in its index', () => {
     const index = read('docs/README.md');
-    const names = pages.flatMap((page) => /^docs\/([a-z-]+\.md)$/.exec(page)?.[1] ?? []);
-    expect(names).toContain('queues.md');
+    const names = pages.flatMap((page) => /^docs\/(?!adr|design)((?:[a-z-]+\/)?[a-z\d-]+\.md)$/.exec(page)?.[1] ?? []);
+    expect(names).toContain('jobs/workers.md');
     expect(names.filter((name) => !index.includes(`](${name})`))).toEqual([]);
   });
 
-  it.each(['](gone.md)', '](queues.md#gone)', '](#gone)', '`src/gone/`'])(
+  it.each(['](gone.md)', '](conventions.md#gone)', '](#gone)', '`src/gone/`'])(
     'are found out by %s',
     (reference) => {
-      expect(brokenIn('docs/guide.md', reference)).toEqual([`docs/guide.md: ${reference}`]);
+      expect(brokenIn('docs/README.md', reference)).toEqual([`docs/README.md: ${reference}`]);
     },
   );
+});
+
+describe('the manual', () => {
+  it('has at most 50,000 words of prose, and no page over 1,500', () => {
+    const pages = pagesBelow('docs')
+      .filter((page) => !/^docs\/(?:reference|design|adr)\//.test(page))
+      .map((page) => {
+        const prose = proseOf(read(page).replaceAll(/<!--[^]*?-->/g, ''));
+        return { page, words: prose.match(/\S*\w\S*/g)!.length };
+      });
+    expect(pages.filter(({ words }) => words > 1_500)).toEqual([]);
+    expect(pages.reduce((sum, { words }) => sum + words, 0)).toBeLessThanOrEqual(50_000);
+  });
+
+  it('has each page and heading that messages, alerts and comments name', () => {
+    const shipped = ['src', 'packages', 'web', 'deploy', 'scripts', 'Dockerfile', 'docker-compose.yml'];
+    const options = ['-rhoIE', '--exclude-dir=node_modules', '--exclude-dir=dist'];
+    const pattern = String.raw`docs/[a-z0-9/-]+\.md(#[a-z0-9_-]+)?`;
+    const named = execFileSync('grep', [...options, pattern, ...shipped], { cwd: ROOT, encoding: 'utf8' });
+    expect(named).toContain('docs/operations/failover.md');
+    expect(brokenIn('README.md', named.replaceAll(/.+/g, ']($&)'))).toEqual([]);
+  });
 });
