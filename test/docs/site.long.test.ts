@@ -83,6 +83,16 @@ describe('npm run docs', () => {
     }
   });
 
+  // It is in this file because it needs the packages that `npm run docs` installs anew.
+  it(
+    'has a reference that matches the code',
+    async () => {
+      const check = run(ROOT, 'node', 'scripts/reference/main.mjs', '--check');
+      await expect(check).resolves.toBeDefined();
+    },
+    BUILD_MS,
+  );
+
   it.each([
     ['docs/gone.md', /README.md links to docs\/gone.md/],
     ['.env', /README.md links to .env/],

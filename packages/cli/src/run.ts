@@ -67,7 +67,7 @@ Exit codes: 0 done, 1 failed, 2 wrong usage, 3 Millrace is away, 4 key rejected,
 5 events are missing (a gap), 130 interrupted, 141 output closed.
 ${examples('topics create orders', `publish orders '{"order":7}'`, 'tail orders --from earliest', 'help export')}`;
 
-const programOf = ({ stdout, stderr }: Host): Command =>
+const rootOf = ({ stdout, stderr }: Host): Command =>
   new Command('millrace')
     .description(
       'You publish events to a topic. Subscriptions deliver them as a stream, a queue, webhooks or files.',
@@ -85,18 +85,23 @@ const programOf = ({ stdout, stderr }: Host): Command =>
     .showHelpAfterError('Add --help for the options and examples.')
     .exitOverride();
 
+/** The tree of all commands, which is also the source of docs/reference/cli.md. */
+export function programOf(host: Host, session: () => Session): Command {
+  const program = rootOf(host);
+  for (const add of [addDev, addServe, addBackup, addMigrate]) add(program, host);
+  for (const add of commands) add(program, session);
+  return program;
+}
+
 /** Runs a command line and returns its exit code. */
 export async function run(args: readonly string[], host: Host): Promise<number> {
   // A result gets its error from the write's callback. A note has no other place to go.
   for (const stream of [host.stdout, host.stderr]) stream.on('error', () => {});
-  const program = programOf(host);
-  addDev(program, host);
-  addServe(program, host);
-  addBackup(program, host);
-  addMigrate(program, host);
   let session: Session | undefined;
-  for (const add of commands)
-    add(program, () => (session ??= new Session(host, program.opts<GlobalOptions>())));
+  const program: Command = programOf(
+    host,
+    () => (session ??= new Session(host, program.opts<GlobalOptions>())),
+  );
   try {
     await program.parseAsync(args, { from: 'user' });
     return ExitCode.done;

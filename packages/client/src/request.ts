@@ -21,7 +21,7 @@ type Body<T> = T extends { content: infer Content }
   : undefined;
 type Params<P> = P extends `${string}{${infer Name}}${infer Rest}` ? Name | Params<Rest> : never;
 
-/** Options that every route accepts. */
+/** Options that every route accepts. @inline */
 export interface CommonOptions extends Pick<Call, 'headers' | 'signal'> {
   /** Whether to repeat the request after transient errors. Default: for GET, PUT and DELETE. */
   readonly retry?: boolean;

@@ -1,4 +1,5 @@
 import { registerAs } from '@nestjs/config';
+import { declared } from './declared-variables.js';
 import { Variables, type Environment } from './variables.js';
 
 /** The settings of the attempt log. */
@@ -16,9 +17,13 @@ export const attemptsConfig = registerAs(
   (env: Environment = process.env, overrides: Partial<AttemptSettings> = {}): AttemptSettings => {
     const variables = new Variables(env);
     return {
-      enabled: variables.flag('MILLRACE_ATTEMPTS', true),
-      retentionSeconds: variables.integer('MILLRACE_ATTEMPTS_SECONDS', 3_600) ?? 7 * 86_400,
-      maxBytes: variables.integer('MILLRACE_ATTEMPTS_BYTES', 10_000_000) ?? 2_000_000_000,
+      enabled: variables.flag('MILLRACE_ATTEMPTS', declared.MILLRACE_ATTEMPTS.default),
+      retentionSeconds:
+        variables.integer('MILLRACE_ATTEMPTS_SECONDS', 3_600) ??
+        declared.MILLRACE_ATTEMPTS_SECONDS.default,
+      maxBytes:
+        variables.integer('MILLRACE_ATTEMPTS_BYTES', 10_000_000) ??
+        declared.MILLRACE_ATTEMPTS_BYTES.default,
       ...overrides,
     };
   },

@@ -1,4 +1,5 @@
 import { registerAs } from '@nestjs/config';
+import { declared } from './declared-variables.js';
 import { Variables, type Environment } from './variables.js';
 
 /** The limits of the audit log. */
@@ -14,8 +15,11 @@ export const auditConfig = registerAs(
   (env: Environment = process.env, overrides: Partial<AuditSettings> = {}): AuditSettings => {
     const variables = new Variables(env);
     return {
-      retentionSeconds: variables.integer('MILLRACE_AUDIT_SECONDS', 86_400) ?? 365 * 86_400,
-      maxEntries: variables.integer('MILLRACE_AUDIT_ENTRIES', 100) ?? 250_000,
+      retentionSeconds:
+        variables.integer('MILLRACE_AUDIT_SECONDS', 86_400) ??
+        declared.MILLRACE_AUDIT_SECONDS.default,
+      maxEntries:
+        variables.integer('MILLRACE_AUDIT_ENTRIES', 100) ?? declared.MILLRACE_AUDIT_ENTRIES.default,
       ...overrides,
     };
   },

@@ -1,4 +1,5 @@
 import { registerAs } from '@nestjs/config';
+import { declared } from './declared-variables.js';
 import { SettingInvalid } from './start-refused.js';
 import { Variables, type Environment } from './variables.js';
 
@@ -52,8 +53,8 @@ export const httpConfig = registerAs(
   (env: Environment = process.env, overrides: Partial<HttpSettings> = {}): HttpSettings => {
     const variables = new Variables(env);
     return {
-      host: variables.text('MILLRACE_HTTP_HOST', '127.0.0.1'),
-      port: variables.port(portVariable(variables), 8080),
+      host: variables.text('MILLRACE_HTTP_HOST', declared.MILLRACE_HTTP_HOST.default),
+      port: variables.port(portVariable(variables), declared.MILLRACE_HTTP_PORT.default),
       allowOrigins: loadAllowedOrigins(variables),
       ...overrides,
     };

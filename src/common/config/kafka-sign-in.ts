@@ -2,6 +2,7 @@
 import { resolve } from 'node:path';
 
 import type { ClientCredentials } from '#common/oauth2/client-credentials.js';
+import { declared } from './declared-variables.js';
 import { SettingInvalid } from './start-refused.js';
 import type { Variables } from './variables.js';
 
@@ -136,7 +137,8 @@ function loadClient(variables: Variables): ClientCredentials {
     clientId: needed(variables, 'KAFKA_OAUTH_CLIENT_ID', `${MECHANISM}=oauthbearer`),
     clientSecret: needed(variables, 'KAFKA_OAUTH_CLIENT_SECRET', `${MECHANISM}=oauthbearer`),
     authentication:
-      variables.oneOf('KAFKA_OAUTH_CLIENT_AUTHENTICATION', ['basic', 'body']) ?? 'basic',
+      variables.oneOf('KAFKA_OAUTH_CLIENT_AUTHENTICATION', ['basic', 'body']) ??
+      declared.KAFKA_OAUTH_CLIENT_AUTHENTICATION.default,
     scope: variables.optional('KAFKA_OAUTH_SCOPE') ?? null,
     parameters: audience === undefined ? {} : { audience },
   };

@@ -1,5 +1,6 @@
 import { resolve } from 'node:path';
 import { registerAs } from '@nestjs/config';
+import { declared } from './declared-variables.js';
 import { loadSignIn, type SignInSettings } from './kafka-sign-in.js';
 import { SettingInvalid } from './start-refused.js';
 import { required, Variables, type Environment } from './variables.js';
@@ -113,7 +114,7 @@ function loadExternalListener(variables: Variables): ExternalListener | undefine
 }
 
 function loadPrefix(variables: Variables): string {
-  const prefix = variables.text('MILLRACE_KAFKA_PREFIX', 'millrace.');
+  const prefix = variables.text('MILLRACE_KAFKA_PREFIX', declared.MILLRACE_KAFKA_PREFIX.default);
   if (prefixPattern.test(prefix)) return prefix;
   throw new SettingInvalid(
     'MILLRACE_KAFKA_PREFIX',
@@ -129,7 +130,7 @@ export function requestedKafka(env: Environment): RequestedKafka {
   const variables = new Variables(env);
   const brokers = variables.list('KAFKA_BROKERS')?.map(brokerAddress);
   const signIn = loadSignIn(variables, brokers);
-  const embeddedPort = variables.port('MILLRACE_KAFKA_PORT', 9092);
+  const embeddedPort = variables.port('MILLRACE_KAFKA_PORT', declared.MILLRACE_KAFKA_PORT.default);
   const externalListener = loadExternalListener(variables);
   if (externalListener?.port === embeddedPort)
     throw new SettingInvalid(

@@ -1,6 +1,7 @@
 import { attemptsConfig } from './attempts.config.js';
 import { auditConfig } from './audit.config.js';
 import { requestedDatabase } from './database.config.js';
+import { declared } from './declared-variables.js';
 import { isDevMode, requireDevSettings } from './dev-mode.js';
 import { filesConfig } from './files.config.js';
 import { httpConfig, httpWarnings } from './http.config.js';
@@ -11,7 +12,7 @@ import { notificationsConfig } from './notifications.config.js';
 import { portalConfig } from './portal.config.js';
 import { registryConfig, registryVariables } from './registry.config.js';
 import type { RequestedSettings } from './settings.js';
-import { signInConfig, signInVariables } from './sign-in.config.js';
+import { signInConfig } from './sign-in.config.js';
 import { SettingInvalid } from './start-refused.js';
 import { storageConfig } from './storage.config.js';
 import { tracingConfig } from './tracing.config.js';
@@ -63,53 +64,10 @@ function warningsAbout(name: string): string[] {
   return isUnknown(name) ? [warning] : [];
 }
 
-/** Every `MILLRACE_…` variable; docs/configuration.md describes each. */
-const knownVariables: readonly string[] = [
-  'MILLRACE_HTTP_HOST',
-  'MILLRACE_HTTP_PORT',
-  'MILLRACE_HTTP_ALLOW_ORIGINS',
-  'MILLRACE_PORTAL_URL',
-  'MILLRACE_PORTAL_ORIGINS',
-  ...signInVariables,
-  'MILLRACE_DATA_DIR',
-  'MILLRACE_DEV',
-  'MILLRACE_MODULES',
-  'MILLRACE_ADMIN_KEY',
-  'MILLRACE_ENCRYPTION_KEY',
-  'MILLRACE_ABANDON_ENCRYPTION_KEY',
-  'MILLRACE_ABANDON_DATABASE',
-  'MILLRACE_ABANDON_KAFKA',
-  'MILLRACE_KAFKA_RESTORED',
-  'MILLRACE_DATABASE_RESTORED',
-  'MILLRACE_DATABASE_CONNECTIONS',
-  'MILLRACE_LOG_LEVEL',
-  'MILLRACE_IGNORE_ENV_FILE',
-  'MILLRACE_ATTEMPTS',
-  'MILLRACE_ATTEMPTS_SECONDS',
-  'MILLRACE_ATTEMPTS_BYTES',
-  'MILLRACE_AUDIT_SECONDS',
-  'MILLRACE_AUDIT_ENTRIES',
-  'MILLRACE_NOTIFICATIONS_TOPIC',
-  'MILLRACE_WEBHOOK_ALLOW_CIDRS',
-  'MILLRACE_WEBHOOK_TENANT_ALLOW_CIDRS',
-  'MILLRACE_WEBHOOK_PROXY_URL',
-  'MILLRACE_WEBHOOK_DISABLE_AFTER_SECONDS',
-  'MILLRACE_DISK_RESERVE_BYTES',
-  'MILLRACE_RESULTS_BYTES',
-  'MILLRACE_FAILURES_BYTES',
-  'MILLRACE_FAILURES_SECONDS',
-  'MILLRACE_DISPOSABLE',
-  'MILLRACE_FILES_DIR',
-  'MILLRACE_FILES_ALLOW_CIDRS',
-  'MILLRACE_KAFKA_PORT',
-  'MILLRACE_KAFKA_LISTEN',
-  'MILLRACE_KAFKA_ADVERTISE',
-  'MILLRACE_KAFKA_USERS_FILE',
-  'MILLRACE_KAFKA_PREFIX',
-];
+const knownVariables = Object.keys(declared).filter((name) => name.startsWith('MILLRACE_'));
 
 function loadModules(variables: Variables, known: readonly string[]): readonly string[] {
-  const chosen = variables.list('MILLRACE_MODULES') ?? ['all'];
+  const chosen = variables.list('MILLRACE_MODULES') ?? [declared.MILLRACE_MODULES.default];
   if (chosen.length === 1 && chosen[0] === 'all') return known;
   const unknown = chosen.find((name) => !known.includes(name));
   if (unknown !== undefined) {

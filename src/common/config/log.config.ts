@@ -1,4 +1,5 @@
 import { registerAs } from '@nestjs/config';
+import { declared } from './declared-variables.js';
 import { Variables, type Environment } from './variables.js';
 
 /** Log levels; each includes those before it. */
@@ -18,7 +19,8 @@ export const logConfig = registerAs(
   (env: Environment = process.env, overrides: Partial<LogSettings> = {}): LogSettings => {
     const variables = new Variables(env);
     return {
-      level: variables.oneOf('MILLRACE_LOG_LEVEL', logLevels) ?? 'info',
+      level:
+        variables.oneOf('MILLRACE_LOG_LEVEL', logLevels) ?? declared.MILLRACE_LOG_LEVEL.default,
       ...overrides,
     };
   },

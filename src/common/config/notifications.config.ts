@@ -1,4 +1,5 @@
 import { registerAs } from '@nestjs/config';
+import { declared } from './declared-variables.js';
 import { SettingInvalid } from './start-refused.js';
 import { Variables, type Environment } from './variables.js';
 
@@ -10,7 +11,7 @@ export interface NotificationSettings {
 
 function loadNotificationsTopic(variables: Variables): string {
   const name = 'MILLRACE_NOTIFICATIONS_TOPIC';
-  const topic = variables.text(name, 'millrace-notifications');
+  const topic = variables.text(name, declared[name].default);
   if (/^(?!millrace\.|__|\.{1,2}$)[\w.-]{1,249}$/.test(topic)) return topic;
   throw new SettingInvalid(
     name,

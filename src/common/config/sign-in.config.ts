@@ -43,7 +43,7 @@ const SCOPES = 'MILLRACE_OIDC_SCOPES';
 const CONSOLE_URL = 'MILLRACE_CONSOLE_URL';
 
 /** Every variable of this namespace. */
-export const signInVariables = [ISSUER, CLIENT_ID, CLIENT_SECRET, ROLES, SCOPES, CONSOLE_URL];
+const signInVariables = [ISSUER, CLIENT_ID, CLIENT_SECRET, ROLES, SCOPES, CONSOLE_URL];
 
 const SAFE_ISSUER = /^(?:https:\/\/|http:\/\/(?:localhost|127(?:\.\d+){3}|\[::1\])(?:[:/]|$))/;
 const EXAMPLE = '[{"claim":"groups","value":"staff","role":"viewer"}]';

@@ -1,5 +1,6 @@
 import { registerAs } from '@nestjs/config';
 import { resolve } from 'node:path';
+import { declared } from './declared-variables.js';
 import { SettingInvalid } from './start-refused.js';
 import { Variables, type Environment } from './variables.js';
 
@@ -40,7 +41,7 @@ export const storageConfig = registerAs(
   (env: Environment = process.env, overrides: Partial<StorageSettings> = {}): StorageSettings => {
     const variables = new Variables(env);
     return {
-      dataDir: resolve(variables.text('MILLRACE_DATA_DIR', './.millrace')),
+      dataDir: resolve(variables.text('MILLRACE_DATA_DIR', declared.MILLRACE_DATA_DIR.default)),
       reserveBytes: variables.integer('MILLRACE_DISK_RESERVE_BYTES', 0),
       resultBytes: variables.integer('MILLRACE_RESULTS_BYTES', 1_000_000),
       failureBytes: variables.integer('MILLRACE_FAILURES_BYTES', 1_000_000),

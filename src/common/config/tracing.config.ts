@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { validateHeaderName, validateHeaderValue } from 'node:http';
 import { createSecureContext } from 'node:tls';
 import { messageOf } from '#common/errors/message-of.js';
+import { declared } from './declared-variables.js';
 import { SettingInvalid } from './start-refused.js';
 import { Variables, type Environment } from './variables.js';
 
@@ -144,18 +145,26 @@ function tlsOf(variables: OtelVariables): CollectorSettings['tls'] {
 
 const collectorOf = (variables: OtelVariables, url: string): CollectorSettings => ({
   url,
-  protocol: variables.oneOf(variables.ofExporter('PROTOCOL'), PROTOCOLS) ?? 'http/protobuf',
+  protocol:
+    variables.oneOf(variables.ofExporter('PROTOCOL'), PROTOCOLS) ??
+    declared.OTEL_EXPORTER_OTLP_PROTOCOL.default,
   headers: {
     ...variables.pairs('OTEL_EXPORTER_OTLP_HEADERS', checkHeader),
     ...variables.pairs('OTEL_EXPORTER_OTLP_TRACES_HEADERS', checkHeader),
   },
-  compression: variables.oneOf(variables.ofExporter('COMPRESSION'), ['gzip', 'none']) ?? 'none',
-  timeoutMs: variables.milliseconds(variables.ofExporter('TIMEOUT'), 10_000),
+  compression:
+    variables.oneOf(variables.ofExporter('COMPRESSION'), ['gzip', 'none']) ??
+    declared.OTEL_EXPORTER_OTLP_COMPRESSION.default,
+  timeoutMs: variables.milliseconds(
+    variables.ofExporter('TIMEOUT'),
+    declared.OTEL_EXPORTER_OTLP_TIMEOUT.default,
+  ),
   tls: tlsOf(variables),
 });
 
 function batchesOf(variables: OtelVariables): BatchSettings {
-  const maxQueueSize = variables.integer('OTEL_BSP_MAX_QUEUE_SIZE', 1) ?? 2_048;
+  const maxQueueSize =
+    variables.integer('OTEL_BSP_MAX_QUEUE_SIZE', 1) ?? declared.OTEL_BSP_MAX_QUEUE_SIZE.default;
   const batchSize = variables.integer('OTEL_BSP_MAX_EXPORT_BATCH_SIZE', 1);
   if (batchSize !== undefined && batchSize > maxQueueSize)
     throw new SettingInvalid(
@@ -164,17 +173,25 @@ function batchesOf(variables: OtelVariables): BatchSettings {
     );
   return {
     maxQueueSize,
-    maxExportBatchSize: batchSize ?? Math.min(512, maxQueueSize),
-    scheduledDelayMillis: variables.milliseconds('OTEL_BSP_SCHEDULE_DELAY', 5_000),
-    exportTimeoutMillis: variables.milliseconds('OTEL_BSP_EXPORT_TIMEOUT', 30_000),
+    maxExportBatchSize:
+      batchSize ?? Math.min(declared.OTEL_BSP_MAX_EXPORT_BATCH_SIZE.default, maxQueueSize),
+    scheduledDelayMillis: variables.milliseconds(
+      'OTEL_BSP_SCHEDULE_DELAY',
+      declared.OTEL_BSP_SCHEDULE_DELAY.default,
+    ),
+    exportTimeoutMillis: variables.milliseconds(
+      'OTEL_BSP_EXPORT_TIMEOUT',
+      declared.OTEL_BSP_EXPORT_TIMEOUT.default,
+    ),
   };
 }
 
 function samplerOf(variables: OtelVariables): SamplerSettings {
-  const name = variables.oneOf('OTEL_TRACES_SAMPLER', SAMPLERS) ?? 'parentbased_always_on';
+  const name =
+    variables.oneOf('OTEL_TRACES_SAMPLER', SAMPLERS) ?? declared.OTEL_TRACES_SAMPLER.default;
   const parentBased = name.startsWith('parentbased_');
   if (!name.endsWith('ratio')) return { parentBased, ratio: name.endsWith('_on') ? 1 : 0 };
-  const text = variables.text('OTEL_TRACES_SAMPLER_ARG', '1');
+  const text = variables.text('OTEL_TRACES_SAMPLER_ARG', declared.OTEL_TRACES_SAMPLER_ARG.default);
   const ratio = Number(text);
   if (ratio >= 0 && ratio <= 1) return { parentBased, ratio };
   throw new SettingInvalid('OTEL_TRACES_SAMPLER_ARG', `must be from 0 to 1, not "${text}"`);
@@ -200,7 +217,9 @@ function exportOf(variables: OtelVariables): ExportSettings | undefined {
     sampler: samplerOf(variables),
     resource: resourceOf(variables),
     attributeLength:
-      variables.integer('OTEL_SPAN_ATTRIBUTE_VALUE_LENGTH_LIMIT', 1) ?? generalLength ?? 256,
+      variables.integer('OTEL_SPAN_ATTRIBUTE_VALUE_LENGTH_LIMIT', 1) ??
+      generalLength ??
+      declared.OTEL_ATTRIBUTE_VALUE_LENGTH_LIMIT.default,
   };
 }
 

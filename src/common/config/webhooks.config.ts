@@ -2,10 +2,10 @@ import { registerAs } from '@nestjs/config';
 import { unescape } from 'node:querystring';
 
 import type { ProxySettings } from '#common/net/egress-proxy.js';
+import { declared } from './declared-variables.js';
 import { SettingInvalid } from './start-refused.js';
 import { Variables, type Environment } from './variables.js';
 
-const FIVE_DAYS_SECONDS = 432_000;
 /** A smaller number was probably meant as days. */
 const MIN_DISABLE_AFTER_SECONDS = 3_600;
 
@@ -43,7 +43,7 @@ function loadProxy(variables: Variables): ProxySettings | undefined {
 function loadDisableAfter(variables: Variables): number {
   const name = 'MILLRACE_WEBHOOK_DISABLE_AFTER_SECONDS';
   if (variables.optional(name) === '0') return 0;
-  return variables.integer(name, MIN_DISABLE_AFTER_SECONDS) ?? FIVE_DAYS_SECONDS;
+  return variables.integer(name, MIN_DISABLE_AFTER_SECONDS) ?? declared[name].default;
 }
 
 /** The namespace `webhooks`: the variables `MILLRACE_WEBHOOK_…`. */

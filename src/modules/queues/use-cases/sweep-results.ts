@@ -5,6 +5,7 @@ import { Counter } from 'prom-client';
 
 import type { PeriodicTask } from '#common/async/periodic-task.js';
 import { TaskRunner } from '#common/async/task-runner.js';
+import { declared } from '#common/config/declared-variables.js';
 import { storageConfig } from '#common/config/storage.config.js';
 import { MetricsRegistry } from '#common/metrics/metrics-registry.js';
 import { tenantsState, type TenantState } from '#kafka/contracts/tenants.contracts.js';
@@ -14,7 +15,7 @@ import { TenantDirectory } from '#shared/auth/tenant-directory.js';
 import { ResultStore, type ResultHolder } from '../persistence/result.store.js';
 
 const EVERY_MS = 60_000;
-const DEFAULT_MAX_BYTES = 256_000_000;
+const DEFAULT_MAX_BYTES = declared.MILLRACE_RESULTS_BYTES.default;
 
 /** Deletes results that have expired, have lost their tenant or queue, or take too much space. */
 @Injectable()

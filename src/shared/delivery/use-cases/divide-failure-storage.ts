@@ -3,6 +3,7 @@ import type { ConfigType } from '@nestjs/config';
 
 import { TaskRunner } from '#common/async/task-runner.js';
 import { untilNextTick } from '#common/async/wait.js';
+import { declared } from '#common/config/declared-variables.js';
 import { storageConfig } from '#common/config/storage.config.js';
 import { defineGauge, MetricsRegistry } from '#common/metrics/metrics-registry.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
@@ -11,7 +12,7 @@ import { SubscriptionDirectory } from '#shared/subscriptions/subscription-direct
 import { divideFailures, QUIET_PART } from '../core/failure-shares.js';
 import { PendingTotals } from '../persistence/pending-totals.js';
 
-const DEFAULT_BYTES = 20_000_000_000;
+const DEFAULT_BYTES = declared.MILLRACE_FAILURES_BYTES.default;
 const EVERY_MS = 2_000;
 /** The pause grows with the work, because 100,000 tenants may have failures. */
 const PAUSE_PER_USE_MS = 0.2;
