@@ -1,4 +1,4 @@
-# Millrace for a Kafka and a Postgres elsewhere: docs/own-servers.md.
+# Millrace for a Kafka and a Postgres elsewhere: docs/kafka/own-cluster.md.
 
 FROM node:24.21.0-trixie-slim AS build
 WORKDIR /app

@@ -1,5 +1,5 @@
 # Millrace with a Kafka and a Postgres of its own, on one machine. How to run it and
-# upgrade it: docs/deployment.md. Needs POSTGRES_PASSWORD, from the environment or a file `.env`.
+# upgrade it: docs/operations/docker-compose.md. Needs POSTGRES_PASSWORD, from the environment or a file `.env`.
 name: millrace
 
 services:
@@ -51,7 +51,7 @@ services:
     environment:
       POSTGRES_USER: millrace
       POSTGRES_DB: millrace
-      POSTGRES_PASSWORD: ${POSTGRES_PASSWORD:?set POSTGRES_PASSWORD, see docs/deployment.md}
+      POSTGRES_PASSWORD: ${POSTGRES_PASSWORD:?set POSTGRES_PASSWORD, see docs/operations/docker-compose.md}
     volumes:
       # Since 18 the image keeps each major version in a folder of its own below this one.
       - postgres-data:/var/lib/postgresql
@@ -71,7 +71,7 @@ services:
   millrace: &millrace
     build: .
     environment: &settings
-      DATABASE_URL: postgres://millrace:${POSTGRES_PASSWORD:?set POSTGRES_PASSWORD, see docs/deployment.md}@postgres:5432/millrace
+      DATABASE_URL: postgres://millrace:${POSTGRES_PASSWORD:?set POSTGRES_PASSWORD, see docs/operations/docker-compose.md}@postgres:5432/millrace
       KAFKA_BROKERS: kafka:9092
       # Empty: made at the first start, and kept in the volume.
       MILLRACE_ADMIN_KEY: ${MILLRACE_ADMIN_KEY:-}
@@ -214,7 +214,7 @@ services:
     logging:
       driver: local
 
-  # The profile `cluster` is a second installation, on three brokers: see docs/cluster.md.
+  # The profile `cluster` is a second installation, on three brokers: see docs/reference/cluster.md.
   # `docker compose up cluster-millrace` starts it. A database belongs to one Kafka, so it shares
   # no server, volume or port with the services above.
   kafka-1: &broker
@@ -277,7 +277,7 @@ services:
     profiles: [cluster]
     environment:
       <<: *settings
-      DATABASE_URL: postgres://millrace:${POSTGRES_PASSWORD:?set POSTGRES_PASSWORD, see docs/deployment.md}@cluster-postgres:5432/millrace
+      DATABASE_URL: postgres://millrace:${POSTGRES_PASSWORD:?set POSTGRES_PASSWORD, see docs/operations/docker-compose.md}@cluster-postgres:5432/millrace
       KAFKA_BROKERS: kafka-1:9092,kafka-2:9092,kafka-3:9092
     depends_on:
       # Kafka cannot create a topic with three copies before it knows three brokers.

@@ -1,4 +1,4 @@
-# Alert rules for Prometheus. docs/metrics.md says how to load them.
+# Alert rules for Prometheus. docs/operations/metrics.md says how to load them.
 #
 # Every process of a kind shows all its subscriptions, so these rules take the maximum over
 # instances. `namespace` and `job` keep installations apart. A subscription of a tenant has the
@@ -514,7 +514,7 @@ groups:
             It has failed over. Events are delivered again. Scheduled events, cancellations,
             idempotency keys, seeks, redrives and changes of schedules and batch jobs may be missing.
             GET /v1/activity/audit?action=change.lost names the lost changes of definitions, and
-            Millrace has paused the subscriptions among them. See docs/failover.md.
+            Millrace has paused the subscriptions among them. See docs/operations/failover.md.
 
       - alert: MillraceOutboxStuck
         expr: max by (namespace, job, module) (millrace_outbox_oldest_age_seconds) > 60

@@ -1,5 +1,5 @@
 /**
- * `node scripts/postgres.mjs FOLDER`: the embedded Postgres alone, for the shop of docs/guide.md.
+ * `node scripts/postgres.mjs FOLDER`: the embedded Postgres alone, for the shop of docs/getting-started/tutorial.md.
  * Each start takes a free port, and writes the address with the password to FOLDER/url.
  */
 import { mkdir, writeFile } from 'node:fs/promises';

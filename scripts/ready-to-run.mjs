@@ -32,7 +32,7 @@ export async function getReadyToRun({ notes = 'inherit' } = {}) {
 export function refuseArguments() {
   if (process.argv.length <= 2) return;
   process.stderr.write(
-    'millrace: This command takes no options. Set the variables of docs/configuration.md, or use `npx millrace serve`.\n',
+    'millrace: This command takes no options. Set the variables of docs/reference/settings.md, or use `npx millrace serve`.\n',
   );
   process.exit(2);
 }

@@ -39,7 +39,7 @@ const README = `# millrace
 
 Millrace is a self-hosted event platform. This package has its server, console and command line.
 
-\`millrace serve\` starts everything, with an embedded Postgres and an embedded Kafka broker. \`millrace help\` lists the other commands. The reference is \`docs/install.md\` in Millrace's repository.
+\`millrace serve\` starts everything, with an embedded Postgres and an embedded Kafka broker. \`millrace help\` lists the other commands. The reference is \`docs/operations/single-machine.md\` in Millrace's repository.
 `;
 
 const readJson = (path) => JSON.parse(readFileSync(resolve(root, path), 'utf8'));

@@ -52,16 +52,16 @@ export function writePages(folder) {
   }
 }
 
-/** The lists of the index, under its headings. A page's title replaces a file name. */
+/** The lists of the index, under its headings. Only the first one starts open. */
 export function sidebar() {
   const [, ...sections] = read(INDEX).split(/^## /m);
-  return sections.flatMap((section) => {
+  return sections.flatMap((section, at) => {
     const items = [...section.matchAll(/^- \[(.+?)\]\((.+?\.md)(#.+?)?\)/gm)].map(
-      ([, name, file, anchor = '']) => ({
-        text: /(?:\.md|\/)$/.test(name) ? /^# (.+)/m.exec(read(join('docs', file)))[1] : name,
+      ([, text, file, anchor = '']) => ({
+text,
         link: routeOf(join('docs', file)) + anchor,
       }),
     );
-    return items.length > 0 ? [{ text: section.split('\n')[0], items }] : [];
+    return items.length > 0 ? [{ text: section.split('\n')[0], items, collapsible: true, collapsed: at > 0 }] : [];
   });
 }

@@ -1,4 +1,4 @@
-/** Parcelly, a small SaaS that sends webhooks and embeds the portal. See docs/portal.md. */
+/** Parcelly, a small SaaS that sends webhooks and embeds the portal. See docs/webhooks/portal.md. */
 import { Millrace } from '@millrace/client';
 import express from 'express';
 import { randomInt } from 'node:crypto';

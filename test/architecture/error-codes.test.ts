@@ -2,7 +2,6 @@ import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
 import { formerCodes } from '#kafka/contracts/former-codes.js';
-import { errorsPage } from '../../scripts/reference/errors.mjs';
 import {
   codesIn,
   documentedCodes,
@@ -22,10 +21,6 @@ describe('docs/reference/errors.md', () => {
   const page = readFileSync(join(root, 'docs/reference/errors.md'), 'utf8');
   const used = new Set([...codesIn(sources)].filter((code) => !(code in formerCodes)));
   const documented = documentedCodes(page);
-
-  it('is fresh; `npm run docs:reference` updates it', () => {
-    expect(page).toBe(errorsPage());
-  });
 
   it('explains every code of the source, from a docstring with @remedy', () => {
     expect(used.size).toBeGreaterThan(20);

@@ -19,7 +19,7 @@ function check(...args: string[]) {
 
 describe('the generated reference', () => {
   it('matches the code', () => {
-    expect(check('cli', 'settings')).toEqual({ status: 0, stderr: '' });
+    expect(check('cli', 'errors', 'settings')).toEqual({ status: 0, stderr: '' });
   });
 
   it('is stale if a page differs or is left over', () => {

@@ -9,10 +9,35 @@ import { promisify } from 'node:util';
 
 import { launchChromium } from '../console/support/chromium.mjs';
 import { downloadEnvironment } from '../support/certificates.mjs';
+import { untilMatches } from '../support/until-passes.js';
 import { ROOT } from './support/blocks.js';
 
 const BUILD_MS = 900_000;
 const SITE = join(ROOT, 'site');
+/** Words that people search for, each with the page that must come first. */
+const FIRST_HITS = {
+  DLQ: 'jobs/dead-letter-queue',
+  backoff: 'jobs/retries',
+  'circuit breaker': 'webhooks/circuit-breaker',
+  idempotency: 'events/idempotency',
+  outbox: 'events/outbox',
+  cron: 'events/cron',
+  debounce: 'jobs/debounce',
+  priority: 'jobs/priorities',
+  'graceful shutdown': 'jobs/graceful-shutdown',
+  'poison message': 'jobs/timeouts',
+  'delayed jobs': 'jobs/delayed-jobs',
+  concurrency: 'jobs/concurrency',
+  signature: 'webhooks/signatures',
+  SSRF: 'webhooks/network',
+  replay: 'events/replay',
+  'consumer group': 'streams/consumer-groups',
+  'schema registry': 'kafka/schema-registry',
+  SSO: 'operations/single-sign-on',
+  GDPR: 'operations/personal-data',
+  backup: 'operations/backup',
+  'LOG.MEMBERSHIP_LOST': 'reference/errors',
+};
 
 const run = (cwd: string, program: string, ...args: string[]) =>
   promisify(execFile)(program, args, {
@@ -69,12 +94,12 @@ describe('npm run docs', () => {
       expect(await page.locator('pre').textContent()).toContain('@QueueWorker(');
 
       await page.getByRole('button', { name: 'Search' }).click();
-      for (const [words, target] of [
-        ['rotate secret', 'webhooks.html#rotate-the-secret'],
-        ['INGEST.DELAY_INVALID', 'errors.html#ingestdelay_invalid'],
-      ] as const) {
+      const firstHit = page.locator('dialog a[href]').first();
+      for (const [words, target] of Object.entries(FIRST_HITS)) {
         await page.locator('dialog input').fill(words);
-        await page.locator(`dialog a[href="/docs/${target}"]`).waitFor();
+        await untilMatches(async () => ({ words, link: await firstHit.getAttribute('href') }), {
+          link: `/docs/${target}.html`,
+        });
       }
       expect(faults).toEqual([]);
     } finally {

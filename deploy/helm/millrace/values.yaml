@@ -1,4 +1,4 @@
-# docs/kubernetes.md explains this chart. No cluster has run it yet.
+# docs/operations/kubernetes.md explains this chart. No cluster has run it yet.
 
 image:
   # Required. No registry has Millrace's image: build the Dockerfile, and push it to yours.
@@ -11,21 +11,21 @@ imagePullSecrets: []
 # `whole`: each pod runs all modules. `split`: a Deployment per module, behind nginx.
 layout: whole
 
-# Environment variables (docs/configuration.md).
+# Environment variables (docs/reference/settings.md).
 settings:
   # Required: `host:port`, separated by commas.
   KAFKA_BROKERS: ''
   # For each replica. An upgrade of two runs up to four, and Postgres allows 100 by default.
   MILLRACE_DATABASE_CONNECTIONS: 24
-  # Where customers reach /portal and /v1/portal/, and the pages that embed it: docs/portal.md.
+  # Where customers reach /portal and /v1/portal/, and the pages that embed it: docs/webhooks/portal.md.
   # MILLRACE_PORTAL_URL: https://webhooks.example.com
   # MILLRACE_PORTAL_ORIGINS: https://app.example.com
-  # Single sign-on for the console: docs/sign-in.md.
+  # Single sign-on for the console: docs/operations/single-sign-on.md.
   # MILLRACE_CONSOLE_URL: https://millrace.example.com
   # MILLRACE_OIDC_ISSUER: https://id.example.com/realms/staff
   # MILLRACE_OIDC_CLIENT_ID: millrace
   # MILLRACE_OIDC_ROLES: '[{"claim":"groups","value":"staff","role":"viewer"}]'
-  # Decodes Avro and Protobuf: docs/schema-registry.md.
+  # Decodes Avro and Protobuf: docs/kafka/schema-registry.md.
   # SCHEMA_REGISTRY_URL: https://registry.example.com
   # SCHEMA_REGISTRY_USERNAME: millrace
 
@@ -33,9 +33,9 @@ settings:
 secrets:
   DATABASE_URL: { name: millrace, key: database-url }
   MILLRACE_ADMIN_KEY: { name: millrace, key: admin-key }
-  # One key, or two during a rotation (docs/encryption-key.md).
+  # One key, or two during a rotation (docs/operations/encryption-key.md).
   MILLRACE_ENCRYPTION_KEY: { name: millrace, key: encryption-key }
-  # An egress proxy (docs/webhooks.md). Without a password, its URL can be among the settings.
+  # An egress proxy (docs/webhooks/quick-start.md). Without a password, its URL can be among the settings.
   # MILLRACE_WEBHOOK_PROXY_URL: { name: millrace, key: webhook-proxy-url }
   # SCHEMA_REGISTRY_PASSWORD: { name: millrace, key: registry-password }
   # MILLRACE_OIDC_CLIENT_SECRET: { name: millrace, key: oidc-client-secret }

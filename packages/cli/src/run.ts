@@ -63,7 +63,7 @@ const FOOTER = `
 The key is MILLRACE_API_KEY, or for a local address .millrace/admin.key.
 In the folder of a running "millrace dev", commands find its address and key.
 
-Exit codes: 0 done, 1 failed, 2 wrong usage, 3 Millrace is away, 4 key rejected,
+Exit codes: 0 done, 1 failed, 2 wrong usage, 3 Millrace is down, 4 key rejected,
 5 events are missing (a gap), 130 interrupted, 141 output closed.
 ${examples('topics create orders', `publish orders '{"order":7}'`, 'tail orders --from earliest', 'help export')}`;
 
@@ -75,7 +75,7 @@ const rootOf = ({ stdout, stderr }: Host): Command =>
     .version(version)
     .option('--url <url>', "Millrace's address (default: MILLRACE_URL, else http://127.0.0.1:8080)")
     .option('--json', 'print each result as one line of JSON')
-    .option('--patience <seconds>', 'how long to wait while Millrace is away', atLeast(1), 30)
+    .option('--patience <seconds>', 'how long to wait while Millrace is down', atLeast(1), 30)
     .addHelpText('after', FOOTER)
     .configureHelp({ showGlobalOptions: true })
     .configureOutput({

@@ -6259,7 +6259,7 @@ export interface operations {
                     /**
                      * @example {
                      *       "name": "Millrace",
-                     *       "message": "The API is under v1/. Send a key as \"Authorization: Bearer mr_…\". The first key is MILLRACE_ADMIN_KEY, or admin.key in the data directory. docs/guide.md shows the first steps.",
+                     *       "message": "The API is under v1/. Send a key as \"Authorization: Bearer mr_…\". The first key is MILLRACE_ADMIN_KEY, or admin.key in the data directory. docs/getting-started/tutorial.md shows the first steps.",
                      *       "links": {
                      *         "openapi": "openapi.json",
                      *         "asyncapi": "asyncapi.json",

@@ -101,7 +101,7 @@ function connectionOf(variables: Variables): RegistryConnectionSettings | undefi
   };
 }
 
-/** The namespace `registry`: the `SCHEMA_REGISTRY_…` variables. See docs/schema-registry.md. */
+/** The namespace `registry`: the `SCHEMA_REGISTRY_…` variables. See docs/kafka/schema-registry.md. */
 export const registryConfig = registerAs(
   'registry',
   (

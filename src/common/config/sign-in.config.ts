@@ -115,7 +115,7 @@ function oidcOf(variables: Variables): OidcSettings | undefined {
   };
 }
 
-/** The namespace `signIn`. See docs/sign-in.md. */
+/** The namespace `signIn`. See docs/operations/single-sign-on.md. */
 export const signInConfig = registerAs(
   'signIn',
   (env: Environment = process.env, overrides: Partial<SignInSettings> = {}): SignInSettings => ({

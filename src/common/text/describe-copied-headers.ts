@@ -7,5 +7,5 @@ export function describeCopiedHeaders(found: {
   const effect = found.readByTenants
     ? `Tenants may be getting each other's data. ${fault} Stop the processor until it sets fresh headers.`
     : `${fault} Receivers may drop them as duplicates. Let the processor set fresh headers, or set the topic's cloudEventsHeaders to "ignore".`;
-  return `${effect} To dismiss this warning, set cloudEventsHeaders to "trust". See docs/stream-processors.md.`;
+  return `${effect} To dismiss this warning, set cloudEventsHeaders to "trust". See docs/kafka/stream-processors.md.`;
 }

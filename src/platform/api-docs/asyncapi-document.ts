@@ -40,7 +40,7 @@ const INTRODUCTION = [
   'The commands that a program can send to Millrace, and the domain events that Millrace announces.',
   'Operations are named from the side of Millrace: it receives commands, and sends events.',
   'Replies and events may gain fields, and an `enum` in them may gain values.',
-  'docs/kafka.md shows the first steps.',
+  'docs/kafka/clients.md shows the first steps.',
 ].join(' ');
 
 const ref = (path: string) => ({ $ref: `#/${path}` });

@@ -53,7 +53,7 @@ export async function waitForOlderProcesses(
     if (older.length === 0) return reportAt > 0;
     if (performance.now() < reportAt) continue;
     log.warn(
-      `Waiting for an older Millrace to stop: ${older.join(', ')}. The two versions cannot run side by side. Stop all older processes, and this one goes on by itself: see docs/deployment.md#upgrade.`,
+      `Waiting for an older Millrace to stop: ${older.join(', ')}. The two versions cannot run side by side. Stop all older processes, and this one goes on by itself: see docs/operations/upgrade.md.`,
     );
     reportAt = performance.now() + REPORT_EVERY_MS;
   }

@@ -12,7 +12,7 @@ export class EncryptionKeyRefused extends StartRefused {}
 
 const FOREIGN = {
   database:
-    'The encryption key is not the one of this database. Set MILLRACE_ENCRYPTION_KEY to the original key, or restore encryption.key in the data directory. A new key needs the original one beside it: see docs/encryption-key.md.',
+    'The encryption key is not the one of this database. Set MILLRACE_ENCRYPTION_KEY to the original key, or restore encryption.key in the data directory. A new key needs the original one beside it: see docs/operations/encryption-key.md.',
   kafka:
     'The encryption key is not the one of the installation on this Kafka. Give all processes the same MILLRACE_ENCRYPTION_KEY, or another installation its own MILLRACE_KAFKA_PREFIX.',
 };
@@ -81,7 +81,7 @@ export function unreadableFor(
     const [missing] = without(needed, keys);
     if (missing !== undefined)
       return new EncryptionKeyRefused(
-        `The process ${pid} on ${host} lacks the encryption key with the fingerprint ${missing}: first restart every process with that key in second place, as docs/encryption-key.md shows.`,
+        `The process ${pid} on ${host} lacks the encryption key with the fingerprint ${missing}: first restart every process with that key in second place, as docs/operations/encryption-key.md shows.`,
       );
   }
   return undefined;

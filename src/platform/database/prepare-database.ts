@@ -168,7 +168,7 @@ export function prepareDatabase(
     const runsAll = !isSplit && modulesWithSchema.every((module) => modules.includes(module));
     if (runsAll && 2 * used > allowed)
       log.warn(
-        `Postgres allows ${allowed} connections, and this process opens up to ${used}. A second instance does not fit, so stop this one before an update starts the next: see docs/configuration.md#connections.`,
+        `Postgres allows ${allowed} connections, and this process opens up to ${used}. A second instance does not fit, so stop this one before an update starts the next: see docs/operations/postgres.md#connections.`,
       );
     for (const module of modulesWithSchema) await refuseMixedSchema(session, module);
     await bindSchemas(session, settings, log, retired);

@@ -50,7 +50,7 @@ export class NestServices {
     return module.get('MILLRACE');
   }
 
-  /** Nest's client without the package, used as docs/kafka.md says. */
+  /** Nest's client without the package, used as docs/kafka/clients.md says. */
   async connectWithoutPackage(): Promise<Send> {
     const { adminKey, kafka } = this.installation;
     const client = new ClientKafka({

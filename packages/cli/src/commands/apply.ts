@@ -30,7 +30,7 @@ export function addApply(program: Command, session: () => Session): void {
     .command('apply')
     .summary('make topics, subscriptions, schedules, sources and tenants match a YAML file')
     .description(
-      'Checks the whole file, and then creates and changes what differs. It deletes only with --prune, and only what the file `owns`. docs/definitions.md describes the file.',
+      'Checks the whole file, and then creates and changes what differs. It deletes only with --prune, and only what the file `owns`. docs/operations/definitions.md describes the file.',
     )
     .requiredOption('-f, --file <path>', 'the file; - for standard input')
     .option('--dry-run', 'show the difference, and change nothing')

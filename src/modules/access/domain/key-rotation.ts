@@ -1,7 +1,7 @@
 /** The stages of a rotation of the encryption key (ADR 173). Keys are fingerprints here. */
 import { queueLimits } from '#kafka/contracts/queue-settings.js';
 
-/** In their order. docs/encryption-key.md explains each. */
+/** In their order. docs/operations/encryption-key.md explains each. */
 export const rotationStages = [
   'idle',
   'distributing',

@@ -1,4 +1,4 @@
-/** For how long a payload can stay in the installation. Pure. See docs/personal-data.md. */
+/** For how long a payload can stay in the installation. Pure. See docs/operations/personal-data.md. */
 import { groupBy } from '#common/collections/group-by.js';
 import * as s from '#common/json/schema.js';
 import { readTopics } from '#kafka/contracts/subscription-topics.js';

@@ -86,7 +86,7 @@ const ofTheComposeFile: readonly (readonly [fault: string, from: string, to: str
   ['MILLRACE_ADMIN_KEY has a value', '${MILLRACE_ADMIN_KEY:-}', 'mr_aaaaaaaaaaaaaaaaaaaaaaaa'],
   [
     'may have none',
-    'POSTGRES_PASSWORD:?set POSTGRES_PASSWORD, see docs/deployment.md}@',
+    'POSTGRES_PASSWORD:?set POSTGRES_PASSWORD, see docs/operations/docker-compose.md}@',
     'POSTGRES_PASSWORD}@',
   ],
   ['DATABASE_URL has another user or password', '//millrace:', '//postgres:'],
