@@ -214,7 +214,7 @@ services:
     logging:
       driver: local
 
-  # The profile `cluster` is a second installation, on three brokers: see docs/reference/cluster.md.
+  # The profile `cluster` is a second installation, on three brokers: see docs/kafka/lose-a-broker.md.
   # `docker compose up cluster-millrace` starts it. A database belongs to one Kafka, so it shares
   # no server, volume or port with the services above.
   kafka-1: &broker

@@ -58,10 +58,12 @@ export function sidebar() {
   return sections.flatMap((section, at) => {
     const items = [...section.matchAll(/^- \[(.+?)\]\((.+?\.md)(#.+?)?\)/gm)].map(
       ([, text, file, anchor = '']) => ({
-text,
+        text,
         link: routeOf(join('docs', file)) + anchor,
       }),
     );
-    return items.length > 0 ? [{ text: section.split('\n')[0], items, collapsible: true, collapsed: at > 0 }] : [];
+    return items.length > 0
+      ? [{ text: section.split('\n')[0], items, collapsible: true, collapsed: at > 0 }]
+      : [];
   });
 }

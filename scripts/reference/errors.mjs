@@ -39,9 +39,7 @@ export function errorsPage() {
     .filter((path) => path.endsWith('.ts'))
     .flatMap((path) => errorsIn(read('src', path)))
     .sort((a, b) => (a.code < b.code ? -1 : 1));
-  const blocks = [
-    read('scripts/reference/errors-intro.md').trim(),
-  ];
+  const blocks = [read('scripts/reference/errors-intro.md').trim()];
   for (const { code, kind, status = statuses.get(kind), cause, remedy } of errors) {
     const group = `## ${code.split('.')[0]}`;
     if (!blocks.includes(group)) blocks.push(group);

@@ -15,7 +15,7 @@ export async function describeMissingPermissions(
   try {
     const { missing } = await inspector.permissions(ownPermissions(kafka.prefix));
     if (missing.length === 0) return undefined;
-    return `Millrace's Kafka user lacks ${missing.map(describePermission).join(', and ')}. docs/kafka/own-cluster.md lists the ACLs.`;
+    return `Millrace's Kafka user lacks ${missing.map(describePermission).join(', and ')}. docs/kafka/permissions.md lists the ACLs.`;
   } catch (error) {
     if (error instanceof LogUnavailable) return undefined;
     throw error;

@@ -89,7 +89,9 @@ describe('the Markdown pages', () => {
 
   it('of docs/ are all in its index', () => {
     const index = read('docs/README.md');
-    const names = pages.flatMap((page) => /^docs\/(?!adr|design)((?:[a-z-]+\/)?[a-z\d-]+\.md)$/.exec(page)?.[1] ?? []);
+    const names = pages.flatMap(
+      (page) => /^docs\/(?!adr|design)((?:[a-z-]+\/)?[a-z\d-]+\.md)$/.exec(page)?.[1] ?? [],
+    );
     expect(names).toContain('jobs/workers.md');
     expect(names.filter((name) => !index.includes(`](${name})`))).toEqual([]);
   });
@@ -115,10 +117,21 @@ describe('the manual', () => {
   });
 
   it('has each page and heading that messages, alerts and comments name', () => {
-    const shipped = ['src', 'packages', 'web', 'deploy', 'scripts', 'Dockerfile', 'docker-compose.yml'];
+    const shipped = [
+      'src',
+      'packages',
+      'web',
+      'deploy',
+      'scripts',
+      'Dockerfile',
+      'docker-compose.yml',
+    ];
     const options = ['-rhoIE', '--exclude-dir=node_modules', '--exclude-dir=dist'];
     const pattern = String.raw`docs/[a-z0-9/-]+\.md(#[a-z0-9_-]+)?`;
-    const named = execFileSync('grep', [...options, pattern, ...shipped], { cwd: ROOT, encoding: 'utf8' });
+    const named = execFileSync('grep', [...options, pattern, ...shipped], {
+      cwd: ROOT,
+      encoding: 'utf8',
+    });
     expect(named).toContain('docs/operations/failover.md');
     expect(brokenIn('README.md', named.replaceAll(/.+/g, ']($&)'))).toEqual([]);
   });

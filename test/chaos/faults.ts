@@ -55,7 +55,7 @@ function limitFileSize(pid: number, bytes: 0 | 'unlimited'): void {
   execFileSync('prlimit', [`--pid=${pid}`, `--fsize=${bytes}:`]);
 }
 
-/** The faults by name, in the order of a whole run. docs/getting-started/guarantees.md describes them. */
+/** The faults by name, in the order of a whole run. docs/reference/fault-tests.md describes them. */
 export const faults: Readonly<Record<string, Fault>> = {
   'rolling-restart': (deployment, _, probe) =>
     probe.during(async () => {

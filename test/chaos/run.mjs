@@ -1,5 +1,5 @@
 /**
- * `npm run chaos [-- FAULT…]`: see docs/getting-started/guarantees.md. The run has a process group and a temporary
+ * `npm run chaos [-- FAULT…]`: see docs/reference/fault-tests.md. The run has a process group and a temporary
  * folder of its own. This process removes both, however the run ends.
  */
 import { execFileSync, fork } from 'node:child_process';

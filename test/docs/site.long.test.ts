@@ -87,8 +87,12 @@ describe('npm run docs', () => {
       page.on('request', (request) => request.url().startsWith(url) || faults.push(request.url()));
 
       await page.goto(url);
-      await page.locator('aside').getByRole('link', { name: 'Use NestJS' }).click();
-      await page.getByRole('link', { name: "the shop's worker" }).click();
+      await page.locator('aside').getByText('NestJS', { exact: true }).click();
+      await page
+        .locator('aside')
+        .getByRole('link', { name: 'Database transactions in NestJS' })
+        .click();
+      await page.getByRole('link', { name: "the shop's payments worker" }).click();
       await page.getByRole('heading', { name: 'payments.worker.ts' }).waitFor();
       await page.reload();
       expect(await page.locator('pre').textContent()).toContain('@QueueWorker(');

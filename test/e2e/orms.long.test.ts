@@ -150,7 +150,7 @@ describe('the outbox and the inbox', () => {
     it.each(LIBRARIES)('work with %s', (library) =>
       expectSuiteToPass(
         library,
-        // postgres.js needs this setting, as docs/getting-started/node-client.md says. pg ignores it.
+        // postgres.js needs this setting, as docs/reference/outbox.md says. pg ignores it.
         Object.assign(new URL(database.url), {
           host: `127.0.0.1:${port}`,
           search: 'max_pipeline=1',

@@ -35,7 +35,7 @@ secrets:
   MILLRACE_ADMIN_KEY: { name: millrace, key: admin-key }
   # One key, or two during a rotation (docs/operations/encryption-key.md).
   MILLRACE_ENCRYPTION_KEY: { name: millrace, key: encryption-key }
-  # An egress proxy (docs/webhooks/quick-start.md). Without a password, its URL can be among the settings.
+  # An egress proxy (docs/webhooks/network.md). Without a password, its URL can be among the settings.
   # MILLRACE_WEBHOOK_PROXY_URL: { name: millrace, key: webhook-proxy-url }
   # SCHEMA_REGISTRY_PASSWORD: { name: millrace, key: registry-password }
   # MILLRACE_OIDC_CLIENT_SECRET: { name: millrace, key: oidc-client-secret }

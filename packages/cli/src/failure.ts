@@ -1,6 +1,6 @@
 import { MillraceError } from '@millrace/client';
 
-/** The exit codes of docs/getting-started/command-line.md. */
+/** The exit codes of docs/reference/cli-details.md. */
 export const ExitCode = {
   done: 0,
   failed: 1,

@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: d0817842b8bca96f974895b805c4539cfdff60e65b1cc7087274551aaecba667
+ * Source: 433f5c44963223f8e12fe159467bd20be843738e7b0f551d37bdc72932998068
  */
 export interface paths {
     "/livez": {

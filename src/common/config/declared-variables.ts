@@ -35,7 +35,7 @@ const http = {
   MILLRACE_PORTAL_URL: {
     defaultText: 'that of the request',
     about:
-      'The origin in links to [the portal](../webhooks/portal.md): `https://webhooks.example.com`.',
+      'The origin in links to [the portal](../webhooks/portal.md#in-production): `https://webhooks.example.com`.',
   },
   MILLRACE_PORTAL_ORIGINS: {
     about:
@@ -86,11 +86,11 @@ const keys = {
   MILLRACE_ENCRYPTION_KEY: {
     defaultText: 'generated at the first start',
     about:
-      '32 bytes, as 64 hexadecimal digits or in base64. Authenticates key records in Kafka and messages between modules, and encrypts secrets. For a [rotation](../operations/encryption-key.md): several, separated by commas; the first writes.',
+      '32 bytes, as 64 hexadecimal digits or in base64. Authenticates key records in Kafka and messages between modules, and encrypts secrets. For a [rotation](../operations/encryption-key.md): several, separated by commas; the first writes. [Back it up](settings-details.md#generated-keys), and give all processes the same value.',
   },
   MILLRACE_ABANDON_ENCRYPTION_KEY: {
     about:
-      'The fingerprint of a [lost encryption key](../operations/encryption-key.md), which the present one may replace; several are separated by commas.',
+      'The fingerprint of a [lost encryption key](encryption.md#a-lost-encryption-key), which the present one may replace; several are separated by commas.',
   },
 } as const satisfies Section;
 
@@ -103,7 +103,7 @@ const signIn = {
   MILLRACE_OIDC_CLIENT_ID: { about: "Millrace's id at that provider." },
   MILLRACE_OIDC_CLIENT_SECRET: { about: "Millrace's client secret at that provider." },
   MILLRACE_OIDC_ROLES: {
-    about: 'The [rules that give roles](../operations/single-sign-on.md), in JSON.',
+    about: 'The [rules that give roles](../operations/single-sign-on.md#assign-roles), in JSON.',
   },
   MILLRACE_OIDC_SCOPES: {
     defaultText: 'derived from the rules',
@@ -115,7 +115,7 @@ const storage = {
   MILLRACE_DISK_RESERVE_BYTES: {
     defaultText: '512 MB, at most a quarter of the disk',
     about:
-      'Free space in the data directory at which the embedded broker [refuses events](server-faults.md). 0: it fills the disk.',
+      'Free space in the data directory at which the embedded broker [refuses events](server-faults.md#a-full-disk). 0: it fills the disk.',
   },
   MILLRACE_ATTEMPTS: {
     default: true,
@@ -139,12 +139,12 @@ const storage = {
   MILLRACE_FAILURES_BYTES: {
     default: 20_000_000_000,
     about:
-      'The [space for retries and dead letters](limits.md) in Postgres, for queues and again for webhooks; at least 1000000.',
+      'The [space for retries and dead letters](limits.md#the-space-for-failures) in Postgres, for queues and again for webhooks; at least 1000000.',
   },
   MILLRACE_FAILURES_SECONDS: {
     defaultText: 'no limit',
     about:
-      '[How long dead letters and failed scheduled events stay](../operations/personal-data.md) at most; up to ten years.',
+      '[How long dead letters and failed scheduled events stay](../operations/personal-data.md#limit-how-long-data-stays) at most; up to ten years.',
   },
   MILLRACE_AUDIT_SECONDS: {
     default: 31_536_000,
@@ -179,11 +179,11 @@ const destinations = {
   },
   MILLRACE_FILES_DIR: {
     about:
-      'The directory below which [`file:` destinations](../batches/quick-start.md) lie. Without it, they are refused. The modules `subscriptions` and `batches` need the same value.',
+      'The directory below which [`file:` destinations](files.md#directories) lie. Without it, they are refused. The modules `subscriptions` and `batches` need the same value.',
   },
   MILLRACE_FILES_ALLOW_CIDRS: {
     about:
-      'Private networks in which [S3 stores](../batches/s3.md) may be, as CIDR blocks. It opens them to no webhook. The modules `subscriptions` and `batches` need the same value.',
+      'Private networks in which [S3 stores](../batches/s3.md) may be, as CIDR blocks. This does not allow webhooks to reach them. The modules `subscriptions` and `batches` need the same value.',
   },
 } as const satisfies Section;
 
@@ -191,19 +191,19 @@ const postgres = {
   DATABASE_URL: {
     defaultText: 'embedded',
     about:
-      '`postgres://user:password@host:5432/database`. Options for [TLS](../operations/postgres.md) can follow.',
+      '`postgres://user:password@host:5432/database`. Options for [TLS](../operations/postgres.md#tls) can follow.',
   },
   MILLRACE_DATABASE_CONNECTIONS: {
     defaultText: "half of Postgres's, 10 to 48",
     about:
-      'The [connections](../operations/postgres.md) that all modules together may open; at least 10.',
+      'The [connections](../operations/postgres.md#connections) that all modules together may open; at least 10.',
   },
   MILLRACE_ABANDON_DATABASE: {
-    about: 'The code that gives up [a lost database](recovery.md).',
+    about: 'The code that gives up [a lost database](recovery.md#a-lost-database).',
   },
   MILLRACE_DATABASE_RESTORED: {
     about:
-      'A new name declares that [Postgres was restored on purpose](../operations/failover.md).',
+      'A new name declares that [Postgres was restored on purpose](../operations/failover.md#restoring-a-snapshot-on-purpose).',
   },
 } as const satisfies Section;
 
@@ -255,7 +255,7 @@ const kafka = {
   },
   MILLRACE_KAFKA_LISTEN: {
     about:
-      '`host:port` of a second listener of the embedded broker, for [clients in other containers](deployment.md).',
+      '`host:port` of a second listener of the embedded broker, for [clients in other containers](deployment.md#kafka-clients-in-other-containers).',
   },
   MILLRACE_KAFKA_ADVERTISE: {
     defaultText: '`MILLRACE_KAFKA_LISTEN`',
@@ -271,10 +271,10 @@ const kafka = {
       'Prefix of internal topics and consumer groups. Two installations on one cluster need different ones.',
   },
   MILLRACE_ABANDON_KAFKA: {
-    about: 'The code that gives up [a lost Kafka](recovery.md).',
+    about: 'The code that gives up [a lost Kafka](recovery.md#a-lost-kafka).',
   },
   MILLRACE_KAFKA_RESTORED: {
-    about: 'A new name declares that [Kafka was restored](recovery.md).',
+    about: 'A new name declares that [Kafka was restored](recovery.md#restoring-kafka).',
   },
 } as const satisfies Section;
 

@@ -75,7 +75,7 @@ describe("OpenTelemetry's variables", () => {
   it('get a warning if they have no effect, unless they belong to another signal', () => {
     const env = { ...ON, OTEL_TRACES_SAMPLER_ARG: '0.01', OTEL_METRICS_EXPORTER: 'otlp' };
     expect(tracingConfig(env).warnings).toEqual([
-      "OTEL_TRACES_SAMPLER_ARG has no effect on Millrace's spans. See docs/operations/tracing.md.",
+      "OTEL_TRACES_SAMPLER_ARG has no effect on Millrace's spans. See docs/reference/tracing.md.",
     ]);
   });
 });

@@ -226,7 +226,7 @@ function exportOf(variables: OtelVariables): ExportSettings | undefined {
 /** Variables of other signals and of an injected SDK. Nobody expects them to change our spans. */
 const OF_OTHERS = /_(?:METRICS?|LOGS|LOGRECORD|BLRP|PROMETHEUS|NODE)_/;
 
-/** The namespace `tracing`: OpenTelemetry's `OTEL_…` variables. See docs/operations/tracing.md. */
+/** The namespace `tracing`: OpenTelemetry's `OTEL_…` variables. See docs/reference/tracing.md. */
 export const tracingConfig = registerAs(
   'tracing',
   (env: Environment = process.env, overrides: Partial<TracingSettings> = {}): TracingSettings => {
@@ -235,7 +235,7 @@ export const tracingConfig = registerAs(
     const warnings = Object.keys(settings === undefined ? {} : env)
       .filter((name) => name.startsWith('OTEL_') && !OF_OTHERS.test(name))
       .filter((name) => !variables.read.has(name) && variables.optional(name) !== undefined)
-      .map((name) => `${name} has no effect on Millrace's spans. See docs/operations/tracing.md.`);
+      .map((name) => `${name} has no effect on Millrace's spans. See docs/reference/tracing.md.`);
     return { export: settings, warnings, ...overrides };
   },
 );

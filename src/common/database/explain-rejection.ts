@@ -8,7 +8,7 @@ const WANTS_TLS = /no encryption|SSL (?:connection is )?required/;
 export function explainRejection(error: unknown, databaseUrl: string): string {
   const [code, reason] = [errorCode(error) ?? '', messageOf(error)];
   if (code === 'ERR_TLS_CERT_ALTNAME_INVALID')
-    return `has a certificate for another host: ${reason}. Use a host name of the certificate in DATABASE_URL, or see "TLS" in docs/reference/settings.md.`;
+    return `has a certificate for another host: ${reason}. Use a host name of the certificate in DATABASE_URL, or see "TLS" in docs/operations/postgres.md.`;
   const advice = certificateAdvice(code, 'sslrootcert=/path/to/ca.pem in DATABASE_URL');
   if (advice !== '') {
     const file = new URL(databaseUrl).searchParams.get('sslrootcert');

@@ -88,7 +88,7 @@ export async function requireSchema(session: Session, schema: string): Promise<v
     if (createdMeanwhile.has(errorCode(cause))) return;
     if (errorCode(cause) !== NO_PRIVILEGE) throw cause;
     throw new StartRefused(
-      `The user of DATABASE_URL may not create the schema ${schema}. Grant it CREATE on the database, or create the schemas for it: see docs/reference/settings.md.`,
+      `The user of DATABASE_URL may not create the schema ${schema}. Grant it CREATE on the database, or create the schemas for it: see docs/operations/postgres.md.`,
       { cause },
     );
   });

@@ -44,7 +44,7 @@ export const incomingConnectionsOf = (limits: ProcessLimits): number => files(li
 export const idleWebhookConnectionsOf = (limits: ProcessLimits): number =>
   Math.min(files(limits, 1 / 5), between(256, (limits.memoryBytes / MIB - 256) * 2, 20_000));
 
-/** Every resource that callers share, with its bound for the process. docs/getting-started/guarantees.md explains them. */
+/** Every resource that callers share, with its bound for the process. docs/reference/limits.md explains them. */
 export function capacitiesOf(limits: ProcessLimits) {
   const mebibytes = limits.memoryBytes / MIB;
   return {

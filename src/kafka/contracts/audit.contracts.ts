@@ -3,7 +3,7 @@ import { roles, scopes } from './access.contracts.js';
 import { defineEvent, defineRequest } from './contract.js';
 import * as sample from './samples.js';
 
-/** What the audit log records. docs/operations/api-keys.md explains each action. */
+/** What the audit log records. docs/reference/audit-log.md explains each action. */
 export const auditActions = [
   ...(['key.created', 'key.revoked'] as const),
   ...(['sign-in.started', 'sign-in.ended'] as const),

@@ -104,7 +104,7 @@ export interface RequestContract<Request, Reply> extends ContractBase {
   readonly reply?: Reply;
 }
 
-/** A public request, with all that its senders must know. docs/kafka/clients.md has the rules. */
+/** A public request, with all that its senders must know. docs/reference/kafka-commands.md has the rules. */
 export interface CommandContract<Request, Reply> extends RequestContract<Request, Reply> {
   readonly access: 'public';
   /** The REST routes that run the same use case. */

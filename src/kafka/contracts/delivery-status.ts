@@ -5,7 +5,7 @@ import { limitSettings } from './limit-stats.js';
 import type { ModuleName } from './module-names.js';
 import { naturalNumber } from './request-schemas.js';
 
-/** States that a pending record proves for this very event. docs/operations/attempt-log.md explains them. */
+/** States that a pending record proves for this very event. docs/reference/activity.md explains them. */
 export const pendingRecordStates = [
   'due',
   'retrying',

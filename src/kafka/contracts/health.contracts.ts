@@ -10,7 +10,7 @@ const deliveryStates = ['healthy', 'behind', 'failing', 'stalled'] as const;
 export const healthStates = [...deliveryStates, 'paused', 'disabled'] as const;
 export type HealthState = (typeof healthStates)[number];
 
-/** Why a subscription is not healthy. docs/operations/health.md explains each reason. */
+/** Why a subscription is not healthy. docs/reference/health.md explains each reason. */
 export const healthReasons = [
   ...(['slow', 'limited', 'retrying', 'short-retention', 'topic-replaced'] as const),
   ...(['endpoint', 'workers', 'destination', 'undecodable', 'transform', 'hidden-field'] as const),

@@ -92,7 +92,7 @@ export class PortalRateExceeded extends errorClass('AUTH.PORTAL_RATE_EXCEEDED', 
 }
 
 /**
- * The [session](docs/operations/api-keys.md) in the cookie is malformed or expired, or its key was
+ * The [session](docs/reference/access.md#sessions) in the cookie is malformed or expired, or its key was
  * revoked.
  * @remedy Sign in again.
  */

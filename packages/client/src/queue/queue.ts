@@ -106,8 +106,9 @@ export class Queue<Jobs = AnyEvents> extends Handle<Job<Jobs>, Filter> {
   }
 
   /**
-   * Waits for the job's end, through its retries, and returns its handler's value. For a job that
-   * a newer one has superseded, it returns that one's. By default it waits without a limit.
+   * Waits for the job's end, through its retries, and returns its handler's value. If a job with a
+   * `uniqueKey` is superseded, it returns the value of the job that ran instead. A debounced job
+   * without one ends as `skipped` if superseded, so it throws. By default it waits without a limit.
    * @throws MillraceError CLIENT.JOB_FAILED with the job's error, if it ends in another state than
    *   `completed`; CLIENT.VALUE_DROPPED if it has succeeded, but its value is not kept;
    *   JOBS.NOT_FOUND; CLIENT.WAIT_TIMEOUT

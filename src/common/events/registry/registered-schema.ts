@@ -1,4 +1,4 @@
-/** Turns a registry's schema into a function that decodes its records: docs/kafka/schema-registry.md. */
+/** Turns a registry's schema into a function that decodes its records: docs/reference/decoding.md. */
 import { messageOf } from '#common/errors/message-of.js';
 import { checkJson, spaceEnd, stringEnd } from '#common/json/json-check.js';
 import { JsonWriter } from '#common/json/json-writer.js';

@@ -36,7 +36,7 @@ export interface PermissionCheck {
   readonly isComplete: boolean;
 }
 
-/** The permissions for Millrace's own topics and groups; docs/kafka/own-cluster.md lists the same. */
+/** The permissions for Millrace's own topics and groups; docs/kafka/permissions.md lists the same. */
 export const ownPermissions = (prefix: string): readonly Permission[] => [
   {
     resource: 'topic',

@@ -282,7 +282,7 @@ export class InternalTopics {
       if (error instanceof LogTopicExists) return this.check(name, purpose);
       if (!isRefusal(error)) throw error;
       throw new InternalTopicRefused(
-        `${error.message} Change Kafka's topic policy, or raise its quota. Millrace needs up to 70 topics with 100 partitions, and this one with cleanup.policy=${topic.configs['cleanup.policy']} and max.message.bytes=${USUAL_BYTES}. See "Hosted Kafka" in docs/kafka/own-cluster.md.`,
+        `${error.message} Change Kafka's topic policy, or raise its quota. Millrace needs up to 70 topics with 100 partitions, and this one with cleanup.policy=${topic.configs['cleanup.policy']} and max.message.bytes=${USUAL_BYTES}. See "Hosted Kafka" in docs/reference/kafka-cluster.md.`,
       );
     }
   }

@@ -21,7 +21,7 @@ export const observedOf = (first: Observed, ...others: readonly Observed[]): Obs
   omissions: [first, ...others].flatMap(({ omissions }) => omissions),
 });
 
-/** The permissions that docs/kafka/own-cluster.md lists for a topic that exists. */
+/** The permissions that docs/kafka/permissions.md lists for a topic that exists. */
 const permissionOf = ({ name, managed }: TopicState): Permission => ({
   resource: 'topic',
   name,

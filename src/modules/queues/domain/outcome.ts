@@ -1,4 +1,4 @@
-/** The outcomes of a queue: as rows store them, and as events. Pure. See docs/jobs/quick-start.md. */
+/** The outcomes of a queue: as rows store them, and as events. Pure. See docs/jobs/outcomes.md. */
 import { noExtensions, type CloudEvent } from '#common/events/cloud-event.js';
 import {
   CAUSATION_ID,

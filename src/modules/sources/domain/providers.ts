@@ -1,4 +1,4 @@
-/** What Millrace knows about each provider. See docs/events/sources.md, "Add a provider". */
+/** What Millrace knows about each provider. See docs/reference/sources.md, "Add a provider". */
 import {
   lineCheck,
   metaChallenge,

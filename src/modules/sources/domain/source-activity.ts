@@ -28,7 +28,7 @@ const REASONS = {
   unavailable: ['loss', 'An event could not be stored in time.'],
 } as const satisfies Record<string, readonly [Weight, message: string]>;
 
-/** Why a source has refused a request. docs/events/sources.md explains each reason. */
+/** Why a source has refused a request. docs/reference/sources.md explains each reason. */
 export type Reason = keyof typeof REASONS;
 export const reasons = Object.keys(REASONS) as readonly Reason[];
 

@@ -1,4 +1,4 @@
-/** The parts of each response that the narrow scopes do not see. See docs/operations/api-keys.md. */
+/** The parts of each response that the narrow scopes do not see. See docs/reference/access.md. */
 import type { Scope } from '#kafka/contracts/access.contracts.js';
 import type { Health } from '#kafka/contracts/health.contracts.js';
 import { originOf } from '#kafka/contracts/stored-url.js';

@@ -1,4 +1,4 @@
-/** An event as a line of an NDJSON file, in the columns of docs/batches/quick-start.md. */
+/** An event as a line of an NDJSON file, in the columns of docs/reference/files.md. */
 import { ByteRange } from '#common/events/byte-range.js';
 import { knownAttributes, type CloudEvent } from '#common/events/cloud-event.js';
 import type { KafkaHeader } from '#common/events/codec/kafka-binding.js';
