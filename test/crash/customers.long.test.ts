@@ -13,8 +13,8 @@ const TOPICS = ['orders', 'bills', 'parcels'];
 const PARTS: readonly Part[] = ['application', 'broker', 'postgres', 'everything'];
 const NOTHING = { exact: { type: 'other' } };
 const BATCH = 100;
-/** Beside other tests, a recovery with so many customers can outlast the usual bound of a wait. */
-const BOUND_SECONDS = 300;
+/** For the last burst, which has 30,000 events and all retries. A recovery has the usual bound. */
+const LAST_BURST_SECONDS = 300;
 
 const range = (from: number, length: number) => Array.from({ length }, (_, at) => from + at);
 const isDown = (customer: number) => customer % 10 === 0;
@@ -94,19 +94,19 @@ async function change({ created, paused, resumed, widened, narrowed }: Round): P
 /** Kills a part while events flow, and waits until Millrace saves deliveries again. */
 async function disturb(round: Round, topic: string, busy: Webhook): Promise<Disturbance> {
   const writtenUntil = performance.now();
-  await busy.writesDown(BOUND_SECONDS);
+  await busy.writesDown();
   // A quarter of the customers sleep through all kills.
   const awake = range(0, CUSTOMERS).filter((each) => each % 4 !== 3);
   const flowing = publish(awake, { topics: [topic] });
   await change(round);
   const from = performance.now();
   await millrace.kill(round.part);
-  if (millrace.url !== undefined) await busy.writesDown(BOUND_SECONDS);
+  if (millrace.url !== undefined) await busy.writesDown();
   await takeNotice();
   const to = performance.now();
   if (millrace.url === undefined) await millrace.start();
   await flowing;
-  await untilPasses(() => call(millrace, 'GET', '/readyz'), BOUND_SECONDS);
+  await untilPasses(() => call(millrace, 'GET', '/readyz'));
   return { writtenUntil, from, to };
 }
 
@@ -148,7 +148,7 @@ it(`gives each of ${CUSTOMERS} customers all its events, in order, and no others
     state: 'retrying',
   });
   await publish(range(0, CUSTOMERS));
-  await busy.drained(BOUND_SECONDS);
+  await busy.drained(LAST_BURST_SECONDS);
 
   const faultsOf = (events: readonly Acknowledged[], { attempts }: Witness, ordered: boolean) =>
     checkWebhook(events, { ordered, attempts, deadLetters: [], disturbances }).faults.slice(0, 20);
@@ -157,7 +157,7 @@ it(`gives each of ${CUSTOMERS} customers all its events, in order, and no others
     eventually(
       () => witness.attempts.length >= due.length && witness.taken >= due.length,
       Boolean,
-      BOUND_SECONDS,
+      LAST_BURST_SECONDS,
     ),
   ]);
   const ids = new Set(due.map(({ messageId }) => messageId));

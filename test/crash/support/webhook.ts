@@ -95,9 +95,9 @@ export class Webhook {
   }
 
   /** Waits, while events are published, until all present deliveries are saved. */
-  async writesDown(boundSeconds?: number): Promise<void> {
-    const earlier = await this.shows(() => true, boundSeconds);
-    await this.shows((stats) => isWrittenSince(stats, earlier), boundSeconds);
+  async writesDown(): Promise<void> {
+    const earlier = await this.shows(() => true);
+    await this.shows((stats) => isWrittenSince(stats, earlier));
   }
 
   /** Waits until the stats are as wanted, and retries while a part of Millrace is down. */
