@@ -467,7 +467,7 @@ sources:
     await hook.waitForDeadLetters(1);
     expect(await must(`dead-letters list ${hook.id}`)).toContain('answered 500');
     const elsewhere = `${hook.id} ${letter!.messageId} --partition 0 --offset 1`;
-    expect(await must(`dead-letters retry ${elsewhere}`)).toContain('again: 0.');
+    expect(await must(`dead-letters retry ${elsewhere}`)).toContain('retried: 0.');
     expect((await start(`dead-letters retry ${hook.id} --wait`).ended).code).toBe(1);
     hook.respond(() => ({ status: 200 }));
     const [count, next] = (await must(`dead-letters retry ${hook.id} --dry-run`)).split(

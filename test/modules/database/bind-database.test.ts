@@ -157,17 +157,20 @@ describe('a process of 0.1.0', () => {
     expect(outcome).toBe('started');
   });
 
-  it('holds up a start while it uses the same database', async () => {
-    const [same, other] = [first, second].map(
-      ({ url }) => new Client({ connectionString: url, application_name: 'millrace-queues' }),
-    ) as [Client, Client];
-    await Promise.all([same.connect(), other.connect()]);
-    expect(await startAfter('a client of Postgres', () => same.end())).toBe('started');
-    const log = keptLog();
-    await other.query('SELECT');
-    await start(first, {}, log).finally(() => other.end());
-    expect(log.lines).toEqual([]);
-  });
+  it.each(['millrace-queues', 'millrace-queues/2'])(
+    'holds up a start while it uses the same database as %s',
+    async (name) => {
+      const [same, other] = [first, second].map(
+        ({ url }) => new Client({ connectionString: url, application_name: name }),
+      ) as [Client, Client];
+      await Promise.all([same.connect(), other.connect()]);
+      expect(await startAfter('a client of Postgres', () => same.end())).toBe('started');
+      const log = keptLog();
+      await other.query('SELECT');
+      await start(first, {}, log).finally(() => other.end());
+      expect(log.lines).toEqual([]);
+    },
+  );
 });
 
 describe('the salt of tokens', () => {

@@ -251,7 +251,7 @@ function delay(seen: Observation, limits: HealthLimits): Verdict | undefined {
   return verdict(
     'behind',
     'short-retention',
-    'Its events wait about as long as the topic retains them.',
+    'Its events wait for at least half the time that the topic retains them.',
   );
 }
 

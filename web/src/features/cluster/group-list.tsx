@@ -41,7 +41,7 @@ export function GroupList() {
   return (
     <Panel
       title="Consumer groups"
-      description="The members of a group share partitions. Its lag is the number of records it has yet to consume. A subscription has no group of its own: its page shows its lag."
+      description="The members of a group share partitions. Its lag is how many offsets it is behind. A subscription has no group of its own: its page shows its lag."
     >
       <div className="toolbar">
         <SearchField label="Group name" />

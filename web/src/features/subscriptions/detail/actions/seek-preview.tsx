@@ -9,9 +9,9 @@ type Move = Schemas['SoughtPartitionView'];
 
 const EFFECTS: Record<Subscription['kind'], string> = {
   webhook:
-    'Dead deliveries stay. Pending retries are dropped: Millrace does not send those before the new offsets.',
+    'Dead deliveries stay. Pending retries before the new offsets are skipped, and later ones start over.',
   queue:
-    'Dead jobs stay. Running and delayed jobs are dropped: workers do not get those before the new offsets again.',
+    'Dead jobs stay. Running and delayed jobs before the new offsets are skipped, and later ones start over.',
   stream: 'Connected readers continue at the new offsets.',
   batch: 'Open batches are dropped. Files stay, and replayed events go into new files.',
 };
