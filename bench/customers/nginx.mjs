@@ -12,7 +12,7 @@ import { freePort } from '../support/free-port.mjs';
 function configOf(port, { key, chains }, isSecure, upstream) {
   const ssl = isSecure ? 'ssl' : '';
   const answer = upstream
-    ? `access_log off; client_max_body_size 16m;
+    ? `access_log off; client_max_body_size 16m; client_body_buffer_size 1m;
        location / { proxy_pass http://millrace; proxy_http_version 1.1; proxy_set_header Connection ""; }`
     : 'return 204;';
   const servers = chains.map(({ file, hosts }) => {

@@ -126,7 +126,13 @@ export class Application {
     await box.setup();
     const add = async (event) => {
       const session = await this.pool.connect();
-      await box.add(session, schema, event).finally(() => session.release());
+      try {
+        await session.query('BEGIN');
+        await box.add(session, schema, event);
+        await session.query('COMMIT');
+      } finally {
+        session.release();
+      }
     };
     return { add, relay: (options) => box.relay(options) };
   }

@@ -50,7 +50,7 @@ describe('the packaging', () => {
     'kafka/own-cluster',
     'kafka/permissions',
     'reference/kafka-cluster',
-    'reference/migration',
+    'operations/migrate',
     'operations/production',
     'operations/sizing',
     'reference/capacity',

@@ -54,7 +54,10 @@ describe('AppModule (e2e)', () => {
     const topic = uniqueName('orders');
     await request('PUT', `/v1/topics/${topic}`, {});
     await request('PUT', '/v1/subscriptions/invoices', { kind: 'queue', topic });
-    await request('POST', `/v1/topics/${topic}/events?type=order.placed`, { total: 12.5 });
+    const published = await request('POST', `/v1/topics/${topic}/events?type=order.placed`, {
+      total: 12.5,
+    });
+    expect(published.body).toMatchObject({ offset: 0 });
 
     await untilMatches(() => request('POST', '/v1/queues/invoices/receive', {}), {
       status: 200,
