@@ -13,8 +13,6 @@ const TOPICS = ['orders', 'bills', 'parcels'];
 const PARTS: readonly Part[] = ['application', 'broker', 'postgres', 'everything'];
 const NOTHING = { exact: { type: 'other' } };
 const BATCH = 100;
-/** For the last burst, which has 30,000 events and all retries. A recovery has the usual bound. */
-const LAST_BURST_SECONDS = 300;
 
 const range = (from: number, length: number) => Array.from({ length }, (_, at) => from + at);
 const isDown = (customer: number) => customer % 10 === 0;
@@ -148,17 +146,13 @@ it(`gives each of ${CUSTOMERS} customers all its events, in order, and no others
     state: 'retrying',
   });
   await publish(range(0, CUSTOMERS));
-  await busy.drained(LAST_BURST_SECONDS);
+  await busy.drained();
 
   const faultsOf = (events: readonly Acknowledged[], { attempts }: Witness, ordered: boolean) =>
     checkWebhook(events, { ordered, attempts, deadLetters: [], disturbances }).faults.slice(0, 20);
   // If this wait fails, the checker names the missing events.
   await Promise.allSettled([
-    eventually(
-      () => witness.attempts.length >= due.length && witness.taken >= due.length,
-      Boolean,
-      LAST_BURST_SECONDS,
-    ),
+    eventually(() => witness.attempts.length >= due.length && witness.taken >= due.length, Boolean),
   ]);
   const ids = new Set(due.map(({ messageId }) => messageId));
   const undue = witness.attempts.filter(
