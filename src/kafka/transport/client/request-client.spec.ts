@@ -5,7 +5,7 @@ import type { LogRecord } from '#kafka/client/event-log.js';
 import { defineRequest } from '#kafka/contracts/contract.js';
 import type { ModuleName } from '#kafka/contracts/module-names.js';
 import type { TransportCore } from '../transport-core.js';
-import { headerNames, textHeaders } from '../wire/headers.js';
+import { headerNames, recordHeaders, textHeaders } from '../wire/headers.js';
 import { RequestClient, type RequestOptions } from './request-client.js';
 
 const TIMED_OUT = 'TRANSPORT.REQUEST_TIMED_OUT';
@@ -67,6 +67,22 @@ describe('a request to another module', () => {
     expect(await ask(14_000, 'webhooks')).toMatchObject({ result: 'yes' });
     expect(await ask(NEVER)).toEqual({ result: TIMED_OUT, tookMs: 5_000, deadlineMs: 5_000 });
     await ask(10);
+    expect(await ask(14_000)).toMatchObject({ result: 'yes' });
+  });
+
+  it('waits long again after a late reply, so that a slow module can get through', async () => {
+    await ask(NEVER);
+    expect(await ask(6_000)).toMatchObject({ result: TIMED_OUT, tookMs: 5_000 });
+    expect(await ask(6_000)).toMatchObject({ result: 'yes' });
+  });
+
+  it.each([14_999, 15_001])('takes "too late" after %i ms for no outage', async (ms) => {
+    const error = { code: 'TRANSPORT.DEADLINE_PASSED', kind: 'unavailable', message: 'Too late.' };
+    const refusal = recordHeaders({ [headerNames.error]: JSON.stringify(error) });
+    const refuse = () =>
+      client['replies']['take']({ ...sent, headers: [...sent.headers, ...refusal] });
+    setTimeout(refuse, ms);
+    expect(await ask(NEVER)).toMatchObject({ result: TIMED_OUT });
     expect(await ask(14_000)).toMatchObject({ result: 'yes' });
   });
 

@@ -60,17 +60,24 @@ class ReplyInbox {
     this.expected.delete(correlationId);
   }
 
-  /** Waits longer for the reply to a request that has failed. It keeps the parts that have arrived. */
-  expectLate(correlationId: string, onReply: (reply: unknown) => void): void {
+  /**
+   * Waits longer for the reply to a request that has failed. It keeps the parts that have arrived.
+   * Any reply, even an error, shows that the module is only slow, and ends its outage.
+   */
+  expectLate(correlationId: string, patience: Patience, onReply?: (reply: unknown) => void): void {
     const parts = this.expected.get(correlationId)?.parts ?? [];
     const forget = (): void => this.forget(correlationId);
     forget();
-    const resolve = (reply: unknown): void => {
+    const noteReply = (): void => {
       forget();
-      onReply(reply);
+      patience.noteResponse();
+    };
+    const resolve = (reply: unknown): void => {
+      noteReply();
+      onReply?.(reply);
     };
     const timer = setTimeout(forget, LATE_REPLY_MS).unref();
-    this.expected.set(correlationId, { resolve, reject: forget, timer, parts });
+    this.expected.set(correlationId, { resolve, reject: noteReply, timer, parts });
   }
 
   private take({ value, headers }: LogRecord): void {
@@ -161,8 +168,6 @@ export class RequestClient {
     const ended = (outcome: RequestOutcome): void => {
       const seconds = (performance.now() - begun) / 1_000;
       this.core.metrics.timeRequest(this.module, contract.name, outcome, seconds);
-      // A fixed timeout can be short, or cover long work, so missing it proves no outage.
-      if (outcome === 'timed-out' && fixedMs === undefined) patience.noteSilence();
     };
     const correlationId = newUid();
     const span = this.core.calls?.startRequest(
@@ -197,12 +202,16 @@ export class RequestClient {
       span?.end();
       return answer as Reply;
     } catch (thrown) {
-      if (options.onLateReply === undefined || thrown instanceof RemoteError)
-        this.replies.forget(correlationId);
-      else this.replies.expectLate(correlationId, options.onLateReply);
+      const hasReplied = thrown instanceof RemoteError;
+      // A fixed timeout can be short, or cover long work, so missing it proves no outage.
+      const isSilent = thrown instanceof RequestTimedOut && fixedMs === undefined;
+      if (hasReplied) patience.noteResponse();
+      if (isSilent) patience.noteSilence();
+      if (isSilent || (options.onLateReply && !hasReplied))
+        this.replies.expectLate(correlationId, patience, options.onLateReply);
+      else this.replies.forget(correlationId);
       // The other side's "too late" and our own timeout mean the same.
       const error = isTooLate(thrown) ? timedOut() : thrown;
-      if (error instanceof RemoteError) patience.noteResponse();
       ended(outcomeOf(error));
       span?.end(errorCode(error) ?? '_OTHER');
       throw error;
