@@ -42,7 +42,8 @@ function work({ event, attempts: attempt }) {
   receive('queue', event, `a worker handled it at attempt ${attempt}`);
 }
 
-async function subscribe({ topics, subscriptions }) {
+async function subscribe(millrace) {
+  const { topics, subscriptions } = millrace;
   const app = express();
   const server = app.listen(0, '127.0.0.1');
   await once(server, 'listening');
