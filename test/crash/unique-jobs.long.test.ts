@@ -2,11 +2,14 @@ import { Millrace } from '@millrace/client';
 
 import { eventually } from '../support/eventually.js';
 import { RealMillrace } from './support/real-millrace.js';
+import { canShiftClock, withClockAt } from './support/shifted-clock.js';
 
 const KEYS = 20_000;
+/** The queue must have read all duplicates before the first job is due, even on a busy machine. */
+const DELAY_SECONDS = canShiftClock() ? 3_600 : 120;
 const pages = Array.from({ length: KEYS }, (_, page) => page);
 
-describe('20,000 unique jobs with a delay of 60 s', () => {
+describe('20,000 unique jobs with a delay', () => {
   let server: RealMillrace;
 
   beforeAll(async () => {
@@ -29,43 +32,48 @@ describe('20,000 unique jobs with a delay of 60 s', () => {
 
   it('run once, at their first time and with their last data, after kill -9', async () => {
     const runs: { page: number; edit: number; at: number }[] = [];
-    const due = Date.now() + 60_000;
-    await editAll(pages, 1, 60);
-    const work = () =>
-      connect().work(
-        { save: ({ data }) => void runs.push({ ...data, at: Date.now() }) },
-        { concurrency: 500 },
-      );
-    let worker = work();
-    try {
+    const record = ({ data }: { data: { page: number; edit: number } }) =>
+      void runs.push({ ...data, at: Date.now() });
+    // Each start of Millrace has another port, and so needs another worker.
+    async function whileWorking(action: () => Promise<unknown>): Promise<void> {
+      const worker = connect().work({ save: record }, { concurrency: 500 });
+      await action().finally(() => worker.close());
+    }
+    const counts = () => connect().counts();
+
+    const firstDue = Date.now() + DELAY_SECONDS * 1_000;
+    await editAll(pages, 1, DELAY_SECONDS);
+    const lastDue = Date.now() + DELAY_SECONDS * 1_000;
+    await whileWorking(async () => {
       // One key has more duplicates than a search returns.
       await editAll(
         Array.from({ length: 600 }, () => 0),
         2,
-        60,
+        DELAY_SECONDS,
       );
       // These can run during the test only at the time of the first edit.
-      await editAll(pages, 3, 3_600);
-      await eventually(
-        () => connect().counts(),
-        ({ delayed }) => delayed >= KEYS,
-        60,
+      await editAll(pages, 3, 86_400);
+      await eventually(counts, ({ delayed }) => delayed >= KEYS, 60);
+    });
+    await server.kill('application');
+    await server.start();
+    await whileWorking(() =>
+      eventually(counts, ({ waiting, delayed }) => waiting === 0 && delayed >= KEYS, 60),
+    );
+    await server.stop();
+
+    await withClockAt(lastDue, async (clock) => {
+      await server.start(clock);
+      await whileWorking(() =>
+        eventually(
+          async () => runs.length,
+          (count) => count >= KEYS,
+          300,
+        ),
       );
-      // Millrace starts again on another port.
-      await worker.close();
-      await server.kill('application');
-      await server.start();
-      worker = work();
-      await eventually(
-        async () => runs.length,
-        (count) => count >= KEYS,
-        300,
-      );
-    } finally {
-      await worker.close();
-    }
-    expect(runs.filter(({ edit, at }) => edit !== 3 || at < due)).toEqual([]);
-    expect(runs.map(({ page }) => page).sort((one, other) => one - other)).toEqual(pages);
-    expect(await connect().counts()).toMatchObject({ delayed: 0, waiting: 0, running: 0 });
+      expect(runs.filter(({ edit, at }) => edit !== 3 || at < firstDue)).toEqual([]);
+      expect(runs.map(({ page }) => page).sort((one, other) => one - other)).toEqual(pages);
+      expect(await counts()).toMatchObject({ delayed: 0, waiting: 0, running: 0 });
+    });
   }, 600_000);
 });

@@ -74,8 +74,11 @@ export class RealMillrace {
     return this.child!.pid!;
   }
 
-  /** Starts on the present data directory, and waits until Millrace listens. */
-  async start(): Promise<void> {
+  /**
+   * Starts on the present data directory, and waits until Millrace listens.
+   * @param variables further ones, for this start only
+   */
+  async start(variables: Readonly<Record<string, string>> = {}): Promise<void> {
     const child = fork(this.program, [], {
       stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
       env: {
@@ -88,6 +91,7 @@ export class RealMillrace {
         MILLRACE_WEBHOOK_TENANT_ALLOW_CIDRS: '127.0.0.0/8',
         MILLRACE_LOG_LEVEL: process.env['MILLRACE_TEST_LOG_LEVEL'] ?? 'fatal',
         ...this.settings,
+        ...variables,
       },
     });
     this.child = child;

@@ -28,6 +28,10 @@ const LIBRARY = `
     return now.tv_sec;
   }`;
 
+/** Whether this machine can build and load that library. */
+export const canShiftClock = (): boolean =>
+  process.platform === 'linux' && spawnSync('cc', ['--version']).status === 0;
+
 /**
  * Lets `Date.now` go on from another time, because signatures need the server's clock. Without
  * Linux and a C compiler, it warns and keeps the real time.
@@ -38,7 +42,7 @@ export async function withClockAt(
   time: number,
   use: (env: Readonly<Record<string, string>>) => Promise<void>,
 ): Promise<void> {
-  if (process.platform !== 'linux' || spawnSync('cc', ['--version']).status !== 0) {
+  if (!canShiftClock()) {
     process.stderr.write('This test runs at the real time: another one needs Linux and cc.\n');
     return use({});
   }
