@@ -43,7 +43,6 @@ describe('20,000 unique jobs with a delay', () => {
 
     const firstDue = Date.now() + DELAY_SECONDS * 1_000;
     await editAll(pages, 1, DELAY_SECONDS);
-    const lastDue = Date.now() + DELAY_SECONDS * 1_000;
     await whileWorking(async () => {
       // One key has more duplicates than a search returns.
       await editAll(
@@ -62,7 +61,8 @@ describe('20,000 unique jobs with a delay', () => {
     );
     await server.stop();
 
-    await withClockAt(lastDue, async (clock) => {
+    // Shortly before the first job is due, so that a job which runs early shows.
+    await withClockAt(firstDue - 20_000, async (clock) => {
       await server.start(clock);
       await whileWorking(() =>
         eventually(
