@@ -113,7 +113,6 @@ const SLOW = [
   'docs/site',
   'conformance/bad-peers',
   'crash/abuse',
-  'crash/customers',
   'crash/failovers',
   'crash/failures',
   'crash/full-memory',
@@ -126,6 +125,8 @@ const SLOW = [
   'persistence/rows-read',
   'queues/many-unique-jobs',
 ].map((name) => `${name}.long`);
+/** It keeps two cores busy. Beside other tests, its waits would only measure its share of them. */
+const AT_SCALE = 'crash/customers.long';
 const GROUPS = new URL('test/e2e/groups/', import.meta.url);
 /** The e2e files that a group imports, and runs on one installation. */
 const IN_A_GROUP = readdirSync(GROUPS).flatMap(
@@ -154,6 +155,8 @@ export const suites = {
     'broker-edges',
     'log-move',
   ],
+  // `npm run test:slow` runs this first, with nothing beside it.
+  alone: ['scale'],
   console: ['console'],
   // The passes of `npm run test:kafka`.
   guardedKafka: ['e2e'],
@@ -219,10 +222,11 @@ export default {
     project('crash', ['test/crash/**/*.test.ts'], without('kill', ...START_UP, '*.long')),
     project('long', named('*.long'), {
       ...withServers,
-      ...without(...SLOW, 'planted-*', 'test/console/*'),
+      ...without(...SLOW, AT_SCALE, 'planted-*', 'test/console/*'),
     }),
     project('console', ['test/console/*.long.test.ts'], withServers),
     project('slow', named(...SLOW), withServers),
+    project('scale', named(AT_SCALE), withServers),
     project('planted-bugs', ['test/crash/planted-*.test.ts'], withServers),
     project('clients', ['test/clients/**/*.test.ts'], {
       globalSetup: '<rootDir>/test/clients/support/global-setup.mjs',

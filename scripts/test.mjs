@@ -51,7 +51,7 @@ const select = (workers, projects) => [`--maxWorkers=${workers}`, '--selectProje
 const RUNS = {
   quick: [select(5, quick)],
   all: [select(3, suites.all), select(5, suites.waiting)],
-  slow: [select(3, suites.slow)],
+  slow: [select(1, suites.alone), select(3, suites.slow)],
   console: [select(3, suites.console)],
 };
 if (!Object.hasOwn(RUNS, suite))
