@@ -6,10 +6,12 @@ import { canShiftClock, withClockAt } from './support/shifted-clock.js';
 
 const KEYS = 20_000;
 /** The queue must have read all duplicates before the first job is due, even on a busy machine. */
-const DELAY_SECONDS = canShiftClock() ? 3_600 : 120;
+const DELAY_SECONDS = 3_600;
 const pages = Array.from({ length: KEYS }, (_, page) => page);
 
-describe('20,000 unique jobs with a delay', () => {
+const describeWithClock = canShiftClock() ? describe : describe.skip;
+
+describeWithClock('20,000 unique jobs with a delay (needs Linux and cc)', () => {
   let server: RealMillrace;
 
   beforeAll(async () => {
