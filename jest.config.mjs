@@ -85,14 +85,21 @@ const SLOW = [
   'e2e/read-your-writes',
   'split/gateway',
   'crash/queue-kills',
-  // Crashes in one feature, whose engine the other crash tests cover.
+  // How the packages retry and resume.
+  'crash/client',
+  'crash/command-line',
+  // Kills and outages in one feature, whose engine the other crash tests kill too.
   'crash/client-services',
   'crash/key-rotation',
   'crash/outcome-kills',
+  'crash/queue-outages',
   'crash/restored-database',
+  'crash/retry-now',
   'crash/sqs',
   'crash/unique-jobs',
   'crash/webhook-batches',
+  'crash/webhook-interruptions',
+  'crash/webhook-outages',
   // Repeats over TLS, and in a browser.
   'crash/secured-kafka',
   'e2e/browser',
@@ -120,6 +127,7 @@ const SLOW = [
   'crash/shop',
   'crash/saga',
   'crash/backup',
+  'e2e/restored-log',
   'e2e/moved-work',
   'crash/move-command',
   'persistence/rows-read',

@@ -1,4 +1,4 @@
-/** Runs README and the ordinary pages of docs/. */
+/** Runs README and the quick pages of docs/getting-started/. */
 import { describePages, isSlow } from './support/describe-pages.js';
 
 describePages((page) => !isSlow(page));

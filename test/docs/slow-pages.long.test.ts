@@ -1,4 +1,4 @@
-/** Runs the pages that drive foreign programs, compile, or need a Millrace of their own. */
+/** Runs the pages that pages.long.test.ts leaves out. */
 import { describePages, isSlow } from './support/describe-pages.js';
 
 describePages(isSlow);

@@ -17,16 +17,13 @@ import { SharedMillrace, sharesMillrace } from './shared-millrace.js';
 const PAGE_MS = 1_500_000;
 /** These pages show a first start, so their `npm start` and their first `npx` go through npm. */
 const FIRST_STARTS = ['README.md', 'docs/getting-started/tutorial.md'];
-/** These pages install packages, compile a project, or restart Millrace several times. */
+/** What a newcomer reads first. */
+const FIRST_PAGES = /^(README\.md$|docs\/getting-started\/)/;
+/** Of those, these install packages, compile a project, or restart Millrace several times. */
 const SLOW_PAGES = [
   'docs/getting-started/tutorial.md',
   'docs/getting-started/installation.md',
   'docs/getting-started/testing.md',
-  'docs/nestjs/setup.md',
-  'docs/nestjs/webhooks.md',
-  'docs/nestjs/outbox.md',
-  'docs/nestjs/kafka-transport.md',
-  'docs/operations/encryption-key.md',
 ];
 const isPythonHere = await hasPython();
 const isMicromambaHere = await hasMicromamba();
@@ -56,10 +53,11 @@ async function variablesFor(
 const startsMillrace = ({ code }: Block): boolean => /\bstart_millrace\b/.test(code);
 
 /**
- * Whether only `.ci/run --full` runs a page. A page is slow if it needs a foreign program or a
- * Millrace of its own.
+ * Whether only `.ci/run --full` runs a page. `.ci/run` has time for a newcomer's first pages,
+ * unless they need a foreign program or a Millrace of their own.
  */
 export const isSlow = ({ path, blocks }: Page): boolean =>
+  !FIRST_PAGES.test(path) ||
   SLOW_PAGES.includes(path) ||
   blocks.some((block) => 'needs' in block.notes || startsMillrace(block));
 
