@@ -12,7 +12,6 @@ import {
 } from '../crash/checker/check-delivery.js';
 import { checkWebhook } from '../crash/checker/check-webhook.js';
 import type { LoadPlan } from '../crash/support/load.js';
-import { LiveReader } from '../crash/support/read-all.js';
 import { createLoadTopic } from '../crash/support/real-millrace.js';
 import { call } from '../crash/support/rest.js';
 import { WatchedQueue } from '../crash/support/watched-queue.js';
@@ -21,6 +20,7 @@ import { Webhook } from '../crash/support/webhook.js';
 import { Witness } from '../crash/support/witness.js';
 import { Workers } from '../crash/support/workers.js';
 import type { SqsCredentials } from '../support/sqs.js';
+import { CommittingReader } from './committing-reader.js';
 import type { Deployment } from './deployment.js';
 
 /** The permissions of Millrace's user allow this name. */
@@ -76,14 +76,18 @@ async function writeFiles(deployment: Deployment): Promise<Receiver> {
 
 async function subscribe(deployment: Deployment): Promise<Receiver[]> {
   await createLoadTopic(deployment.senior, TOPIC, ['stream']);
-  const { arrived } = new LiveReader(deployment, 'stream');
+  const reader = new CommittingReader(deployment, 'stream');
   const queue = await WatchedQueue.create(deployment, TOPIC, { ordering: 'key', leaseSeconds: 5 });
   void new Workers(queue, [deployment], 'reliable');
   const { url, attempts } = await Witness.listen();
   await Webhook.create(deployment, 'webhook', { topic: TOPIC, url, settings: { ordering: 'key' } });
   const testimony = { ordered: true, attempts, deadLetters: [], disturbances: [WHOLE_RUN] };
   return [
-    { kind: 'stream', received: () => arrived, check: (all) => checkDelivery(all, arrived).faults },
+    {
+      kind: 'stream',
+      received: () => reader.arrived,
+      check: (all) => [...checkDelivery(all, reader.arrived).faults, ...reader.faults()],
+    },
     { kind: 'queue', received: () => queue.received, check: (all) => queue.faults(all) },
     {
       kind: 'webhook',
@@ -107,8 +111,10 @@ async function storedOnce(
     kind: 'stream',
     start: 'earliest',
   });
-  const { arrived } = new LiveReader(deployment, kind);
+  const reader = new CommittingReader(deployment, kind);
+  const { arrived } = reader;
   const check: Receiver['check'] = (all) => [
+    ...reader.faults(),
     ...checkStoredOnce(all, arrived),
     ...(isLater ? [] : lostEvents(all, arrived)),
   ];

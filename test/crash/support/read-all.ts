@@ -74,7 +74,8 @@ export class LiveReader {
   readonly arrived: Arrived[] = [];
   private readonly hangUp = new AbortController();
   private readonly reading: Promise<void>;
-  private lastEventId: string | undefined;
+  /** The cursor of the last event that has arrived. */
+  lastEventId: string | undefined;
 
   constructor(
     private readonly target: Target,
