@@ -12,7 +12,7 @@ const EXPECTED_REFUSALS = [409, 503];
 
 /**
  * Reads a stream and commits its position, until the process ends. After a failover of Postgres,
- * a reader continues at its last commit. One that never commits would get the whole run again.
+ * a connected reader goes back to its last commit. Without one, it would get the whole run again.
  */
 export class CommittingReader {
   readonly arrived: readonly Arrived[];
@@ -30,9 +30,13 @@ export class CommittingReader {
     void this.keepCommitting();
   }
 
-  /** Names the events that came again after their commit. The replica is synchronous, so none may. */
+  /**
+   * Names the events that came again after their commit. The replica is synchronous, so none may.
+   * A cursor is opaque, so each commit counts only for the partition of its last event.
+   */
   faults(): readonly string[] {
-    if (this.commits.length === 0) return ['no commit has succeeded'];
+    if (this.commits.at(-1)?.last !== this.arrived.at(-1))
+      return ['the last event is not committed'];
     const wasCommitted = ({ partition, offset }: Arrived, at: number) =>
       this.commits.some(
         ({ last, arrivals }) =>
