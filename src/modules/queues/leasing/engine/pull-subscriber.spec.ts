@@ -376,6 +376,25 @@ describe('a queue', () => {
     await expect(played).resolves.toBeUndefined();
   });
 
+  it.each([
+    ['at once', 'after', [1]],
+    ['later', 'before', []],
+  ])(
+    "runs a released job's delayed duplicate %s if a late ack comes %s the duplicate",
+    async (_, when, offsets) => {
+      await play({ ordered: false, maxOutstanding: 1_000, resultSeconds: 60 }, async (run) => {
+        await run.publish([{ ...PLAIN, isUnique: true }]);
+        await run.receive(1);
+        await run.settle(0, { verb: 'release' });
+        if (when === 'before') await run.settle(0, { verb: 'ack' });
+        await run.publish([{ ...PLAIN, isUnique: true, delayMs: 12_000 }]);
+        await run.wait(600, null);
+        if (when === 'after') await run.settle(0, { verb: 'ack' });
+        expect((await run.receive(1)).map(({ offset }) => offset)).toEqual(offsets);
+      });
+    },
+  );
+
   it('keeps the order of keys whose messages leave memory', async () => {
     const scripts = fc.commands(crowdedCommands, { maxCommands: 50, size: 'max' });
     const property = fc.asyncProperty(fc.constantFrom(1, 4, 100), scripts, (maxPending, script) =>

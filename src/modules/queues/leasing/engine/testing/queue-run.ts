@@ -411,6 +411,8 @@ export class QueueRun {
         : run,
     );
     const verdicts = await subscriber.settle(runs, settlement);
+    // A late ack may name a message that was superseded meanwhile. The model must learn that first.
+    if (settlement.verb === 'ack') this.noteSuperseded();
     for (const [index, { name, offset }] of many.entries()) {
       const isDone = verdicts[index] === 'done';
       if (isDone && settlement.verb === 'extend' && settlement.progress !== undefined)
