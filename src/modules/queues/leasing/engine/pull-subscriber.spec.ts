@@ -376,6 +376,20 @@ describe('a queue', () => {
     await expect(played).resolves.toBeUndefined();
   });
 
+  it('keeps the time of the first delivery if its late nack follows a crash', async () => {
+    await play({ ordered: false, maxOutstanding: 1_000, maxLostLeases: 3 }, async (run) => {
+      const { now: firstDeliveredAt } = run.simulation;
+      run.simulation.saveOnlyOnRequest();
+      await run.publish([PLAIN]);
+      await run.receive(1);
+      await run.wait(3_000, null);
+      await run.receive(1);
+      await run.crash();
+      await run.settle(1, { verb: 'nack', delayMs: 0 });
+      expect(await run.receive(1)).toMatchObject([{ deliveryCount: 2, firstDeliveredAt }]);
+    });
+  });
+
   it.each([
     ['at once', 'after', [1]],
     ['later', 'before', []],

@@ -270,6 +270,8 @@ export class QueueModel {
       `two workers have the key of ${leased.offset}`,
     );
     Object.assign(message, { fate: 'open', count: ended.count, expired: ended.expired, due: now });
+    // A later lease, which a crash has erased, may have set another time.
+    message.firstDeliveredAt = leased.firstDeliveredAt;
     message.lease = { of: leased, since: now, endsAt: now, isResumed: true };
   }
 
