@@ -105,7 +105,7 @@ const fileSchema = s.closed({
 });
 
 const generated = `/**
- * Long because \`npm run cli:schema\` generates it from the bodies of the API. Do not edit it.
+ * \`npm run cli:schema\` generates this file from the bodies of the API. Do not edit it.
  */
 export const fileSchema: object = ${JSON.stringify(fileSchema, null, 2)};
 `;

@@ -1,4 +1,3 @@
-/** Long because all commands share one installation here, and a second file would start another. */
 import { Millrace } from '@millrace/client';
 import { createHmac } from 'node:crypto';
 import { Readable } from 'node:stream';

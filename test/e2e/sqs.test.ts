@@ -1,4 +1,3 @@
-/** Long because all actions of the SQS front share one installation, whose start is costly. */
 import type { SQS } from '@aws-sdk/client-sqs';
 
 import { MAX_EVENT_BYTES } from '#modules/sqs/domain/queue.js';

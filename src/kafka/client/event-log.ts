@@ -1,6 +1,6 @@
 /**
- * The port to Kafka for events and for messages between modules. Long because it is one port, to be
- * read as a whole. ADR 1 describes the driver behind it.
+ * The port to Kafka for events and for messages between modules. ADR 1 describes the driver behind
+ * it.
  *
  * Offsets are numbers, exact up to 2^53. Times are Unix milliseconds. No method resets an offset by
  * itself. Readers need no consumer group: a group only assigns partitions and stores offsets.

@@ -1,4 +1,3 @@
-/** Long because all tests of the attempt log share one process, which saves its start. */
 import { randomUUID } from 'node:crypto';
 import * as fc from 'fast-check';
 

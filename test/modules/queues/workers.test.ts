@@ -1,4 +1,3 @@
-/** Long because all its cases share two processes, whose start takes longer than the cases. */
 import { EventData } from '#common/events/event-data.js';
 import { Quotas } from '#common/quota/quotas.js';
 import type { QueueSettings } from '#kafka/contracts/queue-settings.js';

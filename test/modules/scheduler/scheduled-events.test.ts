@@ -1,4 +1,3 @@
-/** Long because its cases share one scheduler, and the means to hold back its dispatcher. */
 import { jest } from '@jest/globals';
 
 import { parseJsonEvent } from '#common/events/codec/json-format.js';

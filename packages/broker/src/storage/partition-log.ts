@@ -1,4 +1,3 @@
-/** Long because it is the whole interface of the storage, with the contract of each method. */
 import { endOffsetOf } from '@millrace/kafka-protocol/records/batches.js';
 import { Serial } from '../concurrency/serial.js';
 import { Appender } from './appender.js';

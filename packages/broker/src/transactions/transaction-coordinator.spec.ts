@@ -1,4 +1,3 @@
-/** Long because it tests every possible end of a transaction on the same partition. */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

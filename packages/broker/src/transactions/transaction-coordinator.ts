@@ -1,4 +1,3 @@
-/** Long because it contains all requests of producers, each in its turn. */
 import { ErrorCode, KafkaError } from '@millrace/kafka-protocol/error-codes.js';
 import {
   isTransactional,

@@ -1,4 +1,4 @@
-/** Long because whatever writes is asked for on a full disk, and again when there is room. */
+/** Sends each request that writes to a full disk, and again when there is room. */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,4 +1,3 @@
-/** Long because most of its cases declare their own providers. */
 import {
   Millrace,
   SnoozeMessage,

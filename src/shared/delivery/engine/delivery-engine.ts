@@ -1,4 +1,3 @@
-/** Long because the group, the subscriptions and users' requests all change the same owners. */
 import { coalesced } from '#common/async/coalesced.js';
 import { forEachYielding } from '#common/async/for-each-yielding.js';
 import { PeriodicTask } from '#common/async/periodic-task.js';

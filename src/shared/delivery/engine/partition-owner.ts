@@ -1,4 +1,3 @@
-/** Long because the live reader, requests and checkpoints all move the same floor. */
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
 import { forEachYielding } from '#common/async/for-each-yielding.js';

@@ -1,4 +1,3 @@
-/** Long because it tests each statement of a checkpoint, with shared rows. */
 import { randomUUID } from 'node:crypto';
 
 import { PostgresCheckpointStore } from '#shared/delivery/persistence/checkpoint.store.js';

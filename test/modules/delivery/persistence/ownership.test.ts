@@ -1,4 +1,3 @@
-/** Long because it tests acquisitions, fencing and redriven rows with the same partitions. */
 import { randomUUID } from 'node:crypto';
 
 import { ROWS_PER_STATEMENT } from '#common/collections/chunks-of.js';

@@ -1,4 +1,3 @@
-/** Long because taking, leasing and expiring share the lanes, their turns and one timer. */
 import { setTimeout as pause } from 'node:timers/promises';
 
 import { WaitQueue } from '#common/async/wait-queue.js';

@@ -1,4 +1,3 @@
-/** Long because starting, ending and failing an attempt all share the breaker and the limits. */
 import { ownedBy, type Holder } from '#common/quota/quota.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { Delivery } from '#shared/delivery/core/delivery.js';

@@ -1,4 +1,4 @@
-/** Long because it plays the whole engine around one lane: reader, sender, checkpoints, owners. */
+/** Plays the whole engine around one lane: reader, sender, checkpoints and owners. */
 import type { BehindReason } from '#kafka/contracts/delivery-shapes.js';
 import type { LaneRow, PartitionCheckpoint, PendingRecord } from '../checkpoint.js';
 import type { Delivery } from '../delivery.js';
