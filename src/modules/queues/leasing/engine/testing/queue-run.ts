@@ -459,18 +459,3 @@ export class QueueRun {
     });
   }
 }
-
-/** Plays a script on a new queue, and then lets workers finish all that is left. */
-export async function play(
-  options: RunOptions,
-  script: (run: QueueRun) => Promise<void>,
-): Promise<void> {
-  const run = new QueueRun(options);
-  await run.simulation.takeOver();
-  try {
-    await script(run);
-    await run.drain();
-  } finally {
-    await run.simulation.kill();
-  }
-}
