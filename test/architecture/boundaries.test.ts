@@ -6,6 +6,7 @@ import { violationsIn } from './support/cruise.js';
 
 const projectRoot = resolve(import.meta.dirname, '../..');
 const fixtures = join(import.meta.dirname, 'fixtures');
+const names = [...new Set(boundaryRules.map(({ name }) => name!))];
 
 describe('boundaries', () => {
   // It parses the whole tree while the checks and other tests use the same processors.
@@ -13,18 +14,14 @@ describe('boundaries', () => {
     expect(await violationsIn(projectRoot)).toEqual([]);
   }, 900_000);
 
-  it.each(boundaryRules.map(({ name }) => name))(
-    'is turned red by a violation of %s',
-    async (rule) => {
-      const fixture = join(fixtures, rule!);
-      expect(existsSync(fixture)).toBe(true);
-      const found = await violationsIn(fixture);
-      expect(found.map((violation) => violation.rule)).toContain(rule);
-    },
-  );
+  it.each(names)('is turned red by a violation of %s', async (rule) => {
+    const fixture = join(fixtures, rule);
+    expect(existsSync(fixture)).toBe(true);
+    const found = await violationsIn(fixture);
+    expect(found.map((violation) => violation.rule)).toContain(rule);
+  });
 
   it('has no fixture without a rule', () => {
-    const names = boundaryRules.map(({ name }) => name as string);
     expect(readdirSync(fixtures).filter((folder) => !names.includes(folder))).toEqual([]);
   });
 });

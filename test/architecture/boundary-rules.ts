@@ -18,6 +18,24 @@ const ENGINE = '^src/(shared/delivery|modules/queues/leasing|modules/webhooks/se
 
 const SPEC = '\\.spec\\.ts$';
 
+const LANE = '^src/shared/delivery/core/lane';
+
+/** The parts of a lane, each in its file lane/lane-<part>.ts. A part builds on those before it. */
+const LANE_PARTS = [
+  'position',
+  'journal',
+  'rules',
+  'order',
+  'rows',
+  'contents',
+  'reading',
+  'outcomes',
+  'checkpoints',
+];
+
+/** These files are named like parts, but any part may use them. */
+const LANE_HELPERS = ['options', 'deliveries'];
+
 /**
  * The walls of the house. Each rule has a committed violation in fixtures/<rule name>/ that must
  * turn it red (boundaries.test.ts), so a rule that stopped working is noticed.
@@ -57,6 +75,16 @@ export const boundaryRules: readonly IForbiddenRuleType[] = [
       pathNot: '^src/shared/delivery/core/$1',
     },
   },
+  ...LANE_PARTS.map((part, at): IForbiddenRuleType => ({
+    name: 'lane-parts-keep-their-order',
+    comment: 'A part of a lane uses only the parts before it, and never the whole lane.',
+    severity: 'error',
+    from: { path: `${LANE}/lane-${part}\\.ts$` },
+    to: {
+      path: [`${LANE}\\.ts$`, `${LANE}/lane-`],
+      pathNot: `${LANE}/lane-(${[...LANE_HELPERS, ...LANE_PARTS.slice(0, at)].join('|')})\\.ts$`,
+    },
+  })),
   {
     name: 'only-webhooks-and-queues-use-the-engine',
     comment: 'What other code needs of delivery belongs in the kit, src/shared/subscriptions.',

@@ -24,8 +24,8 @@ export type DeliveryState =
   | 'finished';
 
 /**
- * The states that may follow each state. The simulations fail on any other transition, and a test
- * compares this table with the drawing in docs/design/engine.md.
+ * The states that may follow each state. The simulations fail on any other transition.
+ * docs/design/engine.md draws this table.
  */
 export const transitions: Readonly<Record<DeliveryState, readonly DeliveryState[]>> = {
   new: ['ready', 'blocked', 'retrying', 'acknowledged', 'recalling'],

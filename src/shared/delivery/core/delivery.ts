@@ -10,17 +10,13 @@ import { withoutSeek } from './stored-states.js';
  * The states of a delivery's pending record. `writing`: a checkpoint with the row was sent but is
  * not confirmed, so the row may exist.
  */
-export const rowStates = ['none', 'writing', 'stored'] as const;
-
-export type RowState = (typeof rowStates)[number];
-
-/** `requested`: the next attempt starts as soon as possible. `running`: it has started. */
-export const requestedRetryStates = ['requested', 'running', 'finished'] as const;
+export type RowState = 'none' | 'writing' | 'stored';
 
 /** A retry that a user requested outside the schedule. */
 export interface RequestedRetry {
   readonly operationId: string;
-  readonly state: (typeof requestedRetryStates)[number];
+  /** `requested`: the next attempt starts as soon as possible. `running`: it has started. */
+  readonly state: 'requested' | 'running' | 'finished';
 }
 
 /** The initial properties of a delivery. */

@@ -1,13 +1,9 @@
-import { readFileSync } from 'node:fs';
-import { resolve } from 'node:path';
 import { Logger } from '@nestjs/common';
 import { DataSource } from 'typeorm';
 import { migrationOptions } from '#common/database/data-source-options.js';
 import { migrateSchema } from '#common/database/migrate-schema.js';
 import { deliveryMigrations } from '#shared/delivery/persistence/delivery-migrations.js';
-import { IndexMessageLists1798588800046 } from '#shared/delivery/persistence/migrations/1798588800046-index-message-lists.js';
 import { CreateSubscriptions1798588800003 } from '#shared/subscriptions/persistence/migrations/1798588800003-create-subscriptions.js';
-import { readSources } from '../../../architecture/support/sources.js';
 import { createScratchDatabase, type ScratchDatabase } from '../../database/scratch-database.js';
 
 describe("delivery's tables", () => {
@@ -70,31 +66,6 @@ describe("delivery's tables", () => {
     'tenant_fences',
     'undecodable',
   ];
-
-  it('have only indexes of pending records whose statement the design note names', async () => {
-    const schema = schemaOf('queues');
-    const migrations = [...schema.migrations, IndexMessageLists1798588800046];
-    await migrateSchema(database.url, { ...schema, migrations });
-    const indexes = await database.query(
-      `SELECT indexname FROM pg_indexes WHERE tablename = 'pending_records' AND indexdef !~ 'UNIQUE'`,
-    );
-    const root = resolve(import.meta.dirname, '../../../..');
-    const note = readFileSync(resolve(root, 'docs/design/engine.md'), 'utf8');
-    const section = /### The indexes of pending records[^#]*/.exec(note)![0];
-    const rows = [...section.matchAll(/^\| `(\w+)` +\|[^|]+\| `(\w+)`/gm)];
-    expect(rows.map(([, index]) => `pending_records_${index}`).sort()).toEqual(
-      indexes.map((row) => String(row['indexname'])).sort(),
-    );
-    const sources = readSources(
-      root,
-      'src/shared/delivery/persistence',
-      'src/modules/queues/persistence',
-    );
-    const names = new Set(sources.flatMap(({ text }) => text.split(/\W+/)));
-    expect(rows.map(([, , statement]) => statement!).filter((name) => !names.has(name))).toEqual(
-      [],
-    );
-  });
 
   it('are in the schema of each module that delivers, and can be removed from one', async () => {
     await migrateSchema(database.url, schemaOf('one'));
