@@ -9,13 +9,38 @@ import { readSources } from './support/sources.js';
 const root = resolve(import.meta.dirname, '../..');
 const read = (path: string): string => readFileSync(join(root, path), 'utf8');
 
-/** Prints the code of all entry points, as an application's bundler would minify it. */
-const MINIFY = `
+/** A page that watches a stream, as in docs/streams/browsers.md. */
+const PAGE = `
+  import { Millrace } from '@millrace/client';
+  const millrace = new Millrace({ url: location.origin });
+  const token = async () => (await fetch('/token')).text();
+  for await (const { event } of millrace.watch('live', { token })) console.log(event);
+`;
+
+/** Prints that page as its bundler would ship it: with its imports, tree-shaken and minified. */
+const BUNDLE_PAGE = `
   import { build } from 'rolldown';
-  import { inputOf } from './scripts/bundle-packages.mjs';
-  const { output } = await build({ ...inputOf('client'), write: false, output: { minify: true } });
+  const page = {
+    name: 'page',
+    resolveId: (id) => (id === 'page' ? id : null),
+    load: (id) => (id === 'page' ? ${JSON.stringify(PAGE)} : null),
+  };
+  const { output } = await build({
+    input: 'page',
+    plugins: [page],
+    platform: 'browser',
+    resolve: { alias: { '@millrace/client': ${JSON.stringify(join(root, 'packages/client/src/index.ts'))} } },
+    write: false,
+    output: { minify: true },
+  });
   for (const { code } of output) console.log(code);
 `;
+
+/**
+ * About one and a half times the page's size. It should catch an accident, such as a large
+ * dependency. If features reach it, raise it: never shorten code or messages to fit.
+ */
+const MAX_PAGE_BYTES = 90_000;
 
 /** The source files in a folder, without installed and built ones. */
 const programsIn = (folder: string): string[] =>
@@ -27,12 +52,12 @@ const programsIn = (folder: string): string[] =>
     .filter((path) => /\.([cm]?[jt]s|html|md)$/.test(path));
 
 describe('@millrace/client', () => {
-  it('has less than 80 kB of minified code', () => {
-    const code = execFileSync(process.execPath, ['--input-type=module', '-e', MINIFY], {
+  it('stays small in the bundle of a page', () => {
+    const code = execFileSync(process.execPath, ['--input-type=module', '-e', BUNDLE_PAGE], {
       cwd: root,
     });
-    expect(code.includes('CLIENT.BUFFER_FULL')).toBe(true);
-    expect(code.length).toBeLessThan(80_000);
+    expect(code.includes('CLIENT.TOKEN_FAILED')).toBe(true);
+    expect(code.length).toBeLessThan(MAX_PAGE_BYTES);
   });
 
   it('exports what its report says; `npm run client:surface` updates it', () => {
