@@ -186,6 +186,17 @@ describe("the client's management", () => {
     },
   );
 
+  it('warns of events that lack the tenant or the key for a limit', async () => {
+    const warn = jest.spyOn(console, 'warn').mockImplementation(() => {});
+    const stop = new AbortController();
+    const queue = { perTenant: { concurrency: 2 }, perKey: { concurrency: 1 } };
+    await client.queue(id, { topic, ...queue }).work(() => stop.abort(), { signal: stop.signal });
+    expect(warn.mock.calls.flat().filter((text) => text.includes('cannot apply'))).toEqual([
+      expect.stringContaining('perTenant to events without a tenant'),
+      expect.stringContaining('perKey to events without a key'),
+    ]);
+  });
+
   it('refuses an id of another kind, topic or tenant, and creates nothing', async () => {
     const conflict = { code: 'CLIENT.QUEUE_CONFLICT' };
     const other = uniqueName('topic');

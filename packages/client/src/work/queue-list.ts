@@ -1,8 +1,9 @@
-import { requireThat } from '../errors.js';
+import { requireThat, type Logger } from '../errors.js';
 import { isString } from '../options.js';
 import type { Queue } from '../queue/queue.js';
+import type { QueueMessage } from './handler.js';
 
-type Handle = Pick<Queue, 'id' | 'ensure'>;
+type Handle = Pick<Queue, 'id' | 'ensure'> & Partial<Pick<Queue, 'settings'>>;
 
 /** One queue or several: each a handle, or the name of a queue that exists. */
 export type WorkQueues = string | Handle | readonly (string | Handle)[];
@@ -30,3 +31,22 @@ export const listOf = (queues: WorkQueues, weights?: readonly number[]): WorkQue
   );
   return list;
 };
+
+/** Warns of an event that the queue's settings cannot apply to, unless `warned` has that warning. */
+export function warnIfUngrouped(
+  { id, handle }: WorkQueue,
+  { event, key, keyBase64 }: QueueMessage,
+  warned: Set<string>,
+  logger: Logger,
+): void {
+  const settings = handle?.settings;
+  if (!settings) return;
+  const warnOnce = (setting: string, field: string): void => {
+    const text = `The queue "${id}" cannot apply ${setting} to events without a ${field}. Publish them with the field ${field}.`;
+    if (!warned.has(text)) logger.warn(text);
+    warned.add(text);
+  };
+  if (settings.perTenant && event.tenant === undefined) warnOnce('perTenant', 'tenant');
+  if ((settings.perKey || settings.debounce) && (key ?? keyBase64) === undefined)
+    warnOnce(settings.debounce ? 'debounce' : 'perKey', 'key');
+}

@@ -13,7 +13,7 @@ import { checked, type WorkOptions } from './options.js';
 import { overdueHandlers } from './overdue-handlers.js';
 import { START_WITHIN_MS } from './prefetch.js';
 import { Priorities } from './priorities.js';
-import { listOf, type WorkQueue, type WorkQueues } from './queue-list.js';
+import { listOf, warnIfUngrouped, type WorkQueue, type WorkQueues } from './queue-list.js';
 import { Receiver, WAIT_WITH_ACKS_SECONDS, type Received } from './receiver.js';
 import { entryOf, errorEntry, valueDropped, type ResultEntry } from './result.js';
 import { routerOf, type Handlers, type Router } from './router.js';
@@ -51,6 +51,7 @@ export class Worker<Data> {
   readonly #alarm = alarmFor(() => this.#checkDeadlines());
   readonly #failures: unknown[] = [];
   readonly #overdue = overdueHandlers();
+  readonly #warned = new Set<string>();
   readonly #stallReasons = new Map<string, string>();
   /** One for each queue. */
   #receivers: Receiver<Data>[] = [];
@@ -336,6 +337,7 @@ export class Worker<Data> {
     this.#giveUpAfter(job, this.#timeoutSecondsOf(message));
     const queue = receiver.queue.id;
     this.#overdue.check(queue, message, this.#connection.logger);
+    warnIfUngrouped(receiver.queue, message, this.#warned, this.#connection.logger);
     job.isRunning = true;
     const failed = (error: unknown): void => {
       handlerEnded(job);
