@@ -108,7 +108,7 @@ export class Connection {
     );
     requireThat(
       /^https?:\/\/[^@?#]+$/.test(this.url) && URL.canParse(this.url),
-      "Millrace's address must look like http://host:8080 or https://host/path.",
+      'The address of Millrace must look like http://host:8080 or https://host/path.',
     );
     requireThat(new URL(this.url).pathname !== '/v1', 'Give the address without /v1.');
     this.#apiKey = (options.apiKey ?? (env['MILLRACE_API_KEY'] || undefined))?.trim();

@@ -195,12 +195,15 @@ export const encodeEvent = (
     if (kind === 'Uint8Array') own['data_base64'] = base64(data as Uint8Array);
     else if (kind && !(data as Partial<Date>).toJSON) throw new Error(`JSON has no ${kind}`);
     else own['data'] = data;
-    // Millrace would take a name such as `publishAt` for an option.
-    for (const [name, value] of Object.entries(extensions ?? {}))
-      if (Object.hasOwn(own, name) || (value !== undefined && !EXTENSION_NAME.test(name)))
+    for (const [name, value] of Object.entries(extensions ?? {})) {
+      if (Object.hasOwn(own, name))
+        throw new Error(`"${name}" has its own field and cannot be an extension`);
+      // Millrace would take a name such as `publishAt` for an option.
+      if (value !== undefined && !EXTENSION_NAME.test(name))
         throw new Error(
-          `"${name}" cannot be an extension. Use its own field, or a name in a-z and 0-9`,
+          `"${name}" is no name for an extension. Use its own field if it has one, or only lower-case a-z and 0-9`,
         );
+    }
     own['partitionkeybase64'] = event.keyBase64;
     own['millracetombstone'] = event.tombstone || undefined;
     Object.assign(own, extensions, options);

@@ -47,7 +47,7 @@ export interface Inbox {
 const SWEEP_EVERY_MS = 60_000;
 const SWEEP_ROWS = 1_000;
 const SAVEPOINT = 'SAVEPOINT millrace_inbox';
-const OVERLAP = 'Calls of once() in one transaction cannot overlap. Await each in turn.';
+const OVERLAP = 'Calls of once() in one transaction cannot overlap. Await each before the next.';
 
 /** The running call of each transaction. The savepoints of two calls would undo each other's work. */
 const running = new WeakMap<object, { isAlone: boolean }>();
@@ -129,9 +129,13 @@ export function inbox(database: Database, options: InboxOptions = {}): Inbox {
           return isNew;
         } catch (error) {
           await query(`ROLLBACK TO ${SAVEPOINT}`).catch((failure: unknown) => {
-            throw new AggregateError([failure], "A failed handler's rollback failed too.", {
-              cause: error,
-            });
+            throw new AggregateError(
+              [failure],
+              'The rollback of a failed handler has failed too.',
+              {
+                cause: error,
+              },
+            );
           });
           await query(`RELEASE ${SAVEPOINT}`);
           throw error;

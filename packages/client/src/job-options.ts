@@ -36,23 +36,30 @@ export const asExtension = (value: unknown): unknown => {
 };
 
 /** What to use for BullMQ's options, and for those of a call that were put into its event. */
-const INSTEAD: Readonly<Record<string, string>> = {
-  delay: 'delaySeconds',
-  attempts: 'maxAttempts',
-  backoff: 'backoffSeconds',
-  'jobId|deduplication|debounce': 'uniqueKey or idempotencyKey',
-  priority: 'several queues in work()',
-  repeat: 'schedules.put()',
-  'removeOn.+': 'retentionSeconds or deleteDeadLetters()',
-  'publishAt|replace': 'the options of schedule()',
-  idempotencyKey: 'the options of publish()',
-};
+const INSTEAD: ReadonlyMap<string, string> = new Map([
+  ['delay', 'delaySeconds'],
+  ['attempts', 'maxAttempts'],
+  ['backoff', 'backoffSeconds'],
+  ['jobId', 'uniqueKey or idempotencyKey'],
+  ['deduplication', 'uniqueKey or idempotencyKey'],
+  ['debounce', 'uniqueKey or idempotencyKey'],
+  ['priority', 'several queues in work()'],
+  ['repeat', 'schedules.put()'],
+  ['removeOnComplete', 'retentionSeconds or deleteDeadLetters()'],
+  ['removeOnFail', 'retentionSeconds or deleteDeadLetters()'],
+  ['publishAt', 'the options of schedule()'],
+  ['replace', 'the options of schedule()'],
+  ['idempotencyKey', 'the options of publish()'],
+]);
 
 /** Says why an event cannot have a field, and names the feature that the caller may have meant. */
-export const unknownField = (name: string): string => {
-  const instead = Object.entries(INSTEAD).find(([names]) => name.match(`^(${names})$`));
-  return `Millrace has no field "${name}". Use ${instead?.[1] ?? '"data" for your own fields'}`;
-};
+export function unknownField(name: string): string {
+  const instead = INSTEAD.get(name);
+  const advice = instead
+    ? `Use ${instead}`
+    : `Put it into "data", or into "extensions" as "${name.toLowerCase()}"`;
+  return `Millrace has no field "${name}". ${advice}`;
+}
 
 /** The advice for a caller who passes a job's options beside the event. */
 export const IN_EVENT =

@@ -22,14 +22,11 @@ export const known = <Options extends object>(
  * Rejects arguments after the last one, which are mostly options that the function does not have.
  * @throws MillraceError CLIENT.ARGUMENT_INVALID
  */
-export const noMore = (
-  surplus: readonly unknown[],
-  message = 'The call has too many arguments.',
-): void =>
-  requireThat(
-    surplus.every((each) => each === undefined),
-    message,
-  );
+export function noMore(surplus: readonly unknown[], advice?: string): void {
+  if (surplus.every((each) => each === undefined)) return;
+  const problem = 'The call has too many arguments.';
+  throw argumentInvalid(advice ? `${problem} ${advice}` : problem);
+}
 
 /** @throws MillraceError CLIENT.ARGUMENT_INVALID, unless the option is an integer from 0 to `max` */
 export const requireCount = (name: string, value: number, max: number): void =>

@@ -65,7 +65,7 @@ function* partsOf(lines: Uint8Array): Generator<Uint8Array | TailControl, void> 
   for (let start = 0, end; start < lines.length; start = end) {
     const quote = cursorEnd(lines, start);
     end = lines.indexOf(LINE_FEED, start) + 1;
-    if (quote < 0 || quote >= end) throw new SyntaxError('A stream line has no cursor.');
+    if (quote < 0 || quote >= end) throw new SyntaxError('A line of the stream has no cursor.');
     if (CONTROL.every((byte, index) => lines[quote + index] === byte)) {
       if (runEnd > runStart) yield lines.subarray(runStart, runEnd);
       yield parseJson(textOf(lines.subarray(start, end))) as TailControl;

@@ -98,7 +98,7 @@ export const waitFor = <Result>(
     const { eventId, id, source, tenant } = stored as Scheduled;
     requireThat(
       timeoutSeconds >= 0 && subscriptions?.length !== 0,
-      'timeoutSeconds must be 0 or more, and subscriptions not empty.',
+      'timeoutSeconds must be 0 or more, and subscriptions must not be empty.',
     );
     // An invalid wait would fail all others in its request.
     const isScheduled = partition === undefined && offset === undefined;

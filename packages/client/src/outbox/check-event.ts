@@ -10,7 +10,7 @@ import { byteLength, parseJson } from '../runtime.js';
 /** Millrace's limit for a request, less the brackets of a batch. */
 const MAX_EVENT_BYTES = 16 * 1024 * 1024 - 2;
 const MAX_DELAY_SECONDS = 604_800;
-const WITHIN = ' within 7 days. For more, call schedule()';
+const USE_SCHEDULE = 'To wait longer, call schedule()';
 
 const TOPIC = /^(?!\.\.?$|__|millrace\.)[\w.-]{1,249}$/;
 const RESERVED_SOURCE = /^\/(millrace|schedules|sources|sqs)\//;
@@ -55,24 +55,25 @@ const rules: Readonly<Record<string, Rule | null>> = {
   tenant: notEmpty,
   source: ['a URI-reference, such as /shop', isUriAfter(`(${SCHEME}|(?![^/?#]*:))`)],
   dataschema: ['an absolute URI', isUriAfter(SCHEME)],
-  time: ['a Date or an RFC 3339 date-time', isDateTime],
+  time: ['a Date, or a date-time as in RFC 3339', isDateTime],
   datacontenttype: ['the media type of the data', (text) => MEDIA_TYPE.test(text)],
-  delayseconds: [`a number of seconds${WITHIN}`, isDelay],
+  delayseconds: [`a number of seconds from 0 to ${MAX_DELAY_SECONDS}. ${USE_SCHEDULE}`, isDelay],
   runat: [
-    `a time${WITHIN}`,
+    `a time within 7 days. ${USE_SCHEDULE}`,
     (text) => isDateTime(text) && Date.parse(text) <= Date.now() + MAX_DELAY_SECONDS * 1000,
   ],
-  maxattempts: ['from 1 to 1000', (text) => /^([1-9]\d?\d?|1000)$/.test(text)],
+  maxattempts: ['a whole number from 1 to 1000', (text) => /^([1-9]\d?\d?|1000)$/.test(text)],
   backoffseconds: [
-    'up to 32 whole numbers',
+    `up to 32 whole numbers of seconds, each from 0 to ${MAX_DELAY_SECONDS}`,
     (text) => /^\d+(,\d+){0,31}$/.test(text) && text.split(',').every(isDelay),
   ],
 };
 
 /** @returns the rule that the value breaks */
 const brokenRule = (name: string, value: unknown): string | undefined => {
-  if (name === 'source' ? RESERVED_SOURCE.test(`${value}`) : RESERVED_EXTENSION.test(name))
-    return 'your own. Only Millrace may set this one';
+  if (RESERVED_EXTENSION.test(name)) return 'omitted, because only Millrace may set it';
+  if (name === 'source' && RESERVED_SOURCE.test(String(value)))
+    return `your own, because only Millrace may set "${value}"`;
   const [description, holds] = rules[name] ?? [];
   // Of the attributes with a rule, only these may be numbers.
   if (description && /(seconds|attempts)$/.test(name)) value = `${value}`;
@@ -114,6 +115,6 @@ export const checkEvent = (topic: string, json: string): void => {
     if (rule) throw eventInvalid(`"${name === 'partitionkey' ? 'key' : name}" must be ${rule}`);
   }
   if (event['runat'] && event['delayseconds'] != null)
-    throw eventInvalid('set runAt or delaySeconds');
+    throw eventInvalid('it has both "runAt" and "delaySeconds". Set only one');
   checkData(event);
 };

@@ -11,7 +11,7 @@ AND has_schema_privilege(n.oid, 'USAGE') AND has_table_privilege(t.oid, 'SELECT'
 
 /** A relay deletes or postpones a row within a minute. */
 const waitingIn = (table: string) => `SELECT 1 FROM ${table}
-HAVING count(*) > 0 AND ($1 OR max(greatest(added_at, retry_at)) < now() - interval '1 min')`;
+HAVING count(*) > 0 AND ($1 OR max(greatest(added_at, retry_at)) < now() - interval '1 minute')`;
 
 /**
  * Looks for events that a change of `schema` has left in a default schema. They may be another
@@ -24,7 +24,7 @@ export const checkOldTables = async (query: Query, schema?: string): Promise<Err
   for (const { name, fresh } of tables) {
     if ((await query(waitingIn(name), [fresh])).length === 0) continue;
     const error = argumentInvalid(
-      `Events wait in ${name}, but the outbox now uses another schema. If they are this service's, use the old schema until they are published. If not, restart when they are gone.`,
+      `Events wait in ${name}, but the outbox now uses another schema. If they are this service's, give it the old schema until they are published. If they are another's, start again when they are gone.`,
     );
     if (fresh) throw error;
     return error;

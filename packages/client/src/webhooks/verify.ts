@@ -82,7 +82,7 @@ export function verifyWebhook<Data = unknown>(
   const messageId = authenticId(requireSecrets(secrets), named, text ?? bytes);
   const isBinary = named.has('ce-specversion');
   if (isBinary && !allowBinary)
-    throw invalidWebhook(415, 'Set allowBinary to accept cloudevents-binary.');
+    throw invalidWebhook(415, 'Set allowBinary to accept the payload cloudevents-binary.');
   try {
     const messages = isBinary
       ? [messageWith(messageId, binaryEvent(named, bytes, text))]

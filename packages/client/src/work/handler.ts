@@ -106,11 +106,11 @@ export class RetryMessage extends MillraceError {
   constructor(delaySeconds: number, reason?: string) {
     super(
       RETRY_REQUESTED,
-      reason || `The handler asked for a retry in ${Math.ceil(delaySeconds)} s.`,
+      reason || `The handler asked for another try in ${Math.ceil(delaySeconds)} s.`,
     );
     requireThat(
       Number.isFinite(delaySeconds) && delaySeconds >= 0,
-      `Pass a number of seconds, not ${delaySeconds}.`,
+      `Pass RetryMessage or SnoozeMessage a number of seconds, not ${delaySeconds}.`,
     );
     this.delaySeconds = Math.ceil(delaySeconds);
   }

@@ -27,7 +27,7 @@ export const listOf = (queues: WorkQueues, weights?: readonly number[]): WorkQue
   requireThat(size > 0 && size === list.length, 'Name each queue once.');
   requireThat(
     !weights || (weights.length === size && weights.every((n) => Number.isFinite(n) && n > 0)),
-    'Give each queue a weight above 0.',
+    'Give every queue a weight above 0, or give none a weight.',
   );
   return list;
 };

@@ -75,7 +75,7 @@ export class Receiver<Data> {
     this.mayPrefetch = false;
     const onPause = (lateMs: number): void =>
       connection.logger.warn(
-        `A blocked event loop has delayed jobs of the queue ${queue.id} for ${Math.round(lateMs)} ms, so prefetch pauses. If that is normal, set prefetch to 0.`,
+        `A blocked event loop has held up jobs of the queue ${queue.id} for ${Math.round(lateMs)} ms, so prefetch pauses. If that is normal here, set prefetch to 0.`,
       );
     this.prefetch = prefetchOf(onPause, prefetch);
     this.#leaseSeconds = leaseSeconds;

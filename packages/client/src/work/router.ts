@@ -52,7 +52,7 @@ export const routerOf = <Data>(
       if (warned.size < MAX_WARNINGS && !warned.has(reason)) {
         warned.add(reason);
         logger.warn(
-          `${reason} Such jobs wait ${seconds} s for another worker, then become dead letters.`,
+          `${reason} Such jobs wait ${seconds} s for another worker, and then become dead letters.`,
         );
       }
       return { verb: 'release', reason, unhandledSeconds: seconds };
