@@ -1,85 +1,89 @@
 import type { Connection } from './connection.js';
 import { messageOf, MillraceError } from './errors.js';
 import { STREAM } from './paths.js';
-import { stringify } from './runtime.js';
 import { sleep, within } from './signals.js';
 
 const COMMIT_EVERY_MS = 500;
 const LAST_COMMIT_MS = 5_000;
 
 /** Commits the newest handled cursor of a stream in the background. */
-export const committerOf = (connection: Connection, id: string) => {
-  const leaving = new AbortController();
-  const limit = new AbortController();
-  let handled: string | undefined;
-  let committed: string | undefined;
-  let assignments = 0;
-  let running: Promise<void> | undefined;
-  let finished: Promise<void> | undefined;
+export class Committer {
+  readonly #connection: Connection;
+  readonly #id: string;
+  /** Whether partitions of the present assignment have gone to another reader, or were moved. */
+  outdated = false;
+  /** The error that stopped the commits. */
+  failure: unknown;
+  #handled: string | undefined;
+  #committed: string | undefined;
+  #assignments = 0;
+  #running: Promise<void> | undefined;
+  #finished: Promise<void> | undefined;
+  readonly #leaving = new AbortController();
+  readonly #limit = new AbortController();
 
-  const commitLast = async (): Promise<void> => {
-    leaving.abort();
-    if (running) await within(LAST_COMMIT_MS, limit, running);
-    if (committer.failure)
-      connection.logger.warn(
-        `The last commit of "${id}" failed, so events may come again: ${messageOf(committer.failure)}`,
+  constructor(connection: Connection, id: string) {
+    this.#connection = connection;
+    this.#id = id;
+  }
+
+  /** Notes that the reader got partitions. Rejections of earlier cursors say nothing about them. */
+  assigned(): void {
+    this.#assignments += 1;
+    this.outdated = false;
+  }
+
+  /** Notes that everything up to the cursor is handled. */
+  advance(cursor: string): void {
+    if (this.#finished) return;
+    this.#handled = cursor;
+    this.#running ??= this.#run().catch((error) => void (this.failure = error));
+  }
+
+  /** Commits at once. It only warns if that fails, since an error would hide the loop's own. */
+  finish(): Promise<void> {
+    return (this.#finished ??= this.#commitLast());
+  }
+
+  async #commitLast(): Promise<void> {
+    this.#leaving.abort();
+    if (this.#running) await within(LAST_COMMIT_MS, this.#limit, this.#running);
+    if (this.failure)
+      this.#connection.logger.warn(
+        `The last commit of "${this.#id}" failed, so events may come again: ${messageOf(this.failure)}`,
       );
-  };
+  }
 
-  const run = async (): Promise<void> => {
+  async #run(): Promise<void> {
     let failures = 0;
     do {
-      await sleep(COMMIT_EVERY_MS, leaving.signal);
+      await sleep(COMMIT_EVERY_MS, this.#leaving.signal);
       try {
-        await commit();
+        await this.#commit();
         failures = 0;
       } catch (error) {
-        await connection.backOff(error, ++failures, limit.signal);
+        await this.#connection.backOff(error, ++failures, this.#limit.signal);
       }
-    } while (handled !== committed);
-    running = undefined;
-  };
+    } while (this.#handled !== this.#committed);
+    this.#running = undefined;
+  }
 
-  const commit = async (): Promise<void> => {
-    const cursor = handled;
-    const assignmentsBefore = assignments;
-    if (cursor === committed) return;
+  async #commit(): Promise<void> {
+    const cursor = this.#handled;
+    const assignments = this.#assignments;
+    if (cursor === this.#committed) return;
     try {
-      await connection.attempt({
+      await this.#connection.attempt({
         method: 'POST',
         path: `${STREAM}/commit`,
-        params: { id },
-        body: stringify({ cursor }),
-        signal: limit.signal,
+        params: { id: this.#id },
+        body: JSON.stringify({ cursor }),
+        signal: this.#limit.signal,
       });
     } catch (error) {
       if (!(error instanceof MillraceError && error.code === 'STREAMS.LEASE_LOST')) throw error;
-      committer.outdated = assignmentsBefore === assignments;
+      this.outdated = assignments === this.#assignments;
     }
-    committed = cursor;
-  };
-
-  const committer = {
-    /** Whether partitions of the present assignment have gone to another reader, or were moved. */
-    outdated: false,
-    /** The error that stopped the commits. */
-    failure: undefined as unknown,
-
-    /** Notes that the reader got partitions. Rejections of earlier cursors say nothing about them. */
-    assigned(): void {
-      assignments += 1;
-      committer.outdated = false;
-    },
-
-    /** Notes that everything up to the cursor is handled. */
-    advance(cursor: string): void {
-      if (finished) return;
-      handled = cursor;
-      running ??= run().catch((error) => void (committer.failure = error));
-    },
-
-    /** Commits at once. It only warns if that fails, since an error would hide the loop's own. */
-    finish: (): Promise<void> => (finished ??= commitLast()),
-  };
-  return committer;
-};
+    this.#committed = cursor;
+  }
+}

@@ -1,4 +1,4 @@
-import { committerOf } from './committer.js';
+import { Committer } from './committer.js';
 import type { Call, Connection } from './connection.js';
 import { obey, type Line, type ReadOptions } from './control.js';
 import type { Message } from './events.js';
@@ -29,7 +29,7 @@ export async function* subscribe<Data>(
   options: ReadOptions,
 ): AsyncGenerator<Message<Data>, void> {
   const { signal } = options;
-  const commits = committerOf(connection, id);
+  const commits = new Committer(connection, id);
   const closing = new AbortController();
   let cursor: string | undefined;
   let inHand = false;

@@ -74,7 +74,7 @@ const holding = (waits: OpenWait[]): [left: Map<string, OpenWait>, signal: Abort
 
 /** Sends the waits of one route. A new wait never queues behind a request that is under way. */
 class WaitSender {
-  users: number;
+  users = 0;
   readonly #connection: Connection;
   readonly #route: Route;
   readonly #unsent = new Set<OpenWait>();
@@ -82,7 +82,6 @@ class WaitSender {
   #smallRequests = 0;
 
   constructor(connection: Connection, route: Route) {
-    this.users = 0;
     this.#connection = connection;
     this.#route = route;
   }

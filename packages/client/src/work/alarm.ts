@@ -4,29 +4,31 @@ import { after } from '../signals.js';
 /** Deadlines that lie closer together than this share a call. */
 const MIN_PAUSE_MS = 10;
 
-/**
- * One timer for many deadlines. Times are those of `performance.now()`.
- * @param ring handles what is due, and calls `setBy` for each deadline that remains
- */
-export const alarmFor = (ring: () => void) => {
-  let cancel: (() => void) | undefined;
-  let ringsAt = Infinity;
+/** One timer for many deadlines. Times are those of `performance.now()`. */
+export class Alarm {
+  readonly #ring: () => void;
+  #cancel: (() => void) | undefined;
+  #at = Infinity;
 
-  const clear = (): void => {
-    cancel?.();
-    ringsAt = Infinity;
-  };
+  /** @param ring handles what is due, and calls `setBy` for each deadline that remains */
+  constructor(ring: () => void) {
+    this.#ring = ring;
+  }
 
   /** Makes it ring at this time, unless it rings earlier. */
-  const setBy = (at: number): void => {
-    if (at >= ringsAt) return;
-    clear();
-    ringsAt = at;
-    cancel = after(Math.max(MIN_PAUSE_MS, at - clockMs()), () => {
-      clear();
-      ring();
+  setBy(at: number): void {
+    if (at >= this.#at) return;
+    this.clear();
+    this.#at = at;
+    this.#cancel = after(Math.max(MIN_PAUSE_MS, at - clockMs()), () => {
+      this.clear();
+      this.#ring();
     });
-  };
+  }
 
-  return { setBy, clear };
-};
+  /** Keeps it from ringing until the next `setBy`. */
+  clear(): void {
+    this.#cancel?.();
+    this.#at = Infinity;
+  }
+}

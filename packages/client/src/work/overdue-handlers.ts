@@ -1,35 +1,34 @@
 import type { Logger } from '../errors.js';
-import { stringify } from '../runtime.js';
 import type { QueueMessage } from './handler.js';
 
 /** A message without a key can only meet its own next delivery. */
 const keyOf = (queue: string, { event, key, keyBase64, messageId }: QueueMessage): string =>
-  stringify([queue, event?.tenant, key, keyBase64, key ?? keyBase64 ?? messageId]);
+  JSON.stringify([queue, event?.tenant, key, keyBase64, key ?? keyBase64 ?? messageId]);
 
 /** The handlers that still run although their lease has ended, so that nothing guards their key. */
-export const overdueHandlers = () => {
-  const counts = new Map<string, number>();
-  const changeCount = (key: string, change: number): void => {
-    const count = (counts.get(key) ?? 0) + change;
-    if (count > 0) counts.set(key, count);
-    else counts.delete(key);
-  };
-  return {
-    /** @returns a function to call when the handler ends */
-    add(queue: string, message: QueueMessage): () => void {
-      const key = keyOf(queue, message);
-      changeCount(key, 1);
-      return () => changeCount(key, -1);
-    },
+export class OverdueHandlers {
+  readonly #counts = new Map<string, number>();
 
-    /** Warns if the message starts beside such a handler of its key. */
-    check(queue: string, message: QueueMessage, logger: Logger): void {
-      if (counts.size === 0 || !counts.has(keyOf(queue, message))) return;
-      const key = message.key ?? message.keyBase64;
-      const same = key === undefined ? 'the same message' : `the key ${stringify(key)}`;
-      logger.warn(
-        `${message.messageId} of the queue ${queue} starts while a handler of ${same} still runs after its timeout or lease. Make the handler stop when its signal aborts.`,
-      );
-    },
-  };
-};
+  /** @returns a function to call when the handler ends */
+  add(queue: string, message: QueueMessage): () => void {
+    const key = keyOf(queue, message);
+    this.#count(key, 1);
+    return () => this.#count(key, -1);
+  }
+
+  /** Warns if the message starts beside such a handler of its key. */
+  check(queue: string, message: QueueMessage, logger: Logger): void {
+    if (this.#counts.size === 0 || !this.#counts.has(keyOf(queue, message))) return;
+    const key = message.key ?? message.keyBase64;
+    const same = key === undefined ? 'the same message' : `the key ${JSON.stringify(key)}`;
+    logger.warn(
+      `${message.messageId} of the queue ${queue} starts while a handler of ${same} still runs after its timeout or lease. Make the handler stop when its signal aborts.`,
+    );
+  }
+
+  #count(key: string, change: number): void {
+    const count = (this.#counts.get(key) ?? 0) + change;
+    if (count > 0) this.#counts.set(key, count);
+    else this.#counts.delete(key);
+  }
+}

@@ -14,36 +14,40 @@ const LONGEST_PAUSE_MS = 3_600_000;
  * Decides how many messages a worker may hold beyond its concurrency: as many as quick handlers
  * have lately finished (ADR 272). Times are those of `performance.now()`.
  */
-export type Prefetch = ReturnType<typeof prefetchOf>;
-
-/** @param onPause called when a pause begins, with the delay that has caused it */
-export const prefetchOf = (onPause: (lateMs: number) => void, most = MOST) => {
+export class Prefetch {
+  readonly #most: number;
+  readonly #onPause: (lateMs: number) => void;
   /** When quick handlers have finished, ascending. */
-  let ends: number[] = [];
-  let pausedUntil = 0;
-  return {
-    count(now: number): number {
-      while (ends[0]! < now - LATELY_MS) ends.shift();
-      return ends.length;
-    },
+  #ends: number[] = [];
+  #pausedUntil = 0;
 
-    finished(startedAt: number, now: number): void {
-      if (now - startedAt > LATELY_MS || now < pausedUntil) return;
-      if (ends.push(now) > most) ends.shift();
-    },
+  /** @param onPause called when a pause begins, with the delay that has caused it */
+  constructor(onPause: (lateMs: number) => void, most = MOST) {
+    this.#onPause = onPause;
+    this.#most = most;
+  }
 
-    /** A message has missed its start, so handlers are no longer quick. */
-    missed(deadline: number, now: number): void {
-      ends = [];
-      this.pauseIfLate(deadline, now);
-    },
+  count(now: number): number {
+    while (this.#ends[0]! < now - LATELY_MS) this.#ends.shift();
+    return this.#ends.length;
+  }
 
-    /** No release or ack can leave while the event loop is blocked, and it may happen again. */
-    pauseIfLate(dueAt: number, now: number): void {
-      if (now - dueAt <= BLOCKED_MS) return;
-      if (most > 0 && now >= pausedUntil) onPause(now - dueAt);
-      ends = [];
-      pausedUntil = now + Math.min((now - dueAt) * PAUSE_FACTOR, LONGEST_PAUSE_MS);
-    },
-  };
-};
+  finished(startedAt: number, now: number): void {
+    if (now - startedAt > LATELY_MS || now < this.#pausedUntil) return;
+    if (this.#ends.push(now) > this.#most) this.#ends.shift();
+  }
+
+  /** A message has missed its start, so handlers are no longer quick. */
+  missed(deadline: number, now: number): void {
+    this.#ends = [];
+    this.pauseIfLate(deadline, now);
+  }
+
+  /** No release or ack can leave while the event loop is blocked, and it may happen again. */
+  pauseIfLate(dueAt: number, now: number): void {
+    if (now - dueAt <= BLOCKED_MS) return;
+    if (this.#most > 0 && now >= this.#pausedUntil) this.#onPause(now - dueAt);
+    this.#ends = [];
+    this.#pausedUntil = now + Math.min((now - dueAt) * PAUSE_FACTOR, LONGEST_PAUSE_MS);
+  }
+}

@@ -3,10 +3,10 @@ import type { MillraceError } from '../errors.js';
 import { QUEUE } from '../paths.js';
 import { clockMs, hostAndPid, stringify } from '../runtime.js';
 import { after } from '../signals.js';
-import { alarmFor } from './alarm.js';
+import { Alarm } from './alarm.js';
 import type { QueueMessage } from './handler.js';
 import type { QueueStall, WorkOptions } from './options.js';
-import { prefetchOf, type Prefetch } from './prefetch.js';
+import { Prefetch } from './prefetch.js';
 import type { WorkQueue } from './queue-list.js';
 import { conclude, MAX_MESSAGES, type Pending, type Result, type Settler } from './settler.js';
 
@@ -45,10 +45,10 @@ export class Receiver<Data> {
   readonly settler: Settler;
   readonly prefetch: Prefetch;
   /** Whether Millrace has allowed prefetch with its last messages. */
-  mayPrefetch: boolean;
+  mayPrefetch = false;
   readonly #connection: Connection;
   readonly #leaseSeconds: number | undefined;
-  readonly #alarm = alarmFor(() => this.#endDelay());
+  readonly #alarm = new Alarm(() => this.#endDelay());
   readonly #kept: Pending[] = [];
   readonly #workerName: string | undefined;
   #keptSince = 0;
@@ -72,12 +72,11 @@ export class Receiver<Data> {
     this.#connection = connection;
     this.settler = settler;
     this.queue = queue;
-    this.mayPrefetch = false;
     const onPause = (lateMs: number): void =>
       connection.logger.warn(
         `A blocked event loop has held up jobs of the queue ${queue.id} for ${Math.round(lateMs)} ms, so prefetch pauses. If that is normal here, set prefetch to 0.`,
       );
-    this.prefetch = prefetchOf(onPause, prefetch);
+    this.prefetch = new Prefetch(onPause, prefetch);
     this.#leaseSeconds = leaseSeconds;
     this.#workerName = workerName;
   }

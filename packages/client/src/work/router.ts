@@ -1,6 +1,6 @@
 import { requireThat, type Logger } from '../errors.js';
 import { requireCount } from '../options.js';
-import { clockMs, stringify } from '../runtime.js';
+import { clockMs } from '../runtime.js';
 import type { QueueMessage, WorkHandler } from './handler.js';
 import type { Settlement } from './settler.js';
 
@@ -13,49 +13,45 @@ const MAX_WARNINGS = 10;
 export type Handlers<Data> = WorkHandler<Data> | Readonly<Record<string, WorkHandler<Data>>>;
 
 /** Finds the handler of a message, and reports the types that have none. */
-export interface Router<Data> {
-  handlerOf(message: QueueMessage): WorkHandler<Data> | undefined;
+export class Router<Data> {
+  readonly handlerOf: (message: QueueMessage) => WorkHandler<Data> | undefined;
+  readonly #logger: Logger;
+  readonly #seconds: number;
+  readonly #warned = new Set<string>();
+  #warnedAt = -Infinity;
+
+  /** @throws MillraceError CLIENT.ARGUMENT_INVALID */
+  constructor(handlers: Handlers<Data>, logger: Logger, seconds = 3_600) {
+    requireCount('unhandledSeconds', seconds, MAX_UNHANDLED_SECONDS);
+    this.#logger = logger;
+    this.#seconds = seconds;
+    if (typeof handlers === 'function') this.handlerOf = () => handlers;
+    else {
+      // Only own fields count, or `constructor` would acknowledge events of that type.
+      const entries = Array.isArray(handlers) ? [] : Object.entries(handlers ?? {});
+      requireThat(
+        entries.length > 0 && entries.every(([, each]) => typeof each === 'function'),
+        'Pass a handler as the second argument, or an object with one for each type.',
+      );
+      const byType = new Map(entries.map(([type, each]) => [type, each.bind(handlers)]));
+      this.handlerOf = ({ event }) => byType.get(event.type);
+    }
+  }
+
   /** The settlement of a message without a handler. It warns of each type once a minute. */
-  decline(queue: string, message: QueueMessage): Settlement;
+  decline(queue: string, { event }: QueueMessage): Settlement {
+    const type = JSON.stringify(String(event.type).slice(0, 120));
+    const reason = `The worker of "${queue}" has no handler for the type ${type}.`;
+    if (clockMs() - this.#warnedAt >= WARN_EVERY_MS) {
+      this.#warnedAt = clockMs();
+      this.#warned.clear();
+    }
+    if (this.#warned.size < MAX_WARNINGS && !this.#warned.has(reason)) {
+      this.#warned.add(reason);
+      this.#logger.warn(
+        `${reason} Such jobs wait ${this.#seconds} s for another worker, and then become dead letters.`,
+      );
+    }
+    return { verb: 'release', reason, unhandledSeconds: this.#seconds };
+  }
 }
-
-const lookupIn = <Data>(handlers: Handlers<Data>): Router<Data>['handlerOf'] => {
-  if (typeof handlers === 'function') return () => handlers;
-  // Only own fields count, or `constructor` would acknowledge events of that type.
-  const entries = Array.isArray(handlers) ? [] : Object.entries(handlers ?? {});
-  requireThat(
-    entries.length > 0 && entries.every(([, each]) => typeof each === 'function'),
-    'Pass a handler as the second argument, or an object with one for each type.',
-  );
-  const byType = new Map(entries.map(([type, each]) => [type, each.bind(handlers)]));
-  return ({ event }) => byType.get(event.type);
-};
-
-/** @throws MillraceError CLIENT.ARGUMENT_INVALID */
-export const routerOf = <Data>(
-  handlers: Handlers<Data>,
-  logger: Logger,
-  seconds = 3_600,
-): Router<Data> => {
-  requireCount('unhandledSeconds', seconds, MAX_UNHANDLED_SECONDS);
-  const warned = new Set<string>();
-  let warnedAt = -Infinity;
-  return {
-    handlerOf: lookupIn(handlers),
-    decline(queue, { event }) {
-      const type = stringify(String(event.type).slice(0, 120));
-      const reason = `The worker of "${queue}" has no handler for the type ${type}.`;
-      if (clockMs() - warnedAt >= WARN_EVERY_MS) {
-        warnedAt = clockMs();
-        warned.clear();
-      }
-      if (warned.size < MAX_WARNINGS && !warned.has(reason)) {
-        warned.add(reason);
-        logger.warn(
-          `${reason} Such jobs wait ${seconds} s for another worker, and then become dead letters.`,
-        );
-      }
-      return { verb: 'release', reason, unhandledSeconds: seconds };
-    },
-  };
-};

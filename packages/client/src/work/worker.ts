@@ -4,19 +4,19 @@ import { MillraceError, requireThat } from '../errors.js';
 import { clockMs } from '../runtime.js';
 import { after, nextTurn, onAbort } from '../signals.js';
 import { inContextOf, publishFor, type Publishes } from '../trace.js';
-import { alarmFor } from './alarm.js';
+import { Alarm } from './alarm.js';
 import { settlementFor } from './failure.js';
 import type { QueueMessage, RunningWorker } from './handler.js';
 import { complete, handlerEnded, type Job } from './job.js';
 import { HandlerContext, Lease, leaseLost, type LeaseHolder } from './lease.js';
 import { checked, type WorkOptions } from './options.js';
-import { overdueHandlers } from './overdue-handlers.js';
+import { OverdueHandlers } from './overdue-handlers.js';
 import { START_WITHIN_MS } from './prefetch.js';
 import { Priorities } from './priorities.js';
 import { listOf, warnIfUngrouped, type WorkQueue, type WorkQueues } from './queue-list.js';
 import { Receiver, WAIT_WITH_ACKS_SECONDS, type Received } from './receiver.js';
 import { entryOf, errorEntry, valueDropped, type ResultEntry } from './result.js';
-import { routerOf, type Handlers, type Router } from './router.js';
+import { Router, type Handlers } from './router.js';
 import { Settler, type Failure, type Settlement } from './settler.js';
 
 /** A stopping worker tries no longer than this to save a result. */
@@ -48,9 +48,9 @@ export class Worker<Data> {
   readonly #withoutPrefetch = new Set<Job<Data>>();
   readonly #stopping = new AbortController();
   readonly #stopped = new AbortController();
-  readonly #alarm = alarmFor(() => this.#checkDeadlines());
+  readonly #alarm = new Alarm(() => this.#checkDeadlines());
   readonly #failures: unknown[] = [];
-  readonly #overdue = overdueHandlers();
+  readonly #overdue = new OverdueHandlers();
   readonly #warned = new Set<string>();
   readonly #stallReasons = new Map<string, string>();
   /** One for each queue. */
@@ -100,7 +100,7 @@ export class Worker<Data> {
   /** Works until a stop or a lasting error, and then finishes its messages. */
   async #run(named: WorkQueues, handlers: Handlers<Data>): Promise<void> {
     const { concurrency = 1, signal, weights } = checked(this.#options);
-    this.#router = routerOf(handlers, this.#connection.logger, this.#options.unhandledSeconds);
+    this.#router = new Router(handlers, this.#connection.logger, this.#options.unhandledSeconds);
     this.#setConcurrency(concurrency);
     const queues = listOf(named, weights);
     this.#receivers = queues.map((queue) => this.#receiverOf(queue));
