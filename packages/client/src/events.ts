@@ -106,7 +106,7 @@ export interface Gap {
 }
 
 /** The characters that CloudEvents allows in no attribute: controls, surrogates and noncharacters. */
-export const NOT_TEXT = /[\p{Cc}\p{Cs}\p{NChar}]/u;
+export const NOT_TEXT = /[\p{Cc}\p{Cs}\p{Noncharacter_Code_Point}]/u;
 
 /** The error for an event that cannot be published. */
 export const eventInvalid = (reason: string, cause?: unknown) =>

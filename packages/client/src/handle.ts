@@ -104,13 +104,14 @@ export abstract class Handle<Item extends Exclude<Ref, string>, Filter = unknown
   /** Returns a page, of one state or of all. It searches until the page is full. */
   async list(options?: ListOptions & Filter): Promise<Page<Item>> {
     const { signal, limit = 50, ...query }: ListOptions = options ?? {};
+    const data: Item[] = [];
     // One request searches only for a limited time, so its page may be short or empty.
-    for (const data: Item[] = []; ;) {
+    for (;;) {
       const call = { query: { ...query, limit: Math.min(MAX_PAGE, limit - data.length) } };
       const page = await this.call<Page<Item>>('GET', this.#items, { signal }, call);
       query.cursor = page.nextCursor;
-      if (data.push(...page.data) >= limit || !query.cursor || page.isPartial)
-        return { ...page, data };
+      data.push(...page.data);
+      if (data.length >= limit || !query.cursor || page.isPartial) return { ...page, data };
     }
   }
 

@@ -29,11 +29,26 @@ export const QUEUE_OPTIONS = [
   'uniqueKey',
 ] as const;
 
-/** CloudEvents has no lists, and only 32-bit integers. JSON would turn NaN or an invalid Date into null. */
-export const asExtension = (value: unknown): unknown => {
-  if (value == null || value === ((value as number) | 0)) return value;
-  return (value as number).toFixed?.(3) ?? (value as Date).toJSON?.() ?? `${value}`;
-};
+/** Whether CloudEvents allows this number in an attribute. */
+export const isInt32 = (value: number): boolean =>
+  Number.isInteger(value) && value >= -(2 ** 31) && value < 2 ** 31;
+
+/** `instanceof Date` would miss the dates of a sandbox, such as Jest's. */
+const isDateLike = (value: unknown): value is Pick<Date, 'toJSON'> =>
+  typeof (value as Partial<Date>).toJSON === 'function';
+
+/**
+ * The value of an option as an extension. CloudEvents has no lists, and only 32-bit integers, so the
+ * rest becomes text. That includes NaN and an invalid Date: JSON would turn them into null, and
+ * Millrace would then ignore the option instead of refusing it.
+ */
+export function asExtension(value: unknown): unknown {
+  if (value === undefined || value === null) return value;
+  if (typeof value === 'number') return isInt32(value) ? value : value.toFixed(3);
+  if (isDateLike(value)) return value.toJSON() ?? String(value);
+  if (Array.isArray(value)) return value.join(',');
+  return String(value);
+}
 
 /** What to use for BullMQ's options, and for those of a call that were put into its event. */
 const INSTEAD: ReadonlyMap<string, string> = new Map([

@@ -93,7 +93,7 @@ export class Millrace<Events = AnyEvents> {
   declare readonly keys: Management['keys'];
   private readonly connection: Connection;
   private readonly publisher: Publisher;
-  private readonly queues: Record<string, unknown> = {};
+  private readonly queues = new Map<string, unknown>();
 
   /** @throws MillraceError CLIENT.ARGUMENT_INVALID */
   constructor(options: MillraceOptions = {}) {
@@ -110,12 +110,9 @@ export class Millrace<Events = AnyEvents> {
    */
   queue<Jobs = Events>(name: string, settings: QueueSettings = {}): Queue<Jobs> {
     const key = stringify([name, settings]);
-    return (this.queues[key] ??= new Queue(
-      this.connection,
-      this.publisher,
-      name,
-      settings,
-    )) as Queue<Jobs>;
+    if (!this.queues.has(key))
+      this.queues.set(key, new Queue(this.connection, this.publisher, name, settings));
+    return this.queues.get(key) as Queue<Jobs>;
   }
 
   /** Returns the handle of a webhook, which `subscriptions.create` or `put` has created. */

@@ -73,8 +73,14 @@ export const abortable = <T>(work: Promise<T>, signal?: AbortSignal): Promise<T>
   });
 
 /** Awaits work that ends with the controller's signal, and aborts it if it takes too long. */
-export const within = <T>(ms: number, limit: AbortController, work: Promise<T>): Promise<T> =>
-  work.finally(after(ms, () => limit.abort(silence(ms))));
+export async function within<T>(ms: number, limit: AbortController, work: Promise<T>): Promise<T> {
+  const cancel = after(ms, () => limit.abort(silence(ms)));
+  try {
+    return await work;
+  } finally {
+    cancel();
+  }
+}
 
 /** The error for a peer that has not answered for this long. */
 export const silence = (ms: number): Error => new Error(`no data for ${ms / 1000} s`);

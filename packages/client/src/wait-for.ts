@@ -120,11 +120,8 @@ export const waitFor = <Result>(
       const wait = { event, onAnswer, onError: reject };
       leave?.();
       leave = gatherWait(connection, { topic, subscriptions, isScheduled, isLast }, wait);
-      cleanUps.push(
-        isLast
-          ? after(GRACE_MS, () => reject(timedOut(timeoutSeconds)))
-          : after(timeoutSeconds * 1000, () => ask(true)),
-      );
+      if (isLast) cleanUps.push(after(GRACE_MS, () => reject(timedOut(timeoutSeconds))));
+      else cleanUps.push(after(timeoutSeconds * 1000, () => ask(true)));
     };
     cleanUps.push(onAbort(signal, () => reject(signal!.reason)));
     ask(timeoutSeconds === 0);

@@ -4,6 +4,7 @@
  */
 import { requireThat } from '../errors.js';
 import { eventInvalid, NOT_TEXT } from '../events.js';
+import { isInt32 } from '../job-options.js';
 import { isString } from '../options.js';
 import { byteLength, parseJson } from '../runtime.js';
 
@@ -13,22 +14,22 @@ const MAX_DELAY_SECONDS = 604_800;
 const USE_SCHEDULE = 'To wait longer, call schedule()';
 
 const TOPIC = /^(?!\.\.?$|__|millrace\.)[\w.-]{1,249}$/;
-const RESERVED_SOURCE = /^\/(millrace|schedules|sources|sqs)\//;
+const RESERVED_SOURCE = /^\/(?:millrace|schedules|sources|sqs)\//;
 const RESERVED_EXTENSION =
-  /^(deadletter(source|deliveries)|millrace(decode|transform)error|sqsdeduplicationid)$/;
+  /^(?:deadletter(?:source|deliveries)|millrace(?:decode|transform)error|sqsdeduplicationid)$/;
 const MEDIA_TYPE =
-  /^(?!application\/cloudevents)[\w!#$&^.+'*`|~%-]+\/[\w!#$&^.+'*`|~%-]+(\s*;.*)?$/i;
-const JSON_TYPE = /^(application\/|text\/|[^;]+\+)json\s*(;|$)/i;
+  /^(?!application\/cloudevents)[\w!#$&^.+'*`|~%-]+\/[\w!#$&^.+'*`|~%-]+(?:\s*;.*)?$/i;
+const JSON_TYPE = /^(?:application\/json|text\/json|[^;]+\+json)\s*(?:;|$)/i;
 const DATE_TIME =
-  /^(\d{4}-\d\d-\d\d)T([01]\d|2[0-3]):[0-5]\d:([0-5]\d|60)(\.\d+)?(Z|[+-]([01]\d|2[0-3]):[0-5]\d)$/i;
+  /^(\d{4}-\d\d-\d\d)T(?:[01]\d|2[0-3]):[0-5]\d:(?:[0-5]\d|60)(?:\.\d+)?(?:Z|[+-](?:[01]\d|2[0-3]):[0-5]\d)$/i;
 
-const NAME = "\\w\\-.~!$&'()*+,;=%";
-const SCHEME = '[a-z][a-z\\d+.-]*:';
-const AUTHORITY = `//([${NAME}:]*@)?(\\[[\\da-f:.]+\\]|[${NAME}]*)(:\\d*)?(?=[/?#]|$)`;
-const REST = `(${AUTHORITY}|(?!//))[${NAME}:@/?]*(#[${NAME}:@/?]*)?$`;
+const NAME = String.raw`\w\-.~!$&'()*+,;=%`;
+const SCHEME = String.raw`[A-Za-z][A-Za-z\d+.-]*:`;
+const AUTHORITY = String.raw`//(?:[${NAME}:]*@)?(?:\[[\dA-Fa-f:.]+\]|[${NAME}]*)(?::\d*)?(?=[/?#]|$)`;
+const REST = String.raw`(?:${AUTHORITY}|(?!//))[${NAME}:@/]*(?:\?[${NAME}:@/?]*)?(?:#[${NAME}:@/?]*)?$`;
 
 const isUriAfter = (start: string) => {
-  const pattern = new RegExp(`^${start}${REST}`, 'i');
+  const pattern = new RegExp(`^${start}${REST}`);
   return (text: string) => text !== '' && !/%(?![\da-f]{2})/i.test(text) && pattern.test(text);
 };
 
@@ -39,51 +40,60 @@ export const isDateTime = (text: string): boolean => {
   return day !== undefined && new Date(day).toJSON()?.startsWith(day) === true;
 };
 
-const isDelay = (text: string): boolean => /^\d+(\.\d+)?$/.test(text) && +text <= MAX_DELAY_SECONDS;
+const isDelay = (text: string): boolean =>
+  /^\d+(?:\.\d+)?$/.test(text) && Number(text) <= MAX_DELAY_SECONDS;
+
+const isRunAt = (text: string): boolean =>
+  isDateTime(text) && Date.parse(text) <= Date.now() + MAX_DELAY_SECONDS * 1000;
+
+const isMaxAttempts = (text: string): boolean => /^[1-9]\d*$/.test(text) && Number(text) <= 1000;
+
+const isBackoff = (text: string): boolean =>
+  /^\d+(?:,\d+){0,31}$/.test(text) && text.split(',').every(isDelay);
 
 type Rule = readonly [description: string, holds: (text: string) => boolean];
 
 const notEmpty: Rule = ['a non-empty string', (text) => text !== ''];
 
-/** Its prototype is null, because an extension may be named `constructor`. */
-const rules: Readonly<Record<string, Rule | null>> = {
-  __proto__: null,
-  id: notEmpty,
-  type: notEmpty,
-  subject: notEmpty,
-  partitionkey: notEmpty,
-  tenant: notEmpty,
-  source: ['a URI-reference, such as /shop', isUriAfter(`(${SCHEME}|(?![^/?#]*:))`)],
-  dataschema: ['an absolute URI', isUriAfter(SCHEME)],
-  time: ['a Date, or a date-time as in RFC 3339', isDateTime],
-  datacontenttype: ['the media type of the data', (text) => MEDIA_TYPE.test(text)],
-  delayseconds: [`a number of seconds from 0 to ${MAX_DELAY_SECONDS}. ${USE_SCHEDULE}`, isDelay],
-  runat: [
-    `a time within 7 days. ${USE_SCHEDULE}`,
-    (text) => isDateTime(text) && Date.parse(text) <= Date.now() + MAX_DELAY_SECONDS * 1000,
+const RULES = new Map<string, Rule>([
+  ['id', notEmpty],
+  ['type', notEmpty],
+  ['subject', notEmpty],
+  ['partitionkey', notEmpty],
+  ['tenant', notEmpty],
+  ['source', ['a URI-reference, such as /shop', isUriAfter(`(?:${SCHEME}|(?![^/?#]*:))`)]],
+  ['dataschema', ['an absolute URI', isUriAfter(SCHEME)]],
+  ['time', ['a Date, or a date-time as in RFC 3339', isDateTime]],
+  ['datacontenttype', ['the media type of the data', (text) => MEDIA_TYPE.test(text)]],
+  [
+    'delayseconds',
+    [`a number of seconds from 0 to ${MAX_DELAY_SECONDS}. ${USE_SCHEDULE}`, isDelay],
   ],
-  maxattempts: ['a whole number from 1 to 1000', (text) => /^([1-9]\d?\d?|1000)$/.test(text)],
-  backoffseconds: [
-    `up to 32 whole numbers of seconds, each from 0 to ${MAX_DELAY_SECONDS}`,
-    (text) => /^\d+(,\d+){0,31}$/.test(text) && text.split(',').every(isDelay),
+  ['runat', [`a time within 7 days. ${USE_SCHEDULE}`, isRunAt]],
+  ['maxattempts', ['a whole number from 1 to 1000', isMaxAttempts]],
+  [
+    'backoffseconds',
+    [`up to 32 whole numbers of seconds, each from 0 to ${MAX_DELAY_SECONDS}`, isBackoff],
   ],
-};
+]);
+
+/** Of the attributes with a rule, only these may be numbers. */
+const NUMERIC = new Set(['delayseconds', 'maxattempts', 'backoffseconds']);
 
 /** @returns the rule that the value breaks */
-const brokenRule = (name: string, value: unknown): string | undefined => {
+function brokenRule(name: string, given: unknown): string | undefined {
   if (RESERVED_EXTENSION.test(name)) return 'omitted, because only Millrace may set it';
-  if (name === 'source' && RESERVED_SOURCE.test(String(value)))
-    return `your own, because only Millrace may set "${value}"`;
-  const [description, holds] = rules[name] ?? [];
-  // Of the attributes with a rule, only these may be numbers.
-  if (description && /(seconds|attempts)$/.test(name)) value = `${value}`;
+  if (name === 'source' && RESERVED_SOURCE.test(String(given)))
+    return `your own, because only Millrace may set "${given}"`;
+  const [description, holds] = RULES.get(name) ?? [];
+  const value = NUMERIC.has(name) ? String(given) : given;
   if (!isString(value)) {
-    const fits = typeof value === 'boolean' || (typeof value === 'number' && value === (value | 0));
+    const fits = typeof value === 'boolean' || (typeof value === 'number' && isInt32(value));
     return description ?? (fits ? undefined : 'a string, a boolean or a 32-bit integer');
   }
   if (NOT_TEXT.test(value)) return 'text without control characters';
   return holds?.(value) === false ? description : undefined;
-};
+}
 
 const checkData = ({ datacontenttype: type, data, data_base64 }: Record<string, unknown>): void => {
   if (!isString(type)) return;

@@ -1,4 +1,3 @@
-import { isString } from '../options.js';
 import { REJECTED, RETRY_REQUESTED, SNOOZED, type RetryMessage } from './handler.js';
 import type { Settlement } from './settler.js';
 
@@ -24,48 +23,77 @@ interface Thrown extends Partial<Error> {
 }
 
 /** `fetch` has its cause in `cause`, Prisma in `meta`, `net` in `errors`, and zod in `issues`. */
-const causeOf = ({ cause, meta, issues, errors = issues }: Thrown): unknown =>
-  cause ?? meta?.driverAdapterError?.cause?.originalMessage ?? (Array.isArray(errors) && errors[0]);
+function causeOf(error: unknown): unknown {
+  const { cause, meta, issues, errors = issues } = (error ?? {}) as Thrown;
+  const first: unknown = Array.isArray(errors) ? errors[0] : undefined;
+  return cause ?? meta?.driverAdapterError?.cause?.originalMessage ?? first;
+}
 
-/** The class, the code and HTTP status unless the message names them, a validator's path, and the message. */
-const describe = (error: Thrown): string => {
-  const { name, message, path, code, status = error.$metadata?.httpStatusCode } = error;
+/** An error and its causes, the outermost first. */
+function chainOf(thrown: unknown): unknown[] {
+  const chain = [thrown];
+  while (chain.length <= MAX_CAUSES) {
+    const cause = causeOf(chain.at(-1));
+    if (!cause) break;
+    chain.push(cause);
+  }
+  return chain;
+}
+
+/** The class, with the code and the HTTP status unless the message names them. */
+function kindOf(error: Thrown): string | undefined {
+  const { name, message, code, status = error.$metadata?.httpStatusCode } = error;
+  if (!name || name === 'MillraceError') return undefined;
   // Many classes do not set a name of their own.
-  let kind = name !== 'MillraceError' && (/^error$/i.test(name!) ? error.constructor?.name : name);
-  const tag = [code, status]
-    .map((part) => String(part || ''))
-    .filter((part) => !String(message).includes(part))
-    .join('-');
-  if (kind && tag) kind += ` [${tag}]`;
-  return [kind !== 'Error' && kind, Array.isArray(path) && path.map(String).join('.'), message]
-    .filter((part) => part && isString(part))
+  const kind = /^error$/i.test(name) ? error.constructor?.name : name;
+  if (!kind) return undefined;
+  const tags = [code, status].filter((tag) => tag && !String(message).includes(String(tag)));
+  if (tags.length > 0) return `${kind} [${tags.join('-')}]`;
+  return kind === 'Error' ? undefined : kind;
+}
+
+/** The kind of one error, a validator's path, and the message. */
+function describe(thrown: unknown): string {
+  const isObject = (typeof thrown === 'object' && thrown !== null) || typeof thrown === 'function';
+  if (!isObject) return String(thrown);
+  const error = thrown as Thrown;
+  const path = Array.isArray(error['path']) ? error['path'].map(String).join('.') : undefined;
+  return [kindOf(error), path, error.message]
+    .filter((part) => typeof part === 'string' && part !== '')
     .join(': ');
-};
+}
+
+/** It cuts the middle, because libraries put the cause behind a long statement. */
+function shortened(text: string): string {
+  if (text.length <= 2 * HALF_LENGTH) return text;
+  return `${text.slice(0, HALF_LENGTH)}…${text.slice(-HALF_LENGTH)}`;
+}
+
+function reasonOf(chain: unknown[]): string {
+  const texts = chain.map(describe).filter((text) => text !== '');
+  const innermost = texts.pop() ?? 'The handler threw an error without a message.';
+  const outer = texts.map((text) => text.slice(0, OUTER_LENGTH));
+  // Postgres stores no NUL, and a cut may have split a surrogate pair.
+  return [...outer, shortened(innermost)].join(CAUSED_BY).replace(/[\0\p{Cs}]/gu, ' ');
+}
+
+function stackOf(chain: unknown[]): string | undefined {
+  const stacks = chain
+    .map((error) => (error as Thrown | undefined)?.stack)
+    .filter((stack) => typeof stack === 'string')
+    // A long message must leave room for the frames.
+    .map((stack) => stack.replace(/^.*?(?=\n {4}at )/s, (message) => message.slice(0, 300)));
+  const shares = stacks.map((stack) => stack.slice(0, STACK_LENGTH / stacks.length));
+  return shares.join('\nCaused by: ') || undefined;
+}
 
 /** The settlement for anything that a handler has thrown. */
-export const settlementFor = (thrown: unknown): Settlement => {
-  const texts: string[] = [];
-  const stacks: string[] = [];
-  for (let error = thrown as Thrown, depth = 0; depth++ <= MAX_CAUSES;) {
-    const text = Object(error) === error ? describe(error) : String(error);
-    if (text) texts.push(text);
-    // A long message must leave room for the frames.
-    if (isString(error?.stack))
-      stacks.push(error.stack.replace(/^.*?(?=\n {4}at )/s, (message) => message.slice(0, 300)));
-    if (!(error = causeOf(error ?? {}) as Thrown)) break;
-  }
-  let inner = texts.pop() ?? 'The handler threw an error without a message.';
-  // The middle goes, because libraries put the cause behind a long statement.
-  if (inner.length > 2 * HALF_LENGTH)
-    inner = `${inner.slice(0, HALF_LENGTH)}…${inner.slice(-HALF_LENGTH)}`;
-  const reason = [...texts.map((text) => text.slice(0, OUTER_LENGTH)), inner]
-    .join(CAUSED_BY)
-    .replace(/[\0\p{Cs}]/gu, ' ');
-  const stack =
-    stacks.map((each) => each.slice(0, STACK_LENGTH / stacks.length)).join('\nCaused by: ') ||
-    undefined;
+export function settlementFor(thrown: unknown): Settlement {
   const { code, delaySeconds } = (thrown ?? {}) as Partial<RetryMessage>;
   if (code === SNOOZED) return { verb: 'release', delaySeconds };
+  const chain = chainOf(thrown);
+  const reason = reasonOf(chain);
+  const stack = stackOf(chain);
   if (code === REJECTED) return { verb: 'reject', reason, stack };
   return { verb: 'nack', reason, stack, ...(code === RETRY_REQUESTED && { delaySeconds }) };
-};
+}

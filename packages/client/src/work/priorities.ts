@@ -96,10 +96,12 @@ export class Priorities<Data> {
       // An empty queue saves up no turns.
       each.pass = Math.max(each.pass, queue.pass);
     }
-    const received = await new Promise<Received<Data> | undefined | 'late'>((resolve) => {
-      // A failure makes it resolve with undefined.
-      void taking.then(resolve).then(after(PATIENCE_MS + 2 * queue.tookMs, () => resolve('late')));
+    let cancel: (() => void) | undefined;
+    const late = new Promise<'late'>((resolve) => {
+      cancel = after(PATIENCE_MS + 2 * queue.tookMs, () => resolve('late'));
     });
+    const received = await Promise.race([taking, late]);
+    cancel?.();
     if (received !== 'late') return received && [receiver, received];
     queue.status = 'late';
     this.#run(taking.then((overdue) => overdue && this.#owner.onResponse(receiver, overdue)));

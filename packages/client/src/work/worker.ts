@@ -487,7 +487,10 @@ export class Worker<Data> {
   }
 
   #noteStall(queue: string, received: Received<Data>): void {
-    if (received.status !== 'stalled') return void this.#stallReasons.delete(queue);
+    if (received.status !== 'stalled') {
+      this.#stallReasons.delete(queue);
+      return;
+    }
     const { reason, message } = received;
     if (reason === this.#stallReasons.get(queue)) return;
     this.#stallReasons.set(queue, reason);
