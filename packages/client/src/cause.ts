@@ -2,7 +2,6 @@
 import type { AsyncLocalStorage } from 'node:async_hooks';
 
 import { eventInvalid, NOT_TEXT, type Cause, type NewEvent } from './events.js';
-import { isString } from './options.js';
 import { hostProcess } from './runtime.js';
 
 /** The ESM and the CommonJS build may both be loaded, so they share one storage. */
@@ -14,7 +13,7 @@ const storage = hooks && (shared[STORAGE] ??= new hooks.AsyncLocalStorage());
 
 /** A handler passes on no other id, so a publisher cannot make the handler's events invalid. */
 const isCorrelationId = (id: unknown): id is string =>
-  isString(id) && id !== '' && id.length <= 256 && !NOT_TEXT.test(id);
+  typeof id === 'string' && id !== '' && id.length <= 256 && !NOT_TEXT.test(id);
 
 /** The message whose handler is running. Browsers and edge runtimes have none. */
 export const currentCause = (): Cause | undefined => storage?.getStore()?.cause;
@@ -42,7 +41,7 @@ export function withCause<Result>(cause: Cause, work: () => Result): Promise<Awa
 export function withChain(event: NewEvent): NewEvent {
   const { cause = currentCause(), correlationId, tenant, extensions } = event;
   if (cause == null && correlationId === undefined) return event;
-  if (cause != null && !(isString(cause.messageId) && cause.event))
+  if (cause != null && !(typeof cause.messageId === 'string' && cause.event))
     throw eventInvalid('"cause" must be a delivered message, or null');
   if (correlationId !== undefined && !isCorrelationId(correlationId))
     throw eventInvalid('"correlationId" must be a text of 1 to 256 characters');

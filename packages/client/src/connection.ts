@@ -7,7 +7,6 @@ import {
   type Logger,
 } from './errors.js';
 import { connectionFailed, errorOf, isShuttingDown, unexpectedResponse } from './request-errors.js';
-import { clockMs, stringify } from './runtime.js';
 import { after, onAbort, silence, sleep } from './signals.js';
 import { fetchOnce, transportFor, type Fetch, type Outgoing, type Reply } from './transport.js';
 
@@ -60,7 +59,7 @@ const WARN_EVERY_MS = 10_000;
 
 const textOf = (value: unknown): string => {
   if (value instanceof Date) return value.toISOString();
-  return typeof value === 'object' ? stringify(value) : String(value);
+  return typeof value === 'object' ? JSON.stringify(value) : String(value);
 };
 
 const addressOf = ({ path, params, query, token }: Call): string => {
@@ -80,8 +79,8 @@ const addressOf = ({ path, params, query, token }: Call): string => {
 const retryWarning = (logger: Logger): ((retry: Retry) => void) => {
   let last = -Infinity;
   return ({ error, attempt }) => {
-    if (clockMs() - last < WARN_EVERY_MS) return;
-    last = clockMs();
+    if (performance.now() - last < WARN_EVERY_MS) return;
+    last = performance.now();
     logger.warn(`${error.message} Retrying after attempt ${attempt} (${error.code}).`);
   };
 };

@@ -1,6 +1,5 @@
 import { MillraceError, type Logger } from './errors.js';
 import type { Gap, Message } from './events.js';
-import { stringify } from './runtime.js';
 
 /** Options of every loop over events. */
 export interface ReadOptions {
@@ -33,7 +32,7 @@ export const obey = async (
   const { control, cursor: _, ...facts } = line;
   if (control === 'gap') {
     if (onGap) await onGap(facts as Gap);
-    else logger.warn(`"${name}" has missed events: ${stringify(facts)}`);
+    else logger.warn(`"${name}" has missed events: ${JSON.stringify(facts)}`);
   }
   if (control === 'waiting') logger.warn(`"${name}" waits for the schema registry.`);
   if (control === 'end' && ['deleted', 'broken', 'revoked'].includes(line.reason!)) {

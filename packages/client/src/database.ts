@@ -1,6 +1,6 @@
 /** Runs SQL through the application's database library. It knows each by its shape, and imports none. */
 import { argumentInvalid, requireThat } from './errors.js';
-import { newId, outsideContext } from './runtime.js';
+import { outsideContext } from './runtime.js';
 
 /** A pool or client of pg, or a data source, manager or query runner of TypeORM. */
 export interface Queryable {
@@ -152,7 +152,7 @@ const adapterOf = (given: Database | Transaction, root: Database): Adapter => {
     return {
       run(sql, parameters) {
         const query = { kind: 'RawNode', sqlFragments: [sql], parameters: [] };
-        const compiled = { sql, parameters, query, queryId: { queryId: newId() } };
+        const compiled = { sql, parameters, query, queryId: { queryId: crypto.randomUUID() } };
         // A plugin may rename columns, or parse the text of an event.
         return db.withoutPlugins().executeQuery(compiled as never);
       },

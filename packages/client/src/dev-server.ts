@@ -1,4 +1,4 @@
-import { hostProcess, parseJson } from './runtime.js';
+import { hostProcess } from './runtime.js';
 
 /** A running `millrace dev`, as its file `.millrace/dev.json` describes it. */
 export interface DevServer {
@@ -19,7 +19,7 @@ const devServerIn = (host: NodeJS.Process, folder: string): DevServer | undefine
     // A file from another user, or from Git, could send our events to a stranger's server.
     if (!stats || stats.mode & 0o077 || stats.uid !== host.getuid?.()) return undefined;
     if (fs.lstatSync(`${folder}/.millrace`).uid !== stats.uid) return undefined;
-    const { url, apiKey, pid } = parseJson(fs.readFileSync(file, 'utf8'));
+    const { url, apiKey, pid } = JSON.parse(fs.readFileSync(file, 'utf8'));
     // This throws if the command was killed. Another program may have its port by now.
     host.kill(pid, 0);
     return LOOPBACK.test(url) ? { url, apiKey, folder } : undefined;

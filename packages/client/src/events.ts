@@ -1,7 +1,5 @@
 import { messageOf, MillraceError } from './errors.js';
 import { asExtension, QUEUE_OPTIONS, unknownField, type QueueOptions } from './job-options.js';
-import { isString } from './options.js';
-import { stringify } from './runtime.js';
 
 /** A delivered message, as the cause of further events. */
 export interface Cause {
@@ -176,10 +174,10 @@ export const encodeEvent = (
     if (!FIELDS.includes(name)) throw eventInvalid(unknownField(name));
   if (
     uniqueKey !== undefined &&
-    (!key || !isString(key) || key !== uniqueKey || event.keyBase64 !== undefined)
+    (!key || typeof key !== 'string' || key !== uniqueKey || event.keyBase64 !== undefined)
   )
     throw eventInvalid('"uniqueKey" must be a non-empty string, with no other key set');
-  if (!isString(key ?? '')) throw eventInvalid('"key" must be a string');
+  if (typeof (key ?? '') !== 'string') throw eventInvalid('"key" must be a string');
   try {
     const own: Record<string, unknown> = {
       specversion: '1.0',
@@ -211,7 +209,7 @@ export const encodeEvent = (
       const name = option.toLowerCase();
       own[name] = asExtension(event[option] ?? own[name]);
     }
-    return stringify(own);
+    return JSON.stringify(own);
   } catch (error) {
     throw eventInvalid(messageOf(error), error);
   }

@@ -2,7 +2,7 @@
 import type { Connection } from './connection.js';
 import { allow, requireThat } from './errors.js';
 import type { components } from './openapi.generated.js';
-import { isString, known } from './options.js';
+import { known } from './options.js';
 import { SUBSCRIPTION } from './paths.js';
 import { request, type Method, type ResponseOf } from './request.js';
 
@@ -66,9 +66,9 @@ export type Operation = Schemas['OperationView'];
 
 /** The parts of a request that name a job or a delivery. */
 export const addressOf = (ref: Ref) => {
-  const named: Exclude<Ref, string> = isString(ref) ? { id: ref } : { ...ref };
+  const named: Exclude<Ref, string> = typeof ref === 'string' ? { id: ref } : { ...ref };
   const { id, messageId: item = id, source, tenant, partition, offset } = named;
-  requireThat(isString(item), 'Pass an id as a string.');
+  requireThat(typeof item === 'string', 'Pass an id as a string.');
   return { item, query: { source, tenant, partition, offset } };
 };
 
@@ -138,7 +138,7 @@ export abstract class Handle<Item extends Exclude<Ref, string>, Filter = unknown
     options?: CallOptions,
   ): Promise<Operation> {
     let body: unknown = which;
-    if (!which || isString(which) || 'id' in which) {
+    if (!which || typeof which === 'string' || 'id' in which) {
       const { id, partition, offset } = await this.find(which, options);
       body = { ids: [id], partition, offset };
     }

@@ -2,8 +2,7 @@
 import { connect, creationOf, probe, tableIn, wrongWrapper } from './database.js';
 import type { Database, TableOptions, Transaction } from './database.js';
 import { logError, requireThat } from './errors.js';
-import { isString, known, noMore } from './options.js';
-import { clockMs } from './runtime.js';
+import { known, noMore } from './options.js';
 
 export type { Database, Transaction };
 
@@ -85,8 +84,8 @@ export function inbox(database: Database, options: InboxOptions = {}): Inbox {
 
   /** In the caller's transaction, it would cause serialization failures. */
   const sweep = async (): Promise<void> => {
-    if (clockMs() < nextSweep) return;
-    do nextSweep = clockMs() + SWEEP_EVERY_MS;
+    if (performance.now() < nextSweep) return;
+    do nextSweep = performance.now() + SWEEP_EVERY_MS;
     while ((await outside(sql.sweep)).length > 0);
   };
 
@@ -101,7 +100,7 @@ export function inbox(database: Database, options: InboxOptions = {}): Inbox {
       const { query, transaction } = inside(given);
       const key = [consumer, message?.messageId];
       requireThat(
-        key.every((part) => part && isString(part)) && typeof handler === 'function',
+        key.every((part) => part && typeof part === 'string') && typeof handler === 'function',
         "Pass the consumer's name, a message with its messageId, and a handler.",
       );
       const other = running.get(transaction);

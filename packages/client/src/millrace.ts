@@ -28,7 +28,6 @@ import {
   type RequestOptions,
   type ResponseOf,
 } from './request.js';
-import { stringify } from './runtime.js';
 import { handleEach, subscribe, type StreamHandler } from './subscribe.js';
 import { tail, tailBytes, type TailOptions } from './tail.js';
 import {
@@ -109,7 +108,7 @@ export class Millrace<Events = AnyEvents> {
    * @typeParam Jobs maps job types to their data
    */
   queue<Jobs = Events>(name: string, settings: QueueSettings = {}): Queue<Jobs> {
-    const key = stringify([name, settings]);
+    const key = JSON.stringify([name, settings]);
     if (!this.queues.has(key))
       this.queues.set(key, new Queue(this.connection, this.publisher, name, settings));
     return this.queues.get(key) as Queue<Jobs>;

@@ -1,8 +1,5 @@
 import { argumentInvalid, requireThat } from './errors.js';
 
-/** Whether a value is text. Callers in JavaScript, and responses, may hold any other type. */
-export const isString = (value: unknown): value is string => typeof value === 'string';
-
 /**
  * Rejects a misspelt option, which would silently leave its default in place.
  * @throws MillraceError CLIENT.ARGUMENT_INVALID

@@ -15,7 +15,6 @@ import { cancellation, scheduling, type CancelOptions } from './outbox/reminders
 import { statementsFor } from './outbox/sql.js';
 import { eventOfJob, type JobOptions, type JobType } from './queue/job.js';
 import type { Queue } from './queue/queue.js';
-import { newId } from './runtime.js';
 import type { Timing } from './timing.js';
 import { withCallersTrace } from './trace.js';
 
@@ -78,7 +77,7 @@ export interface Outbox<Events = AnyEvents> {
  */
 export function encodeCheckedEvent(topic: string, event: NewEvent): { id: string; json: string } {
   refuseList(event);
-  const id = event.id ?? newId();
+  const id = event.id ?? crypto.randomUUID();
   const traced = withCallersTrace({ ...event, time: event.time ?? new Date() });
   const json = encodeEvent(topic, withChain(traced), id);
   checkEvent(topic, json);

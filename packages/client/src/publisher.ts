@@ -10,8 +10,8 @@ import {
 } from './events.js';
 import { IN_EVENT, QUEUE_OPTIONS } from './job-options.js';
 import type { components } from './openapi.generated.js';
-import { isString, known } from './options.js';
-import { byteLength, isEdge, newId } from './runtime.js';
+import { known } from './options.js';
+import { byteLength, isEdge } from './runtime.js';
 import { GIVES_UP, onAbort, type Attempts } from './signals.js';
 import { timingOf, type Timing } from './timing.js';
 import { TopicSender, type Pending, type Route } from './topic-sender.js';
@@ -110,7 +110,7 @@ export class Publisher {
     known(options, ...OPTIONS, 'publishAt', 'delaySeconds', 'replace');
     const { publishAt, delaySeconds, replace } = timingOf(event, options);
     // Without a key, a late retry would fire a second time, or undo a newer call.
-    const { idempotencyKey = replace ? newId() : undefined } = options;
+    const { idempotencyKey = replace ? crypto.randomUUID() : undefined } = options;
     const sent = { idempotencyKey, publishAt, delaySeconds, ...(replace && { replace }) };
     return this.#send('scheduled-events', topic, event, sent, options);
   }
@@ -124,10 +124,10 @@ export class Publisher {
     prepare?: Prepare,
   ): Promise<Result> {
     const { idempotencyKey } = options;
-    requireThat(isString(topic) && event, 'Pass a topic and an event: { type, data }.');
+    requireThat(typeof topic === 'string' && event, 'Pass a topic and an event: { type, data }.');
     // With a key, Millrace makes the id. A random one would give a repeated call another body, which
     // Millrace refuses. The key itself would give a later event the old message id.
-    const id = event.id ?? (idempotencyKey === undefined ? newId() : undefined);
+    const id = event.id ?? (idempotencyKey === undefined ? crypto.randomUUID() : undefined);
     const backlog = (this.#backlog ??= this.#newBacklog());
     let pending: Pending | undefined;
     let heldBytes = 0;

@@ -1,6 +1,5 @@
 /** The errors of requests to Millrace. The inbox, the outbox and webhooks need none of them. */
 import { messageOf, MillraceError, type ErrorFacts } from './errors.js';
-import { isString } from './options.js';
 import type { Reply } from './transport.js';
 
 /** Whether an instance has refused a request because it stops. Another one can take it at once. */
@@ -12,7 +11,7 @@ export const connectionFailed = (url: string, cause: unknown): MillraceError => 
   if (cause instanceof MillraceError) return cause;
   // `fetch` wraps the error of the socket.
   const inner = ((cause as Error | undefined)?.cause ?? cause) as { code?: unknown } | undefined;
-  const code = isString(inner?.code) ? inner.code : undefined;
+  const code = typeof inner?.code === 'string' ? inner.code : undefined;
   // Deno's errors have no code. This text says that no connection was made.
   const unconnected = /client error \(Connect\): (.+)/.exec(messageOf(inner))?.[1];
   const mayBeStored =
@@ -58,7 +57,7 @@ export const errorOfProblem = (
       'The API key is missing. Set MILLRACE_API_KEY, or apiKey. For development, run "millrace dev" in this folder.',
       facts,
     );
-  return isString(code) && isString(detail)
+  return typeof code === 'string' && typeof detail === 'string'
     ? new MillraceError(code, detail, facts)
     : unexpectedResponse(url, facts);
 };

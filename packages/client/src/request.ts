@@ -1,7 +1,6 @@
 import type { Call, Connection } from './connection.js';
 import type { paths } from './openapi.generated.js';
 import { isShuttingDown } from './request-errors.js';
-import { stringify } from './runtime.js';
 
 /** The HTTP methods of the API. */
 export type Method = 'GET' | 'PUT' | 'POST' | 'PATCH' | 'DELETE';
@@ -53,7 +52,7 @@ export const request = async <M extends Method, P extends PathOf<M>>(
 ): Promise<ResponseOf<M, P>> => {
   const { body, query, retry = method !== 'POST' && method !== 'PATCH' } = options;
   const { timeoutMs = (30 + waitSecondsOf(body) + waitSecondsOf(query)) * 1000 } = options;
-  const call = { ...options, method, path, timeoutMs, body: stringify(body) } as Call;
+  const call = { ...options, method, path, timeoutMs, body: JSON.stringify(body) } as Call;
   if (options.retry === false) return connection.attempt(call);
   return connection.retrying(call, retry ? undefined : isShuttingDown);
 };

@@ -1,6 +1,6 @@
 import type { Connection } from './connection.js';
 import { requireThat } from './errors.js';
-import { isString, known, noMore } from './options.js';
+import { known, noMore } from './options.js';
 import {
   request,
   type CommonOptions,
@@ -51,7 +51,7 @@ export const routesOf = (connection: Connection) => {
     async (...args: unknown[]) => {
       const params: Record<string, unknown> = {};
       for (const [, name] of path.matchAll(/\{(\w+)/g)) {
-        requireThat(isString(args[0]), `Pass the ${name} as a string.`);
+        requireThat(typeof args[0] === 'string', `Pass the ${name} as a string.`);
         params[name!] = args.shift();
       }
       const body = hasBody ? (args.shift() ?? {}) : undefined;

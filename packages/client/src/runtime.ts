@@ -10,9 +10,6 @@ export const isEdge = 'WebSocketPair' in globalThis || 'EdgeRuntime' in globalTh
 export const hostProcess = (): NodeJS.Process | undefined =>
   isEdge ? undefined : globalThis.process;
 
-/** The monotonic clock. It looks up `performance` at each call, because a test may fake it. */
-export const clockMs = (): number => performance.now();
-
 interface DenoGlobals {
   readonly Deno?: { readonly permissions: { querySync?(wanted: object): { state: string } } };
 }
@@ -37,9 +34,3 @@ export const outsideContext: <Result>(work: () => Result) => Result =
 /** The size of a text in UTF-8. */
 export const byteLength = (text: string): number =>
   globalThis.Buffer?.byteLength(text) ?? new Blob([text]).size;
-
-/** A random UUID. */
-export const newId = (): string => crypto.randomUUID();
-
-/** Those of `JSON`. The client calls them often, and a minifier can shorten only such names. */
-export const { parse: parseJson, stringify } = JSON;

@@ -4,7 +4,6 @@ import { obey, type Line, type ReadOptions } from './control.js';
 import type { Message } from './events.js';
 import { linesOf, readLines } from './lines.js';
 import { STREAM } from './paths.js';
-import { parseJson } from './runtime.js';
 import { onAbort } from './signals.js';
 import { inContextOf } from './trace.js';
 
@@ -59,7 +58,7 @@ export async function* subscribe<Data>(
     while (!signal?.aborted) {
       for (const text of await nextLines(commits.outdated)) {
         if (signal?.aborted) return;
-        const line = parseJson(text) as Line<Data>;
+        const line = JSON.parse(text) as Line<Data>;
         if (line.control === undefined) {
           inHand = true;
           yield line;

@@ -3,7 +3,6 @@ import { obey, type Control, type ReadOptions } from './control.js';
 import type { Message } from './events.js';
 import { LINE_FEED, linesOf, readLines, textOf } from './lines.js';
 import { TOPIC } from './paths.js';
-import { parseJson } from './runtime.js';
 
 /** The offsets that are left to read in a partition. */
 export interface PartitionRange {
@@ -68,7 +67,7 @@ function* partsOf(lines: Uint8Array): Generator<Uint8Array | TailControl, void> 
     if (quote < 0 || quote >= end) throw new SyntaxError('A line of the stream has no cursor.');
     if (CONTROL.every((byte, index) => lines[quote + index] === byte)) {
       if (runEnd > runStart) yield lines.subarray(runStart, runEnd);
-      yield parseJson(textOf(lines.subarray(start, end))) as TailControl;
+      yield JSON.parse(textOf(lines.subarray(start, end))) as TailControl;
       runStart = runEnd = end;
     } else {
       // The comma after the cursor becomes the start of the line.
@@ -119,6 +118,6 @@ export async function* tail<Data>(
   for await (const bytes of tailBytes(connection, topic, options))
     for (const line of linesOf(bytes)) {
       if (options.signal?.aborted) return;
-      yield parseJson(line) as StoredMessage<Data>;
+      yield JSON.parse(line) as StoredMessage<Data>;
     }
 }

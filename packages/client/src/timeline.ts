@@ -1,8 +1,7 @@
 import type { Connection } from './connection.js';
 import { requireThat } from './errors.js';
-import { isString, known } from './options.js';
+import { known } from './options.js';
 import { request, type ResponseOf } from './request.js';
-import { clockMs } from './runtime.js';
 import { after, onAbort, sleep } from './signals.js';
 import { waitTimeout } from './wait-for.js';
 
@@ -48,7 +47,7 @@ export const timeline = async (
   isWaiting = false,
 ): Promise<Timeline> => {
   const { signal, subscriptions, view = 'all', ...rest } = known(options, ...OPTIONS, 'view');
-  const params = { correlationId: isString(of) ? of : of?.messageId };
+  const params = { correlationId: typeof of === 'string' ? of : of?.messageId };
   requireThat(params.correlationId, 'Pass an id, or the result of publish.');
   const query = { ...rest, view, subscription: subscriptions?.join(), limit: 200 };
   const events: TimelineEvent[] = [];
@@ -101,7 +100,7 @@ export const waitForTimeline = async (
   } = known(options, ...OPTIONS, 'until', 'timeoutSeconds');
   requireThat(timeoutSeconds >= 0, 'timeoutSeconds must be 0 or more.');
   const isMet = (found: Timeline) =>
-    isString(until)
+    typeof until === 'string'
       ? found.events.some(({ type, position }) => type === until && position)
       : !until || until(found);
   let last: Timeline | undefined;
@@ -110,14 +109,14 @@ export const waitForTimeline = async (
     return waitTimeout('timeline', timeoutSeconds, reasons, { problem: { timeline: last } });
   };
   const stop = new AbortController();
-  const [began, ms] = [clockMs(), timeoutSeconds * 1000];
+  const [began, ms] = [performance.now(), timeoutSeconds * 1000];
   const clear = after(ms + GRACE_MS, () => stop.abort(timedOut()));
   const cancel = onAbort(signal, () => stop.abort(signal!.reason));
   try {
     for (let round = 1; ; round += 1) {
       last = await timeline(connection, of, { ...rest, signal: stop.signal }, true);
       if (last.ended && isMet(last)) return last;
-      if (clockMs() - began >= ms) throw timedOut();
+      if (performance.now() - began >= ms) throw timedOut();
       await sleep(Math.min(round * 50, 1_000), stop.signal);
     }
   } finally {

@@ -4,7 +4,6 @@
  */
 import { withCause } from './cause.js';
 import type { Message, NewEvent } from './events.js';
-import { isString } from './options.js';
 import { outsideContext } from './runtime.js';
 import type { WorkContext } from './work/handler.js';
 
@@ -47,9 +46,9 @@ const inTraceOf = <Result>({ event }: Message, handle: () => Result): Result => 
   const { context, propagation } = registryOf();
   if (!context || !propagation) return handle();
   const { traceparent, tracestate } = event;
-  if (!isString(traceparent)) return handle();
+  if (typeof traceparent !== 'string') return handle();
   // Only these two: other attributes must not pass for baggage, or for another format's headers.
-  const carrier = { traceparent, ...(isString(tracestate) && { tracestate }) };
+  const carrier = { traceparent, ...(typeof tracestate === 'string' && { tracestate }) };
   return context.with(propagation.extract(context.active(), carrier, getter), handle);
 };
 

@@ -4,7 +4,7 @@
  */
 import type { Agent, IncomingMessage } from 'node:http';
 
-import { byteLength, hostProcess, parseJson } from './runtime.js';
+import { byteLength, hostProcess } from './runtime.js';
 
 /** The part of `fetch` that the client uses. */
 export type Fetch = (url: string, init: RequestInit) => Promise<Response>;
@@ -69,7 +69,7 @@ const replyOf = ({ statusCode: status = 0, headers }: IncomingMessage, text: str
   ok: status >= 200 && status < 300,
   status,
   headers: { get: (name) => headers[name] },
-  json: async () => parseJson(text),
+  json: async () => JSON.parse(text),
   text: async () => text,
 });
 

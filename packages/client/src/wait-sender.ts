@@ -2,7 +2,7 @@ import type { Connection } from './connection.js';
 import { TOPIC } from './paths.js';
 import { errorOfProblem } from './request-errors.js';
 import { request, type ResponseOf } from './request.js';
-import { clockMs, isEdge, stringify } from './runtime.js';
+import { isEdge } from './runtime.js';
 import { nextTurn, sleep } from './signals.js';
 
 const WAITS = `${TOPIC}/waits` as const;
@@ -46,7 +46,7 @@ let count = 0;
 /** Asks for a wait together with others, until it has an answer. @returns a function that ends it */
 export const gatherWait = (connection: Connection, route: Route, wait: Wait): (() => void) => {
   const own = senders.get(connection) ?? new Map<string, WaitSender>();
-  const key = stringify(route);
+  const key = JSON.stringify(route);
   const sender = own.get(key) ?? new WaitSender(connection, route);
   senders.set(connection, own.set(key, sender));
   // An edge runtime drops a request's work without notice, so no other request may wait for it.
@@ -110,7 +110,7 @@ class WaitSender {
     const body = {
       waits: waits.map(({ id, event }) => ({ id, ...event })),
       subscriptions: subscriptions && [...subscriptions],
-      waitSeconds: isLast ? 0 : isShort ? (TICK_MS - (clockMs() % TICK_MS)) / 1000 : 20,
+      waitSeconds: isLast ? 0 : isShort ? (TICK_MS - (performance.now() % TICK_MS)) / 1000 : 20,
     };
     this.#smallRequests += small;
     try {

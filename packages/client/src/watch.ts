@@ -3,9 +3,7 @@ import { obey, type Line, type ReadOptions } from './control.js';
 import { messageOf, MillraceError, requireThat } from './errors.js';
 import type { Message } from './events.js';
 import { linesOf, readLines } from './lines.js';
-import { isString } from './options.js';
 import { STREAM } from './paths.js';
-import { parseJson } from './runtime.js';
 import { abortable } from './signals.js';
 
 /** Options of `watch`. */
@@ -26,7 +24,7 @@ export const tokenOf = async ({ token, signal }: WatchOptions): Promise<string> 
     throw new MillraceError('CLIENT.TOKEN_FAILED', message, { cause, transient: true });
   }
   // Without a token the request would use the key, and take partitions from other readers.
-  requireThat(text && isString(text), '"token" must return the token as text.');
+  requireThat(text && typeof text === 'string', '"token" must return the token as text.');
   return text;
 };
 
@@ -48,7 +46,7 @@ export async function* watch<Data>(
     for await (const lines of readLines(connection, call, signal)) {
       for (const text of linesOf(lines)) {
         if (signal?.aborted) return;
-        const line = parseJson(text) as Line<Data>;
+        const line = JSON.parse(text) as Line<Data>;
         cursor = line.cursor;
         if (line.control === undefined) yield line;
         else await obey(line, id, options, connection.logger);

@@ -5,8 +5,7 @@
 import { requireThat } from '../errors.js';
 import { eventInvalid, NOT_TEXT } from '../events.js';
 import { isInt32 } from '../job-options.js';
-import { isString } from '../options.js';
-import { byteLength, parseJson } from '../runtime.js';
+import { byteLength } from '../runtime.js';
 
 /** Millrace's limit for a request, less the brackets of a batch. */
 const MAX_EVENT_BYTES = 16 * 1024 * 1024 - 2;
@@ -87,7 +86,7 @@ function brokenRule(name: string, given: unknown): string | undefined {
     return `your own, because only Millrace may set "${given}"`;
   const [description, holds] = RULES.get(name) ?? [];
   const value = NUMERIC.has(name) ? String(given) : given;
-  if (!isString(value)) {
+  if (typeof value !== 'string') {
     const fits = typeof value === 'boolean' || (typeof value === 'number' && isInt32(value));
     return description ?? (fits ? undefined : 'a string, a boolean or a 32-bit integer');
   }
@@ -96,15 +95,15 @@ function brokenRule(name: string, given: unknown): string | undefined {
 }
 
 const checkData = ({ datacontenttype: type, data, data_base64 }: Record<string, unknown>): void => {
-  if (!isString(type)) return;
+  if (typeof type !== 'string') return;
   if (!JSON_TYPE.test(type)) {
-    if (data === undefined || isString(data)) return;
+    if (data === undefined || typeof data === 'string') return;
     throw eventInvalid(`"data" of type ${type} must be a string or bytes`);
   }
-  if (!isString(data_base64)) return;
+  if (typeof data_base64 !== 'string') return;
   const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
   try {
-    parseJson(utf8.decode(Buffer.from(data_base64, 'base64')));
+    JSON.parse(utf8.decode(Buffer.from(data_base64, 'base64')));
   } catch (error) {
     throw eventInvalid(`"data" of type ${type} must be JSON in UTF-8`, error);
   }
@@ -116,9 +115,9 @@ const checkData = ({ datacontenttype: type, data, data_base64 }: Record<string, 
  * @throws MillraceError CLIENT.EVENT_INVALID, CLIENT.ARGUMENT_INVALID
  */
 export const checkEvent = (topic: string, json: string): void => {
-  requireThat(isString(topic) && TOPIC.test(topic), `No topic can be named "${topic}".`);
+  requireThat(typeof topic === 'string' && TOPIC.test(topic), `No topic can be named "${topic}".`);
   if (byteLength(json) > MAX_EVENT_BYTES) throw eventInvalid('it is larger than 16 MiB');
-  const event = parseJson(json) as Record<string, unknown>;
+  const event = JSON.parse(json) as Record<string, unknown>;
   const { data: _data, data_base64: _bytes, ...attributes } = event;
   for (const [name, value] of Object.entries(attributes)) {
     const rule = value === null ? undefined : brokenRule(name, value);

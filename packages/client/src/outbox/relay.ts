@@ -2,7 +2,6 @@ import type { Query } from '../database.js';
 import { consoleLogger, requireThat } from '../errors.js';
 import type { Millrace } from '../millrace.js';
 import { known } from '../options.js';
-import { clockMs, newId } from '../runtime.js';
 import { abortable, onAbort, sleep, within } from '../signals.js';
 import { reminderSender } from './reminders.js';
 import { publishRound, type Failure, type Holds, type Send } from './round.js';
@@ -61,13 +60,13 @@ export const relay = async (
 
   const report = ({ row, reason, error }: Failure): void => {
     if (error) return onError(error, row);
-    if (clockMs() < nextWarning) return;
-    nextWarning = clockMs() + WARN_EVERY_MS;
+    if (performance.now() < nextWarning) return;
+    nextWarning = performance.now() + WARN_EVERY_MS;
     logger.warn(`Row ${row.position} of the outbox waits. ${reason}`);
   };
 
   const drain = async (table: RelayStatements, send: Send): Promise<void> => {
-    const name = newId();
+    const name = crypto.randomUUID();
     const holds: Holds = new Map();
     /** They are deleted before anything else, so that a failing DELETE cannot repeat them. */
     let published: Row[] = [];
@@ -85,7 +84,7 @@ export const relay = async (
     /** @returns the pause until the next round, in milliseconds */
     const takeRound = async (): Promise<number> => {
       await removePublished();
-      for (const [reason, until] of holds) if (until <= clockMs()) holds.delete(reason);
+      for (const [reason, until] of holds) if (until <= performance.now()) holds.delete(reason);
       const rows = await query<Row>(table.take, [name, leaseSeconds, [...holds.keys()]]);
       const round = await publishRound(send, rows, holds, leaseSeconds * 1000, signal);
       const { failed, hasOwnFault } = round;

@@ -4,7 +4,7 @@ import { requireThat, type MillraceError } from '../errors.js';
 import type { NewEvent } from '../events.js';
 import type { Millrace } from '../millrace.js';
 import { known } from '../options.js';
-import { byteLength, newId, parseJson, stringify } from '../runtime.js';
+import { byteLength } from '../runtime.js';
 import type { Attempts } from '../signals.js';
 import { timingOf, type Timing } from '../timing.js';
 import { checkEvent, isDateTime } from './check-event.js';
@@ -41,7 +41,7 @@ const rowOf = (topic: string, event: Record<string, string | undefined>): unknow
     'The id, source, type, key and tenant of a scheduled event may have at most 1024 bytes.',
   );
   requireThat(!('replace' in event), '"replace" is an option, not an extension.');
-  return [topic, id, stringify(event), tenant ?? '', source ?? null, newId()];
+  return [topic, id, JSON.stringify(event), tenant ?? '', source ?? null, crypto.randomUUID()];
 };
 
 /**
@@ -57,7 +57,7 @@ export const scheduling = (topic: string, event: NewEvent, json: string, timing:
     seconds >= 0 && seconds <= MAX_DELAY_SECONDS,
     'Pass a delay of at least 0, or a time with its zone. The limit is ten years.',
   );
-  const encoded = parseJson(json) as Record<string, string>;
+  const encoded = JSON.parse(json) as Record<string, string>;
   // Millrace sets the time of the publication.
   if (event.time === undefined) delete encoded['time'];
   const action = replace ? 'replace' : 'schedule';
@@ -71,7 +71,7 @@ export const scheduling = (topic: string, event: NewEvent, json: string, timing:
 export const cancellation = (topic: string, id: string, options: CancelOptions) => {
   const { tenant, source } = known(options, 'tenant', 'source');
   const name = { id, tenant: tenant ?? undefined, source: source ?? undefined };
-  checkEvent(topic, stringify(name));
+  checkEvent(topic, JSON.stringify(name));
   return [...rowOf(topic, name), 'cancel', null, null];
 };
 

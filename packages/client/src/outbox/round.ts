@@ -2,7 +2,7 @@
 import { messageOf, requireThat, type MillraceError } from '../errors.js';
 import type { NewEvent } from '../events.js';
 import { GIVES_UP, onAbort, within, type Attempts } from '../signals.js';
-import { clockMs, outsideContext, parseJson } from '../runtime.js';
+import { outsideContext } from '../runtime.js';
 import type { Reminder } from './reminders.js';
 import type { Row } from './sql.js';
 
@@ -42,7 +42,7 @@ const codeOf = (error: unknown): string => String((error as MillraceError | unde
 const isOverRate = (error: unknown): boolean => codeOf(error) === 'INGEST.TENANT_RATE_EXCEEDED';
 
 const decode = (json: string): NewEvent => {
-  const stored = parseJson(json);
+  const stored = JSON.parse(json);
   // Somebody has edited the row. `publish` would make up what is missing.
   requireThat(stored?.id, 'The row has no CloudEvent with an id.');
   const { specversion: _, partitionkey: key, data_base64: bytes, ...event } = stored;
@@ -76,7 +76,7 @@ export const publishRound = async (
   const givesUp = (error: unknown) => stop.aborted || isOverRate(error);
   const attempts = { signal: limit.signal, [GIVES_UP]: givesUp };
   // A long chain continues in the next round, under a renewed lease.
-  const lastStart = clockMs() + leaseMs / 2;
+  const lastStart = performance.now() + leaseMs / 2;
 
   const publish = async (row: Row & Partial<Reminder>): Promise<Failure | undefined> => {
     let reason = '';
@@ -91,7 +91,7 @@ export const publishRound = async (
       if (isOverRate(error)) {
         holds.set(
           reason,
-          clockMs() + Math.min((error as MillraceError).retryAfterMs ?? 1000, 30_000),
+          performance.now() + Math.min((error as MillraceError).retryAfterMs ?? 1000, 30_000),
         );
         return { row, reason, maxPauseSeconds: 0 };
       }
@@ -120,7 +120,7 @@ export const publishRound = async (
         const failure = await publish(row);
         if (failure) return void (stop.aborted || round.failed.push(failure));
         round.published.push(row);
-        if (clockMs() > lastStart) return;
+        if (performance.now() > lastStart) return;
       }
     }),
   );

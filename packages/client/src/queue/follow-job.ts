@@ -1,7 +1,7 @@
 import type { Connection } from '../connection.js';
 import { MillraceError } from '../errors.js';
 import { addressOf, type Ref } from '../handle.js';
-import { isString, known } from '../options.js';
+import { known } from '../options.js';
 import { QUEUE } from '../paths.js';
 import { sleep } from '../signals.js';
 import { tokenOf } from '../watch.js';
@@ -39,7 +39,8 @@ export async function* followJob<Jobs>(
     const waitSeconds = given && !mayRenew ? 0 : 20;
     const asked = last ? { ...query, partition, offset, after, waitSeconds } : query;
     try {
-      if (given) token ??= await tokenOf({ token: isString(given) ? () => given : given, signal });
+      if (given)
+        token ??= await tokenOf({ token: typeof given === 'string' ? () => given : given, signal });
       last = await connection.attempt<Job<Jobs>>({
         path: JOB,
         params,

@@ -3,7 +3,6 @@ import { requireThat } from '../errors.js';
 import type { AnyEvents } from '../event-map.js';
 import type { NewEvent } from '../events.js';
 import type { components } from '../openapi.generated.js';
-import { isString } from '../options.js';
 
 /** The types in a map from job types to their data. Without a map, any text. */
 export type JobType<Jobs> = keyof Jobs & string;
@@ -22,6 +21,6 @@ export const eventOfJob = (
   data: unknown,
   fields: JobOptions = {},
 ): NewEvent => {
-  requireThat(isString(type), "Pass the job's type, and then its data.");
+  requireThat(typeof type === 'string', "Pass the job's type, and then its data.");
   return { ...fields, tenant: fields.tenant ?? tenant ?? undefined, type, data };
 };

@@ -1,6 +1,5 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 
-import { stringify } from '../runtime.js';
 import { keepBodies, rawBody } from './raw-body.js';
 import { MAX_BYTES, receiver, type WebhookHandler, type WebhookOptions } from './receiver.js';
 import type { Secrets } from './verify.js';
@@ -35,7 +34,7 @@ export function expressWebhook<Data = unknown>(
     try {
       const [status, body] = await receive(request.headers, rawBody(request, maxBytes));
       response.writeHead(status, body && { 'content-type': 'application/json' });
-      response.end(stringify(body));
+      response.end(JSON.stringify(body));
     } catch (error) {
       next(error);
     }

@@ -1,5 +1,4 @@
 import type { CloudEvent, MessageKey } from '../events.js';
-import { parseJson } from '../runtime.js';
 
 /** An event of a webhook. The payload `standard` has only type, time, key, chain and data. */
 export type WebhookEvent<Data = unknown> = Partial<CloudEvent<Data>> &
@@ -25,7 +24,7 @@ export const messageWith = (messageId: string, event: WebhookEvent): WebhookMess
  * @param chain the header `webhook-correlation-id`
  */
 export const jsonMessages = (messageId: string, text: string, chain?: string): WebhookMessage[] => {
-  const json = parseJson(text);
+  const json = JSON.parse(text);
   // The signature covers the id, but not the content type.
   if (messageId.startsWith('batch_'))
     return (json as CloudEvent[]).map((event) =>
@@ -64,7 +63,7 @@ const dataOf = (contentType: string, text: string): unknown => {
   if (!/[/+]json\s*(;|$)/i.test(contentType))
     return /^text\/|[/+-](xml|yaml|urlencoded)\s*(;|$)/i.test(contentType) ? text : undefined;
   try {
-    return parseJson(text);
+    return JSON.parse(text);
   } catch {
     // Other programs can write anything to Kafka. The handler gets it as bytes.
     return undefined;

@@ -4,7 +4,7 @@ import { createHmac, timingSafeEqual } from 'node:crypto';
 import { Webhook } from 'standardwebhooks';
 
 import { MillraceError, requireThat } from '../errors.js';
-import { isString, known } from '../options.js';
+import { known } from '../options.js';
 import { binaryEvent, jsonMessages, messageWith, type WebhookMessage } from './messages.js';
 
 /** A webhook's secret, or several of which one must match. An unset variable is rejected. */
@@ -35,7 +35,7 @@ export function requireSecrets(secrets: Secrets): string[] {
 
 /** `standardwebhooks` takes only text. */
 const sign = (secret: string, id: string, seconds: number, body: string | Buffer): string => {
-  if (isString(body)) return new Webhook(secret).sign(id, new Date(seconds * 1000), body);
+  if (typeof body === 'string') return new Webhook(secret).sign(id, new Date(seconds * 1000), body);
   const hmac = createHmac('sha256', Buffer.from(secret.slice('whsec_'.length), 'base64'));
   return `v1,${hmac.update(`${id}.${seconds}.`).update(body).digest('base64')}`;
 };
@@ -72,7 +72,7 @@ export function verifyWebhook<Data = unknown>(
 ): WebhookMessage<Data>[] {
   const { allowBinary } = known(options, 'allowBinary');
   requireThat(
-    isString(body) || ArrayBuffer.isView(body),
+    typeof body === 'string' || ArrayBuffer.isView(body),
     'Pass the unparsed body, as a Buffer or Uint8Array.',
   );
   const entries = Symbol.iterator in headers ? [...headers] : Object.entries(headers);

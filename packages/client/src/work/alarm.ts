@@ -1,4 +1,3 @@
-import { clockMs } from '../runtime.js';
 import { after } from '../signals.js';
 
 /** Deadlines that lie closer together than this share a call. */
@@ -20,7 +19,7 @@ export class Alarm {
     if (at >= this.#at) return;
     this.clear();
     this.#at = at;
-    this.#cancel = after(Math.max(MIN_PAUSE_MS, at - clockMs()), () => {
+    this.#cancel = after(Math.max(MIN_PAUSE_MS, at - performance.now()), () => {
       this.clear();
       this.#ring();
     });

@@ -1,5 +1,4 @@
 import { MillraceError } from '../errors.js';
-import { clockMs, parseJson } from '../runtime.js';
 import type { QueueMessage, WorkContext } from './handler.js';
 import { jsonOf, valueDropped } from './result.js';
 import type { Pending, Settler } from './settler.js';
@@ -95,7 +94,7 @@ export class Lease {
 
   /** Whether it has run out, or Millrace has refused to extend it. */
   get isLost(): boolean {
-    if (clockMs() >= this.#endsAt) this.lose();
+    if (performance.now() >= this.#endsAt) this.lose();
     return this.#state === 'lost';
   }
 
@@ -197,7 +196,7 @@ export class Lease {
     try {
       if (progress === undefined) return undefined;
       this.#isNewestDropped = false;
-      return (this.#lastProgress = parseJson(jsonOf(progress, MAX_PROGRESS_BYTES)));
+      return (this.#lastProgress = JSON.parse(jsonOf(progress, MAX_PROGRESS_BYTES)));
     } catch (error) {
       return this.#dropProgress(error);
     }

@@ -1,5 +1,4 @@
 import type { Connection } from '../connection.js';
-import { clockMs } from '../runtime.js';
 import { after } from '../signals.js';
 import type { Received, Receiver } from './receiver.js';
 
@@ -121,12 +120,12 @@ export class Priorities<Data> {
   }
 
   async #take(queue: QueueState<Data>, max: number): Promise<Received<Data> | undefined> {
-    const askedAt = clockMs();
+    const askedAt = performance.now();
     queue.isOwedTurn = false;
     try {
       const received = await queue.receiver.take(max);
       const { length } = received.messages;
-      queue.tookMs = clockMs() - askedAt;
+      queue.tookMs = performance.now() - askedAt;
       queue.failures = 0;
       queue.pass += length / (queue.receiver.queue.weight ?? Infinity);
       // A short response proves nothing, because Millrace also limits its bytes.

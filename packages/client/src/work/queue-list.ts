@@ -1,5 +1,4 @@
 import { requireThat, type Logger } from '../errors.js';
-import { isString } from '../options.js';
 import type { Queue } from '../queue/queue.js';
 import type { QueueMessage } from './handler.js';
 
@@ -19,7 +18,7 @@ export interface WorkQueue {
 export const listOf = (queues: WorkQueues, weights?: readonly number[]): WorkQueue[] => {
   const list = [queues].flat().map((each, at): WorkQueue => {
     const weight = weights?.[at];
-    if (isString(each)) return { id: each, weight };
+    if (typeof each === 'string') return { id: each, weight };
     requireThat(each?.ensure, "Pass a queue's name or handle.");
     return { id: each.id, weight, handle: each };
   });

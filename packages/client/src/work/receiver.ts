@@ -1,7 +1,7 @@
 import type { Connection } from '../connection.js';
 import type { MillraceError } from '../errors.js';
 import { QUEUE } from '../paths.js';
-import { clockMs, hostAndPid, stringify } from '../runtime.js';
+import { hostAndPid } from '../runtime.js';
 import { after } from '../signals.js';
 import { Alarm } from './alarm.js';
 import type { QueueMessage } from './handler.js';
@@ -96,7 +96,7 @@ export class Receiver<Data> {
     const mayWait = this.#isKeeping || this.#delayMs > 0;
     if (!mayWait || this.#kept.length === MAX_MESSAGES)
       return this.settler.send({ verb: 'ack' }, pending);
-    if (this.#kept.push(pending) === 1) this.#keptSince = clockMs();
+    if (this.#kept.push(pending) === 1) this.#keptSince = performance.now();
     if (!this.#isKeeping) this.#awaitDelay();
   }
 
@@ -181,7 +181,7 @@ export class Receiver<Data> {
   /** Acks stay behind if a later request may still come in time, and there is enough room. */
   #acksToCarry(room: number): Pending[] {
     const { length } = this.#kept;
-    const isEarly = clockMs() - this.#keptSince < (this.#delayMs * 2) / 3;
+    const isEarly = performance.now() - this.#keptSince < (this.#delayMs * 2) / 3;
     if (length === 0 || length >= room || !isEarly) return this.#takeKept();
     this.#awaitDelay();
     return [];
@@ -189,7 +189,7 @@ export class Receiver<Data> {
 
   #takeKept(): Pending[] {
     this.#alarm.clear();
-    if (this.#kept.length > 0) this.prefetch.pauseIfLate(this.#keptSince, clockMs());
+    if (this.#kept.length > 0) this.prefetch.pauseIfLate(this.#keptSince, performance.now());
     return this.#kept.splice(0);
   }
 
@@ -200,7 +200,8 @@ export class Receiver<Data> {
 
   #endDelay(): void {
     // The publisher may wait for each result before it sends the next event.
-    if (this.#lastMessageAt <= this.#keptSince) this.#noDelayUntil = clockMs() + NO_DELAY_MS;
+    if (this.#lastMessageAt <= this.#keptSince)
+      this.#noDelayUntil = performance.now() + NO_DELAY_MS;
     this.flush();
   }
 
@@ -210,7 +211,7 @@ export class Receiver<Data> {
     this.#delayMs = 0;
     this.#emptyPolls = messages.length === 0 ? this.#emptyPolls + 1 : 0;
     if (messages.length === 0) return;
-    const now = clockMs();
+    const now = performance.now();
     const gapMs = now - this.#lastMessageAt;
     this.#lastMessageAt = now;
     this.mayPrefetch = mayPrefetch === true;
@@ -226,7 +227,7 @@ export class Receiver<Data> {
     fields: object,
     signal?: AbortSignal,
   ): Promise<Received<Data>> {
-    const sentAt = clockMs();
+    const sentAt = performance.now();
     const leaseSeconds = this.#leaseSeconds;
     const ack = acks.length > 0 ? acks.map(({ receipt }) => receipt) : undefined;
     const received = await this.#connection.attempt<Received<Data>>({
@@ -234,7 +235,7 @@ export class Receiver<Data> {
       path: `${QUEUE}/receive`,
       params: { id: this.queue.id },
       signal,
-      body: stringify({ max, ...fields, leaseSeconds, ack, worker: this.#workerName }),
+      body: JSON.stringify({ max, ...fields, leaseSeconds, ack, worker: this.#workerName }),
     });
     if (received.results?.length === acks.length) conclude(acks, received.results, sentAt);
     return received;

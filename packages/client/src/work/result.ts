@@ -1,5 +1,5 @@
 import { MillraceError } from '../errors.js';
-import { byteLength, stringify } from '../runtime.js';
+import { byteLength } from '../runtime.js';
 
 /** An entry of an ack's `results`, as JSON. */
 export type ResultEntry = string;
@@ -10,7 +10,7 @@ export const valueDropped = (reason: string): MillraceError =>
 
 /** The entry that tells a result's readers why it is missing. */
 export const errorEntry = (error: unknown): ResultEntry =>
-  stringify({ error: `The worker cannot send the result: ${error}`.slice(0, 500) });
+  JSON.stringify({ error: `The worker cannot send the result: ${error}`.slice(0, 500) });
 
 /**
  * Writes a handler's value as JSON. It gives a huge object up early.
@@ -19,7 +19,7 @@ export const errorEntry = (error: unknown): ResultEntry =>
 export const jsonOf = (value: unknown, maxBytes: number): string => {
   let members = 0;
   const tooLarge = () => new RangeError(`It has more than ${maxBytes} bytes of JSON.`);
-  const json: string | undefined = stringify(value, (key, member) => {
+  const json: string | undefined = JSON.stringify(value, (key, member) => {
     if (++members > maxBytes) throw tooLarge();
     if (key === '__proto__' || (key === 'constructor' && member?.prototype !== undefined))
       throw new TypeError(`It has the key ${key}.`);

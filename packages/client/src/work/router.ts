@@ -1,6 +1,5 @@
 import { requireThat, type Logger } from '../errors.js';
 import { requireCount } from '../options.js';
-import { clockMs } from '../runtime.js';
 import type { QueueMessage, WorkHandler } from './handler.js';
 import type { Settlement } from './settler.js';
 
@@ -42,8 +41,8 @@ export class Router<Data> {
   decline(queue: string, { event }: QueueMessage): Settlement {
     const type = JSON.stringify(String(event.type).slice(0, 120));
     const reason = `The worker of "${queue}" has no handler for the type ${type}.`;
-    if (clockMs() - this.#warnedAt >= WARN_EVERY_MS) {
-      this.#warnedAt = clockMs();
+    if (performance.now() - this.#warnedAt >= WARN_EVERY_MS) {
+      this.#warnedAt = performance.now();
       this.#warned.clear();
     }
     if (this.#warned.size < MAX_WARNINGS && !this.#warned.has(reason)) {

@@ -2,7 +2,6 @@ import type { Call, Connection } from '../connection.js';
 import { MillraceError } from '../errors.js';
 import { QUEUE } from '../paths.js';
 import { unexpectedResponse } from '../request-errors.js';
-import { clockMs, stringify } from '../runtime.js';
 import { nextTurn } from '../signals.js';
 import type { ResultEntry } from './result.js';
 
@@ -98,7 +97,10 @@ export class Settler {
   /** Repeats a settlement while it is open. */
   send(settlement: Settlement, pending: Pending): void {
     // Plain acks go apart, so that a refused result cannot cost them.
-    const kind = stringify([isFailure(settlement) ? settlement.verb : settlement, !pending.entry]);
+    const kind = JSON.stringify([
+      isFailure(settlement) ? settlement.verb : settlement,
+      !pending.entry,
+    ]);
     const waiting = this.#waiting.get(kind);
     if (waiting) waiting.set(pending, settlement);
     else void this.#run(kind, new Map([[pending, settlement]]));
@@ -130,8 +132,8 @@ export class Settler {
 
   /** Settles the receipts that get a final result, and throws if others remain. */
   async #attempt({ verb, ...fields }: ReturnType<typeof joined>, batch: Pending[]): Promise<void> {
-    const sentAt = clockMs();
-    let body = stringify({ ...fields, receipts: batch.map(({ receipt }) => receipt) });
+    const sentAt = performance.now();
+    let body = JSON.stringify({ ...fields, receipts: batch.map(({ receipt }) => receipt) });
     if (batch[0]!.entry)
       body = `${body.slice(0, -1)},"results":[${batch.map(({ entry }) => entry)}]}`;
     // A silent connection must leave time for another extension within the lease.

@@ -1,7 +1,6 @@
 /** Long because each step of a job, from its poll to its result, shares the worker's places and its stop. */
 import type { Connection } from '../connection.js';
 import { MillraceError, requireThat } from '../errors.js';
-import { clockMs } from '../runtime.js';
 import { after, nextTurn, onAbort } from '../signals.js';
 import { inContextOf, publishFor, type Publishes } from '../trace.js';
 import { Alarm } from './alarm.js';
@@ -168,7 +167,7 @@ export class Worker<Data> {
     for (let failures = 0; !this.#isStopping;) {
       try {
         const mayPrefetch = receiver.mayPrefetch && this.#withoutPrefetch.size === 0;
-        const ahead = mayPrefetch ? receiver.prefetch.count(clockMs()) : 0;
+        const ahead = mayPrefetch ? receiver.prefetch.count(performance.now()) : 0;
         const room = this.#concurrency + ahead - this.#jobs.size;
         if (this.#places > 0 && room + receiver.keptAcks > 0) await this.#receive(receiver, room);
         else {
@@ -191,7 +190,7 @@ export class Worker<Data> {
       // The concurrency may have changed meanwhile.
       room = this.#concurrency;
     }
-    const askedAt = clockMs();
+    const askedAt = performance.now();
     const isWorking = this.#jobs.size > receiver.keptAcks;
     const received = await receiver.receive(room, this.#places, isWorking);
     await this.#startAll(this.#acceptAll(receiver, received, askedAt));
@@ -216,7 +215,7 @@ export class Worker<Data> {
       onError: (error) => this.#fail(error),
       onFree: () => this.#wake(),
       onResponse: (receiver, received) => {
-        for (const job of this.#acceptAll(receiver, received, clockMs())) this.#finish(job);
+        for (const job of this.#acceptAll(receiver, received, performance.now())) this.#finish(job);
         this.#wake();
       },
     });
@@ -224,7 +223,7 @@ export class Worker<Data> {
     while (!this.#isStopping) {
       const free = this.#places - priorities.reserved;
       if (free > 0 && priorities.hasNext) {
-        const askedAt = clockMs();
+        const askedAt = performance.now();
         const turn = await priorities.next(free);
         if (turn) await this.#startAll(this.#acceptAll(...turn, askedAt));
       } else await this.#change();
@@ -235,7 +234,7 @@ export class Worker<Data> {
 
   #acceptAll(receiver: Receiver<Data>, received: Received<Data>, askedAt: number): Job<Data>[] {
     this.#noteStall(receiver.queue.id, received);
-    const receivedAt = clockMs();
+    const receivedAt = performance.now();
     const holder: LeaseHolder = {
       settler: receiver.settler,
       onChange: this.#onLeaseChange,
@@ -296,16 +295,16 @@ export class Worker<Data> {
   async #startInTurn(jobs: Job<Data>[]): Promise<void> {
     const prefetched = jobs.slice(Math.max(0, this.#places));
     this.#limitWaiting(prefetched);
-    let turnEndsAt = prefetched.length > 0 ? clockMs() + TURN_MS : Infinity;
+    let turnEndsAt = prefetched.length > 0 ? performance.now() + TURN_MS : Infinity;
     for (const job of jobs) {
       // A lower concurrency has taken its place.
       if (this.#places <= 0 && job.giveUpAt === Infinity)
         this.#limitWaiting(jobs.slice(jobs.indexOf(job)));
       while (this.#places <= 0 && this.#isOpen(job) && !this.#isStopping) await this.#change();
-      let now = clockMs();
+      let now = performance.now();
       if (now > turnEndsAt) {
         await nextTurn();
-        now = clockMs();
+        now = performance.now();
         turnEndsAt = now + TURN_MS;
       }
       if (job.lease.extendIfDue(now)) {
@@ -329,7 +328,7 @@ export class Worker<Data> {
   #start(job: Job<Data>): void {
     const { message, lease, receiver } = job;
     if (!this.#isOpen(job)) return;
-    const now = clockMs();
+    const now = performance.now();
     if (now >= job.giveUpAt) return this.#giveUp(job);
     if (lease.isLost || this.#isStopping) return this.#finish(job);
     job.startedAt = now;
@@ -376,7 +375,7 @@ export class Worker<Data> {
     if (!this.#isOpen(job)) return;
     if (startedAt !== undefined) {
       this.#places += 1;
-      job.receiver.prefetch.finished(startedAt, clockMs());
+      job.receiver.prefetch.finished(startedAt, performance.now());
     }
     const { isLost } = lease;
     lease.end();
@@ -398,7 +397,8 @@ export class Worker<Data> {
       resolve: (_, { resultError }) => {
         if (resultError) this.#notify(valueDropped(resultError), message);
         // It counts as a quick job, so that prefetch gets past many of them.
-        if ('unhandledSeconds' in settlement) receiver.prefetch.finished(clockMs(), clockMs());
+        if ('unhandledSeconds' in settlement)
+          receiver.prefetch.finished(performance.now(), performance.now());
         this.#remove(job);
       },
       reject: (error) => {
@@ -450,12 +450,12 @@ export class Worker<Data> {
   }
 
   #giveUpAfter(job: Job<Data>, seconds: number): void {
-    job.giveUpAt = clockMs() + seconds * 1000;
+    job.giveUpAt = performance.now() + seconds * 1000;
     this.#alarm.setBy(job.giveUpAt);
   }
 
   #checkDeadlines(): void {
-    const now = clockMs();
+    const now = performance.now();
     let next = Infinity;
     for (const job of this.#jobs) {
       if (now >= job.giveUpAt) this.#giveUp(job);
@@ -472,7 +472,7 @@ export class Worker<Data> {
       return job.result.reject(leaseLost());
     }
     if (job.startedAt === undefined) {
-      job.receiver.prefetch.missed(job.giveUpAt, clockMs());
+      job.receiver.prefetch.missed(job.giveUpAt, performance.now());
       return this.#finish(job);
     }
     if (this.#isPastGrace) {
