@@ -57,12 +57,12 @@ const MAX_BACKOFF_MS = 5_000;
 const MAX_RETRY_AFTER_MS = 3_600_000;
 const WARN_EVERY_MS = 10_000;
 
-const textOf = (value: unknown): string => {
+function textOf(value: unknown): string {
   if (value instanceof Date) return value.toISOString();
   return typeof value === 'object' ? JSON.stringify(value) : String(value);
-};
+}
 
-const addressOf = ({ path, params, query, token }: Call): string => {
+function addressOf({ path, params, query, token }: Call): string {
   const filled = path.replaceAll(/\{(\w+)\}/g, (_, name: string) => {
     const value = String(params?.[name] ?? '');
     // These would lead to another route.
@@ -74,16 +74,16 @@ const addressOf = ({ path, params, query, token }: Call): string => {
   for (const [name, value] of Object.entries({ access_token: token, ...query }))
     if (value != null) search.set(name, textOf(value));
   return `${filled}?${search}`.replace(/\?$/, '');
-};
+}
 
-const retryWarning = (logger: Logger): ((retry: Retry) => void) => {
+function retryWarning(logger: Logger): (retry: Retry) => void {
   let last = -Infinity;
   return ({ error, attempt }) => {
     if (performance.now() - last < WARN_EVERY_MS) return;
     last = performance.now();
     logger.warn(`${error.message} Retrying after attempt ${attempt} (${error.code}).`);
   };
-};
+}
 
 /** Sends requests to one Millrace, and holds the rules for repeating them. */
 export class Connection {

@@ -23,12 +23,12 @@ export type Line<Data> = Control | (Message<Data> & { control?: undefined; curso
  * Reports a gap or a wait, and detects an end that a new connection cannot cure.
  * @throws MillraceError CLIENT.STREAM_ENDED, or the error of `onGap`
  */
-export const obey = async (
+export async function obey(
   line: Control,
   name: string,
   { onGap }: ReadOptions,
   logger: Logger,
-): Promise<void> => {
+): Promise<void> {
   const { control, cursor: _, ...facts } = line;
   if (control === 'gap') {
     if (onGap) await onGap(facts as Gap);
@@ -40,4 +40,4 @@ export const obey = async (
     const message = `"${name}" has ended, because ${subject} is ${line.reason}.`;
     throw new MillraceError('CLIENT.STREAM_ENDED', message, { problem: facts });
   }
-};
+}

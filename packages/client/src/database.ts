@@ -110,7 +110,7 @@ interface Traits extends Prisma, Kysely, Drizzle, Pick<Knex, 'raw'> {
   getKysely(): Traits;
 }
 
-const typeOrmAdapter = (db: Traits, source: Traits): Adapter => {
+function typeOrmAdapter(db: Traits, source: Traits): Adapter {
   const runner = 'isTransactionActive' in db ? db : db.queryRunner;
   // typeorm-transactional makes this the manager of the caller's `@Transactional()`.
   const around = source.manager.queryRunner;
@@ -126,20 +126,22 @@ const typeOrmAdapter = (db: Traits, source: Traits): Adapter => {
     },
     transaction: runner?.isTransactionActive && runner,
   };
-};
+}
 
 /** @param transaction null stays out of a transaction in Sequelize's CLS namespace */
-const sequelizeAdapter = (root: Traits, transaction: Traits | null): Adapter => ({
-  async run(sql, values) {
-    // With `bind`, Sequelize turns `$$` into `$`. By default, it would log each poll of a relay.
-    const options = { transaction, bind: values.length > 0 && values, logging: false };
-    return ((await root.query(sql, options)) as unknown[])[0];
-  },
-  transaction: !transaction?.finished && transaction,
-});
+function sequelizeAdapter(root: Traits, transaction: Traits | null): Adapter {
+  return {
+    async run(sql, values) {
+      // With `bind`, Sequelize turns `$$` into `$`. By default, it would log each poll of a relay.
+      const options = { transaction, bind: values.length > 0 && values, logging: false };
+      return ((await root.query(sql, options)) as unknown[])[0];
+    },
+    transaction: !transaction?.finished && transaction,
+  };
+}
 
 /** @param root the object that `outbox` or `inbox` has got, which a wrapper's transaction is not */
-const adapterOf = (given: Database | Transaction, root: Database): Adapter => {
+function adapterOf(given: Database | Transaction, root: Database): Adapter {
   // The proxies of nestjs-cls stand for any transaction. This returns the caller's current one.
   const db = (given?.valueOf?.() ?? given ?? {}) as Traits;
   if (db.$queryRawUnsafe)
@@ -193,7 +195,7 @@ const adapterOf = (given: Database | Transaction, root: Database): Adapter => {
     run: (sql, values) => db.query(sql, values),
     transaction: given !== root && db !== root && db.totalCount === undefined && !isIdle && db,
   };
-};
+}
 
 const queryOf =
   (adapter: Adapter): Query =>
@@ -210,7 +212,7 @@ export const wrongWrapper = (cause?: unknown): Error =>
  * Tries what wrappers get wrong: `$$`, the order of parameters, arrays, and the result's shape.
  * @throws MillraceError CLIENT.ARGUMENT_INVALID, or the driver's error if Postgres is unavailable
  */
-export const probe = async (query: Query): Promise<void> => {
+export async function probe(query: Query): Promise<void> {
   await query('SELECT 1');
   const rows = await query('SELECT $$a$$')
     .then(() =>
@@ -220,13 +222,13 @@ export const probe = async (query: Query): Promise<void> => {
       throw wrongWrapper(error);
     });
   if (rows?.[0]?.text !== 'caa') throw wrongWrapper();
-};
+}
 
 /**
  * Returns the schema of the tables, and the ways to query them outside and inside a transaction.
  * @throws MillraceError CLIENT.ARGUMENT_INVALID, also from `inside`
  */
-export const connect = (database: Database, { schema }: TableOptions) => {
+export function connect(database: Database, { schema }: TableOptions) {
   // Many libraries would run the query in the transaction of whoever happens to call.
   const root = outsideContext(() => adapterOf(database, database));
   const query: Query = (sql, values) => outsideContext(() => queryOf(root)(sql, values));
@@ -251,7 +253,7 @@ export const connect = (database: Database, { schema }: TableOptions) => {
     return { query: queryOf(adapter), transaction };
   };
   return { schema: own, query, inside };
-};
+}
 
 /** The name of a table in SQL. Without a schema, the search path decides. */
 export const tableIn = (schema: string | undefined, name: string): string =>
@@ -262,7 +264,7 @@ export const tableIn = (schema: string | undefined, name: string): string =>
  * need the right to create them, and for an index it would block the table's writers.
  * @param tables the SQL that creates each table, by the result of `tableIn`
  */
-export const creationOf = (schema: string | undefined, tables: Record<string, string>): string => {
+export function creationOf(schema: string | undefined, tables: Record<string, string>): string {
   const prefix = schema ? '' : "quote_ident(current_schema)||'.'||";
   const steps = Object.entries(tables).map(
     ([table, sql]) => `IF to_regclass(${prefix}'${table}') IS NULL THEN ${sql}; END IF;`,
@@ -273,4 +275,4 @@ export const creationOf = (schema: string | undefined, tables: Record<string, st
 THEN CREATE SCHEMA "${schema}"; END IF;`);
   return `DO $$ BEGIN PERFORM pg_advisory_xact_lock(hashtext('millrace_outbox'));
 ${steps.join('\n')} END $$`;
-};
+}

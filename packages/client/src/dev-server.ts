@@ -11,7 +11,7 @@ export interface DevServer {
 
 const LOOPBACK = /^http:\/\/(127(\.\d+){3}|\[::1\]):\d+$/;
 
-const devServerIn = (host: NodeJS.Process, folder: string): DevServer | undefined => {
+function devServerIn(host: NodeJS.Process, folder: string): DevServer | undefined {
   const fs = host.getBuiltinModule('fs');
   const file = `${folder}/.millrace/dev.json`;
   try {
@@ -26,9 +26,9 @@ const devServerIn = (host: NodeJS.Process, folder: string): DevServer | undefine
   } catch {
     return undefined;
   }
-};
+}
 
-const foldersUpwards = (host: NodeJS.Process): string[] => {
+function foldersUpwards(host: NodeJS.Process): string[] {
   try {
     // Bundlers for browsers would fail on an import.
     const { dirname } = host.getBuiltinModule('path');
@@ -39,7 +39,7 @@ const foldersUpwards = (host: NodeJS.Process): string[] => {
     // A bundler's `process` has no files, and a deployment may delete the working directory.
     return [];
   }
-};
+}
 
 /**
  * Finds the `millrace dev` that this user runs in the working directory or above it.

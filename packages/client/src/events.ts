@@ -153,12 +153,12 @@ export interface EventOptions {
  * @param options given only for a request to Millrace, which may have members beside attributes
  * @throws MillraceError CLIENT.EVENT_INVALID
  */
-export const encodeEvent = (
+export function encodeEvent(
   topic: string,
   event: NewEvent,
   id: string | undefined,
   options?: EventOptions,
-): string => {
+): string {
   const {
     type,
     source,
@@ -213,9 +213,9 @@ export const encodeEvent = (
   } catch (error) {
     throw eventInvalid(messageOf(error), error);
   }
-};
+}
 
 /** Call it before you copy an event: the copy of a list is an object. @throws MillraceError */
-export const refuseList = (event: NewEvent): void => {
+export function refuseList(event: NewEvent): void {
   if (Array.isArray(event)) throw eventInvalid('it is a list. Make one call for each event');
-};
+}

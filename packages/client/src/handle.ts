@@ -65,12 +65,12 @@ export type Attempt = Schemas['AttemptView'];
 export type Operation = Schemas['OperationView'];
 
 /** The parts of a request that name a job or a delivery. */
-export const addressOf = (ref: Ref) => {
+export function addressOf(ref: Ref) {
   const named: Exclude<Ref, string> = typeof ref === 'string' ? { id: ref } : { ...ref };
   const { id, messageId: item = id, source, tenant, partition, offset } = named;
   requireThat(typeof item === 'string', 'Pass an id as a string.');
   return { item, query: { source, tenant, partition, offset } };
-};
+}
 
 interface Call {
   readonly item?: string;

@@ -51,7 +51,7 @@ const OVERLAP = 'Calls of once() in one transaction cannot overlap. Await each b
 /** The running call of each transaction. The savepoints of two calls would undo each other's work. */
 const running = new WeakMap<object, { isAlone: boolean }>();
 
-const statementsFor = (schema?: string) => {
+function statementsFor(schema?: string) {
   const table = tableIn(schema, 'millrace_inbox');
   return {
     setup: creationOf(schema, {
@@ -67,7 +67,7 @@ ON CONFLICT DO NOTHING RETURNING 1 AS marked`,
   SELECT ctid FROM ${table} WHERE expires_at < now() LIMIT ${SWEEP_ROWS} FOR UPDATE SKIP LOCKED))
 RETURNING 1) SELECT 1 FROM gone HAVING count(*) = ${SWEEP_ROWS}`,
   };
-};
+}
 
 /**
  * Returns the inbox of a database.

@@ -9,7 +9,9 @@ const SILENCE_MS = 40_000;
 export const LINE_FEED = 10;
 
 /** Decodes UTF-8. Whole lines need no `stream` option, which is several times slower in Node. */
-export const textOf = (bytes: Uint8Array): string => new TextDecoder().decode(bytes);
+export function textOf(bytes: Uint8Array): string {
+  return new TextDecoder().decode(bytes);
+}
 
 /** Splits bytes that end with a line feed into lines. */
 export const linesOf = (bytes: Uint8Array): string[] => textOf(bytes.subarray(0, -1)).split('\n');
@@ -73,7 +75,7 @@ const allocate =
   (globalThis as { Buffer?: { allocUnsafeSlow(length: number): Uint8Array } }).Buffer
     ?.allocUnsafeSlow ?? ((length: number) => new Uint8Array(length));
 
-const concat = (parts: readonly Uint8Array[]): Uint8Array => {
+function concat(parts: readonly Uint8Array[]): Uint8Array {
   const all = allocate(parts.reduce((sum, { length }) => sum + length, 0));
   let at = 0;
   for (const part of parts) {
@@ -81,4 +83,4 @@ const concat = (parts: readonly Uint8Array[]): Uint8Array => {
     at += part.length;
   }
   return all;
-};
+}

@@ -19,7 +19,7 @@ type Move = (
 export type Management = ReturnType<typeof managementOf>;
 
 /** See `Management`. */
-export const managementOf = (connection: Connection) => {
+export function managementOf(connection: Connection) {
   const { route, withBody, list } = routesOf(connection);
   return {
     topics: {
@@ -90,4 +90,4 @@ export const managementOf = (connection: Connection) => {
       revoke: route('DELETE', '/v1/keys/{id}', NO_QUERY),
     },
   };
-};
+}

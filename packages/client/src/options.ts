@@ -4,16 +4,16 @@ import { argumentInvalid, requireThat } from './errors.js';
  * Rejects a misspelt option, which would silently leave its default in place.
  * @throws MillraceError CLIENT.ARGUMENT_INVALID
  */
-export const known = <Options extends object>(
+export function known<Options extends object>(
   options: Options,
   ...names: (keyof Options & string)[]
-): Options => {
+): Options {
   const invalid = (why: string) => argumentInvalid(`${why} The options are ${names.join(', ')}.`);
   if (!options || typeof options !== 'object') throw invalid('Pass the options as an object.');
   for (const name of Object.keys(options))
     if (!(names as string[]).includes(name)) throw invalid(`"${name}" is unknown.`);
   return options;
-};
+}
 
 /**
  * Rejects arguments after the last one, which are mostly options that the function does not have.

@@ -7,7 +7,7 @@ export const isShuttingDown = (error: unknown): boolean =>
   error instanceof MillraceError && error.code === 'REQUEST.SHUTTING_DOWN';
 
 /** The error for a request without a complete response. */
-export const connectionFailed = (url: string, cause: unknown): MillraceError => {
+export function connectionFailed(url: string, cause: unknown): MillraceError {
   if (cause instanceof MillraceError) return cause;
   // `fetch` wraps the error of the socket.
   const inner = ((cause as Error | undefined)?.cause ?? cause) as { code?: unknown } | undefined;
@@ -22,7 +22,7 @@ export const connectionFailed = (url: string, cause: unknown): MillraceError => 
     mayBeStored,
     cause,
   });
-};
+}
 
 /** The error for a response that Millrace does not give, such as the page of a proxy. */
 export const unexpectedResponse = (url: string, facts: ErrorFacts): MillraceError =>
@@ -33,18 +33,18 @@ export const unexpectedResponse = (url: string, facts: ErrorFacts): MillraceErro
   );
 
 /** The error that a response with another status than 2xx stands for. */
-export const errorOf = async (url: string, response: Reply): Promise<MillraceError> => {
+export async function errorOf(url: string, response: Reply): Promise<MillraceError> {
   const { status, headers } = response;
   const problem = (await response.json().catch(() => undefined)) as ErrorFacts['problem'];
   const retryAfterMs = delayOf(headers.get('retry-after') ?? '');
   return errorOfProblem(url, { status, problem, retryAfterMs });
-};
+}
 
 /** The error that the problem document of a response, or of one event in it, stands for. */
-export const errorOfProblem = (
+export function errorOfProblem(
   url: string,
   { status, problem, retryAfterMs }: ErrorFacts & { readonly status: number },
-): MillraceError => {
+): MillraceError {
   const { code, detail } = problem ?? {};
   // Only a new schema cures this 500, and Millrace returns it before it stores anything.
   const mayBeStored = status >= 500 && code !== 'INGEST.SCHEMA_UNUSABLE';
@@ -60,9 +60,9 @@ export const errorOfProblem = (
   return typeof code === 'string' && typeof detail === 'string'
     ? new MillraceError(code, detail, facts)
     : unexpectedResponse(url, facts);
-};
+}
 
-const delayOf = (retryAfter: string): number | undefined => {
+function delayOf(retryAfter: string): number | undefined {
   const ms = /^\d+$/.test(retryAfter) ? +retryAfter * 1000 : Date.parse(retryAfter) - Date.now();
   return ms >= 0 ? ms : undefined;
-};
+}

@@ -44,15 +44,15 @@ const waitSecondsOf = (input: unknown): number =>
   Number((input as { waitSeconds?: unknown } | undefined)?.waitSeconds) || 0;
 
 /** See `Millrace.request`. */
-export const request = async <M extends Method, P extends PathOf<M>>(
+export async function request<M extends Method, P extends PathOf<M>>(
   connection: Connection,
   method: M,
   path: P,
   options: RequestOptions<M, P>,
-): Promise<ResponseOf<M, P>> => {
+): Promise<ResponseOf<M, P>> {
   const { body, query, retry = method !== 'POST' && method !== 'PATCH' } = options;
   const { timeoutMs = (30 + waitSecondsOf(body) + waitSecondsOf(query)) * 1000 } = options;
   const call = { ...options, method, path, timeoutMs, body: JSON.stringify(body) } as Call;
   if (options.retry === false) return connection.attempt(call);
   return connection.retrying(call, retry ? undefined : isShuttingDown);
-};
+}

@@ -44,7 +44,7 @@ type Mark<M extends Method, P> = [RequestOptions<M, P>['query']] extends [undefi
   : [];
 
 /** Makes methods from routes. They retry, except for a POST with a body, which may act twice. */
-export const routesOf = (connection: Connection) => {
+export function routesOf(connection: Connection) {
   const bind =
     (hasBody: boolean) =>
     (method: Method, path: string, ...[noQuery]: unknown[]) =>
@@ -94,4 +94,4 @@ export const routesOf = (connection: Connection) => {
       }
     };
   return { route, withBody, list };
-};
+}

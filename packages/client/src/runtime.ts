@@ -15,13 +15,13 @@ interface DenoGlobals {
 }
 
 /** `host:pid`; undefined if the runtime has no host name, or would ask for a permission. */
-export const hostAndPid = (): string | undefined => {
+export function hostAndPid(): string | undefined {
   const { Deno } = globalThis as DenoGlobals;
   if (Deno && Deno.permissions.querySync?.({ name: 'sys', kind: 'hostname' }).state !== 'granted')
     return undefined;
   const host = hostProcess()?.getBuiltinModule?.('os')?.hostname();
   return host && `${host.slice(0, 180)}:${hostProcess()!.pid}`;
-};
+}
 
 /**
  * Runs work outside the caller's asynchronous context: its trace, its cause and its transaction.

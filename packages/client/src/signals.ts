@@ -19,7 +19,7 @@ const callbacks = new WeakMap<AbortSignal, Set<() => void>>();
  * Node warns about more than ten.
  * @returns a function that cancels the callback
  */
-export const onAbort = (signal: AbortSignal | undefined, callback: () => void): (() => void) => {
+export function onAbort(signal: AbortSignal | undefined, callback: () => void): () => void {
   if (signal?.aborted) callback();
   if (signal === undefined || signal.aborted) return () => {};
   const waiting = callbacks.get(signal) ?? new Set();
@@ -29,20 +29,20 @@ export const onAbort = (signal: AbortSignal | undefined, callback: () => void): 
   }
   waiting.add(callback);
   return () => void waiting.delete(callback);
-};
+}
 
 /**
  * Calls back after the time. It waits for 24 days at most, because a longer timer would fire at once.
  * @returns a function that cancels the callback
  */
-export const after = (ms: number, callback: () => void): (() => void) => {
+export function after(ms: number, callback: () => void): () => void {
   const timer = setTimeout(callback, Math.min(ms, 2 ** 31 - 1));
   return () => clearTimeout(timer);
-};
+}
 
 /** Resolves after the time, or as soon as the signal aborts. */
-export const sleep = (ms: number, signal?: AbortSignal): Promise<void> =>
-  new Promise((resolve) => {
+export function sleep(ms: number, signal?: AbortSignal): Promise<void> {
+  return new Promise((resolve) => {
     const clear = after(ms, () => {
       cancel();
       resolve();
@@ -52,6 +52,7 @@ export const sleep = (ms: number, signal?: AbortSignal): Promise<void> =>
       resolve();
     });
   });
+}
 
 /** Taken at the import, so that workers go on when a test of the application fakes the timers. */
 const realImmediate = globalThis.setImmediate as typeof setImmediate | undefined;
@@ -66,11 +67,12 @@ export const nextTurn = (): Promise<void> =>
   });
 
 /** Awaits work that may ignore the signal. @throws the signal's reason as soon as it aborts */
-export const abortable = <T>(work: Promise<T>, signal?: AbortSignal): Promise<T> =>
-  new Promise((resolve, reject) => {
+export function abortable<T>(work: Promise<T>, signal?: AbortSignal): Promise<T> {
+  return new Promise((resolve, reject) => {
     const cancel = onAbort(signal, () => reject(signal!.reason));
     void work.then(resolve, reject).then(cancel);
   });
+}
 
 /** Awaits work that ends with the controller's signal, and aborts it if it takes too long. */
 export async function within<T>(ms: number, limit: AbortController, work: Promise<T>): Promise<T> {

@@ -11,15 +11,15 @@ import { inContextOf } from './trace.js';
 export type StreamHandler<Data = unknown> = (message: Message<Data>) => unknown;
 
 /** Calls the handler for each message, in its context. */
-export const handleEach = async <Data>(
+export async function handleEach<Data>(
   connection: Connection,
   id: string,
   handler: StreamHandler<Data>,
   options: ReadOptions,
-): Promise<void> => {
+): Promise<void> {
   for await (const message of subscribe<Data>(connection, id, options))
     await inContextOf(message, id, connection, () => handler(message));
-};
+}
 
 /** See `Millrace.subscribe`. */
 export async function* subscribe<Data>(

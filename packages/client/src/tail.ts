@@ -50,10 +50,10 @@ const OPEN_BRACE = 0x7b;
 const cursorEnd = (lines: Uint8Array, start: number): number =>
   lines.indexOf(QUOTE, start + CURSOR_AT);
 
-const lastCursorOf = (lines: Uint8Array): string => {
+function lastCursorOf(lines: Uint8Array): string {
   const start = lines.lastIndexOf(LINE_FEED, -2) + 1;
   return textOf(lines.subarray(start + CURSOR_AT, cursorEnd(lines, start)));
-};
+}
 
 type TailControl = Control & { partitions: PartitionRange[] };
 

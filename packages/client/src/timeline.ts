@@ -40,12 +40,12 @@ export interface TimelineWaitOptions extends Omit<TimelineOptions, 'view'> {
 }
 
 /** See `Millrace.timeline`. @param isWaiting an unfinished timeline needs only its first page */
-export const timeline = async (
+export async function timeline(
   connection: Connection,
   of: TimelineRef,
   options: TimelineOptions,
   isWaiting = false,
-): Promise<Timeline> => {
+): Promise<Timeline> {
   const { signal, subscriptions, view = 'all', ...rest } = known(options, ...OPTIONS, 'view');
   const params = { correlationId: typeof of === 'string' ? of : of?.messageId };
   requireThat(params.correlationId, 'Pass an id, or the result of publish.');
@@ -67,9 +67,9 @@ export const timeline = async (
     if (!nextCursor || (isWaiting && !ended)) return { ...facts, ended, events };
     cursor = nextCursor;
   }
-};
+}
 
-const reasonsOf = ({ ended, events, skippedTopics, unavailableModules, totals }: Timeline) => {
+function reasonsOf({ ended, events, skippedTopics, unavailableModules, totals }: Timeline) {
   if (ended) return ['Nothing runs, but `until` is not met.'];
   return [
     totals.events
@@ -84,14 +84,14 @@ const reasonsOf = ({ ended, events, skippedTopics, unavailableModules, totals }:
             .map((each) => `${type} is ${each.state} in ${each.subscription.id}.`),
     ),
   ].slice(0, 6);
-};
+}
 
 /** See `Millrace.waitForTimeline`. */
-export const waitForTimeline = async (
+export async function waitForTimeline(
   connection: Connection,
   of: TimelineRef,
   options: TimelineWaitOptions,
-): Promise<Timeline> => {
+): Promise<Timeline> {
   const {
     until,
     timeoutSeconds = 30,
@@ -123,4 +123,4 @@ export const waitForTimeline = async (
     clear();
     cancel();
   }
-};
+}

@@ -14,7 +14,7 @@ export type Timing = {
  * Checks a timing, and writes its time as text.
  * @throws MillraceError CLIENT.ARGUMENT_INVALID
  */
-export const timingOf = (event: NewEvent, timing: Timing) => {
+export function timingOf(event: NewEvent, timing: Timing) {
   const { publishAt: at, delaySeconds, replace = false } = timing;
   // An invalid Date gives null.
   const publishAt = typeof at === 'object' ? at?.toJSON() : at;
@@ -27,4 +27,4 @@ export const timingOf = (event: NewEvent, timing: Timing) => {
     '"replace" must be true or false, and needs an event with an "id".',
   );
   return { publishAt, delaySeconds, replace };
-};
+}

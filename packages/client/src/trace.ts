@@ -30,7 +30,7 @@ const getter = { keys: Object.keys, get: (carrier: Carrier, name: string) => car
 const registryOf = (): Registry => (globalThis as { [REGISTRY]?: Registry })[REGISTRY] ?? {};
 
 /** Adds the caller's W3C trace context, if OpenTelemetry has one and the event has none. */
-export const withCallersTrace = (event: NewEvent): NewEvent => {
+export function withCallersTrace(event: NewEvent): NewEvent {
   const registry = registryOf();
   if (!registry.context || event.extensions?.['traceparent']) return event;
   const carrier: Carrier = {};
@@ -39,10 +39,10 @@ export const withCallersTrace = (event: NewEvent): NewEvent => {
   if (!traceparent) return event;
   const trace = { traceparent, ...(tracestate ? { tracestate } : {}) };
   return { ...event, extensions: { ...event.extensions, ...trace } };
-};
+}
 
 /** Runs a handler in its event's trace, if the event has one and the application has OpenTelemetry. */
-const inTraceOf = <Result>({ event }: Message, handle: () => Result): Result => {
+function inTraceOf<Result>({ event }: Message, handle: () => Result): Result {
   const { context, propagation } = registryOf();
   if (!context || !propagation) return handle();
   const { traceparent, tracestate } = event;
@@ -50,19 +50,19 @@ const inTraceOf = <Result>({ event }: Message, handle: () => Result): Result => 
   // Only these two: other attributes must not pass for baggage, or for another format's headers.
   const carrier = { traceparent, ...(typeof tracestate === 'string' && { tracestate }) };
   return context.with(propagation.extract(context.active(), carrier, getter), handle);
-};
+}
 
 /** Runs a subscription's handler in its event's trace, and with its message as the cause. */
-export const inContextOf = (
+export function inContextOf(
   message: Message,
   subscription: string,
   { correlation }: { readonly correlation: boolean },
   handle: () => unknown,
-): unknown => {
+): unknown {
   const traced = () => inTraceOf(message, handle);
   const { messageId, event } = message;
   return correlation ? withCause({ messageId, event, subscription }, traced) : traced();
-};
+}
 
 /** The part of a client that a handler's own `publish` needs. */
 export type Publishes = Pick<WorkContext, 'publish'>;

@@ -54,7 +54,7 @@ const IDLE_MS = 4_000;
 /** All clients share one for each protocol. An idle connection keeps no process alive. */
 const pools: Record<string, { readonly agent: Agent; usedAt: number }> = {};
 
-const targetOf = (url: string) => {
+function targetOf(url: string) {
   const { protocol, hostname, port, pathname } = new URL(url);
   const http = hostProcess()!.getBuiltinModule(protocol === 'https:' ? 'https' : 'http');
   const pool = (pools[protocol] ??= {
@@ -63,7 +63,7 @@ const targetOf = (url: string) => {
   });
   const host = hostname.replaceAll(/[[\]]/g, '');
   return { url, http, pool, host, port, prefix: pathname.replace(/\/$/, '') };
-};
+}
 
 const replyOf = ({ statusCode: status = 0, headers }: IncomingMessage, text: string): Reply => ({
   ok: status >= 200 && status < 300,
@@ -116,7 +116,7 @@ const DISPATCHERS = [2, 1].map((version) => Symbol.for(`undici.globalDispatcher.
 let plainAgent: object | undefined;
 
 /** Whether undici's global dispatcher has no proxy, interceptor or setting, such as a certificate. */
-const isDispatcherPlain = (): boolean => {
+function isDispatcherPlain(): boolean {
   const globals = globalThis as Record<symbol, Record<PropertyKey, object> | undefined>;
   const agent = globals[DISPATCHERS[0]!] ?? globals[DISPATCHERS[1]!];
   if (!agent || agent === plainAgent) return true;
@@ -126,7 +126,7 @@ const isDispatcherPlain = (): boolean => {
   if (!key || Object.values(agent[key]!).some((value) => value && value !== Infinity)) return false;
   plainAgent = agent;
   return true;
-};
+}
 
 /**
  * Chooses the transport for one request. Whatever the application has done to `fetch` must hold for

@@ -43,7 +43,7 @@ type End = Pick<Outcome, 'state' | 'reason' | 'result' | 'resultError'> & {
 const stateText = (state: string, why?: string | null) => (why ? `${state} (${why})` : state);
 
 /** Sums up how an event has ended in its subscriptions. */
-export const finishedWith = <Each extends End>(outcomes: readonly Each[]) => {
+export function finishedWith<Each extends End>(outcomes: readonly Each[]) {
   const failed = outcomes.filter(({ state }) => state !== 'completed');
   const message = outcomes.find(({ resultError }) => resultError)?.resultError;
   const dropped = message ? { code: 'CLIENT.VALUE_DROPPED', message } : undefined;
@@ -58,7 +58,7 @@ export const finishedWith = <Each extends End>(outcomes: readonly Each[]) => {
     error: handled ? dropped : (failed.find(({ error }) => error)?.error ?? unhandled),
     outcomes,
   };
-};
+}
 
 /** The error for a wait whose time is up. @param reasons sentences that say what is unfinished */
 export const waitTimeout = (
@@ -73,7 +73,7 @@ export const waitTimeout = (
     facts,
   );
 
-const timedOut = (seconds: number, last?: Answer): MillraceError => {
+function timedOut(seconds: number, last?: Answer): MillraceError {
   const outcomes = last?.outcomes ?? [];
   const reasons = outcomes
     .filter(({ finished }) => !finished)
@@ -83,14 +83,14 @@ const timedOut = (seconds: number, last?: Answer): MillraceError => {
     });
   if (last && outcomes.length === 0) reasons.push('It is still scheduled.');
   return waitTimeout('event', seconds, reasons, { problem: { outcomes }, mayBeStored: true });
-};
+}
 
 /** See `Millrace.waitFor`. */
-export const waitFor = <Result>(
+export function waitFor<Result>(
   connection: Connection,
   stored: StoredAt,
   { subscriptions, timeoutSeconds = 30, signal }: WaitOptions,
-): Promise<Finished<Result>> => {
+): Promise<Finished<Result>> {
   let leave: (() => void) | undefined;
   const cleanUps = [() => leave?.()];
   return new Promise<Finished<Result>>((resolve, reject) => {
@@ -126,4 +126,4 @@ export const waitFor = <Result>(
     cleanUps.push(onAbort(signal, () => reject(signal!.reason)));
     ask(timeoutSeconds === 0);
   }).finally(() => cleanUps.forEach((cleanUp) => cleanUp()));
-};
+}

@@ -44,7 +44,7 @@ const senders = new WeakMap<Connection, Map<string, WaitSender>>();
 let count = 0;
 
 /** Asks for a wait together with others, until it has an answer. @returns a function that ends it */
-export const gatherWait = (connection: Connection, route: Route, wait: Wait): (() => void) => {
+export function gatherWait(connection: Connection, route: Route, wait: Wait): () => void {
   const own = senders.get(connection) ?? new Map<string, WaitSender>();
   const key = JSON.stringify(route);
   const sender = own.get(key) ?? new WaitSender(connection, route);
@@ -62,15 +62,15 @@ export const gatherWait = (connection: Connection, route: Route, wait: Wait): ((
     open.leave?.();
     if ((sender.users -= 1) === 0) own.delete(key);
   };
-};
+}
 
 /** Returns the waits that have not left yet, and a signal that aborts when the last one leaves. */
-const holding = (waits: OpenWait[]): [left: Map<string, OpenWait>, signal: AbortSignal] => {
+function holding(waits: OpenWait[]): [left: Map<string, OpenWait>, signal: AbortSignal] {
   const [left, stop] = [new Map(waits.map((wait) => [wait.id, wait])), new AbortController()];
   for (const wait of waits)
     wait.leave = () => left.delete(wait.id) && left.size === 0 && stop.abort();
   return [left, stop.signal];
-};
+}
 
 /** Sends the waits of one route. A new wait never queues behind a request that is under way. */
 class WaitSender {

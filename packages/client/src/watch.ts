@@ -15,7 +15,7 @@ export interface WatchOptions extends ReadOptions {
 }
 
 /** @throws MillraceError CLIENT.TOKEN_FAILED, which is transient, or CLIENT.ARGUMENT_INVALID */
-export const tokenOf = async ({ token, signal }: WatchOptions): Promise<string> => {
+export async function tokenOf({ token, signal }: WatchOptions): Promise<string> {
   let text: unknown;
   try {
     text = await abortable(Promise.resolve(token()), signal);
@@ -26,7 +26,7 @@ export const tokenOf = async ({ token, signal }: WatchOptions): Promise<string> 
   // Without a token the request would use the key, and take partitions from other readers.
   requireThat(text && typeof text === 'string', '"token" must return the token as text.');
   return text;
-};
+}
 
 /** See `Millrace.watch`. */
 export async function* watch<Data>(

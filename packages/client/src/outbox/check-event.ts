@@ -27,17 +27,17 @@ const SCHEME = String.raw`[A-Za-z][A-Za-z\d+.-]*:`;
 const AUTHORITY = String.raw`//(?:[${NAME}:]*@)?(?:\[[\dA-Fa-f:.]+\]|[${NAME}]*)(?::\d*)?(?=[/?#]|$)`;
 const REST = String.raw`(?:${AUTHORITY}|(?!//))[${NAME}:@/]*(?:\?[${NAME}:@/?]*)?(?:#[${NAME}:@/?]*)?$`;
 
-const isUriAfter = (start: string) => {
+function isUriAfter(start: string) {
   const pattern = new RegExp(`^${start}${REST}`);
   return (text: string) => text !== '' && !/%(?![\da-f]{2})/i.test(text) && pattern.test(text);
-};
+}
 
 /** Whether the text is a time with its zone (RFC 3339). */
-export const isDateTime = (text: string): boolean => {
+export function isDateTime(text: string): boolean {
   const day = DATE_TIME.exec(text)?.[1];
   // February 30 would become a day in March.
   return day !== undefined && new Date(day).toJSON()?.startsWith(day) === true;
-};
+}
 
 const isDelay = (text: string): boolean =>
   /^\d+(?:\.\d+)?$/.test(text) && Number(text) <= MAX_DELAY_SECONDS;
@@ -94,7 +94,7 @@ function brokenRule(name: string, given: unknown): string | undefined {
   return holds?.(value) === false ? description : undefined;
 }
 
-const checkData = ({ datacontenttype: type, data, data_base64 }: Record<string, unknown>): void => {
+function checkData({ datacontenttype: type, data, data_base64 }: Record<string, unknown>): void {
   if (typeof type !== 'string') return;
   if (!JSON_TYPE.test(type)) {
     if (data === undefined || typeof data === 'string') return;
@@ -107,14 +107,14 @@ const checkData = ({ datacontenttype: type, data, data_base64 }: Record<string, 
   } catch (error) {
     throw eventInvalid(`"data" of type ${type} must be JSON in UTF-8`, error);
   }
-};
+}
 
 /**
  * Refuses an event that no Millrace can take.
  * @param json the result of `encodeEvent`
  * @throws MillraceError CLIENT.EVENT_INVALID, CLIENT.ARGUMENT_INVALID
  */
-export const checkEvent = (topic: string, json: string): void => {
+export function checkEvent(topic: string, json: string): void {
   requireThat(typeof topic === 'string' && TOPIC.test(topic), `No topic can be named "${topic}".`);
   if (byteLength(json) > MAX_EVENT_BYTES) throw eventInvalid('it is larger than 16 MiB');
   const event = JSON.parse(json) as Record<string, unknown>;
@@ -126,4 +126,4 @@ export const checkEvent = (topic: string, json: string): void => {
   if (event['runat'] && event['delayseconds'] != null)
     throw eventInvalid('it has both "runAt" and "delaySeconds". Set only one');
   checkData(event);
-};
+}

@@ -19,7 +19,7 @@ HAVING count(*) > 0 AND ($1 OR max(greatest(added_at, retry_at)) < now() - inter
  * @returns an error to report, if no relay works on them
  * @throws MillraceError CLIENT.ARGUMENT_INVALID if the events of a new table would overtake them
  */
-export const checkOldTables = async (query: Query, schema?: string): Promise<Error | undefined> => {
+export async function checkOldTables(query: Query, schema?: string): Promise<Error | undefined> {
   const tables = await query<{ name: string; fresh: boolean }>(FIND, [schema ?? null]);
   for (const { name, fresh } of tables) {
     if ((await query(waitingIn(name), [fresh])).length === 0) continue;
@@ -30,4 +30,4 @@ export const checkOldTables = async (query: Query, schema?: string): Promise<Err
     return error;
   }
   return undefined;
-};
+}

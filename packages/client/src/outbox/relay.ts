@@ -40,13 +40,13 @@ export const withTimeLimit =
   };
 
 /** See `Outbox.relay`. */
-export const relay = async (
+export async function relay(
   query: Query,
   sql: Statements,
   millrace: Millrace,
   options: RelayOptions,
   checkOldTables: () => Promise<Error | undefined>,
-): Promise<void> => {
+): Promise<void> {
   known(options, 'signal', 'pollSeconds', 'leaseSeconds', 'onError');
   const { pollSeconds = 0.2, leaseSeconds = 10 } = options;
   const logger = millrace['connection']?.logger ?? consoleLogger;
@@ -145,4 +145,4 @@ export const relay = async (
   await Promise.allSettled(loops.map((loop) => loop.finally(() => stop.abort())));
   stopListening();
   await Promise.all(loops);
-};
+}

@@ -33,7 +33,7 @@ const OBSOLETE_WAITS_MS = 3_600_000;
 const PATH = '/v1/topics/{topic}/scheduled-events/{id}';
 
 /** The first values of a row. It repeats the scheduler's rules for names. */
-const rowOf = (topic: string, event: Record<string, string | undefined>): unknown[] => {
+function rowOf(topic: string, event: Record<string, string | undefined>): unknown[] {
   const { id, source, type, partitionkey, tenant } = event;
   requireThat(id && !/^\.\.?$/.test(id), 'A scheduled event needs an id other than "." and "..".');
   requireThat(
@@ -42,13 +42,13 @@ const rowOf = (topic: string, event: Record<string, string | undefined>): unknow
   );
   requireThat(!('replace' in event), '"replace" is an option, not an extension.');
   return [topic, id, JSON.stringify(event), tenant ?? '', source ?? null, crypto.randomUUID()];
-};
+}
 
 /**
  * The values of the row that schedules an event, which `json` encodes.
  * @throws MillraceError CLIENT.ARGUMENT_INVALID
  */
-export const scheduling = (topic: string, event: NewEvent, json: string, timing: Timing) => {
+export function scheduling(topic: string, event: NewEvent, json: string, timing: Timing) {
   known(timing, 'publishAt', 'delaySeconds', 'replace');
   const { publishAt, delaySeconds, replace } = timingOf(event, timing);
   const at = publishAt && isDateTime(publishAt) ? Math.max(0, Date.parse(publishAt)) : NaN;
@@ -62,26 +62,26 @@ export const scheduling = (topic: string, event: NewEvent, json: string, timing:
   if (event.time === undefined) delete encoded['time'];
   const action = replace ? 'replace' : 'schedule';
   return [...rowOf(topic, encoded), action, publishAt ? at / 1000 : null, delaySeconds ?? null];
-};
+}
 
 /**
  * The values of the row that cancels an event.
  * @throws MillraceError CLIENT.ARGUMENT_INVALID, CLIENT.EVENT_INVALID
  */
-export const cancellation = (topic: string, id: string, options: CancelOptions) => {
+export function cancellation(topic: string, id: string, options: CancelOptions) {
   const { tenant, source } = known(options, 'tenant', 'source');
   const name = { id, tenant: tenant ?? undefined, source: source ?? undefined };
   checkEvent(topic, JSON.stringify(name));
   return [...rowOf(topic, name), 'cancel', null, null];
-};
+}
 
 /** Returns the function that takes a row to Millrace. A repeated or late call changes nothing. */
-export const reminderSender = (
+export function reminderSender(
   millrace: Millrace,
   query: Query,
   sql: Statements,
   onError: (error: unknown, row: Row) => void,
-) => {
+) {
   const connection = millrace['connection'];
   let hasWarned = false;
 
@@ -136,4 +136,4 @@ export const reminderSender = (
         onError(error, row);
       },
     );
-};
+}

@@ -41,7 +41,7 @@ const codeOf = (error: unknown): string => String((error as MillraceError | unde
 
 const isOverRate = (error: unknown): boolean => codeOf(error) === 'INGEST.TENANT_RATE_EXCEEDED';
 
-const decode = (json: string): NewEvent => {
+function decode(json: string): NewEvent {
   const stored = JSON.parse(json);
   // Somebody has edited the row. `publish` would make up what is missing.
   requireThat(stored?.id, 'The row has no CloudEvent with an id.');
@@ -49,28 +49,28 @@ const decode = (json: string): NewEvent => {
   const { id, source, type, subject, time, tenant, data, ...extensions } = event;
   const payload = bytes === undefined ? data : Uint8Array.from(Buffer.from(bytes, 'base64'));
   return { id, source, type, subject, time, tenant, key, extensions, data: payload, cause: null };
-};
+}
 
-const byKey = (rows: Row[]): Row[][] => {
+function byKey(rows: Row[]): Row[][] {
   const chains = new Map<string, Row[]>();
   for (const row of rows) {
     const name = row.key === null ? row.position : `${row.topic} ${row.key}`;
     chains.set(name, [...(chains.get(name) ?? []), row]);
   }
   return [...chains.values()];
-};
+}
 
 /**
  * Sends a key's next event only when the previous one is stored. It does not wait for a tenant that
  * is over its rate, but adds it to `holds`. After `stop`, it begins no request.
  */
-export const publishRound = async (
+export async function publishRound(
   send: Send,
   rows: Row[],
   holds: Holds,
   leaseMs: number,
   stop: AbortSignal,
-): Promise<Round> => {
+): Promise<Round> {
   const round: Round = { published: [], failed: [] };
   const limit = new AbortController();
   const givesUp = (error: unknown) => stop.aborted || isOverRate(error);
@@ -131,4 +131,4 @@ export const publishRound = async (
   if (round.published.length > 0)
     round.failed = round.failed.filter(({ error }) => codeOf(error) !== 'CLIENT.BUFFER_FULL');
   return round;
-};
+}

@@ -56,7 +56,7 @@ const COLUMNS = `position bigserial PRIMARY KEY, topic text NOT NULL, key text, 
   added_at timestamptz NOT NULL DEFAULT now(), error text, retry_at timestamptz`;
 
 /** @param schema without quotes, `$` and backslashes; undefined: the search path decides */
-export const statementsFor = (schema?: string) => {
+export function statementsFor(schema?: string) {
   const table = tableIn(schema, 'millrace_outbox');
   // Reminders have their own table and lease, so a relay of 0.1.0 neither reads nor delays them.
   const [leases, reminders] = [`${table}_lease`, `${table}_reminders`];
@@ -93,4 +93,4 @@ VALUES ($1, $2, $3, $4, $5, $6, $7,
       ...relaying(reminders, leases, 2, nextReminders, details),
     },
   };
-};
+}

@@ -41,7 +41,7 @@ export const conflict = (id: string, has: string): MillraceError =>
  * @returns the queue's topic and tenant, which may be any if the settings name none
  * @throws MillraceError CLIENT.QUEUE_CONFLICT or Millrace's refusal, or the signal's reason
  */
-export const ensureQueue = async (
+export async function ensureQueue(
   connection: Connection,
   id: string,
   {
@@ -55,7 +55,7 @@ export const ensureQueue = async (
     ...queue
   }: QueueSettings,
   signal?: AbortSignal,
-): Promise<{ topic: string; tenant: string | null }> => {
+): Promise<{ topic: string; tenant: string | null }> {
   const { route, withBody } = routesOf(connection);
   const options = { signal, retry: true };
   const wanted = { topic, tenant, filter, transform, queue };
@@ -112,4 +112,4 @@ export const ensureQueue = async (
       await connection.backOff(late, round, signal);
     }
   }
-};
+}

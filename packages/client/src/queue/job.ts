@@ -15,12 +15,12 @@ export type Job<Jobs = AnyEvents> = Omit<components['schemas']['JobView'], 'type
 export type JobOptions = Omit<NewEvent, 'type' | 'data' | 'tombstone'>;
 
 /** The event that carries a job. @throws MillraceError CLIENT.ARGUMENT_INVALID */
-export const eventOfJob = (
+export function eventOfJob(
   { tenant }: { readonly tenant?: string | null },
   type: string,
   data: unknown,
   fields: JobOptions = {},
-): NewEvent => {
+): NewEvent {
   requireThat(typeof type === 'string', "Pass the job's type, and then its data.");
   return { ...fields, tenant: fields.tenant ?? tenant ?? undefined, type, data };
-};
+}

@@ -33,10 +33,10 @@ const REMEMBERED_JOBS = 20_000;
 const recentJobs = new Map<string, Published>();
 
 /** A key that may not create the queue, or not see it, may still publish to its topic. */
-const unlessForbidden = (error: MillraceError): Found => {
+function unlessForbidden(error: MillraceError): Found {
   if (error?.status === 403 || error?.code === ID_TAKEN) return {};
   throw error;
-};
+}
 
 /**
  * One queue: add jobs, work on them, and see what became of them. See `Millrace.queue`.

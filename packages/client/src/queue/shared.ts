@@ -5,7 +5,7 @@ import { abortable } from '../signals.js';
  * Lets callers share a run of some work that is under way. They continue in the order
  * of their calls. A caller's signal ends only its own wait, and the run stops when nobody waits.
  */
-export const shared = <Result>(work: (signal: AbortSignal) => Promise<Result>) => {
+export function shared<Result>(work: (signal: AbortSignal) => Promise<Result>) {
   let latest: { result: Promise<Result>; stop: AbortController; waiting: number } | undefined;
   const start = (stop = new AbortController()) => ({ result: work(stop.signal), stop, waiting: 0 });
   return async (signal?: AbortSignal): Promise<Result> => {
@@ -19,4 +19,4 @@ export const shared = <Result>(work: (signal: AbortSignal) => Promise<Result>) =
       if ((run.waiting -= 1) === 0) run.stop.abort();
     }
   };
-};
+}

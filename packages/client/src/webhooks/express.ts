@@ -10,11 +10,11 @@ type Step = [request: IncomingMessage, response: ServerResponse, next: (error?: 
 const PARSER_ERRORS = ['entity.too.large', 'entity.parse.failed', 'charset.unsupported'];
 
 /** Express recognises an error handler by its four parameters. */
-const forgiveParser = (error: unknown, request: Step[0], _: Step[1], next: Step[2]): void => {
+function forgiveParser(error: unknown, request: Step[0], _: Step[1], next: Step[2]): void {
   const forgiven =
     request.method === 'POST' && PARSER_ERRORS.includes((error as { type: string }).type);
   next(forgiven ? undefined : error);
-};
+}
 
 /**
  * Middleware for Express 4 and 5, before or behind body parsers. Mount it with `app.use(path, …)`:

@@ -23,7 +23,7 @@ export const messageWith = (messageId: string, event: WebhookEvent): WebhookMess
  * Reads a batch, or the payloads `standard` and `cloudevents-structured`.
  * @param chain the header `webhook-correlation-id`
  */
-export const jsonMessages = (messageId: string, text: string, chain?: string): WebhookMessage[] => {
+export function jsonMessages(messageId: string, text: string, chain?: string): WebhookMessage[] {
   const json = JSON.parse(text);
   // The signature covers the id, but not the content type.
   if (messageId.startsWith('batch_'))
@@ -40,14 +40,14 @@ export const jsonMessages = (messageId: string, text: string, chain?: string): W
   const standard = { time, partitionkey, partitionkeybase64, millracetombstone, ...rest };
   if (chain) standard.correlationid = decodeURIComponent(chain);
   return [messageWith(messageId, json.specversion ? json : standard)];
-};
+}
 
 /** Reads the payload `cloudevents-binary`. `text` is the body, if that is UTF-8. */
-export const binaryEvent = (
+export function binaryEvent(
   headers: ReadonlyMap<string, string>,
   body: Uint8Array,
   text?: string,
-): WebhookEvent => {
+): WebhookEvent {
   const datacontenttype = headers.get('content-type');
   const event: Record<string, unknown> = {};
   for (const [name, value] of headers)
@@ -57,9 +57,9 @@ export const binaryEvent = (
   if (data !== undefined) event['data'] = data;
   else if (body.length > 0) event['data_base64'] = Buffer.from(body).toString('base64');
   return event as WebhookEvent;
-};
+}
 
-const dataOf = (contentType: string, text: string): unknown => {
+function dataOf(contentType: string, text: string): unknown {
   if (!/[/+]json\s*(;|$)/i.test(contentType))
     return /^text\/|[/+-](xml|yaml|urlencoded)\s*(;|$)/i.test(contentType) ? text : undefined;
   try {
@@ -68,4 +68,4 @@ const dataOf = (contentType: string, text: string): unknown => {
     // Other programs can write anything to Kafka. The handler gets it as bytes.
     return undefined;
   }
-};
+}

@@ -13,14 +13,14 @@ interface Copy {
 const copies = new WeakMap<IncomingMessage, Copy>();
 let keptBytes = 0;
 
-const append = (copy: Copy, chunk: Uint8Array): void => {
+function append(copy: Copy, chunk: Uint8Array): void {
   copy.bytes += chunk.length;
   if (copy.bytes > keptBytes) copy.chunks = [];
   else copy.chunks.push(chunk);
-};
+}
 
 /** A listener for `data` would start the stream before its parser is ready, so this wraps `push`. */
-const keep = (started: unknown): void => {
+function keep(started: unknown): void {
   const { request } = started as { request: IncomingMessage };
   if (!request.headers['webhook-signature']) return;
   const copy: Copy = { chunks: [], bytes: 0 };
@@ -30,7 +30,7 @@ const keep = (started: unknown): void => {
     if (chunk) append(copy, chunk);
     return push(chunk, encoding);
   };
-};
+}
 
 /** From now on, all HTTP servers of the process keep the bodies of signed requests up to this size. */
 export function keepBodies(maxBytes: number): void {

@@ -32,11 +32,11 @@ type Reply = [status: number, body?: object];
 type Receiver = (headers: RequestHeaders, body: Uint8Array | Promise<Uint8Array>) => Promise<Reply>;
 
 /** Returns a function that verifies a request, handles its events and chooses the response. */
-export const receiver = <Data>(
+export function receiver<Data>(
   secrets: Secrets,
   handler: WebhookHandler<Data>,
   options: WebhookOptions,
-): Receiver => {
+): Receiver {
   const { allowBinary } = known(
     options,
     'allowBinary',
@@ -56,14 +56,14 @@ export const receiver = <Data>(
     }
     return handleAll(messages, handler, options);
   };
-};
+}
 
 /** The framework never gets a handler's error: one with `status: 410` would disable the webhook. */
-const handleAll = async <Data>(
+async function handleAll<Data>(
   messages: WebhookMessage<Data>[],
   handler: WebhookHandler<Data>,
   { onError = logError, correlation = true, exposeErrors }: WebhookOptions,
-): Promise<Reply> => {
+): Promise<Reply> {
   const batchItemFailures = [];
   let problem: object | undefined;
   for (const [itemIdentifier, message] of messages.entries()) {
@@ -79,4 +79,4 @@ const handleAll = async <Data>(
   return batchItemFailures.length === messages.length
     ? [500, problem]
     : [200, { batchItemFailures }];
-};
+}

@@ -34,17 +34,17 @@ export function requireSecrets(secrets: Secrets): string[] {
 }
 
 /** `standardwebhooks` takes only text. */
-const sign = (secret: string, id: string, seconds: number, body: string | Buffer): string => {
+function sign(secret: string, id: string, seconds: number, body: string | Buffer): string {
   if (typeof body === 'string') return new Webhook(secret).sign(id, new Date(seconds * 1000), body);
   const hmac = createHmac('sha256', Buffer.from(secret.slice('whsec_'.length), 'base64'));
   return `v1,${hmac.update(`${id}.${seconds}.`).update(body).digest('base64')}`;
-};
+}
 
-const authenticId = (
+function authenticId(
   secrets: string[],
   headers: Map<string, string>,
   body: string | Buffer,
-): string => {
+): string {
   const [id, time, signatures] = ['id', 'timestamp', 'signature'].map((name) =>
     headers.get(`webhook-${name}`),
   );
@@ -58,7 +58,7 @@ const authenticId = (
       return id;
   }
   throw invalidWebhook(401, 'No signature matches. Check the secret.');
-};
+}
 
 /**
  * Checks a request's signature and age, and returns its events: one, or those of a batch.

@@ -25,10 +25,10 @@ export interface Job<Data> {
 }
 
 /** Notes that the handler has returned or thrown. */
-export const handlerEnded = (job: Job<unknown>): void => {
+export function handlerEnded(job: Job<unknown>): void {
   job.isRunning = false;
   job.endOverdue?.();
-};
+}
 
 /** A message as `receive` returns it. */
 type Received = { -readonly [Name in keyof QueueMessage]: QueueMessage[Name] } & {
@@ -36,7 +36,7 @@ type Received = { -readonly [Name in keyof QueueMessage]: QueueMessage[Name] } &
 };
 
 /** Gives a received message the fields that a job has everywhere else. */
-export const complete = (message: Received, leaseSeconds = 30): void => {
+export function complete(message: Received, leaseSeconds = 30): void {
   const { event } = message;
   message.id = message.messageId;
   message.type = event?.type;
@@ -44,4 +44,4 @@ export const complete = (message: Received, leaseSeconds = 30): void => {
   message.attempts = message.deliveryCount!;
   // A test's stub may not name the length, and the lease's timer needs one.
   message.leaseSeconds ??= leaseSeconds;
-};
+}

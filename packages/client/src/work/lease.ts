@@ -16,7 +16,7 @@ export const leaseLost = (cause?: unknown): MillraceError =>
   });
 
 /** Lets a signal call `check` before it answers. No timer fires while synchronous code runs. */
-const checkedBy = (signal: AbortSignal, check: () => void): AbortSignal => {
+function checkedBy(signal: AbortSignal, check: () => void): AbortSignal {
   const aborted = (): boolean => {
     check();
     return Reflect.get(AbortSignal.prototype, 'aborted', signal);
@@ -28,7 +28,7 @@ const checkedBy = (signal: AbortSignal, check: () => void): AbortSignal => {
     aborted: { get: aborted },
     throwIfAborted: { value: throwIfAborted },
   });
-};
+}
 
 /** The services that the leases of a worker share. */
 export interface LeaseHolder {

@@ -48,7 +48,7 @@ export interface QueueStall {
 }
 
 /** @throws MillraceError CLIENT.ARGUMENT_INVALID */
-export const checked = (options: WorkOptions): WorkOptions => {
+export function checked(options: WorkOptions): WorkOptions {
   const { prefetch = 0, timeoutSeconds = Infinity } = known(
     options,
     'concurrency',
@@ -67,4 +67,4 @@ export const checked = (options: WorkOptions): WorkOptions => {
   requireThat(options.leaseSeconds !== 0, 'Set leaseSeconds to 1 or more.');
   requireThat(timeoutSeconds > 0, 'Set timeoutSeconds above 0.');
   return options;
-};
+}

@@ -15,7 +15,7 @@ export interface WorkQueue {
 }
 
 /** The queues in the arguments of `work`. @throws MillraceError CLIENT.ARGUMENT_INVALID */
-export const listOf = (queues: WorkQueues, weights?: readonly number[]): WorkQueue[] => {
+export function listOf(queues: WorkQueues, weights?: readonly number[]): WorkQueue[] {
   const list = [queues].flat().map((each, at): WorkQueue => {
     const weight = weights?.[at];
     if (typeof each === 'string') return { id: each, weight };
@@ -29,7 +29,7 @@ export const listOf = (queues: WorkQueues, weights?: readonly number[]): WorkQue
     'Give every queue a weight above 0, or give none a weight.',
   );
   return list;
-};
+}
 
 /** Warns of an event that the queue's settings cannot apply to, unless `warned` has that warning. */
 export function warnIfUngrouped(

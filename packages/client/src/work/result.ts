@@ -16,7 +16,7 @@ export const errorEntry = (error: unknown): ResultEntry =>
  * Writes a handler's value as JSON. It gives a huge object up early.
  * @throws if the value is too large, is no JSON, or would make Millrace refuse the whole request
  */
-export const jsonOf = (value: unknown, maxBytes: number): string => {
+export function jsonOf(value: unknown, maxBytes: number): string {
   let members = 0;
   const tooLarge = () => new RangeError(`It has more than ${maxBytes} bytes of JSON.`);
   const json: string | undefined = JSON.stringify(value, (key, member) => {
@@ -28,13 +28,13 @@ export const jsonOf = (value: unknown, maxBytes: number): string => {
   if (json === undefined) throw new TypeError('It is not JSON.');
   if (byteLength(json) > maxBytes) throw tooLarge();
   return json;
-};
+}
 
 /** The entry for a handler's return value. An unusable one must not fail the finished work. */
-export const entryOf = (value: unknown, maxBytes: number): ResultEntry => {
+export function entryOf(value: unknown, maxBytes: number): ResultEntry {
   try {
     return `{"value":${jsonOf(value, maxBytes)}}`;
   } catch (error) {
     return errorEntry(error);
   }
-};
+}

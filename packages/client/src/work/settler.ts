@@ -47,26 +47,26 @@ const isFailure = (settlement: Settlement): settlement is Failure =>
   'stack' in settlement && !('delaySeconds' in settlement) && settlement.progress === undefined;
 
 /** One body for the settlements of a kind. Errors mostly differ, because they name their jobs. */
-const joined = (
+function joined(
   all: Settlement[],
-): Settlement | { verb: string; reasons: string[]; stacks: string[] } => {
+): Settlement | { verb: string; reasons: string[]; stacks: string[] } {
   if (!all.every(isFailure) || new Set(all.map(({ reason, stack }) => reason + stack)).size === 1)
     return all[0]!;
   const stacks = all.map(({ stack = '' }) => stack);
   return { verb: all[0]!.verb, reasons: all.map(({ reason }) => reason), stacks };
-};
+}
 
-const refuse = (pending: Pending, error: unknown): void => {
+function refuse(pending: Pending, error: unknown): void {
   if (!pending.isOpen) return;
   pending.isOpen = false;
   pending.reject(error);
-};
+}
 
 /**
  * Gives each receipt its result, if that is final.
  * @returns a transient error, if some must be sent again
  */
-export const conclude = (batch: Pending[], results: Result[], sentAt: number): unknown => {
+export function conclude(batch: Pending[], results: Result[], sentAt: number): unknown {
   let again: unknown;
   results.forEach(({ problem }, index) => {
     const pending = batch[index]!;
@@ -81,7 +81,7 @@ export const conclude = (batch: Pending[], results: Result[], sentAt: number): u
     }
   });
   return again;
-};
+}
 
 /** Sends a worker's settlements. Equal ones and failures share a request, and one of each kind is under way. */
 export class Settler {

@@ -31,11 +31,12 @@ const IDLE_POLL_CHANCE = 0.25;
 const TURN_MS = 5;
 const DEFAULT_TIMEOUT_SECONDS = 900;
 
-const timedOut = (seconds: number): MillraceError =>
-  new MillraceError(
+function timedOut(seconds: number): MillraceError {
+  return new MillraceError(
     'CLIENT.HANDLER_TIMEOUT',
     `The handler did not finish within ${seconds} s. For long work, raise timeoutSeconds.`,
   );
+}
 
 /** One call of `Millrace.work`. */
 export class Worker<Data> {
