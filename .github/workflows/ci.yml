@@ -46,3 +46,19 @@ jobs:
       - name: Check the JDK and Maven
         run: javac -version && mvn -version
       - run: .ci/run --full ${{ matrix.part }}
+
+  # Tries new seeds, so it can fail on a commit that has passed before. See test/README.md.
+  explore:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 24
+          cache: npm
+      - run: npm ci
+      - run: npm run test:explore

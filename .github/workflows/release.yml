@@ -27,7 +27,7 @@ jobs:
       - name: Compare the tag with the versions and the changelog
         run: mkdir tarballs && .ci/release-notes "$GITHUB_REF_NAME" > tarballs/notes.md
       - run: npm ci
-      - run: npm test -- test/crash/upgrade.long.test.ts
+      - run: npm test -- test/crash/upgrade.test.ts
       - run: npm run packages
       - run: helm package deploy/helm/millrace --destination chart
       # Helm and npm both call their file millrace-VERSION.tgz.

@@ -18,10 +18,13 @@ import {
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { filesIn, isCompiled } from '../compile.mjs';
+import { isInGate, testFiles } from '../test/suites.mjs';
 import { instrument } from './marks.mjs';
 
 const root = resolve(import.meta.dirname, '../..');
-const DEFAULT_TESTS = ['--selectProjects', 'unit', 'modules', 'e2e', 'e2e-features', 'e2e-http'];
+const DEFAULT_TESTS = testFiles().filter(
+  (path) => /^(src|test\/(modules|e2e))\//.test(path) && isInGate(path),
+);
 
 /** Copies node_modules too, because its links to the workspaces must lead into the copy. */
 function copyCheckout(copy) {
@@ -35,7 +38,7 @@ function copyCheckout(copy) {
 
 /** @returns whether all tests passed */
 async function runTests(copy, args) {
-  const tests = spawn(process.execPath, ['scripts/test.mjs', ...args], {
+  const tests = spawn(process.execPath, ['scripts/test/main.mjs', ...args], {
     cwd: copy,
     stdio: 'inherit',
   });

@@ -1,4 +1,4 @@
-/** The cheap parts of the generated reference. test/docs/site.long.test.ts checks all of them. */
+/** The cheap parts of the generated reference. test/docs/site.slow.test.ts checks all of them. */
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

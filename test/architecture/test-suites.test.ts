@@ -1,43 +1,75 @@
-import { execFile } from 'node:child_process';
-import { readdirSync, readFileSync } from 'node:fs';
-import { join, relative, resolve, sep } from 'node:path';
-import { promisify } from 'node:util';
+import { readFileSync } from 'node:fs';
+import { join, posix } from 'node:path';
 
-import { suites } from '../../jest.config.mjs';
+import {
+  dependsOnBroker,
+  isInGate,
+  passes,
+  root,
+  suiteOf,
+  testFiles,
+  withoutGrouped,
+} from '../../scripts/test/suites.mjs';
 
-const root = resolve(import.meta.dirname, '../..');
-const NO_SOURCES = /^(\..*|node_modules|dist|tarballs)$/;
+const files = testFiles();
+const read = (path: string): string => readFileSync(join(root, path), 'utf8');
 
-const testFilesIn = (folder: string): readonly string[] =>
-  readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
-    const path = join(folder, entry.name);
-    if (entry.isDirectory()) return NO_SOURCES.test(entry.name) ? [] : testFilesIn(path);
-    return /\.(spec|test)\.tsx?$/.test(entry.name) ? [path] : [];
+/** The suites that run a file on the embedded broker, each with the variables of that pass. */
+const runsOf = (path: string): readonly string[] =>
+  Object.entries(passes).flatMap(([suite, all]) =>
+    all
+      .filter(({ takes }) => takes(path))
+      .map(({ env = {} }) => [suite, ...Object.values(env)].join(' ')),
+  );
+
+describe("a test's path", () => {
+  it.each([
+    ['src/modules/shop/price.spec.ts', ['quick', 'gate 1']],
+    ['packages/broker/src/log.spec.ts', ['gate 1']],
+    ['test/crash/new.quick.test.ts', ['quick']],
+    ['test/e2e/core/new.test.ts', ['quick', 'gate split']],
+    ['test/e2e/modules/new.test.ts', ['gate 1', 'gate split']],
+    ['test/e2e/broker/new.test.ts', ['gate 1']],
+    ['test/a-new-folder/new.test.ts', ['gate 1']],
+    ['test/architecture/new.slow.test.ts', ['slow 1']],
+    ['test/crash/new.alone.test.ts', ['slow 1']],
+    ['test/console/new.test.ts', ['console']],
+  ])('says when it runs: %s', (path, runs) => {
+    expect(runsOf(path)).toEqual(runs);
   });
 
-/** A file, and the test files that it runs as a group. */
-function withImportedTests(path: string): readonly string[] {
-  const imported = readFileSync(path, 'utf8').match(/(?<=^import ')\S+\.test(?=\.js';$)/gm) ?? [];
-  return [path, ...imported.map((name) => resolve(path, '..', `${name}.ts`))];
-}
+  it('puts each file into a pass, or among the foreign clients', () => {
+    expect(files).toContain('test/architecture/test-suites.test.ts');
+    const isLeftOut = (path: string) => runsOf(path).length === 0 && suiteOf(path) !== 'clients';
+    expect(files.filter(isLeftOut)).toEqual([]);
+    expect(files.filter(dependsOnBroker)).toContain('test/e2e/core/group.test.ts');
+  });
+});
 
-/** The test files that none of these projects runs, as Jest itself lists them. */
-async function leftOutBy(projects: readonly string[]): Promise<readonly string[]> {
-  const jest = join(root, 'node_modules/jest/bin/jest.js');
-  const args = [jest, '--listTests', '--json', '--selectProjects', ...projects];
-  const { stdout } = await promisify(execFile)(process.execPath, args, { cwd: root });
-  const listed = new Set((JSON.parse(stdout) as string[]).flatMap(withImportedTests));
-  return testFilesIn(root)
-    .filter((path) => !listed.has(path))
-    .map((path) => relative(root, path).replaceAll(sep, '/'));
-}
+describe('a group', () => {
+  const [member, group] = ['test/e2e/jobs/a.test.ts', 'test/e2e/jobs/group.test.ts'];
 
-describe('the suites that .ci/run --full runs', () => {
-  it('contain every test file', async () => {
-    expect(await leftOutBy(Object.values(suites).flat())).toEqual([]);
+  it('replaces the files of its folder, unless only they are chosen', () => {
+    const other = 'test/e2e/b.test.ts';
+    expect(withoutGrouped([member, group, other])).toEqual([group, other]);
+    expect(withoutGrouped([member, other])).toEqual([member, other]);
   });
 
-  it('would leave a file out without its project', async () => {
-    expect(await leftOutBy(['e2e'])).toContain('test/crash/kill.test.ts');
+  it('imports its folder, and has no file whose suffix would go unheeded', () => {
+    const groups = files.filter((path) => posix.basename(path) === 'group.test.ts');
+    for (const path of groups) expect(read(path)).toContain('importGroup(import.meta.dirname)');
+    const alone = new Set(withoutGrouped(files));
+    const hasSuffix = (path: string) => /\.\w+\.test\.ts$/.test(path);
+    expect(files.filter((path) => !alone.has(path) && hasSuffix(path))).toEqual([]);
+  });
+});
+
+describe('the tests that test/README.md names for the guarantees', () => {
+  const section = /^## The guarantees\n([^]*?)^## /m.exec(read('test/README.md'))![1]!;
+  const named = [...section.matchAll(/\]\((\S+\.ts)\)/g)].map(([, to]) => posix.join('test', to!));
+
+  it('all run in the gate', () => {
+    expect(named.length).toBeGreaterThan(10);
+    expect(named.filter((path) => !isInGate(path) || !files.includes(path))).toEqual([]);
   });
 });

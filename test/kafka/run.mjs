@@ -1,9 +1,9 @@
 /**
- * `npm run test:kafka [-- PART]`. Each pass prints what it runs on, and ends with
- * `N passed, N failed`. The parts are at the end of this file.
+ * `npm run test:kafka -- [PART] [PATH…] [JEST'S OPTIONS]`: the tests on Apache Kafka, or those of
+ * them in some files and folders. The parts are at the end of this file.
  */
-import { spawn } from 'node:child_process';
-import { suites } from '../../jest.config.mjs';
+import { build, finish, runPass, selection } from '../../scripts/test/run.mjs';
+import { dependsOnBroker, isInGate, suiteOf } from '../../scripts/test/suites.mjs';
 import { memoryFolder } from '../support/memory-folder.mjs';
 import {
   canCompileJava,
@@ -17,8 +17,6 @@ import { librdkafka } from './librdkafka.mjs';
 import { grantDocumentedPermissions } from './permissions.mjs';
 import { findSystemPostgres, startSystemPostgres } from './system-postgres.mjs';
 
-const CLIENTS = 'clients';
-const NO_CLIENTS = { binding: '', missing: [] };
 /** Without the optimizing compiler, which costs more time than it saves under the tests' light load. */
 const JVM = ['-Xms512m', '-Xmx2g', '-XX:TieredStopAtLevel=1'];
 
@@ -37,11 +35,17 @@ const WITH_EVERY_TOPIC =
 /** What foreign clients need, and the tests that need it. */
 const NEEDS = {
   'a JDK': { isThere: canCompileJava, tests: '(java|tools)' },
-  'python3 with venv': { isThere: hasPython, tests: '(generated|python)' },
+  'python3 with venv': { isThere: hasPython, tests: '(rest|python)' },
   'a Go compiler': { isThere: hasGo, tests: 'go' },
 };
-/** Those, and librdkafka. */
-const KINDS_OF_CLIENTS = Object.keys(NEEDS).length + 1;
+
+const below = (folders) => (path) => new RegExp(`^${folders}`).test(path);
+const isKafkaClient = below('test/clients/[^/]+$');
+const isSignIn = below('test/kafka/sign-in/');
+/** The e2e tests in folders share an installation, which follows the layout and broker of the pass. */
+const isFeature = (path) => isInGate(path) && below('test/e2e/[^/]+/')(path);
+const isReadYourWrites = below('test/e2e/read-your-writes');
+const SPLIT = { MILLRACE_TEST_LAYOUT: 'split' };
 
 /** Folder of librdkafka's binding; empty, with a word on why, where it cannot be built. */
 async function builtLibrdkafka() {
@@ -65,44 +69,33 @@ async function findClients() {
   return { binding, missing };
 }
 
-/** Those of these projects that can run, and what of them cannot: arguments of Jest. */
-function whatCanRun(projects, missing) {
-  const isAnyClient = missing.length < KINDS_OF_CLIENTS;
-  const left = projects.filter((project) => project !== CLIENTS || isAnyClient);
-  const patterns = missing.map((tests) => `test/clients/${tests}`);
-  const without = patterns.length > 0 ? ['--testPathIgnorePatterns', ...patterns] : [];
-  return left.length > 0 ? ['--selectProjects', ...left, ...without] : undefined;
-}
+/** Runs a pass with further variables, and with Jest's options unless the user gave some. */
+const run = (pass, env, options = []) =>
+  runPass(
+    {
+      workers: 3,
+      isRepeat: true,
+      command: `npm run test:kafka -- ${part}`,
+      ...pass,
+      env: { ...pass.env, ...env },
+    },
+    { ...selected, options: selected.options.length > 0 ? selected.options : options },
+  );
 
-/** Resolves with the exit code; with 0 where none of the projects can run. */
-async function runTests(projects, { binding, missing }, env, more = []) {
-  const args = whatCanRun(projects, missing);
-  if (args === undefined) return 0;
-  const child = spawn(process.execPath, ['scripts/test.mjs', ...args, ...more], {
-    stdio: 'inherit',
-    env: { ...process.env, MILLRACE_CLIENTS_LIBRDKAFKA: binding, ...env },
-  });
-  return new Promise((resolve) => {
-    child.once('exit', (code) => resolve(code ?? 1));
-  });
-}
+const hasTests = ({ takes }) => selected.files.some(takes);
 
-async function runOnApacheKafka(projects, clients, more) {
-  const withSignIn = projects.includes('sign-in');
+async function runOnApacheKafka(pass) {
+  if (!hasTests(pass)) return;
+  const withSignIn = selected.files.filter(pass.takes).some(isSignIn);
   const kafka = await startApacheKafka(JVM, [], await memoryFolder(), withSignIn);
   try {
     console.log(`On Apache Kafka ${kafka.version}`);
-    return await runTests(
-      projects,
-      clients,
-      {
-        MILLRACE_TEST_KAFKA: kafka.address,
-        MILLRACE_TEST_KAFKA_SIGN_IN: JSON.stringify(kafka.signIn),
-        KAFKA_CONFORMANCE_BROKERS: kafka.address,
-        KAFKA_CONFORMANCE_SASL_BROKERS: kafka.saslAddress,
-      },
-      more,
-    );
+    await run(pass, {
+      MILLRACE_TEST_KAFKA: kafka.address,
+      MILLRACE_TEST_KAFKA_SIGN_IN: JSON.stringify(kafka.signIn),
+      KAFKA_CONFORMANCE_BROKERS: kafka.address,
+      KAFKA_CONFORMANCE_SASL_BROKERS: kafka.saslAddress,
+    });
   } finally {
     await kafka.stop();
   }
@@ -111,9 +104,9 @@ async function runOnApacheKafka(projects, clients, more) {
 /**
  * Millrace has a user of its own there, with only the documented permissions; the tests' programs
  * may do everything.
- * @param names the tests to run, as a pattern; all by default
  */
-async function runOnGuardedKafka(projects, defaults, env, names = '') {
+async function runOnGuardedKafka(pass, { defaults = [], env, options }) {
+  if (!hasTests(pass)) return;
   // Each installation leaves its topics, and a Kafka with thousands learns of new ones slowly.
   const kafka = await startApacheKafka(JVM, [...defaults, ...GUARDED], await memoryFolder());
   try {
@@ -126,57 +119,78 @@ async function runOnGuardedKafka(projects, defaults, env, names = '') {
       KAFKA_SASL_USERNAME: saslUser.name,
       KAFKA_SASL_PASSWORD: saslUser.password,
     };
-    return await runTests(projects, NO_CLIENTS, { ...signIn, ...env }, [
-      '--testNamePattern',
-      names,
-    ]);
+    await run(pass, { ...signIn, ...env }, options);
   } finally {
     await kafka.stop();
   }
 }
 
-/** Gives `run` the environment for the system's Postgres, if the machine has one. */
-async function withSystemPostgres(run) {
+/** Gives `use` the environment for the system's Postgres, if the machine has one. */
+async function withSystemPostgres(use) {
   const bin = await findSystemPostgres();
   const postgres = bin === undefined ? undefined : await startSystemPostgres(bin);
   console.log(`On ${postgres?.version ?? 'the embedded Postgres'}`);
   try {
-    return await run(postgres ? { MILLRACE_TEST_DATABASE_URL: postgres.url } : {});
+    await use(postgres ? { MILLRACE_TEST_DATABASE_URL: postgres.url } : {});
   } finally {
     await postgres?.stop();
   }
 }
 
-const runEndToEnd = (projects) => withSystemPostgres((env) => runOnGuardedKafka(projects, [], env));
+const runEndToEnd = (pass) => withSystemPostgres((env) => runOnGuardedKafka(pass, { env }));
 
-/** Each part resolves with the exit codes of its passes. */
 const parts = {
-  /** The default: the tests whose result depends on the broker. */
-  broker: async () => [await runEndToEnd(suites.guardedKafka)],
-  /** The other e2e tests, a process per module, and a Kafka with unusual defaults. */
-  layouts: async () => [
-    await runEndToEnd(suites.kafkaLayouts),
-    await runOnGuardedKafka(['e2e', 'e2e-features'], UNUSUAL_DEFAULTS, {}, WITH_EVERY_TOPIC),
-  ],
+  /** The default, which `.ci/run` runs. */
+  broker: () => runEndToEnd({ name: 'What depends on the broker', takes: dependsOnBroker }),
+
+  /** All features with a process per module, and some on a Kafka with unusual defaults. */
+  async layouts() {
+    await runEndToEnd({
+      name: 'All features, with a process per module',
+      takes: (path) => isFeature(path) || isReadYourWrites(path),
+      workers: 2,
+      env: SPLIT,
+    });
+    await runOnGuardedKafka(
+      { name: 'Each kind of topic', takes: isFeature },
+      { defaults: UNUSUAL_DEFAULTS, options: ['--testNamePattern', WITH_EVERY_TOPIC] },
+    );
+  },
+
   /** The conformance tests and other projects' clients, which expect the same of both brokers. */
-  clients: async () => {
-    // These files mostly wait.
-    const conformance = await runOnApacheKafka(suites.plainKafka, NO_CLIENTS, ['--maxWorkers=5']);
-    const clients = await findClients();
-    const onApacheKafka = await runOnApacheKafka(suites.kafkaClients, clients);
-    console.log('The foreign clients on the embedded broker, and three nodes of Apache Kafka');
-    const env = { KAFKA_CONFORMANCE_BROKERS: '' };
-    return [conformance, onApacheKafka, await runTests(suites.embeddedClients, clients, env)];
+  async clients() {
+    await runOnApacheKafka({
+      name: 'Conformance',
+      takes: below('(packages/broker/test|test/modules/migrate)/'),
+      // These files mostly wait.
+      workers: 5,
+    });
+    const isClientsTest = (path) => suiteOf(path) === 'clients';
+    if (!selected.files.some(isClientsTest)) return;
+    const { binding, missing } = await findClients();
+    const canRun = (path) => !missing.some((tests) => below(`test/clients/${tests}`)(path));
+    const env = { MILLRACE_CLIENTS_LIBRDKAFKA: binding };
+    await runOnApacheKafka({
+      name: 'Foreign clients, and signing in',
+      takes: (path) => (isKafkaClient(path) && canRun(path)) || isSignIn(path),
+      env,
+    });
+    await run({
+      name: 'Foreign clients on the embedded broker, and clusters of Apache Kafka',
+      takes: (path) => isClientsTest(path) && canRun(path) && !isSignIn(path),
+      env: { ...env, KAFKA_CONFORMANCE_BROKERS: '' },
+      isRepeat: false,
+    });
   },
 };
 
-const [part = 'broker'] = process.argv.slice(2);
-if (!Object.hasOwn(parts, part)) {
-  console.error(`There is no part "${part}". Choose one of: ${Object.keys(parts).join(', ')}.`);
-  process.exit(2);
-}
+const args = process.argv.slice(2);
+const part = Object.hasOwn(parts, args[0]) ? args.shift() : 'broker';
+const selected = selection(args);
 if (!(await canRunApacheKafka())) {
   console.error('Apache Kafka needs a JVM (17 or newer) and Maven on the PATH.');
   process.exit(1);
 }
-process.exitCode = Math.max(...(await parts[part]()));
+await build();
+await parts[part]();
+await finish();

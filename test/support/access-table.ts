@@ -1,4 +1,3 @@
-/** Long because it has one row for each route and command. */
 import type { Scope } from '#kafka/contracts/access.contracts.js';
 import type { Action } from '#modules/sqs/domain/requests.js';
 import type { CallOptions } from './client.js';

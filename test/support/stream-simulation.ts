@@ -1,4 +1,4 @@
-/** Long because it plays all around one stream reader: log, leases, commits, filters, gaps. */
+/** Plays everything around one stream reader: log, leases, commits, filters and gaps. */
 import { setImmediate as turn } from 'node:timers/promises';
 
 import { fromRecord, type ReadRecord } from '#common/events/codec/kafka-binding.js';

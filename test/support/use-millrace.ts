@@ -2,11 +2,9 @@ import { MillraceClient } from './client.js';
 import { startInstallation, type Installation, type Layout } from './installation.js';
 import { RegistryStandIn } from './registry-stand-in.js';
 
-/** The project `split` sets it: see jest.config.mjs. */
-declare const millraceLayout: Layout | undefined;
-
 /** The layout in which this file runs. */
-export const layout: Layout = typeof millraceLayout === 'undefined' ? 'together' : millraceLayout;
+export const layout: Layout =
+  process.env['MILLRACE_TEST_LAYOUT'] === 'split' ? 'split' : 'together';
 
 let isUsed = false;
 let client: MillraceClient;

@@ -1,5 +1,5 @@
 /**
- * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
+ * `npm run client:types` generates this file from the OpenAPI document. Do not edit it.
  * Source: 433f5c44963223f8e12fe159467bd20be843738e7b0f551d37bdc72932998068
  */
 export interface paths {

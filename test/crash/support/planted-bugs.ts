@@ -10,7 +10,7 @@ export interface Bug {
   readonly sharesRun?: true;
 }
 
-/** The bugs of planted-webhook-bugs.long.test.ts. */
+/** The bugs of planted-webhook-bugs.slow.test.ts. */
 export const webhookBugs: readonly Bug[] = [
   {
     name: 'a floor that passes what is not settled',

@@ -19,12 +19,6 @@ const PAGE_MS = 1_500_000;
 const FIRST_STARTS = ['README.md', 'docs/getting-started/tutorial.md'];
 /** What a newcomer reads first. */
 const FIRST_PAGES = /^(README\.md$|docs\/getting-started\/)/;
-/** Of those, these install packages, compile a project, or restart Millrace several times. */
-const SLOW_PAGES = [
-  'docs/getting-started/tutorial.md',
-  'docs/getting-started/installation.md',
-  'docs/getting-started/testing.md',
-];
 const isPythonHere = await hasPython();
 const isMicromambaHere = await hasMicromamba();
 
@@ -54,12 +48,11 @@ const startsMillrace = ({ code }: Block): boolean => /\bstart_millrace\b/.test(c
 
 /**
  * Whether only `.ci/run --full` runs a page. `.ci/run` has time for a newcomer's first pages,
- * unless they need a foreign program or a Millrace of their own.
+ * unless a block is marked `slow`, or needs a foreign program or a Millrace of its own.
  */
 export const isSlow = ({ path, blocks }: Page): boolean =>
   !FIRST_PAGES.test(path) ||
-  SLOW_PAGES.includes(path) ||
-  blocks.some((block) => 'needs' in block.notes || startsMillrace(block));
+  blocks.some((block) => 'slow' in block.notes || 'needs' in block.notes || startsMillrace(block));
 
 function describePage({ path, blocks }: Page, run: SharedMillrace['run']): void {
   describe(`${path}`, () => {

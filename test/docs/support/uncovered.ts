@@ -6,7 +6,7 @@ import { parseAllDocuments } from 'yaml';
 import { isCommand, type Block } from './blocks.js';
 
 const WITH_ARGUMENT = ['file', 'edit', 'background', 'prints', 'needs', 'not-run'];
-const WITHOUT_ARGUMENT = ['output', 'retry', 'fails', 'diagram'];
+const WITHOUT_ARGUMENT = ['output', 'retry', 'fails', 'diagram', 'slow'];
 
 function isScript(code: string): boolean {
   try {

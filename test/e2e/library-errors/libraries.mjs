@@ -1,6 +1,6 @@
 /**
  * Makes real libraries fail. Each has one call, so the place cannot tell its causes apart.
- * See ../library-errors.long.test.ts.
+ * See ../library-errors.slow.test.ts.
  */
 import { once } from 'node:events';
 import { createServer as httpServer } from 'node:http';

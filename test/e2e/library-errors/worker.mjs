@@ -1,4 +1,4 @@
-/** Lets each library fail for each cause and customer. See ../library-errors.long.test.ts. */
+/** Lets each library fail for each cause and customer. See ../library-errors.slow.test.ts. */
 import { Millrace } from '@millrace/client';
 
 import { CUSTOMERS, libraries } from './libraries.mjs';

@@ -1,4 +1,4 @@
-/** Runs one library's migration tool beside the tables. See ../orms.long.test.ts. */
+/** Runs one library's migration tool beside the tables. See ../orms.slow.test.ts. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { appendFileSync, writeFileSync } from 'node:fs';

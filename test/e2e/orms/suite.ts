@@ -1,4 +1,4 @@
-/** The outbox and the inbox on one library, through Nest's modules. See ../orms.long.test.ts. */
+/** The outbox and the inbox on one library, through Nest's modules. See ../orms.slow.test.ts. */
 import assert from 'node:assert/strict';
 import { after, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';

@@ -4,7 +4,7 @@ import { DataSource } from 'typeorm';
 import { eventually } from '../../support/eventually.js';
 import { freshDatabase, type TestDatabase } from '../../support/fresh-database.js';
 
-// test/e2e/orms.long.test.ts has what depends on the library.
+// test/e2e/orms.slow.test.ts has what depends on the library.
 describe("the client's inbox", () => {
   let database: TestDatabase;
   let source: DataSource;

@@ -10,7 +10,7 @@ import { eventually } from '../../support/eventually.js';
 import { ModuleApp, startModules, testBed } from '../../support/module-app.js';
 import { untilPasses } from '../../support/until-passes.js';
 
-/** test/crash/failover.long.test.ts has a real replica. These tests choose the lost rows by hand. */
+/** test/crash/failover.test.ts has a real replica. These tests choose the lost rows by hand. */
 describe('the modules after a failover', () => {
   let millrace: ModuleApp;
   let watch: FailoverWatch;

@@ -22,21 +22,16 @@ AsyncLocalStorage.prototype.run = function runAndRemember(...args) {
   return run.apply(this, args);
 };
 
-/** Gives each file fresh mocks and project globals, and restores what a file may change. */
+/** Gives each file fresh mocks, and restores what a file may change. */
 class SharedEnvironment {
   global = globalThis;
   moduleMocker = new ModuleMocker(globalThis);
   #before = {
     console: globalThis.console,
     exit: process.exit,
+    random: Math.random,
     env: { ...process.env },
   };
-  #globals;
-
-  constructor({ projectConfig }) {
-    this.#globals = projectConfig.globals;
-    Object.assign(globalThis, this.#globals);
-  }
 
   getVmContext() {
     return null;
@@ -48,11 +43,12 @@ class SharedEnvironment {
   }
 
   async teardown() {
-    const { console, exit, env } = this.#before;
-    for (const key of [...FRAMEWORK_STATE, ...Object.keys(this.#globals)]) delete globalThis[key];
+    const { console, exit, random, env } = this.#before;
+    for (const key of FRAMEWORK_STATE) delete globalThis[key];
     for (const name of Object.keys(process.env)) if (!(name in env)) delete process.env[name];
     Object.assign(process.env, env);
     process.exit = exit;
+    Math.random = random;
     globalThis.console = console;
   }
 }
@@ -63,5 +59,5 @@ export default function Environment(config, context) {
   for (const storage of usedStorages) storage.disable();
   usedStorages.clear();
   const needsSandbox = NEEDS_SANDBOX.test(readFileSync(context.testPath, 'utf8'));
-  return needsSandbox ? new Sandbox(config, context) : new SharedEnvironment(config);
+  return needsSandbox ? new Sandbox(config, context) : new SharedEnvironment();
 }

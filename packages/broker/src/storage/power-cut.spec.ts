@@ -1,4 +1,4 @@
-import { cases } from '../../../../test/support/property-cases.js';
+import { cases, SEED } from '../../../../test/support/property-cases.js';
 import { randomNumbers } from '../../../../test/support/random-numbers.js';
 import { DEFAULT_LOG_CONFIG, type LogConfig } from './log-config.js';
 import { type FsyncMode } from './log-types.js';
@@ -8,9 +8,7 @@ import { KeyedLogLife } from './testing/keyed-log-life.js';
 import { LogLife } from './testing/log-life.js';
 import { SimulatedDisk } from './testing/simulated-disk.js';
 
-/** Set these by hand for more or different runs. */
-const RUNS = Number(process.env['POWER_CUT_RUNS'] ?? cases(8));
-const FIRST_SEED = Number(process.env['POWER_CUT_SEED'] ?? 1);
+const RUNS = cases(8);
 const LIVES = 6;
 const TIMEOUT_MS = 600_000;
 
@@ -54,7 +52,7 @@ const keys: Kind = {
 /** Runs some logs over several lives that end badly. @returns the broken promises of one */
 async function run(kind: Kind, faults: Faults): Promise<readonly string[]> {
   const broken: string[] = [];
-  for (let seed = FIRST_SEED; seed < FIRST_SEED + RUNS; seed++) {
+  for (let seed = SEED; seed < SEED + RUNS; seed++) {
     broken.push(...(await runOne(kind, seed, faults)));
   }
   return broken;

@@ -1,4 +1,3 @@
-/** Long because all its cases share one simulated queue and clock. */
 import { jest } from '@jest/globals';
 import { AsyncLocalStorage } from 'node:async_hooks';
 

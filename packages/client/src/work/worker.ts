@@ -1,4 +1,3 @@
-/** Long because each step of a job, from its poll to its result, shares the worker's places and its stop. */
 import type { Connection } from '../connection.js';
 import { MillraceError, requireThat } from '../errors.js';
 import { after, nextTurn, onAbort } from '../signals.js';

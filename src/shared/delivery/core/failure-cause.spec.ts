@@ -1,6 +1,6 @@
 import { patternOf, placeOf } from './failure-cause.js';
 
-// test/e2e/library-errors.long.test.ts has the errors of real libraries for Node.
+// test/e2e/library-errors.slow.test.ts has the errors of real libraries for Node.
 describe('the pattern of a message', () => {
   it.each([
     ['Order 17 costs 1,200.50.', 'Order * costs *.'],

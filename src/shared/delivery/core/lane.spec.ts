@@ -30,8 +30,8 @@ const play = (chosen: SimulationOptions, script: readonly Step[]): void => {
 };
 
 /**
- * Searches for a script that breaks a promise; RUNS=20000 searches longer. Each run leaves out some
- * steps, so the others happen more often.
+ * Searches for a script that breaks a promise. Each run leaves out some steps, so
+ * the others happen more often.
  * @returns the script, with the seed that finds it again; undefined: there is none
  */
 const broken = (names: readonly string[]): string | undefined => {
@@ -42,7 +42,7 @@ const broken = (names: readonly string[]): string | undefined => {
       script.filter(([name]) => !left.includes(name)),
     );
   });
-  const numRuns = Number(process.env['RUNS'] ?? cases(800));
+  const numRuns = cases(800);
   return fc.defaultReportMessage(fc.check(holds, { numRuns }));
 };
 

@@ -106,7 +106,7 @@ const crowdedCommands = [
 function playAll(
   options: fc.Arbitrary<RunOptions>,
   scripts: fc.Arbitrary<Iterable<Command>>,
-  runs: number,
+  numRuns: number,
 ) {
   const limits = fc.constantFrom(undefined, 2, 3);
   const property = fc.asyncProperty(options, limits, scripts, (chosen, maxLostLeases, script) =>
@@ -114,7 +114,6 @@ function playAll(
       fc.asyncModelRun(() => ({ model: real.model, real }), script),
     ),
   );
-  const numRuns = Number(process.env['RUNS'] ?? runs);
   return fc.assert(property, { numRuns, includeErrorInReport: true });
 }
 
@@ -416,7 +415,7 @@ describe('a queue', () => {
         fc.asyncModelRun(() => ({ model: real.model, real }), script),
       ),
     );
-    const numRuns = Number(process.env['RUNS'] ?? cases(150));
+    const numRuns = cases(150);
     await expect(
       fc.assert(property, { numRuns, includeErrorInReport: true }),
     ).resolves.toBeUndefined();

@@ -72,20 +72,23 @@ class Run {
 
 describe("a queue's mover", () => {
   it.each([
-    [new Error('A timeout.'), 'b1', 'b1,a1,a2'],
-    [new TopicNotFound('failed'), 'b1', 'b1,a1,a2'],
-    [new AttributeInvalid('It is refused.'), 'b1,a2', 'b1,a2,a1'],
-  ])('after %s moves %s, and after a pause has moved %s', async (error, first, all) => {
-    const run = new Run();
-    run.refusals.set('a1', error);
-    await run.step(['a1', 'b1']);
-    run.refusals.clear();
-    expect(await run.step(['a2'])).toBe(first);
-    expect(await run.step([], 1_000)).toBe(all);
-    run.queries = 0;
-    await run.step([], 600_000);
-    expect(run).toMatchObject({ letters: [], queries: 0 });
-  });
+    { error: new Error('A timeout.'), first: 'b1', all: 'b1,a1,a2' },
+    { error: new TopicNotFound('failed'), first: 'b1', all: 'b1,a1,a2' },
+    { error: new AttributeInvalid('It is refused.'), first: 'b1,a2', all: 'b1,a2,a1' },
+  ])(
+    'after $error.name moves $first, and after a pause has moved $all',
+    async ({ error, first, all }) => {
+      const run = new Run();
+      run.refusals.set('a1', error);
+      await run.step(['a1', 'b1']);
+      run.refusals.clear();
+      expect(await run.step(['a2'])).toBe(first);
+      expect(await run.step([], 1_000)).toBe(all);
+      run.queries = 0;
+      await run.step([], 600_000);
+      expect(run).toMatchObject({ letters: [], queries: 0 });
+    },
+  );
 
   it('leaves other partitions alone, and begins a gained one with its oldest letter', async () => {
     const run = new Run();

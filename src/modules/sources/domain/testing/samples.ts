@@ -1,6 +1,6 @@
 /**
  * Requests that are signed here, in each provider's way. They are no published examples:
- * test/sources/provider-sdks.long.test.ts has the providers' own SDKs check them.
+ * test/sources/provider-sdks.slow.test.ts has the providers' own SDKs check them.
  */
 import { createHmac, generateKeyPairSync, sign } from 'node:crypto';
 import type { SourceSettings } from '../providers.js';

@@ -1,6 +1,6 @@
 /**
  * Requests of the providers that providers.spec.ts tests in depth. The provider's own library signs
- * them if it can. Otherwise test/sources/provider-sdks.long.test.ts has the library verify them.
+ * them if it can. Otherwise test/sources/provider-sdks.slow.test.ts has the library verify them.
  */
 import { createHmac } from 'node:crypto';
 import { createRequire } from 'node:module';

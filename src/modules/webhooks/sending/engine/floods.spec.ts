@@ -124,7 +124,7 @@ describe('a flood in a webhook with limits', () => {
         await simulation.kill();
       }
     });
-    const numRuns = Number(process.env['RUNS'] ?? cases(60));
+    const numRuns = cases(60);
     await fc.assert(property, { numRuns, includeErrorInReport: true });
   });
 });

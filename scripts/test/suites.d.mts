@@ -1,0 +1,19 @@
+export type Suite = 'quick' | 'gate' | 'slow' | 'clients' | 'console';
+
+/** One run of Jest. */
+export interface Pass {
+  readonly name: string;
+  readonly takes: (path: string) => boolean;
+  readonly workers: number;
+  readonly env?: Readonly<Record<string, string>>;
+  readonly isRepeat?: true;
+}
+
+export const root: string;
+export const passes: Readonly<Record<Exclude<Suite, 'clients'>, readonly Pass[]>>;
+export function suiteOf(path: string): Suite;
+export function isInGate(path: string): boolean;
+export function dependsOnLayout(path: string): boolean;
+export function dependsOnBroker(path: string): boolean;
+export function testFiles(folder?: string): string[];
+export function withoutGrouped(paths: readonly string[]): string[];

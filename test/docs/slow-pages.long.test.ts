@@ -1,4 +1,0 @@
-/** Runs the pages that pages.long.test.ts leaves out. */
-import { describePages, isSlow } from './support/describe-pages.js';
-
-describePages(isSlow);

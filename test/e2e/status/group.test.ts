@@ -1,0 +1,7 @@
+/**
+ * What Millrace reports about an event and its deliveries. The gate runs this folder again with a
+ * process per module.
+ */
+import { importGroup } from '../support/import-group.js';
+
+await importGroup(import.meta.dirname);

@@ -1,0 +1,28 @@
+import * as fc from 'fast-check';
+
+import { cases, SEED } from '../property-cases.js';
+import { randomNumbers } from '../random-numbers.js';
+
+describe('a spec', () => {
+  const first = randomNumbers(SEED)();
+
+  it('draws the cases of a property from the seed', () => {
+    expect(fc.check(fc.property(fc.nat(), () => true))).toMatchObject({
+      seed: SEED,
+      numRuns: cases(100),
+    });
+  });
+
+  it.each([1, 2])('gets the same Math.random whatever ran before test %i', () => {
+    expect(Math.random()).toBe(first);
+    expect(Math.random()).not.toBe(first);
+  });
+
+  it('gets the same Math.random in each case, so that a counterexample can shrink', async () => {
+    const drawn = new Set<number>();
+    const draw = () => void drawn.add(Math.random());
+    fc.assert(fc.property(fc.nat(), draw));
+    await fc.assert(fc.asyncProperty(fc.nat(), async () => draw()));
+    expect([...drawn]).toEqual([first]);
+  });
+});
