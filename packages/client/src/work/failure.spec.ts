@@ -14,6 +14,11 @@ describe('the reason of a failure', () => {
     const error = Object.assign(new RangeError('No.'), { code: 'REFUSED', status: 429 });
     expect(settlementFor(error)).toMatchObject({ reason: 'RangeError [REFUSED-429]: No.' });
   });
+
+  it('can have a symbol as its code', () => {
+    const error = Object.assign(new Error('No.'), { code: Symbol('BUSY') });
+    expect(settlementFor(error)).toMatchObject({ reason: 'Error [Symbol(BUSY)]: No.' });
+  });
 });
 
 describe('the stack of a failure', () => {

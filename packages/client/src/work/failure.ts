@@ -47,7 +47,10 @@ function kindOf(error: Thrown): string | undefined {
   // Many classes do not set a name of their own.
   const kind = /^error$/i.test(name) ? error.constructor?.name : name;
   if (!kind) return undefined;
-  const tags = [code, status].filter((tag) => tag && !String(message).includes(String(tag)));
+  const tags = [code, status]
+    .filter(Boolean)
+    .map(String)
+    .filter((tag) => !String(message).includes(tag));
   if (tags.length > 0) return `${kind} [${tags.join('-')}]`;
   return kind === 'Error' ? undefined : kind;
 }
