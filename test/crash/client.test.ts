@@ -119,6 +119,8 @@ describe('the client', () => {
 
     expect(received).toEqual(sent);
     expect(places.length - new Set(places).size).toBe(0);
+    // The repeats after each kill have stored no event twice.
+    expect(places.length - messageIds.size).toBe(0);
     expect(retries).toBeGreaterThan(0);
   }, 400_000);
 });

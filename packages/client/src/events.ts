@@ -140,9 +140,11 @@ const FIELDS: readonly string[] = [
 
 const EXTENSION_NAME = /^(?!data$)[a-z\d]+$/;
 
-/** The options of a call that travel with its event. Millrace does not store them. */
+/** The options of a call that travel with its event. They are no attributes. */
 export interface EventOptions {
   readonly idempotencyKey?: string;
+  /** Tells the repeats of this call from other calls with the same `id`. */
+  readonly callId?: string;
   readonly publishAt?: string;
   readonly delaySeconds?: number;
   readonly replace?: true;

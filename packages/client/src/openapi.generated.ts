@@ -1,6 +1,6 @@
 /**
  * `npm run client:types` generates this file from the OpenAPI document. Do not edit it.
- * Source: 433f5c44963223f8e12fe159467bd20be843738e7b0f551d37bdc72932998068
+ * Source: 3cd25cd4aaa7c2d2c081f611472b6fde10ed21505e7492902ee61b4f85a1076d
  */
 export interface paths {
     "/livez": {
@@ -1666,7 +1666,7 @@ export interface paths {
         put?: never;
         /**
          * Publish one event or a batch
-         * @description Responds when Kafka has acknowledged every event. Send CloudEvents 1.0 in structured, binary or batch mode, or plain JSON, which becomes the data of an event. For plain JSON, the parameter `ext.<name>` sets an extension. If one event of a batch is invalid, none is stored, unless you set `partial`. After a 503, events may have been stored: send them again with the same ids.
+         * @description Responds when Kafka has acknowledged every event. Send CloudEvents 1.0 in structured, binary or batch mode, or plain JSON, which becomes the data of an event. For plain JSON, the parameter `ext.<name>` sets an extension. If one event of a batch is invalid, none is stored, unless you set `partial`. After a 503, events may have been stored: send them again with the same ids. If such a repeat in JSON format has the member `firstAttemptAgeSeconds`, Millrace looks for its first attempt. If other calls may use the same `id`, also send a `callId` with each attempt.
          */
         post: operations["publishEvents"];
         delete?: never;
@@ -2506,7 +2506,7 @@ export interface paths {
         put?: never;
         /**
          * Cancel a job
-         * @description No worker gets the job from now on. A worker that has it learns of that when it extends its lease. For a finished job, the response is 409.
+         * @description No worker gets the job from now on. A worker that has it learns of that when it extends its lease. For a finished job, the response is 409. A unique job that was merged stands for the one that has replaced it.
          */
         post: operations["QueueJobsController_cancel"];
         delete?: never;

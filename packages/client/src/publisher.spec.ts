@@ -80,6 +80,14 @@ describe('publish', () => {
       Array.from({ length: 4 }, () => [{ id: stored!.id, data: { n: 1 } }]),
     );
     expect(retries.map(({ attempt }) => attempt)).toEqual([1, 2, 3]);
+    // The refused attempt cannot have stored the event, but the silent one may have.
+    const silent = 30 + retries[1]!.delayMs / 1_000;
+    expect(sent.map(([event]) => event!['firstAttemptAgeSeconds'])).toEqual([
+      undefined,
+      undefined,
+      expect.closeTo(silent, 2),
+      expect.closeTo(silent + retries[2]!.delayMs / 1_000, 2),
+    ]);
   });
 
   it('gathers calls with any options, and sends no id with an idempotency key', async () => {
@@ -195,7 +203,7 @@ describe('publish', () => {
   });
 
   it('rejects events while its memory is full', async () => {
-    const { publishAll } = setUp([], { maxPendingBytes: 1_200 });
+    const { publishAll } = setUp([], { maxPendingBytes: 1_300 });
     expect(await publishAll('abc')).toEqual(['a', 'b', 'CLIENT.BUFFER_FULL false']);
     expect(await publishAll('de')).toEqual(['d', 'e']);
   });

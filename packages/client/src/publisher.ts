@@ -102,7 +102,10 @@ export class Publisher {
   ): Promise<Published> {
     for (const name of QUEUE_OPTIONS) requireThat(!(name in Object(options)), IN_EVENT);
     const { idempotencyKey } = known(options, ...OPTIONS);
-    return this.#send('events', topic, event, { idempotencyKey }, options, prepare);
+    // A generated id or a key already names this call. Your own id may have named earlier ones too.
+    const isOwnId = idempotencyKey === undefined && event?.id != null;
+    const sent = { idempotencyKey, callId: isOwnId ? crypto.randomUUID() : undefined };
+    return this.#send('events', topic, event, sent, options, prepare);
   }
 
   /** @throws PublishError */
@@ -150,6 +153,7 @@ export class Publisher {
           tenant,
           mayAbort: signal !== undefined,
           givesUp,
+          declaresRepeats: route === 'events' && idempotencyKey === undefined,
           doubts: 0,
           resolve,
           reject,

@@ -17,8 +17,12 @@ export interface Pending {
   readonly mayAbort: boolean;
   /** Whether its call rejects with this transient error, instead of waiting for a retry. */
   readonly givesUp?: ((error: MillraceError) => boolean) | undefined;
+  /** Whether Millrace looks for it in the topic if an attempt says that it is a repeat. */
+  readonly declaresRepeats: boolean;
   /** The number of attempts that may have stored it. */
   doubts: number;
+  /** When the first of those began, in Unix milliseconds. A monotonic clock may stop in a suspend. */
+  firstAttemptAt?: number;
   /** Whether its batch was refused as a whole, so that it needs a request of its own. */
   isAlone?: boolean;
   resolve(result: unknown): void;
@@ -37,6 +41,13 @@ type Deferred = readonly [Pending, MillraceError];
 const MAX_BATCH_EVENTS = 1_000;
 /** Below nginx's default limit of 1 MiB. A larger event is sent alone. */
 const MAX_BATCH_BYTES = 512 * 1024;
+
+/** The event's JSON in the attempt that is about to be sent. */
+function jsonOf({ json, declaresRepeats, doubts, firstAttemptAt }: Pending): string {
+  if (doubts === 1 || !declaresRepeats) return json;
+  const ageSeconds = Math.max(0, Date.now() - firstAttemptAt!) / 1_000;
+  return `{"firstAttemptAgeSeconds":${ageSeconds},${json.slice(1)}`;
+}
 
 /**
  * Sends the events of one topic in the order of the calls, until none is left. Only one request is
@@ -97,7 +108,8 @@ export class TopicSender {
         await new Promise<void>((resolve) => (this.#wake = resolve));
         continue;
       }
-      for (const pending of batch) pending.doubts += 1;
+      const now = Date.now();
+      for (const pending of batch) if ((pending.doubts += 1) === 1) pending.firstAttemptAt = now;
       const send = () => this.#send(batch);
       const isFirstAlone = batch.length === 1 && batch[0] === first;
       const deferred = await (isFirstAlone ? send() : outsideContext(send)).then(
@@ -134,7 +146,7 @@ export class TopicSender {
       path: `${this.#path}${batch.length > 1 ? '?partial=true' : ''}`,
       params: { topic: this.#topic },
       headers: { 'content-type': 'application/cloudevents-batch+json' },
-      body: `[${batch.map(({ json }) => json).join(',')}]`,
+      body: `[${batch.map(jsonOf).join(',')}]`,
       // Node creates a controller's signal at its first use, and that is slow.
       signal: batch.every(({ mayAbort }) => mayAbort) ? this.#abandoned.signal : undefined,
     });

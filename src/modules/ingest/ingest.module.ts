@@ -20,6 +20,7 @@ import { TopicLogs } from './publishing/deduplication/topic-logs.js';
 import { WritingModule } from '#shared/publishing/writing/writing.module.js';
 import { TopicRules } from '#shared/publishing/topic-rules.js';
 import { CountSchemaFaults } from './use-cases/count-schema-faults.js';
+import { DropRepeatedCalls } from './use-cases/drop-repeated-calls.js';
 import { ExpireReservations } from './use-cases/expire-reservations.js';
 import { LimitReservations } from './use-cases/limit-reservations.js';
 import { LimitTenantRates } from './use-cases/limit-tenant-rates.js';
@@ -57,6 +58,7 @@ import { StoreOnce } from './use-cases/store-once.js';
     PublishEvents,
     PublishEachEvent,
     StoreOnce,
+    DropRepeatedCalls,
     TopicLogs,
     PostgresReservationStore,
     ExpireReservations,

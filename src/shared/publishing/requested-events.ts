@@ -15,6 +15,7 @@ import { EventError, ParameterUnknown } from '#common/events/event.errors.js';
 import { problemOf } from '#common/http/problem.js';
 import type { JsonMember } from '#common/json/json-members.js';
 import { requireBatchSize } from './domain/accept-event.js';
+import { clientCallOf, isCallMember, type ClientCall } from './domain/client-call.js';
 import { IdempotencyKeyInvalid, idempotencyOf, type Idempotency } from './idempotency-key.js';
 
 const NO_BODY = Buffer.alloc(0);
@@ -42,6 +43,8 @@ export interface RequestedEvents extends ReceivedEvents {
    * query has filled in a missing time or `replace`. Empty if no event has one.
    */
   readonly times: readonly (Query | undefined)[];
+  /** The members that describe a client's call, by the index in `events`. Empty if none has them. */
+  readonly calls: readonly (ClientCall | undefined)[];
   /** The ids of the events in JSON format that came without one. */
   readonly generatedIds: ReadonlySet<string>;
   /** Whether this is a batch whose events fail alone. */
@@ -54,6 +57,7 @@ export interface RequestedEvents extends ReceivedEvents {
 class OptionReader {
   readonly keys: Idempotency[] = [];
   readonly times: Query[] = [];
+  readonly calls: ClientCall[] = [];
   readonly refused = new Map<number, MillraceError>();
   readonly generatedIds = new Set<string>();
   private count = 0;
@@ -85,8 +89,9 @@ class OptionReader {
 
   private readonly isOption = ({ name }: JsonMember): boolean =>
     name === 'idempotencyKey' ||
-    (this.rules.isScheduled &&
-      (name === 'publishAt' || name === 'delaySeconds' || name === 'replace'));
+    (this.rules.isScheduled
+      ? name === 'publishAt' || name === 'delaySeconds' || name === 'replace'
+      : isCallMember(name));
 
   private eventOf(members: readonly JsonMember[]): CloudEvent {
     const { hasHeader } = this.rules;
@@ -94,12 +99,15 @@ class OptionReader {
     const attributes: JsonMember[] = [];
     let key: unknown;
     let time: Record<string, unknown> | undefined;
+    let call: Record<string, unknown> | undefined;
     for (const member of members) {
       if (!this.isOption(member)) attributes.push(member);
       else if (member.name === 'idempotencyKey') key = member.value ?? undefined;
+      else if (isCallMember(member.name)) (call ??= {})[member.name] = member.value ?? undefined;
       else if (member.value !== null) (time ??= {})[member.name] = member.value;
     }
     if (time !== undefined) fillIn(time, this.query);
+    const checkedCall = call && clientCallOf(call);
     const event = eventOf(attributes, hasHeader || key !== undefined ? this.newId : undefined);
     if (key !== undefined) {
       if (hasHeader)
@@ -111,6 +119,7 @@ class OptionReader {
       this.keys[this.count] = idempotencyOf(key, { query, events: [event], generatedIds });
     }
     if (time !== undefined) this.times[this.count] = time;
+    if (checkedCall !== undefined) this.calls[this.count] = checkedCall;
     return event;
   }
 }
@@ -172,7 +181,7 @@ export function eventsOf(request: Request, { isScheduled = false } = {}): Reques
     newId: newUid,
     readEvent: reader.read,
   });
-  const { keys, times, refused, generatedIds } = reader;
+  const { keys, times, calls, refused, generatedIds } = reader;
   requireBatchSize(events.length + refused.size);
   // The header on a single event must give the same fingerprint as that event's own key.
   const timing = events.length === 1 && times[0] ? { query: asQuery(times[0]) } : { query, times };
@@ -186,6 +195,7 @@ export function eventsOf(request: Request, { isScheduled = false } = {}): Reques
     idempotency,
     keys,
     times,
+    calls,
     refused,
     generatedIds,
     partial: partial && batch,

@@ -4,6 +4,7 @@ import { messageId } from '#common/events/message-id.js';
 import { LogOverloaded, LogUnavailable } from '#kafka/client/log.errors.js';
 import type { TopicState } from '#kafka/contracts/catalog.contracts.js';
 import { IngestApp } from './ingest-app.js';
+import { repeatedCalls } from './repeated-calls.js';
 import { schemaChecks } from './schema-checks.js';
 import { storeRequests } from './store-requests.js';
 
@@ -228,6 +229,13 @@ describe('publishing over REST', () => {
 
   describe('with schemas', () => {
     schemaChecks(() => app);
+  });
+
+  describe('and a repeated call', () => {
+    repeatedCalls(
+      () => app,
+      () => topic,
+    );
   });
 
   describe('and the requests of other modules', () => {

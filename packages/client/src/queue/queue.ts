@@ -20,7 +20,7 @@ import { shared } from './shared.js';
 export interface AddedJob {
   /** Its message id. */
   readonly id: string;
-  /** An earlier call with the same `idempotencyKey` has added it. */
+  /** An earlier request has added it: a call with the same `idempotencyKey`, or an attempt of this one. */
   readonly duplicate?: true;
 }
 
@@ -140,7 +140,8 @@ export class Queue<Jobs = AnyEvents> extends Handle<Job<Jobs>, Filter> {
 
   /**
    * Cancels a job for good, and returns it. A running one has the reason `cancelling` until its
-   * handler has ended, whose signal aborts within seconds.
+   * handler has ended, whose signal aborts within seconds. For a merged unique job, it cancels and
+   * returns the job that has replaced it.
    * @throws MillraceError JOBS.FINISHED or JOBS.NOT_FOUND
    */
   async cancel(ref: Ref, options?: CallOptions): Promise<Job<Jobs>> {

@@ -66,12 +66,13 @@ export class PublishHttpRoute implements OnModuleInit {
   ): Promise<FastifyReply> {
     const { topic } = request.params;
     const requested = eventsOf(request);
-    const { events, batch, partial } = requested;
+    const { events, batch, partial, calls } = requested;
     const publication = {
       topic,
       events,
       batch,
       principal,
+      calls,
       deduplication: deduplicationOf(requested),
     };
     const json = partial

@@ -18,7 +18,7 @@ export const publishOperation = {
   ...explanation({
     summary: 'Publish one event or a batch',
     description:
-      'Responds when Kafka has acknowledged every event. Send CloudEvents 1.0 in structured, binary or batch mode, or plain JSON, which becomes the data of an event. For plain JSON, the parameter `ext.<name>` sets an extension. If one event of a batch is invalid, none is stored, unless you set `partial`. After a 503, events may have been stored: send them again with the same ids.',
+      'Responds when Kafka has acknowledged every event. Send CloudEvents 1.0 in structured, binary or batch mode, or plain JSON, which becomes the data of an event. For plain JSON, the parameter `ext.<name>` sets an extension. If one event of a batch is invalid, none is stored, unless you set `partial`. After a 503, events may have been stored: send them again with the same ids. If such a repeat in JSON format has the member `firstAttemptAgeSeconds`, Millrace looks for its first attempt. If other calls may use the same `id`, also send a `callId` with each attempt.',
     ...eventsExamples,
     response: { id: sample.event.id, ...sample.position },
   }),

@@ -7,6 +7,7 @@ import type { TopicState } from '#kafka/contracts/catalog.contracts.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { checkEvent, orRefusal } from '#shared/publishing/check-entry.js';
 import type { AcceptedEvent } from '#shared/publishing/domain/accept-event.js';
+import type { ClientCall } from '#shared/publishing/domain/client-call.js';
 import { TenantRateExceeded } from '#shared/publishing/domain/ingest.errors.js';
 import {
   asEventError,
@@ -29,6 +30,7 @@ export interface PartialResult extends StoredEvents {
 interface Item {
   readonly accepted: AcceptedEvent;
   readonly key: Deduplication | undefined;
+  readonly call: ClientCall | undefined;
   /** Undefined: the event is still to be stored. */
   outcome: PublishOutcome | undefined;
 }
@@ -38,9 +40,10 @@ const isOpen = ({ outcome }: Item): boolean => outcome === undefined;
 /** The arguments with which to publish events. Without keys, that needs no Postgres. */
 function publicationOf(items: readonly Item[], principal: Principal) {
   const deduplication = items.some(({ key }) => key) ? items.map(({ key }) => key) : undefined;
+  const calls = items.some(({ call }) => call) ? items.map(({ call }) => call) : undefined;
   return [
     items.map(({ accepted }) => accepted),
-    { principal, deduplication, partial: true },
+    { principal, deduplication, calls, partial: true },
   ] as const;
 }
 
@@ -81,14 +84,14 @@ export class PublishEachEvent {
 
   /** @throws those errors of `PublishEvents.execute` that concern the whole request */
   async execute(publication: Publication): Promise<PartialResult> {
-    const { events, principal, deduplication } = publication;
+    const { events, principal, deduplication, calls } = publication;
     const topic = await this.publish.topicOf(publication);
     const admission = this.rules.admission(topic, principal.tenant);
     const checked = events.map((event, index) =>
       orRefusal((): Item => {
         requireUnreserved(event);
         const { accepted, refusal } = checkEvent(event, admission);
-        return { accepted, key: deduplication?.[index], outcome: refusal };
+        return { accepted, key: deduplication?.[index], call: calls?.[index], outcome: refusal };
       }),
     );
     const items = checked.filter((item): item is Item => !(item instanceof Error));

@@ -12,6 +12,7 @@ import {
   withoutTopicRules,
   type AcceptedEvent,
 } from '#shared/publishing/domain/accept-event.js';
+import type { ClientCall } from '#shared/publishing/domain/client-call.js';
 import type { Deduplication } from '../domain/deduplication.js';
 import { TooManyReservations } from '#shared/publishing/domain/ingest.errors.js';
 import {
@@ -25,6 +26,7 @@ import { EventWriter } from '#shared/publishing/writing/event-writer.js';
 import { TopicCreator } from '#shared/publishing/topic-creator.js';
 import { TopicRules } from '#shared/publishing/topic-rules.js';
 import { CountSchemaFaults } from './count-schema-faults.js';
+import { DropRepeatedCalls } from './drop-repeated-calls.js';
 import { LimitReservations } from './limit-reservations.js';
 import { LimitTenantRates } from './limit-tenant-rates.js';
 import { StoreOnce, type OncePublication } from './store-once.js';
@@ -38,15 +40,24 @@ export interface Publication {
   readonly principal: Principal;
   /** For each event, by index. The topic's `deduplicationSeconds` applies as well. */
   readonly deduplication?: readonly (Deduplication | undefined)[];
+  /** For each event, by index. It counts only if nothing else deduplicates the event. */
+  readonly calls?: readonly (ClientCall | undefined)[];
   /** When the sender of a Kafka command stops waiting, in Unix milliseconds. */
   readonly deadline?: number;
 }
 
-/** The publisher, and the deduplication keys that it gave its events. */
-type Caller = Pick<Publication, 'principal' | 'deduplication'> & Pick<OncePublication, 'partial'>;
+/** The publisher, and what it has said to tell its repeats from new events. */
+type Caller = Pick<Publication, 'principal' | 'deduplication' | 'calls'> &
+  Pick<OncePublication, 'partial'>;
 
 const isDeduplicated = ({ deduplicationSeconds = 0 }: TopicState, caller: Caller): boolean =>
   deduplicationSeconds > 0 || caller.deduplication !== undefined;
+
+/** The calls of the events that get no reservation. That of the others finds their repeats. */
+const unreservedCalls = (topic: TopicState, { calls = [], deduplication }: Caller) =>
+  topic.deduplicationSeconds
+    ? []
+    : calls.map((call, index) => (deduplication?.[index] ? undefined : call));
 
 /** Checks events and publishes them to Kafka if all are valid. */
 @Injectable()
@@ -57,6 +68,7 @@ export class PublishEvents {
     private readonly metrics: PublishMetrics,
     private readonly faults: CountSchemaFaults,
     private readonly once: StoreOnce,
+    private readonly repeats: DropRepeatedCalls,
     private readonly reservations: LimitReservations,
     private readonly rates: LimitTenantRates,
     @Optional() private readonly topicCreator?: TopicCreator,
@@ -69,6 +81,7 @@ export class PublishEvents {
    * @throws BatchTooLarge, EventError, TenantRateExceeded, LogOverloaded if no event was stored
    * @throws IdempotencyKeyReused, RepeatUndecided, TooManyReservations, DatabaseUnavailable with
    *   deduplication
+   * @throws ShareUsedUp if a repeat cannot be looked for now
    * @throws LogError if a single event was not stored; after LogUnavailable, it may have been
    * @throws PartlyStored if some events of a batch were not stored
    */
@@ -134,15 +147,21 @@ export class PublishEvents {
   /**
    * Stores accepted events in order, and counts them.
    * @returns the outcome of each event
-   * @throws LogOverloaded, or an error of `StoreOnce`, if no event was stored
+   * @throws LogOverloaded, or an error of `StoreOnce` or `DropRepeatedCalls`, if no event was stored
    */
   async storeAccepted(
     topic: TopicState,
     accepted: readonly AcceptedEvent[],
     publication: Caller,
   ): Promise<readonly PublishOutcome[]> {
-    const outcomes = await this.writer.write(topic, accepted, publication.principal, (traced) =>
-      this.store(topic, traced, publication),
+    const { principal, deduplication: keys, partial } = publication;
+    const calls = unreservedCalls(topic, publication);
+    const request = { topic: topic.name, calls, holder: holderOf(principal) };
+    const outcomes = await this.writer.write(topic, accepted, principal, (traced) =>
+      this.repeats.execute({ ...request, accepted: traced }, (events, indexes) => {
+        const deduplication = keys && indexes ? indexes.map((index) => keys[index]) : keys;
+        return this.store(topic, events, { principal, deduplication, partial });
+      }),
     );
     this.faults.execute(topic, accepted, outcomes);
     return outcomes;

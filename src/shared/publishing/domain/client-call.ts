@@ -1,0 +1,65 @@
+/**
+ * Tells the repeats of one call of a client from other events with the same id. A generated id
+ * names its call by itself. A caller may use its own id again, so the client adds a `callId`, which
+ * the record keeps in a header (docs/design/publishing.md#a-repeated-call). Pure.
+ */
+import type { KafkaHeader } from '#common/events/codec/kafka-binding.js';
+import { AttributeInvalid } from '#common/events/event.errors.js';
+import type { AcceptedEvent } from './accept-event.js';
+
+const CALL_HEADER = 'millrace-call';
+const VALID_CALL_ID = /^[!-~]{1,64}$/;
+const UUID = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/;
+
+/** What a client says about the call that has sent an event. */
+export interface ClientCall {
+  /** The same in each attempt of the call. Undefined: no other call has the event's id. */
+  readonly callId?: string;
+  /** Set in a repeat: how long ago the first attempt began that may have stored the event. */
+  readonly firstAttemptAgeSeconds?: number;
+}
+
+/** A record, with the id of its event. */
+interface NamedRecord {
+  readonly eventId: string;
+  readonly record: { readonly headers: readonly KafkaHeader[] };
+}
+
+/** Whether a member of an event in JSON format belongs to `ClientCall`. */
+export const isCallMember = (name: string): boolean =>
+  name === 'callId' || name === 'firstAttemptAgeSeconds';
+
+/** Checks the members of an event that describe its call. @throws AttributeInvalid */
+export function clientCallOf(members: Readonly<Record<string, unknown>>): ClientCall {
+  const { callId, firstAttemptAgeSeconds: age } = members;
+  if (callId !== undefined && !(typeof callId === 'string' && VALID_CALL_ID.test(callId)))
+    throw new AttributeInvalid('"callId" must have 1 to 64 visible ASCII characters.');
+  if (age !== undefined && !(typeof age === 'number' && age >= 0))
+    throw new AttributeInvalid('"firstAttemptAgeSeconds" must be a number, and not negative.');
+  return { callId, firstAttemptAgeSeconds: age };
+}
+
+/** The event with a record that names its call, if that has an id. */
+export function withCallId(accepted: AcceptedEvent, call: ClientCall | undefined): AcceptedEvent {
+  if (call?.callId === undefined) return accepted;
+  const { key, value, headers, partitionBy } = accepted.record;
+  const header = { name: CALL_HEADER, value: Buffer.from(call.callId) };
+  return { ...accepted, record: { key, value, headers: [...headers, header], partitionBy } };
+}
+
+/** The `callId` with which a record was published. */
+export const callIdOf = ({ headers }: NamedRecord['record']): string | undefined =>
+  headers.find(({ name }) => name === CALL_HEADER)?.value.toString();
+
+/** Whether a record may have copies. A caller's own id without a `callId` proves none. */
+export const mayHaveCopies = ({ eventId, record }: NamedRecord): boolean =>
+  UUID.test(eventId) || callIdOf(record) !== undefined;
+
+/**
+ * Whether two records with one message id were stored for the same call. After a failed call, the
+ * application may send a generated id again as its own, so only one of them has a `callId`.
+ */
+export function areCopies(one: NamedRecord, other: NamedRecord): boolean {
+  const [first, second] = [callIdOf(one.record), callIdOf(other.record)];
+  return first === undefined || second === undefined ? UUID.test(one.eventId) : first === second;
+}
