@@ -201,6 +201,8 @@ export type SettleResult =
 export interface Cancellation extends JobPosition {
   /** The number of the newest filter with which the event was found to match. */
   readonly filterRevision: number;
+  /** The order key of a unique job, as latin1. The owner first merges the job with its duplicates. */
+  readonly uniqueOrderKey?: string | undefined;
 }
 
 /**

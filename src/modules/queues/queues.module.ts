@@ -13,6 +13,7 @@ import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
 import { TenantDirectory } from '#shared/auth/tenant-directory.js';
 import { tenantDeletionHandlers } from '#shared/auth/tenant-fence/kafka/tenant-deletion.handlers.js';
+import { Successors } from '#shared/delivery/delivery-module.options.js';
 import { DeliveryModule } from '#shared/delivery/delivery.module.js';
 import type { DeliveryPolicies } from '#shared/delivery/engine/ports.js';
 import { IndexMessageLists1798588800046 } from '#shared/delivery/persistence/migrations/1798588800046-index-message-lists.js';
@@ -41,6 +42,7 @@ import { AskOwners } from './use-cases/ask-owners.js';
 import { CancelJob } from './use-cases/cancel-job.js';
 import { CountMessages } from './use-cases/count-messages.js';
 import { FindJob } from './use-cases/find-job.js';
+import { FindRelatedJobs } from './use-cases/find-related-jobs.js';
 import { FollowJob } from './use-cases/follow-job.js';
 import { IssueJobToken } from './use-cases/issue-job-token.js';
 import { LeaseForModule } from './use-cases/lease-for-module.js';
@@ -116,6 +118,8 @@ class QueuePolicies implements DeliveryPolicies<PullPolicy> {
         AskBlockFilters,
         AskOwners,
         FindJob,
+        FindRelatedJobs,
+        { provide: Successors, useExisting: FindRelatedJobs },
         CancelJob,
         FollowJob,
         IssueJobToken,

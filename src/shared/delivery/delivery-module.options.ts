@@ -2,6 +2,7 @@ import type { Type } from '@nestjs/common';
 import type { DeadLettersAdded } from '#kafka/contracts/backlog.contracts.js';
 import type { EventContract } from '#kafka/contracts/contract.js';
 import type { DeliveryRequests, KindRequests } from '#kafka/contracts/delivery-requests.js';
+import type { ChosenEvent } from '#kafka/contracts/delivery-shapes.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { Progress } from '#shared/subscriptions/domain/progress.js';
 import type { KindOptions } from '#shared/subscriptions/subscription-kit.module.js';
@@ -24,6 +25,19 @@ export interface StatsSource {
     progress: Progress,
     ownEventsOnly?: boolean,
   ): Promise<object>;
+}
+
+/** A kind that merges events provides this, so that the retry of a merged one reaches its successor. */
+export abstract class Successors {
+  /**
+   * @param at the event's position; without it, the newest event with the message id counts
+   * @returns undefined if the event was not merged
+   */
+  abstract successorOf(
+    subscription: SubscriptionState,
+    messageId: string,
+    at: ChosenEvent | undefined,
+  ): Promise<{ readonly messageId: string; readonly at: ChosenEvent } | undefined>;
 }
 
 /** These options adapt the shared delivery module to webhooks or to queues. */

@@ -59,6 +59,66 @@ describe('a unique job', () => {
     );
   });
 
+  it.each([
+    ['in memory', 0],
+    ['among many that have left memory', 1_100],
+  ])('passes a retry and a cancellation on to the job that runs, %s', async (_where, others) => {
+    const topic = await millrace().createTopic({ partitions: 1 });
+    const queue = millrace().library().queue(topic);
+    const keys = ['first', 'by id', 'newest', 'cancel first', 'cancel newest'];
+    const addAll = (data: string) =>
+      Promise.all(
+        [...keys, ...Array.from({ length: others }, (_, at) => `${at}`)].map((uniqueKey) =>
+          queue.add('t', `${data} ${uniqueKey}`, { uniqueKey, delaySeconds: 3_600 }),
+        ),
+      );
+    const delayed = (count: number) =>
+      eventually(
+        () => queue.counts(),
+        (counts) => counts.delayed === count,
+      );
+    const old = await addAll('old');
+    await delayed(old.length);
+    const newest = await addAll('new');
+    await eventually(
+      () => queue.get(old.at(-1)!.id),
+      (job) => job?.reason === 'superseded',
+    );
+    await delayed(old.length);
+
+    for (const job of [old[3]!, newest[4]!])
+      expect(await queue.cancel(job.id)).toMatchObject({ state: 'cancelled' });
+    const { subscriptions } = millrace().library();
+    expect(await queue.retry(old[0]!.id)).toMatchObject({ total: 1 });
+    expect(await subscriptions.retry(topic, { ids: [old[1]!.id] })).toMatchObject({ total: 1 });
+    expect(await queue.retry(newest[2]!.id)).toMatchObject({ total: 1 });
+    const worker = queue.work(({ data }) => data);
+    try {
+      const results = await Promise.all(old.slice(0, 3).map(({ id }) => queue.result(id)));
+      expect(results).toEqual(['new first', 'new by id', 'new newest']);
+      await expect(queue.cancel(old[0]!.id)).rejects.toMatchObject({ code: 'JOBS.FINISHED' });
+      await delayed(others);
+    } finally {
+      await worker.close();
+    }
+  });
+
+  it('is cancelled with duplicates that the queue has not read, and while more arrive', async () => {
+    const queue = millrace()
+      .library()
+      .queue(await millrace().createTopic());
+    const add = (uniqueKey: string) => queue.add('t', null, { uniqueKey });
+    await add('quiet');
+    await queue.cancel((await add('quiet')).id);
+    expect(await queue.counts()).toMatchObject({ waiting: 0 });
+
+    const { id } = await add('busy');
+    const cancelled = new AbortController();
+    const cancelling = queue.cancel(id).finally(() => cancelled.abort());
+    while (!cancelled.signal.aborted) await add('busy');
+    expect(await cancelling).toMatchObject({ state: 'cancelled' });
+  });
+
   it('is not superseded after a redrive, and does not run beside its duplicate', async () => {
     const topic = await millrace().createTopic({ partitions: 3 });
     const worker = new QueueWorker(millrace(), await millrace().createQueue(topic));

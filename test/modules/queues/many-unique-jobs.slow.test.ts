@@ -41,7 +41,9 @@ describe('20,000 unique jobs with a delay of 60 s', () => {
 
   async function editAll(): Promise<void> {
     for (let key = 0; key < KEYS; key += 1) queue.publish({ ...JOB, key: String(key) });
-    while (queue.store.model.rows.size < queue.records.length) await work();
+    const { rows, earlyEnds } = queue.store.model;
+    const deferred = () => [...rows.values()].filter(({ state }) => state === 'delayed').length;
+    while (deferred() + earlyEnds.size < queue.records.length) await work();
   }
 
   it('leave memory, and run once with their newest data after a restart', async () => {

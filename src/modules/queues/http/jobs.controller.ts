@@ -124,7 +124,7 @@ export class QueueJobsController {
   @Explain({
     summary: 'Cancel a job',
     description:
-      'No worker gets the job from now on. A worker that has it learns of that when it extends its lease. For a finished job, the response is 409.',
+      'No worker gets the job from now on. A worker that has it learns of that when it extends its lease. For a finished job, the response is 409. A unique job that was merged stands for the one that has replaced it.',
     response: { ...example, reason: 'cancelling' },
   })
   @ApiResponse({ status: 200, schema: jobSchema })

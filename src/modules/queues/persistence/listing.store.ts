@@ -139,6 +139,12 @@ export class ListingStore {
     return findKeptEvent(this.dataSource.manager, uid, by);
   }
 
+  /** Whether the log still has a job of the queue that was superseded or cancelled. */
+  async hasEarlyEnds(uid: string): Promise<boolean> {
+    const sql = 'SELECT FROM early_ends WHERE subscription_uid = $1 ORDER BY topic_id LIMIT 1';
+    return (await this.dataSource.query<unknown[]>(sql, [uid])).length > 0;
+  }
+
   /** See `keptRecords`. */
   records(subscriptionUid: string, partition: number, messages: readonly KnownMessage[]) {
     const names = messages.map((each) => ({ ...each, subscriptionUid, partition }));

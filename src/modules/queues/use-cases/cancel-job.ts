@@ -15,23 +15,31 @@ import { recordAction } from '#shared/telemetry/audit/record-action.js';
 import { JobFinished, ResultsNotSaved } from '../domain/queues.errors.js';
 import { QueueOwners } from '../leasing/owners/queue-owners.js';
 import type { JobName } from './find-job.js';
+import { FindRelatedJobs } from './find-related-jobs.js';
 import { FollowJob } from './follow-job.js';
 
 const ASK_AGAIN_MS = 200;
 
-/** Cancels one job of a queue. The answer is saved, and a repeat changes nothing. */
+type Job = Awaited<ReturnType<FollowJob['readerOf']>>;
+
+/**
+ * Cancels one job of a queue, with the copies that a lost response has caused. A unique job that was
+ * merged stands for its successor. The answer is saved, and a repeat changes nothing.
+ */
 @Injectable()
 export class CancelJob {
   constructor(
     private readonly follow: FollowJob,
+    private readonly related: FindRelatedJobs,
     private readonly owners: QueueOwners,
     private readonly redrives: RedriveStore,
     @InjectUnitOfWork('queues') private readonly unitOfWork: UnitOfWork,
   ) {}
 
   /**
-   * @returns the job's JSON. It is still `running` if a worker has it.
-   * @throws JobFinished, OwnerUnavailable, ResultsNotSaved, and the errors of `FindJob`
+   * @returns the JSON of the job that was cancelled. It is still `running` if a worker has it.
+   * @throws JobFinished if the job or a copy has ended otherwise; the other copies are cancelled
+   * @throws OwnerUnavailable, ResultsNotSaved, and the errors of `FindJob`
    */
   async execute(
     principal: Principal,
@@ -39,24 +47,55 @@ export class CancelJob {
     name: JobName,
     gone: AbortSignal,
   ): Promise<string> {
-    const found = await this.follow.readerOf(principal, id, name, gone);
-    const isCancelled = async (): Promise<boolean> => {
-      const status = await found.read();
+    const open = (other: JobName): Promise<Job> => this.follow.readerOf(principal, id, other, gone);
+    const named = await open(name);
+    // A position names one copy, so that an operator can cancel a duplicate and keep the other.
+    const copies =
+      name.offset === undefined ? await this.related.copiesOf(principal, named.position, gone) : [];
+    const jobs = [named];
+    for (const copy of copies) jobs.unshift(await open(copy));
+    const ends = [];
+    for (const job of jobs) ends.push(await this.cancelOrFollow(principal, job, open, gone));
+    for (const { status } of ends)
       if (status.state !== 'cancelled' && !isUnfinished(status.state))
-        throw new JobFinished(publicState(status, found.queue.status).state);
-      return status.state === 'cancelled';
-    };
-    if (await isCancelled()) return found.show(await found.read());
+        throw new JobFinished(publicState(status, named.queue.status).state);
+    const { job, status } = ends.find((each) => isUnfinished(each.status.state)) ?? ends.at(-1)!;
+    return job.show(status);
+  }
+
+  /** @returns the job or its successor, with its status afterwards */
+  private async cancelOrFollow(
+    principal: Principal,
+    first: Job,
+    open: (name: JobName) => Promise<Job>,
+    gone: AbortSignal,
+  ) {
+    for (let job = first; ;) {
+      let status = await job.read();
+      if (isUnfinished(status.state)) {
+        await this.cancel(principal, job, gone);
+        status = await job.read();
+      }
+      const successor =
+        status.state === 'superseded' &&
+        (await this.related.successorAt(job.queue.uid, job.position, job.names.id));
+      if (!successor) return { job, status };
+      job = await open(successor);
+    }
+  }
+
+  /** Asks the owner, until it has cancelled the job or the job has ended. */
+  private async cancel(principal: Principal, job: Job, gone: AbortSignal): Promise<void> {
     // The owner's checkpoint makes the change. The entry comes first, so that no crash loses it.
-    const messageId = found.names.id;
-    const subject = subjectOf('subscription', found.queue);
+    const messageId = job.names.id;
+    const subject = subjectOf('subscription', job.queue);
     const entry = auditEntry(principal, 'message.cancelled', subject, { messageId });
     await this.unitOfWork.runWithoutWaiting(async (tx) => recordAction(tx, entry));
     let tries = 0;
-    await this.owners.of(found.queue.uid).with(found.position.partition, async (owner) => {
+    await this.owners.of(job.queue.uid).with(job.position.partition, async (owner) => {
       // Since the last try, a truncated log may have given the offset to another event.
-      const { queue, position } = tries++ === 0 ? found : await found.findAgain();
-      const message = { ...position, filterRevision: newestRevision(queue) };
+      const { queue, position, uniqueOrderKey } = tries++ === 0 ? job : await job.findAgain();
+      const message = { ...position, filterRevision: newestRevision(queue), uniqueOrderKey };
       const isRedriving = await this.redrives.hurry(queue.uid, position);
       const result = await ('send' in owner
         ? owner.send<CancelResult>({ name: 'cancel', message })
@@ -64,11 +103,10 @@ export class CancelJob {
       if (result === 'not-saved') throw new ResultsNotSaved();
       if (result === 'elsewhere') throw new OwnerUnavailable();
       // After a seek, a redriven copy may wait beside the message itself.
-      if (!isRedriving && (result !== 'absent' || (await isCancelled()))) return;
+      if (!isRedriving && (result !== 'absent' || !isUnfinished((await job.read()).state))) return;
       // The owner has yet to learn of a redrive, a seek or a new filter, so it is asked again.
       await sleep(ASK_AGAIN_MS, gone);
       throw new OwnerUnavailable();
     });
-    return found.show(await found.read());
   }
 }

@@ -18,6 +18,7 @@ import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts
 import { holderOf } from '#shared/auth/holder.js';
 import { tenantFor } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
+import { isUnique } from '#shared/delivery/core/order-key.js';
 import type { ReadEvent } from '#shared/delivery/engine/read-event.js';
 import { readOnce } from '#shared/schema-registry/read-once.js';
 import { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
@@ -34,7 +35,7 @@ import { ListingStore } from '../persistence/listing.store.js';
 import { AskBlockFilters } from './ask-block-filters.js';
 
 /** How long one request may read the log. */
-const READ_MS = 4_000;
+export const READ_MS = 4_000;
 /** Each takes about 100 bytes per partition. A forgotten search only starts again. */
 const REMEMBERED_SEARCHES = 2_000;
 
@@ -50,6 +51,8 @@ export interface JobName extends Partial<ChosenEvent> {
 export interface FoundJob extends JobEvent {
   readonly queue: SubscriptionState;
   readonly leaderEpoch?: number;
+  /** The order key of a unique job. */
+  readonly uniqueOrderKey?: string | undefined;
 }
 
 /** A scheduled event also has its publisher's id (ADR 296). */
@@ -125,7 +128,8 @@ export class FindJob {
     throw new JobNotFound(needsSource ? { source, tenant } : undefined);
   }
 
-  private async search(
+  /** The position of the newest job with a name. @throws SearchUnfinished, LogUnavailable */
+  async search(
     queue: SubscriptionState,
     topic: TopicDescription,
     wanted: JobName,
@@ -176,7 +180,10 @@ export class FindJob {
     const { topic, topicId, partition, offset, leaderEpoch } = read.record;
     const event = await readOnce(this.decoder, read.record, queue);
     const position = { topic, topicId, partition, offset };
-    return event && { ...jobEventOf(queue, event, read, position), queue, leaderEpoch };
+    const uniqueOrderKey = isUnique(read.orderKey) ? read.orderKey! : undefined;
+    return (
+      event && { ...jobEventOf(queue, event, read, position), queue, leaderEpoch, uniqueOrderKey }
+    );
   }
 
   /** A job in a gap. Its event is gone, so it has only the names that the caller has given. */

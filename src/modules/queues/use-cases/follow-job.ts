@@ -86,7 +86,8 @@ export class FollowJob {
 
   /** Finds the job, and returns functions that read its status and show it. @throws like `execute` */
   async readerOf(principal: Principal, id: string, name: JobName, gone: AbortSignal) {
-    const { queue, leaderEpoch, ...job } = await this.find.execute(principal, id, name, gone);
+    const found = await this.find.execute(principal, id, name, gone);
+    const { queue, leaderEpoch, uniqueOrderKey, ...job } = found;
     const { position, names } = job;
     const findAgain = () =>
       this.find.execute(principal, id, { jobId: names.id, ...position }, gone);
@@ -127,6 +128,17 @@ export class FollowJob {
       const version = versionOf(principal, present, status);
       return (await this.show.execute(principal, present, [{ ...job, status, version }]))[0]!;
     };
-    return { queue, position, names, findAgain, read, review, proven, dropLargeData, show };
+    return {
+      queue,
+      position,
+      names,
+      uniqueOrderKey,
+      findAgain,
+      read,
+      review,
+      proven,
+      dropLargeData,
+      show,
+    };
   }
 }

@@ -16,7 +16,7 @@ export function orderKeyOf(key: Buffer | null, tenant: string | undefined): stri
 }
 
 /** Follows the type in the order key of a unique job. */
-const UNIQUE = `${END}unique${MARK}`;
+export const UNIQUE = `${END}unique${MARK}`;
 
 /** The order key of a unique job, which waits only for the jobs of its own type. */
 export const uniqueOrderKey = (orderKey: string, type: string): string =>

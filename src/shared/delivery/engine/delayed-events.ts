@@ -16,6 +16,7 @@ import type {
   DelayedRows,
   DeliveryLog,
   EventPosition,
+  KeyLine,
   SkippedGroups,
 } from './ports.js';
 
@@ -36,7 +37,7 @@ const ROWS_WITH_LIMITS = 250;
 const CHECK_SHARES_MS = 50;
 
 /** A key's line returns in stretches of this length. Each costs a search and two checkpoints. */
-const STRETCH = 250;
+export const STRETCH = 250;
 
 const namesOf = ({ tenants, keys }: SkippedGroups): string[] => [
   ...tenants.map((name) => `t${name}`),
@@ -194,6 +195,36 @@ export class DelayedEvents implements DelayKeeper {
         end(message, await this.services.delayedRows.find(this.subscriber.state.uid, message));
         this.isUnsaved = true;
       }
+    });
+  }
+
+  /**
+   * Recalls the first rows of unique keys, whatever their times, so that their lanes can merge them.
+   * @param limit the rows of each key
+   * @param isWanted chooses among the keys that have rows
+   * @returns the keys that have returned `limit` rows, and so may have more; undefined: the
+   *   present state cannot be saved, or a lane has closed
+   * @throws an error of the store
+   */
+  recallUnique<Key extends KeyLine>(
+    keys: readonly Key[],
+    limit: number,
+    isWanted: (line: readonly DelayedRow[]) => boolean = () => true,
+  ): Promise<Key[] | undefined> {
+    return this.runAlone(async () => {
+      const { state, partitions } = this.subscriber;
+      if (!(await this.services.save(partitions))) return undefined;
+      this.isOutdated = false;
+      for (const { lane } of this.lanes) lane.delays.beginSearch();
+      const lines = await this.services.delayedRows.linesOf(state.uid, keys, limit);
+      if (this.isOutdated) return undefined;
+      const cut = keys.filter((_, at) => {
+        const line = lines[at]!;
+        if (line.length === 0 || !isWanted(line)) return false;
+        return line.every((row) => merges(row) && this.take(row)) && line.length === limit;
+      });
+      for (const owned of this.isUnsaved ? this.lanes : []) owned.progressed();
+      return (await this.trySave()) ? cut : undefined;
     });
   }
 
@@ -394,10 +425,14 @@ export class DelayedEvents implements DelayKeeper {
   }
 
   private async save(): Promise<void> {
-    if (!this.isUnsaved) return;
-    if (!(await this.services.save(this.subscriber.partitions)))
-      throw new Error('Their rows cannot be saved.');
+    if (!(await this.trySave())) throw new Error('Their rows cannot be saved.');
+  }
+
+  private async trySave(): Promise<boolean> {
+    if (!this.isUnsaved) return true;
+    if (!(await this.services.save(this.subscriber.partitions))) return false;
     this.isUnsaved = false;
     this.services.onRecalled();
+    return true;
   }
 }

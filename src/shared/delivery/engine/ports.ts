@@ -92,6 +92,11 @@ export interface DelayedCounts {
   readonly blocked: number;
 }
 
+/** An order key in a partition. */
+export interface KeyLine extends PartitionName {
+  readonly orderKey: string;
+}
+
 /** Reads `delayed` rows. Only checkpoints change them. Times are Unix milliseconds. */
 export interface DelayedRows {
   /** The `delayed` row of an event, also if it waits for its key. */
@@ -102,6 +107,12 @@ export interface DelayedRows {
     firsts: readonly PendingRecord[],
     limit: number,
   ): Promise<readonly (readonly PendingRecord[])[]>;
+  /** For each of these keys, its first rows by offset, `limit` at most. */
+  linesOf(
+    subscriptionUid: string,
+    keys: readonly KeyLine[],
+    limit: number,
+  ): Promise<readonly (readonly DelayedRow[])[]>;
   /** The offsets of a lane's `delayed` rows, from a position on. */
   offsetsFrom(subscriptionUid: string, position: EventPosition): Promise<readonly number[]>;
   count(

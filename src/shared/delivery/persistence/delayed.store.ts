@@ -29,11 +29,13 @@ import type {
   DelayedRow,
   DueSearch,
   EventPosition,
+  KeyLine,
 } from '../engine/ports.js';
 import { EARLY_ENDS_OF_FLOOR, expireEarlyEnds, removeEarlyEnds } from './early-ends.js';
 import { lockFloor } from './floors.js';
 import {
   COLUMNS,
+  firstRowsOfKey,
   pendingRecordOf,
   type PendingRow,
   POSTPONED_MS,
@@ -102,8 +104,7 @@ export async function unblockFirstRows(
            AS given (uid, partition, order_key, freed, topic) GROUP BY 1, 2, 3, 4) AS k, LATERAL (
          SELECT id, blocked, row_number() OVER (ORDER BY "offset") = 1
            AND (k.freed OR bool_or(NOT blocked) OVER ()) AS is_next
-         FROM ((${ROWS_OF_KEY} AND NOT blocked ORDER BY "offset" LIMIT 1)
-           UNION ALL (${ROWS_OF_KEY} AND blocked ORDER BY "offset" LIMIT 1)) AS firsts) AS r
+         FROM (${firstRowsOfKey('1')}) AS firsts) AS r
        WHERE r.blocked = r.is_next))`,
     columnsOf(keys, 'subscriptionUid', 'partition', 'orderKey', 'isFreed', 'topic'),
   );
@@ -237,6 +238,30 @@ export class DelayedStore implements DelayedRows {
     );
     const lines = groupBy(rows, ({ line }) => line);
     return firsts.map((_, at) => lines.get(at + 1)?.map(delayedRowOf) ?? []);
+  }
+
+  async linesOf(uid: string, keys: readonly KeyLine[], limit: number): Promise<DelayedRow[][]> {
+    const rows = await this.inIndexOrder<DelayedColumns & { line: number }>(
+      `SELECT k.line::int, ${DELAYED_COLUMNS}
+       FROM (SELECT $1::uuid AS uid, * FROM unnest($2::text[], $3::int[], $4::bytea[])
+         WITH ORDINALITY AS given (topic, partition, order_key, line)) AS k,
+         LATERAL (${firstRowsOfKey('$5')}) AS e
+       ORDER BY e."offset"`,
+      [
+        uid,
+        ...columnsOf(keys, 'topic', 'partition'),
+        keys.map(({ orderKey }) => storedOrderKey(orderKey)),
+        limit,
+      ],
+    );
+    const lines = groupBy(rows, ({ line }) => line);
+    return keys.map(
+      (_, at) =>
+        lines
+          .get(at + 1)
+          ?.slice(0, limit)
+          .map(delayedRowOf) ?? [],
+    );
   }
 
   async offsetsFrom(

@@ -260,6 +260,11 @@ export const ROWS_OF_KEY = `SELECT * FROM pending_records e
   WHERE e.subscription_uid = k.uid AND e.partition = k.partition AND e.key_slot IS NOT NULL
     AND sha256(e.order_key) = sha256(k.order_key) AND ${filter('e.topic = k.topic')}`;
 
+/** SQL: the row of the key `k` that is not blocked, if any, and up to `limit` of the first blocked ones. */
+export const firstRowsOfKey = (limit: string): string => `
+  (${ROWS_OF_KEY} AND NOT blocked ORDER BY "offset" LIMIT 1)
+  UNION ALL (${ROWS_OF_KEY} AND blocked ORDER BY "offset" LIMIT ${limit})`;
+
 /** SQL: the `delayed` row that a blocked row waits for. There is none if an event in memory is first. */
 export const firstOfKey = (row: string): string => `
   SELECT first.* FROM (

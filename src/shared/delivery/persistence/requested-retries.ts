@@ -16,6 +16,7 @@ import {
   type PendingName,
   type StoredRetry,
 } from '../core/checkpoint.js';
+import { UNIQUE } from '../core/order-key.js';
 import { stateIn } from '../core/stored-states.js';
 import { namesOf, shareFloorsOf, shareFloorsOfLanes } from './floors.js';
 import { ALL_LANES } from './lane-positions.js';
@@ -27,7 +28,7 @@ import {
   type ApplyPart,
   type PartOutcome,
 } from './operation-parts.js';
-import { firstOfKey } from './pending-records.js';
+import { firstOfKey, firstRowsOfKey } from './pending-records.js';
 import { reviveChosen } from './redrive.store.js';
 import { mayHaveRows } from '#common/database/row-probe.js';
 import { keepSubscriptions } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
@@ -273,6 +274,16 @@ const askForPart: ApplyPart = async (manager, part) => {
   return (await manager.query<unknown[]>(sql, part)).length;
 };
 
+const IS_UNIQUE = `substr(order_key, length(order_key) - ${UNIQUE.length - 1})
+  = '\\x${Buffer.from(UNIQUE, 'latin1').toString('hex')}'`;
+
+/** The oldest untried job of a unique key sets the time of its duplicates. It may follow one retry. */
+const OLDEST_DUPLICATES = `
+  SELECT oldest.id FROM (
+    SELECT subscription_uid AS uid, topic, partition, order_key FROM named
+    WHERE blocked AND burst IS NULL AND ${IS_UNIQUE}) AS k,
+    LATERAL (${firstRowsOfKey('1')}) AS oldest WHERE NOT ${IS_RETRY}`;
+
 /**
  * Requests the rows in memory, and the `delayed` ones among $7. A blocked row passes the request to
  * the first row of its key. Only a queue's chosen message keeps it too, because that ends its delay.
@@ -283,7 +294,8 @@ const ASK_FOR_EVENTS = `
     WHERE subscription_uid = $1 AND state = 'delayed'
   ), released AS (
     UPDATE pending_records SET due = least(due, $5)
-    WHERE id = ANY (ARRAY(SELECT id FROM named WHERE $4 AND attempts = 0))
+    WHERE id = ANY (ARRAY(SELECT id FROM named WHERE $4 AND attempts = 0
+      UNION ALL ${OLDEST_DUPLICATES}))
   ), waiting AS (
     SELECT * FROM (
       SELECT * FROM pending_records

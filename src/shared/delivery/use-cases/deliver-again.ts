@@ -1,4 +1,4 @@
-import { Injectable, Inject } from '@nestjs/common';
+import { Injectable, Inject, Optional } from '@nestjs/common';
 import { chunksOf } from '#common/collections/chunks-of.js';
 import { compileFilter } from '#common/events/filter/compile-filter.js';
 import { EventNotFound } from '#common/events/topic.errors.js';
@@ -34,7 +34,11 @@ import {
 import { requestedOperation } from '#shared/subscriptions/persistence/operations.js';
 import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
 import { storedOrderKey } from '../core/order-key.js';
-import { DELIVERY_OPTIONS, type DeliveryModuleOptions } from '../delivery-module.options.js';
+import {
+  DELIVERY_OPTIONS,
+  Successors,
+  type DeliveryModuleOptions,
+} from '../delivery-module.options.js';
 import { DeliveryProcess } from '../delivery-process.js';
 import { ChosenEventsTooLarge } from '../delivery.errors.js';
 import { asDelivered } from '../engine/decoding.js';
@@ -77,6 +81,7 @@ export class DeliverAgain {
     private readonly retries: RequestedRetryStore,
     private readonly deadLetters: DeadLetterStore,
     tasks: TaskRunner,
+    @Optional() private readonly successors?: Successors,
   ) {
     let pauseMs = PAUSES_MS.none;
     this.steps = tasks.add({
@@ -131,19 +136,24 @@ export class DeliverAgain {
 
   /**
    * Retries waiting events now, and with `withDead` also dead letters. A delay ends only for a
-   * chosen message.
+   * chosen message. A single one that was merged stands for its successor.
    * @throws SubscriptionNotFound, LogUnavailable, DatabaseUnavailable
    */
   async retry(request: RetryRequest): Promise<OperationState> {
     const { subscriptionUid, messageIds, at, group, withDead } = request;
-    const topics = topicViews(await this.directory.require(subscriptionUid)).map(
-      ({ topic }) => topic,
-    );
+    const subscription = await this.directory.require(subscriptionUid);
+    const topics = topicViews(subscription).map(({ topic }) => topic);
     const rowIds =
       messageIds && (await this.waiting.rowIds(subscriptionUid, new Set(messageIds), at));
     // Second, so that an event that dies meanwhile is in one of the two lists.
     const dead =
       withDead && messageIds ? await this.deadLetters.rowIds(subscriptionUid, messageIds, at) : [];
+    // Without a position, each id would cost a search of the log.
+    if (messageIds?.length === 1 && rowIds!.length + dead.length === 0) {
+      const successor = await this.successors?.successorOf(subscription, messageIds[0]!, at);
+      if (successor)
+        return this.retry({ ...request, messageIds: [successor.messageId], at: successor.at });
+    }
     // A redrive can last for days, so later retries must not join it.
     const operation = requestedOperation(
       dead.length > 0 ? 'redrive' : 'retry',

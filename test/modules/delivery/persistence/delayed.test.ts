@@ -1,9 +1,11 @@
 import { randomBytes, randomUUID } from 'node:crypto';
 
 import type { PendingWrite } from '#shared/delivery/core/checkpoint.js';
+import { storedOrderKey, uniqueOrderKey } from '#shared/delivery/core/order-key.js';
 import { PostgresCheckpointStore } from '#shared/delivery/persistence/checkpoint.store.js';
 import { DelayedStore } from '#shared/delivery/persistence/delayed.store.js';
 import { laneTables } from '#shared/delivery/persistence/lane-tables.js';
+import { RequestedRetryStore } from '#shared/delivery/persistence/requested-retries.js';
 import { SeekStore } from '#shared/delivery/persistence/seeks.js';
 import { forget } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
 import { GapList } from '#shared/subscriptions/persistence/gaps.js';
@@ -230,6 +232,41 @@ describe('delayed rows', () => {
     await delayed.expire({ ...partition, topicId: TOPIC_ID }, 3);
     expect(await foundAfter({})).toEqual([3]);
     expect((await acquireOne(store, partition)).lanes[0]!.keySlots!.get(7)).toBe(2);
+  });
+
+  it.each([
+    ['a unique key', uniqueOrderKey('k', 't'), [0]],
+    ['another key', 'k', []],
+  ])('follow a retry of their last row only for a unique key: %s', async (_, orderKey, due) => {
+    const { uid, partition, ownerEpoch } = await laneWith(0);
+    const key = { subscriptionUid: uid, orderKey: storedOrderKey(orderKey)! };
+    const untried = {
+      state: 'delayed',
+      attempts: 0,
+      pause: null,
+      error: null,
+      record: null,
+    } as const;
+    const until = Date.now() + 60_000;
+    const writes = [0, 1, 2].map((offset) =>
+      retry(uid, offset, { ...untried, ...key, keySlot: 7, due: until + 1 }),
+    );
+    const changes = { floor: 3, lanes: [lane(uid)], writes, freedKeys: [key] };
+    await store.write([checkpoint(partition, ownerEpoch, changes)]);
+    expect(await delayed.linesOf(uid, [{ ...partition, orderKey }], 2)).toMatchObject([
+      [
+        { offset: 0, blocked: false },
+        { offset: 1, blocked: true },
+      ],
+    ]);
+    const [{ id }] = await schema.dataSource.query<[{ id: number }]>(
+      'SELECT id::int FROM pending_records WHERE subscription_uid = $1 AND "offset" = 2',
+      [uid],
+    );
+    const operation = { id: randomUUID(), subscriptionUid: uid, type: 'retry' } as const;
+    await new RequestedRetryStore(schema.dataSource).ask(operation, [partition.topic], [id], true);
+    const { records } = await delayed.dueUntil(uid, { partitions: [partition], until, limit: 9 });
+    expect(records.map(({ offset }) => offset)).toEqual(due);
   });
 
   it('become a gap when the log no longer has their events', async () => {

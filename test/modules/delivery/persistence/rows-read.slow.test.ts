@@ -225,6 +225,15 @@ const LOADS: readonly Case[] = [
       ),
   ],
   [
+    'the first rows of keys',
+    (source) =>
+      new DelayedStore(source).linesOf(
+        UID,
+        few(0, (at) => ({ ...AT, orderKey: deferred(at, at).orderKey!.toString('latin1') })),
+        FEW,
+      ),
+  ],
+  [
     'the last delayed offsets',
     (source) => new DelayedStore(source).offsetsFrom(UID, { ...AT, offset: FIRST.inMemory }),
   ],

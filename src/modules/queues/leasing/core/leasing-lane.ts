@@ -388,6 +388,18 @@ export class LeasingLane extends Lane {
     this.young.applySettings();
   }
 
+  /** See `UniqueJobs.keysToMerge`. */
+  get keysToMerge(): Set<string> {
+    return this.unique.keysToMerge;
+  }
+
+  /** See `UniqueJobs.successorOf`. */
+  successorOf(job: Position & { readonly uniqueOrderKey?: string }): QueueDelivery | undefined {
+    if (job.uniqueOrderKey === undefined || job.topicId !== this.options.topicId) return undefined;
+    const successor = this.unique.successorOf(job.uniqueOrderKey, job.offset);
+    return successor && ofQueue(successor);
+  }
+
   override advance(now: number): void {
     super.advance(now);
     this.unique.collapse();

@@ -24,10 +24,14 @@ interface Gathering {
  * without a duplicate waits like any other: it keeps its turn, and needs no row. Pure.
  */
 export class UniqueJobs implements LaneRule {
+  /** The keys of duplicates that wait as `delayed` rows. `DeferredDuplicates` takes them out. */
+  readonly keysToMerge = new Set<string>();
   private readonly all = new Set<Delivery>();
   /** The jobs whose lines may collapse, each when it enters and again when it is due. */
   private readonly unchecked = new DueHeap<Delivery>();
   private readonly gatherings = new Map<string | null, Gathering>();
+  /** For a job that has superseded others while in memory: the offset of the oldest. */
+  private readonly standsFrom = new WeakMap<Delivery, number>();
   private readSinceCollapse = 0;
 
   constructor(
@@ -65,6 +69,9 @@ export class UniqueJobs implements LaneRule {
 
   /** Call it after each event of a reader. Duplicates must not fill the lane, or start a flood. */
   offered({ recordKey, offset }: Offer): void {
+    const isDeferred = isUnique(recordKey) && this.delays.keys.mayHave(recordKey);
+    if (isDeferred && this.keysToMerge.size < this.options.limits.lookAhead)
+      this.keysToMerge.add(recordKey!);
     if (this.unchecked.size === 0) return;
     const gathering = this.gatherings.get(recordKey);
     if (gathering?.isDue) gathering.until ??= offset;
@@ -83,6 +90,16 @@ export class UniqueJobs implements LaneRule {
       else this.unchecked.delete(job);
       this.gather(job, now);
     }
+  }
+
+  /**
+   * The job in memory that has taken the place of a merged one. The store knows that too, but for a
+   * busy key its answer is always out of date.
+   */
+  successorOf(key: string, offset: number): Delivery | undefined {
+    for (const job of this.parts.order.lastFirst(key))
+      if ((this.standsFrom.get(job) ?? Infinity) <= offset && offset < job.offset) return job;
+    return undefined;
   }
 
   /**
@@ -109,7 +126,10 @@ export class UniqueJobs implements LaneRule {
     const older = new Set(others.filter(({ offset }) => offset < newest!.offset));
     const oldest = [...older].at(-1);
     if (newest === undefined || oldest === undefined) return;
-    this.passTime(oldest, newest, now);
+    // A user's retry of any of them has ended the delay of all.
+    const hurried = [newest, ...older].find(({ isRequested }) => isRequested);
+    this.passTime(hurried ?? oldest, newest, now);
+    this.standsFrom.set(newest, this.standsFrom.get(oldest) ?? oldest.offset);
     // With a row, the successor keeps its turn, and a changed filter cannot exclude it.
     if (this.delays.passOn(oldest, newest)) rows.ensure(newest);
     else rows.pin(newest);

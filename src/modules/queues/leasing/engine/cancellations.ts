@@ -5,15 +5,19 @@ import type { DelayedEvents } from '#shared/delivery/engine/delayed-events.js';
 import { RecordMissing } from '#shared/delivery/engine/record-loader.js';
 import type { SubscriberServices } from '#shared/delivery/engine/subscriber.js';
 import { ofQueue, type QueueDelivery } from '../core/queue-delivery.js';
+import type { DeferredDuplicates } from './deferred-duplicates.js';
 import { leasedJobs } from './describe-ends.js';
 import type { LaneLeases } from './lane-leases.js';
 import type { OwnedQueue } from './queue-lanes.js';
+import type { ReadDemand } from './read-demand.js';
 
 /** Cancels the messages of a queue: in memory, in the log, or in a `delayed` row. */
 export class Cancellations {
   constructor(
     private readonly queue: OwnedQueue,
     private readonly delayed: DelayedEvents,
+    private readonly reading: ReadDemand,
+    private readonly duplicates: DeferredDuplicates,
     private readonly services: SubscriberServices,
   ) {}
 
@@ -25,14 +29,19 @@ export class Cancellations {
   private async cancel(message: Cancellation): Promise<CancelResult> {
     // The reader notices only a truncation of what it has read. The offset may then get a new event.
     this.queue.lanes.resume(message.partition);
+    const { uniqueOrderKey } = message;
+    // Otherwise a duplicate would run in its place, unless the two happen to be merged already.
+    if (uniqueOrderKey !== undefined) await this.reading.readAll();
     const leases = this.queue.lanes.wake(message.partition);
+    if (leases && uniqueOrderKey !== undefined)
+      if (!(await this.duplicates.mergeKey(leases, uniqueOrderKey))) return 'not-saved';
     const event = leases && (await this.groupsOf(leases, message));
     if (leases?.policy().hasOutcomes)
       for (const each of [...setAsideCopiesOf(leases, message), message])
         await leases.results.loadJob(each);
     if (leases === undefined || !this.owns(leases, message)) return 'elsewhere';
     const ofCopies = setAsideCopiesOf(leases, message).map((copy) => cancelRead(leases, copy));
-    const delivery = leases.lane.find(message);
+    const delivery = leases.lane.find(message) ?? leases.lane.successorOf(message);
     const direct = delivery ? cancelRead(leases, delivery) : cancelUnread(leases, message, event);
     leases.owned.deliveryEnded();
     const result = direct === 'absent' ? await this.cancelRow(leases, message) : direct;

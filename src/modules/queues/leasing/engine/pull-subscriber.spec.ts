@@ -61,6 +61,7 @@ const commands = [
     fc.tuple(fc.constantFrom(600, 1_100, 3_000, 11_000), fc.option(age, { freq: 2 })),
   ),
   ...command(4, 'cancel', fc.tuple(age)),
+  ...command(2, 'addAgain', fc.tuple(age)),
   ...command(2, 'crash', fc.tuple()),
   ...command(
     2,

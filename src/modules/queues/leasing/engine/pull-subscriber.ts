@@ -31,6 +31,7 @@ import { holdOf, type QueueHold } from '../core/queue-hold.js';
 import { comesAlone, mayPrefetch } from '../core/redelivery.js';
 import { UnhandledPauses } from '../core/unhandled-pauses.js';
 import { Cancellations } from './cancellations.js';
+import { DeferredDuplicates } from './deferred-duplicates.js';
 import { describeEnds } from './describe-ends.js';
 import { LaneLeases, momentOf, type LeasedRun } from './lane-leases.js';
 import { LeaseCap, type LeaseCapServices } from './lease-cap.js';
@@ -93,6 +94,7 @@ export class PullSubscriber extends Subscriber {
   private readonly unhandled = new UnhandledPauses();
   private readonly settling: Settling;
   private readonly reading: ReadDemand;
+  private readonly duplicates: DeferredDuplicates;
   /** Divides `maxOutstanding` among partitions; undefined: no division is needed at present. */
   private cap: LeaseCap | undefined;
   /** Since when the queue has held messages back and handed out none, in Unix milliseconds. */
@@ -109,10 +111,12 @@ export class PullSubscriber extends Subscriber {
     const queue = { uid: state.uid, budget, lanes, groups, pump: () => void this.pump() };
     this.brake = new FailureBrake(services.brakeAfter);
     this.delayed.lookAgain();
-    this.cancellations = new Cancellations(queue, this.delayed, services);
     const lacksLeases = (): boolean => this.lacksLeases;
     this.settling = new Settling({ ...queue, lacksLeases }, this.delayed, services);
     this.reading = new ReadDemand(this, lanes, services);
+    this.duplicates = new DeferredDuplicates(queue, this.delayed, services);
+    const { delayed, reading, duplicates } = this;
+    this.cancellations = new Cancellations(queue, delayed, reading, duplicates, services);
   }
 
   /** Events that workers have. */
@@ -362,6 +366,7 @@ export class PullSubscriber extends Subscriber {
     this.polls.serve((demand) => this.take(demand, now, mono));
     this.watchers.serve(() => this.canTake(now, mono) || undefined);
     if (this.readsOn) this.delayed.recall(now);
+    this.duplicates.mergeNoted(mono);
     this.planWake(now, mono);
     return this.taken > taken;
   }
@@ -584,6 +589,7 @@ export class PullSubscriber extends Subscriber {
       if (ms > 0) inMs = Math.min(inMs, ms);
     };
     if (this.readsOn) consider(this.delayed.recallAt - now);
+    consider(this.duplicates.mergeAt - mono);
     if (this.cap)
       consider(this.cap.partitionCount === Infinity ? RECHECK_MS : this.cap.countAt - mono);
     if (isAsked) consider(this.brake.nextAt - mono);

@@ -169,6 +169,19 @@ describe('delayed unique jobs', () => {
     expect(rowStates()).toEqual(['delayed', 'delayed', 'delayed']);
   }
 
+  /** Job 0 gets duplicates, and a crash comes before their rows have merged. */
+  async function crashWithDuplicates(length: number): Promise<void> {
+    await startDeferred();
+    const { store } = run.simulation;
+    store.searching = new Promise(() => {});
+    await run.publish(Array.from({ length }, () => after(25)));
+    while (rowStates().length < length + 3) await run.wait(0, null);
+    store.searching = undefined;
+    await run.wait(0, null);
+    await run.crash();
+    expect(store.model.earlyEnds.size).toBe(0);
+  }
+
   it('run four times for 14 s of edits with a delay of 4 s', async () => {
     await start();
     const runs = await work(25, (second) => run.publish(second < 14 ? [after(4)] : []));
@@ -200,10 +213,7 @@ describe('delayed unique jobs', () => {
   });
 
   it.each([0, 19])('merge 600 rows into one run, %i s after a crash', async (seconds) => {
-    await startDeferred();
-    await run.publish(Array.from({ length: 600 }, () => after(25)));
-    while (rowStates().length < 603) await run.wait(0, null);
-    await run.crash();
+    await crashWithDuplicates(600);
     await waitAndRecall(seconds * 1_000);
     expect(await work(30)).toEqual([`602 at ${19 - seconds} s`]);
   });
@@ -255,10 +265,23 @@ describe('delayed unique jobs', () => {
     expect(await work(10)).toEqual(['0 at 2 s', '2 at 4 s']);
   });
 
-  it('take the next time if the first job is cancelled before they have merged', async () => {
+  it('merge outside memory long before their time, also without a worker', async () => {
     await startDeferred();
-    await run.publish([after(25), after(30)]);
-    await run.cancel(4);
-    expect(await work(35)).toEqual(['4 at 25 s']);
+    await run.wait(11_000, null);
+    await run.publish([after(900, 'l'), after(0, 'l'), after(900, 'm')]);
+    const { earlyEnds } = run.simulation.store.model;
+    while (earlyEnds.size < 3) await run.wait(100, null);
+    expect(Object.fromEntries(earlyEnds)).toEqual({ 1: 4, 3: 4, 2: 5 });
+    expect(run.simulation.owner.subscriber.readsOn).toBe(false);
+  });
+
+  it.each([
+    ['first', 20, 22],
+    ['newest', 600, 0],
+  ])('all end if the %s is cancelled before they have merged', async (_, duplicates, age) => {
+    await crashWithDuplicates(duplicates);
+    await run.cancel(age);
+    expect(run.simulation.store.model.earlyEnds.get(duplicates + 2)).toBe('cancelled');
+    expect(await work(35)).toEqual([]);
   });
 });

@@ -38,6 +38,8 @@ function checkIdleLanes(engine: DeliveryEngine): void {
 
 /** An event to publish. */
 export interface SimulatedEvent {
+  /** Default: its offset. */
+  readonly id?: string | undefined;
   /** Whether `key` is a unique key. */
   readonly isUnique?: boolean;
   readonly extensions?: CloudEvent['extensions'];
@@ -107,6 +109,7 @@ export abstract class EngineSimulation<Kind extends Subscriber> {
   protected abstract createSubscriber(state: SubscriptionState, services: SubscriberServices): Kind;
 
   publish({
+    id = String(this.records.length),
     key,
     tenant,
     type,
@@ -117,7 +120,7 @@ export abstract class EngineSimulation<Kind extends Subscriber> {
     extensions,
   }: SimulatedEvent): void {
     const offset = this.records.length;
-    const attributes = { id: String(offset), source: '/', type, partitionkey: key, tenant };
+    const attributes = { id, source: '/', type, partitionkey: key, tenant };
     const record = toRecord({
       specversion: '1.0',
       ...attributes,

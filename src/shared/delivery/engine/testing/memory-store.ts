@@ -133,6 +133,13 @@ export class MemoryStore implements CheckpointStore, DelayedRows {
     );
   };
 
+  linesOf: DelayedRows['linesOf'] = async (_, keys, limit) => {
+    const lines = groupBy(this.model.allDelayed, ({ orderKey }) => orderKey?.toString('latin1'));
+    if (this.searching !== undefined) await this.searching;
+    this.whileReading?.();
+    return keys.map(({ orderKey }) => lines.get(orderKey)?.slice(0, limit) ?? []);
+  };
+
   offsetsFrom: DelayedRows['offsetsFrom'] = async (_, from) =>
     this.model.allDelayed.map(({ offset }) => offset).filter((offset) => offset >= from.offset);
 

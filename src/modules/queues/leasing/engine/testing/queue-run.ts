@@ -4,6 +4,7 @@ import type { FlowSettings } from '#kafka/contracts/flow-settings.js';
 import type { Settlement, SettleResult } from '#kafka/contracts/lease-shapes.js';
 import { promise } from '#shared/delivery/core/testing/ledger.js';
 import { PARTITION } from '#shared/delivery/core/testing/store-model.js';
+import { ReadEvent } from '#shared/delivery/engine/read-event.js';
 import {
   TOPIC_ID,
   type SimulatedEvent,
@@ -39,6 +40,8 @@ export interface RunOptions extends FlowSettings {
 export class QueueRun {
   readonly simulation: QueueSimulation;
   readonly model: QueueModel;
+  /** By offset. */
+  private readonly events: SimulatedEvent[] = [];
   private wantedType: string | null = null;
   private knowsFilter = true;
   private savedAt = 0;
@@ -75,9 +78,16 @@ export class QueueRun {
         hasStaleFilter: !this.knowsFilter,
         firstDue: this.simulation.now + delayMs,
       });
+      this.events.push({ id: String(this.events.length), ...event });
       this.simulation.publish(event);
     }
     await turn();
+  }
+
+  /** A client repeats an add, and Millrace is unsure, so it stores a copy. @param age 0: the newest */
+  async addAgain(age: number): Promise<void> {
+    const event = this.events.at(-1 - (age % this.events.length));
+    if (event) await this.publish([event]);
   }
 
   async receive(
@@ -128,17 +138,30 @@ export class QueueRun {
     this.checkConcurrency();
   }
 
-  /** Cancels a message in any state. @param age 0: the newest message */
+  /** Cancels a message in any state, with its copies. @param age 0: the newest message */
   async cancel(age: number): Promise<void> {
+    const id = this.events.at(-1 - (age % this.events.length))?.id;
+    for (const [offset, event] of this.events.entries())
+      if (event.id === id) await this.cancelAt(offset);
+  }
+
+  private async cancelAt(offset: number): Promise<void> {
     const { messages } = this.model;
-    const offset = messages.length - 1 - (age % messages.length);
     if (!messages[offset]?.isWanted) return;
     const { owner, state } = this.simulation;
     const filterRevision = state.filters.at(-1)!.number;
-    const message = { topicId: TOPIC_ID, partition: 0, offset, filterRevision };
+    const { orderKey } = ReadEvent.of(this.simulation.records[offset]!);
+    const isOpen = messages[offset].fate === 'open';
+    const uniqueOrderKey = messages[offset].isUnique && isOpen ? orderKey! : undefined;
+    const message = { topicId: TOPIC_ID, partition: 0, offset, filterRevision, uniqueOrderKey };
     const result = await owner.subscriber.cancellations.apply(message);
     this.noteSuperseded();
-    this.model.cancelled(offset, result, state.filters.length === 1);
+    // A unique job that was merged meanwhile stands for its successor.
+    let last = offset;
+    for (let by; typeof (by = this.simulation.store.model.earlyEnds.get(last)) === 'number';)
+      last = by;
+    const target = uniqueOrderKey && result !== 'absent' ? last : offset;
+    this.model.cancelled(target, result, state.filters.length === 1);
   }
 
   /** An ack waits for a slow store. Another worker must not get the key's next message meanwhile. */
@@ -335,7 +358,7 @@ export class QueueRun {
       promise(ends === expected, `${offset} has the outcomes [${ends}], not [${expected}]`);
       for (const { job, inLog, result, tenant: noted } of own) {
         const isOwn = job
-          ? job.id === String(offset) && job.tenant === tenant
+          ? job.id === this.events[offset]!.id && job.tenant === tenant
           : inLog?.topicId === TOPIC_ID &&
             (noted === (tenant ?? null) ||
               (noted === undefined && (!tenant || end === 'delivered')));

@@ -1,0 +1,64 @@
+import { uniqueName } from '../../support/client.js';
+import { useMillrace } from '../../support/use-millrace.js';
+import { QueueWorker } from '../support/queue-worker.js';
+
+const millrace = useMillrace();
+
+describe('an add whose response is lost', () => {
+  /**
+   * A queue whose client never gets the first response to a publish.
+   * @param declaresRepeats false: like the client of 0.3.0
+   */
+  function queueWithLostResponses(declaresRepeats = true) {
+    let attempts = 0;
+    const lossy = async (url: string, init: RequestInit) => {
+      if (!/\/events(\?|$)/.test(url)) return fetch(url, init);
+      const text = init.body as string;
+      const body = declaresRepeats ? text : text.replace(/"firstAttemptAgeSeconds":[^,]+,/, '');
+      const response = await fetch(url, { ...init, body });
+      if ((attempts += 1) % 2 === 0) return response;
+      await response.text();
+      throw new TypeError('The connection was reset.');
+    };
+    const client = millrace().library({ fetch: lossy, onRetry: () => {} });
+    return client.queue(uniqueName('topic'));
+  }
+
+  it('makes one job for each call, also if the calls share an id', async () => {
+    const queue = queueWithLostResponses();
+    await queue.add('t', 'generated');
+    for (const _ of [1, 2]) await queue.add('t', 'own', { id: 'report' });
+    const { data: jobs } = await queue.list({ state: 'waiting' });
+    expect(jobs.map(({ data }) => data).sort()).toEqual(['generated', 'own', 'own']);
+  });
+
+  it('is cancelled with all its copies, but without other calls of its id', async () => {
+    const queue = queueWithLostResponses(false);
+    const generated = await queue.add('t', 'generated');
+    await queue.add('t', 'earlier', { id: 'report' });
+    const own = await queue.add('t', 'later', { id: 'report' });
+    expect(await queue.counts()).toMatchObject({ waiting: 6 });
+    for (const { id } of [generated, own])
+      expect(await queue.cancel(id)).toMatchObject({ state: 'cancelled' });
+    const { data: jobs } = await queue.list({ state: 'waiting' });
+    expect(jobs.map(({ data }) => data)).toEqual(['earlier', 'earlier']);
+    // A position names one copy.
+    await queue.cancel(jobs[1]!);
+    expect(await queue.counts()).toMatchObject({ waiting: 1 });
+  });
+
+  it('is not called cancelled while a copy runs, or after one has run', async () => {
+    const queue = queueWithLostResponses(false);
+    const worker = new QueueWorker(millrace(), queue.id);
+    const finished = await queue.add('t', 1);
+    await worker.settle('ack', await worker.lease(1));
+    await expect(queue.cancel(finished.id)).rejects.toMatchObject({ code: 'JOBS.FINISHED' });
+    const running = await queue.add('t', 2);
+    expect(await worker.lease(1)).toMatchObject([{ event: { data: 2 } }]);
+    expect(await queue.cancel(running.id)).toMatchObject({
+      state: 'running',
+      reason: 'cancelling',
+    });
+    expect((await worker.receive()).messages).toEqual([]);
+  });
+});
