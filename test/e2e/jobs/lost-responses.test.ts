@@ -47,6 +47,16 @@ describe('an add whose response is lost', () => {
     expect(await queue.counts()).toMatchObject({ waiting: 1 });
   });
 
+  it('is cancelled although its first copy is older than the queue', async () => {
+    const client = millrace().library();
+    const topic = await millrace().createTopic();
+    const { id, messageId } = await client.publish(topic, { data: 1 });
+    const queue = await millrace().createQueue(topic, { start: 'latest' });
+    await client.publish(topic, { id, data: 1 });
+    const cancelled = await client.queue(queue, { topic }).cancel(messageId);
+    expect(cancelled).toMatchObject({ state: 'cancelled', offset: 1 });
+  });
+
   it('is not called cancelled while a copy runs, or after one has run', async () => {
     const queue = queueWithLostResponses(false);
     const worker = new QueueWorker(millrace(), queue.id);

@@ -43,7 +43,9 @@ describe('20,000 unique jobs with a delay of 60 s', () => {
     for (let key = 0; key < KEYS; key += 1) queue.publish({ ...JOB, key: String(key) });
     const { rows, earlyEnds } = queue.store.model;
     const deferred = () => [...rows.values()].filter(({ state }) => state === 'delayed').length;
-    while (deferred() + earlyEnds.size < queue.records.length) await work();
+    const { budget } = queue.owner.subscriber;
+    // Duplicates return to memory to merge, and then leave it again.
+    while (deferred() + earlyEnds.size < queue.records.length || budget.held > 0) await work();
   }
 
   it('leave memory, and run once with their newest data after a restart', async () => {
@@ -53,7 +55,7 @@ describe('20,000 unique jobs with a delay of 60 s', () => {
     await editAll();
     await step(30_000);
     await editAll();
-    expect(queue.owner.subscriber.budget.held).toBe(0);
+    expect(queue.now).toBeLessThan(due - 10_000);
     await queue.kill();
     await queue.takeOver();
     await step(due - 3_000 - queue.now);

@@ -12,7 +12,7 @@ import { newestRevision } from '#shared/subscriptions/domain/subscription-matche
 import { OwnerUnavailable } from '#shared/subscriptions/queue-owners/owner.js';
 import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
 import { recordAction } from '#shared/telemetry/audit/record-action.js';
-import { JobFinished, ResultsNotSaved } from '../domain/queues.errors.js';
+import { JobFinished, JobNotFound, ResultsNotSaved } from '../domain/queues.errors.js';
 import { QueueOwners } from '../leasing/owners/queue-owners.js';
 import type { JobName } from './find-job.js';
 import { FindRelatedJobs } from './find-related-jobs.js';
@@ -38,7 +38,7 @@ export class CancelJob {
 
   /**
    * @returns the JSON of the job that was cancelled. It is still `running` if a worker has it.
-   * @throws JobFinished if the job or a copy has ended otherwise; the other copies are cancelled
+   * @throws JobFinished if the job has ended otherwise, or a copy has run; the other copies are cancelled
    * @throws OwnerUnavailable, ResultsNotSaved, and the errors of `FindJob`
    */
   async execute(
@@ -49,17 +49,27 @@ export class CancelJob {
   ): Promise<string> {
     const open = (other: JobName): Promise<Job> => this.follow.readerOf(principal, id, other, gone);
     const named = await open(name);
+    const { position, names, queue } = named;
     // A position names one copy, so that an operator can cancel a duplicate and keep the other.
     const copies =
-      name.offset === undefined ? await this.related.copiesOf(principal, named.position, gone) : [];
-    const jobs = [named];
-    for (const copy of copies) jobs.unshift(await open(copy));
-    const ends = [];
-    for (const job of jobs) ends.push(await this.cancelOrFollow(principal, job, open, gone));
-    for (const { status } of ends)
-      if (status.state !== 'cancelled' && !isUnfinished(status.state))
-        throw new JobFinished(publicState(status, named.queue.status).state);
-    const { job, status } = ends.find((each) => isUnfinished(each.status.state)) ?? ends.at(-1)!;
+      name.offset === undefined
+        ? await this.related.copiesOf(principal, position, names.id, gone)
+        : [];
+    const others = [];
+    for (const copy of copies.toReversed()) {
+      // The queue's start or a change of its filter may lie between two copies.
+      const job = await open(copy).catch((error: unknown) => {
+        if (!(error instanceof JobNotFound)) throw error;
+      });
+      if (job) others.push(await this.cancelOrFollow(principal, job, open, gone));
+    }
+    const own = await this.cancelOrFollow(principal, named, open, gone);
+    const stateOf = ({ status }: typeof own) => publicState(status, queue.status).state;
+    const hasRun = others.map(stateOf).find((state) => state === 'completed' || state === 'dead');
+    if (hasRun) throw new JobFinished(hasRun);
+    if (own.status.state !== 'cancelled' && !isUnfinished(own.status.state))
+      throw new JobFinished(stateOf(own));
+    const { job, status } = others.find((each) => isUnfinished(each.status.state)) ?? own;
     return job.show(status);
   }
 

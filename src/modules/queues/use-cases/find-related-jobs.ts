@@ -45,9 +45,16 @@ export class FindRelatedJobs implements Successors {
    * The earlier events that the same call has stored, because its response was lost.
    * @throws SearchUnfinished, ShareUsedUp, LogUnavailable
    */
-  copiesOf(principal: Principal, job: RecordPosition, gone: AbortSignal): Promise<ExactJobName[]> {
+  copiesOf(
+    principal: Principal,
+    job: RecordPosition,
+    jobId: string,
+    gone: AbortSignal,
+  ): Promise<ExactJobName[]> {
     const { topic: name, topicId: id, partition, offset } = job;
     return this.quotas.scan(holderOf(principal), gone, async () => {
+      // A dead letter may have outlived its topic.
+      if ((await this.log.admin.describeTopic(name))?.id !== id) return [];
       const start = (await this.log.admin.offsets(name, 'earliest', [partition])).get(partition)!;
       const from = Math.max(start, offset - COPIES_WITHIN.records);
       const scan = new ReverseScan(this.log, { name, id }, { partition, from, to: offset + 1 });
@@ -61,8 +68,8 @@ export class FindRelatedJobs implements Successors {
         return { record, read, eventId: read.event.id };
       };
       const own = await next();
-      if (own?.record.offset !== offset || !mayHaveCopies(own)) return [];
-      const jobId = own.read.messageId;
+      if (own?.record.offset !== offset || own.read.messageId !== jobId) return [];
+      if (!mayHaveCopies(own)) return [];
       const copies: ExactJobName[] = [];
       for (let bytes = 0, other; bytes < COPIES_WITHIN.bytes && (other = await next());) {
         bytes += other.record.bytes;
