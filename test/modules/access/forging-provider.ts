@@ -6,12 +6,20 @@ import { text } from 'node:stream/consumers';
 
 const newKeys = () => generateKeyPairSync('ec', { namedCurve: 'P-256' });
 const encoded = (part: object) => Buffer.from(JSON.stringify(part)).toString('base64url');
+const statusOf = ({ error }: { error?: string }) =>
+  error === undefined ? 200 : error === 'invalid_token' ? 401 : 400;
 
 /** An identity provider that issues any token, which a real one would not. */
 export class ForgingProvider {
   issuer = '';
   isAway = false;
   secret = 'the+client/secret';
+  /** The one way in which the client may send its secret. */
+  method: 'client_secret_basic' | 'client_secret_post' = 'client_secret_basic';
+  listedMethods: string[] | undefined = undefined;
+  /** The error for a code that it has not issued. */
+  unknownCode = 'invalid_grant';
+  tokenRequests = 0;
   userInfo: object = {};
   private keys = newKeys();
   private readonly grants = new Map<string, object>();
@@ -19,7 +27,7 @@ export class ForgingProvider {
     if (this.isAway) return void response.destroy();
     void this.answer(request).then((body) =>
       response
-        .writeHead('error' in body ? 400 : 200, { 'content-type': 'application/json' })
+        .writeHead(statusOf(body), { 'content-type': 'application/json' })
         .end(JSON.stringify(body)),
     );
   });
@@ -62,10 +70,14 @@ export class ForgingProvider {
       case '/staff/me':
         return { sub: request.headers.authorization!.slice('Bearer '.length), ...this.userInfo };
       case '/staff/token': {
-        const client = decodeURIComponent(atob(request.headers.authorization!.split(' ')[1]!));
+        this.tokenRequests += 1;
+        const form = new URLSearchParams(await text(request));
+        const client =
+          this.method === 'client_secret_post'
+            ? `${form.get('client_id')}:${form.get('client_secret')}`
+            : decodeURIComponent(atob(request.headers.authorization?.split(' ')[1] ?? ''));
         if (client !== `millrace:${this.secret}`) return { error: 'invalid_client' };
-        const code = new URLSearchParams(await text(request)).get('code')!;
-        return this.grants.get(code) ?? { error: 'invalid_grant' };
+        return this.grants.get(form.get('code')!) ?? { error: this.unknownCode };
       }
       default:
         return {
@@ -75,6 +87,7 @@ export class ForgingProvider {
           userinfo_endpoint: `${issuer}me`,
           jwks_uri: `${issuer}keys`,
           id_token_signing_alg_values_supported: ['ES256'],
+          token_endpoint_auth_methods_supported: this.listedMethods,
         };
     }
   }

@@ -153,7 +153,29 @@ describe('a sign-in', () => {
 
   it('refuses the userinfo of somebody else', async () => {
     jest.replaceProperty(provider, 'userInfo', { sub: 'boss', groups: ['ops'] });
-    expect(await signIn()).toMatchObject(refusal('"sub"'));
+    expect(await signIn({ ...somebody(), groups: undefined! })).toMatchObject(refusal('"sub"'));
+  });
+
+  it('needs userinfo only if it could change the role', async () => {
+    jest.replaceProperty(provider, 'userInfo', { error: 'invalid_token' });
+    const { cookie } = await signIn({ ...somebody('shop'), email: undefined! });
+    expect(await sessionOf(cookie)).toMatchObject({ role: 'developer' });
+    // The third rule matches, but userinfo might have the groups for the first.
+    expect(await signIn({ ...somebody(), groups: undefined! })).toMatchObject(refusal('userinfo'));
+  });
+
+  it.each([
+    ['client_secret_basic', ['client_secret_basic', 'client_secret_post']],
+    ['client_secret_post', ['client_secret_basic', 'client_secret_post']],
+    ['client_secret_post', undefined],
+  ] as const)('finds and remembers %s, if the provider lists %j', async (method, listed) => {
+    jest.replaceProperty(provider, 'method', method);
+    jest.replaceProperty(provider, 'listedMethods', listed && [...listed]);
+    expect(await check()).toMatchObject({ ok: true });
+    expect((await signIn()).status).toBe(200);
+    const before = provider.tokenRequests;
+    expect((await signIn()).status).toBe(200);
+    expect(provider.tokenRequests).toBe(before + 1);
   });
 
   it.each(['https://evil.example', '//evil.example', '/\\evil.example', '/\t/evil.example'])(
@@ -185,7 +207,8 @@ describe('a sign-in', () => {
   });
 
   it.each([
-    ['secret', 'another', 'invalid_client'],
+    ['secret', 'another', 'id or secret (client_secret_'],
+    ['unknownCode', 'unsupported_grant_type', 'refuses to redeem a code'],
     ['issuer', 'https://other.example', 'https://other.example'],
   ] as const)('has a check that finds a wrong %s', async (setting, value, reason) => {
     expect(await check()).toMatchObject({ ok: true });
@@ -214,6 +237,17 @@ describe('a person', () => {
     const [before, after] = [await signIn(ada), await signIn({ ...ada, groups: [] })];
     await untilEnded(before.cookie);
     expect(await sessionOf(after.cookie)).toMatchObject({ role: 'viewer' });
+  });
+
+  it('loses earlier sessions and their streams when a sign-in finds no role', async () => {
+    const ada = { ...somebody('ops'), email: `${uniqueName('ada')}@other.example` };
+    const [{ cookie }, topic] = [await signIn(ada), await one.client.createTopic()];
+    const tail = await fetch(one.client.installation.url('GET', `/v1/topics/${topic}/events`), {
+      headers: { ...fromPage(cookie), accept: 'text/event-stream' },
+    });
+    expect(await signIn({ ...ada, groups: [] })).toMatchObject(refusal('', 'SIGN_IN.NO_ROLE'));
+    await untilEnded(cookie);
+    expect(await tail.text()).toContain('"revoked"');
   });
 
   it('is signed out by an admin, with streams and links, but their work stays', async () => {

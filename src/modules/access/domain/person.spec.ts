@@ -11,6 +11,8 @@ describe('a person', () => {
     ['groups', 'a', { groups: 'a' }],
     ['https://x.example/roles', 'a', { 'https://x.example/roles': ['b', 'a'] }],
     ['access.my.app.roles', 'a', { access: { 'my.app': { roles: ['a'] } } }],
+    ['roles', 'view', { roles: { view: { 123: 'org.example' } } }],
+    ['roles.view', '123', { roles: { view: { 123: 'org.example' } } }],
     ['email', 'Ada@k.example', { email: 'ada@K.example', email_verified: 'true' }],
     ['email', '*@k.example', verified('ada@k.example')],
   ])('matches %s = %s', (claim, value, claims) => {
@@ -19,6 +21,12 @@ describe('a person', () => {
 
   it.each([
     ['groups', 'admin', { groups: 'no-admin' }],
+    ...[false, 'false', null, 0, '', [], {}].map((admin): [string, string, object] => [
+      'roles',
+      'admin',
+      { roles: { admin } },
+    ]),
+    ['email', '*@k.example', { email: { 'ada@k.example': true }, email_verified: true }],
     ['constructor.name', 'Object', {}],
     ['email', '*@k.example', { email: 'ada@k.example', email_verified: 'false' }],
     ['email', '*@k.example', verified('ada@ok.example')],

@@ -26,16 +26,38 @@ export const personIdOf = ({ iss, sub }: Claims): string => `person:${digestOf(i
 export const mappingOf = ({ issuer, clientId, rules }: OidcSettings): string =>
   digestOf(issuer, clientId, rules);
 
-/** The values of a claim, as texts. Each name in its path may itself have dots, as a URL does. */
-export function valuesOf(claims: unknown, path: string): readonly string[] {
+/** A claim's value, or the items of its list. Each name in its path may have dots, as a URL does. */
+function itemsOf(claims: unknown, path: string): readonly unknown[] {
   if (typeof claims !== 'object' || claims === null) return [];
   return Object.entries(claims).flatMap(([name, value]: [string, unknown]) => {
-    if (path.startsWith(`${name}.`)) return valuesOf(value, path.slice(name.length + 1));
-    if (path !== name) return [];
-    const values = [value].flat();
-    return values.filter((each) => each !== undefined && typeof each !== 'object').map(String);
+    if (path.startsWith(`${name}.`)) return itemsOf(value, path.slice(name.length + 1));
+    return path === name ? [value ?? []].flat() : [];
   });
 }
+
+/** The values of a claim, as texts. */
+const valuesOf = (claims: Claims, path: string): readonly string[] =>
+  itemsOf(claims, path).flatMap((item) => (typeof item === 'object' ? [] : String(item)));
+
+/** `{ "admin": false }` and `{ "admin": [] }` must not make an admin. */
+const affirms = (value: unknown): boolean =>
+  Boolean(value) &&
+  value !== 'false' &&
+  (typeof value !== 'object' || Object.keys(value!).length > 0);
+
+/** What a rule can match in a claim. Some providers send roles as the keys of an object. */
+const matchableOf = (claims: Claims, path: string): readonly string[] =>
+  itemsOf(claims, path).flatMap((item) =>
+    typeof item === 'object'
+      ? Object.entries(item ?? {}).flatMap(([key, value]) => (affirms(value) ? key : []))
+      : String(item),
+  );
+
+/** Whether userinfo could add this claim. It never replaces one that the ID token has. */
+export const lacks = (token: Claims, claim: string): boolean =>
+  claim === 'email'
+    ? !(claim in token && 'email_verified' in token)
+    : !(claim in token) && itemsOf(token, claim).length === 0;
 
 /** Adds the claims of userinfo. One source must not vouch for the other's address. */
 export function withUserInfo(token: Claims, info: Readonly<Record<string, unknown>>): Claims {
@@ -65,14 +87,20 @@ const lowerAscii = (text: string): string =>
   text.replaceAll(/[A-Z]/g, (letter) => letter.toLowerCase());
 
 function matches({ claim, value }: RoleRule, claims: Claims): boolean {
-  if (claim !== 'email') return valuesOf(claims, claim).includes(value);
+  if (claim !== 'email') return matchableOf(claims, claim).includes(value);
   const [email, wanted] = [lowerAscii(verifiedEmailOf(claims) ?? ''), lowerAscii(value)];
   return wanted.startsWith('*@') ? email.endsWith(wanted.slice(1)) : email === wanted;
 }
 
+/** Whether userinfo could change the role that the ID token gives, or its lack of one. */
+export function needsUserInfo(rules: readonly RoleRule[], token: Claims): boolean {
+  const first = rules.find((rule) => matches(rule, token) || lacks(token, rule.claim));
+  return first !== undefined && !matches(first, token);
+}
+
 /** Shows the person their own claims, but not the values that would have matched. */
 function refusalOf(rules: readonly RoleRule[], claims: Claims): NoRole {
-  const arrived = Object.fromEntries(rules.map(({ claim }) => [claim, valuesOf(claims, claim)]));
+  const arrived = Object.fromEntries(rules.map(({ claim }) => [claim, matchableOf(claims, claim)]));
   const sentences = [`${nameOf(claims)} has no role in this Millrace.`];
   if (arrived['email']?.length && verifiedEmailOf(claims) === undefined)
     sentences.push('The provider has not verified the email address, so it does not count.');

@@ -12,7 +12,8 @@ import { PersonStore } from '../persistence/person.store.js';
 
 const CHECK_EVERY_MS = 10_000;
 
-const SETTINGS_ACTOR = { keyId: '(settings)', keyUid: 'settings', tenant: null };
+/** In the audit log, it ends the sign-ins that the rules no longer allow. */
+export const SETTINGS_ACTOR = { keyId: '(settings)', keyUid: 'settings', tenant: null };
 
 /**
  * Removes the keys of people whose sessions have expired, or whose role comes from other settings.

@@ -8,7 +8,7 @@ import { CLOCK, type Clock } from '#common/time/clock.js';
 import { principalOf, type Principal } from '#shared/auth/principal.js';
 import { ROLE_SCOPES } from '#shared/auth/roles.js';
 import { MAX_SECONDS } from '#shared/auth/sessions/session.dto.js';
-import { ProviderUnavailable, SignInFailed } from '../domain/access.errors.js';
+import { NoRole, ProviderUnavailable, SignInFailed } from '../domain/access.errors.js';
 import { keyStateOf } from '../domain/api-key-record.js';
 import {
   mappingOf,
@@ -20,6 +20,7 @@ import {
 } from '../domain/person.js';
 import { IdentityProvider, type Challenge } from '../oidc/identity-provider.js';
 import { PersonStore } from '../persistence/person.store.js';
+import { SETTINGS_ACTOR } from './end-sign-ins.js';
 
 /** How long a person may take at the provider. */
 export const ATTEMPT_SECONDS = 900;
@@ -64,7 +65,7 @@ export class SignIn {
   async finish(query: string, sealed = ''): Promise<{ principal: Principal; next: string }> {
     const attempt = this.open(sealed);
     try {
-      const key = await this.people.admit(this.keyOf(await this.provider.claimsOf(query, attempt)));
+      const key = await this.admit(await this.provider.claimsOf(query, attempt));
       return { principal: principalOf(keyStateOf(key)), next: attempt.next };
     } catch (error) {
       this.logger.warn(messageOf(error));
@@ -94,6 +95,16 @@ export class SignIn {
     throw new SignInFailed(
       `This sign-in is over, or this browser has not started it. Allow cookies, and start again at ${redirectUri}.`,
     );
+  }
+
+  /** A person who has lost their role also loses the sessions that it gave them. */
+  private async admit(claims: Claims): Promise<PersonKey> {
+    try {
+      return await this.people.admit(this.keyOf(claims));
+    } catch (error) {
+      if (error instanceof NoRole) await this.people.remove(personIdOf(claims), SETTINGS_ACTOR);
+      throw error;
+    }
   }
 
   private keyOf(claims: Claims): PersonKey {
