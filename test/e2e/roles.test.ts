@@ -48,6 +48,14 @@ function errorTexts(value: unknown, path = ''): string[] {
   return Object.entries(value ?? {}).flatMap(([key, inner]) => errorTexts(inner, `${path}.${key}`));
 }
 
+/** The paths of a response's fields, without the indexes of lists. */
+function fieldsOf({ name, body }: Pick<Visit, 'name' | 'body'>): string[] {
+  if (typeof body !== 'object' || body === null) return [name];
+  return Object.entries(body).flatMap(([key, inner]: [string, unknown]) =>
+    fieldsOf({ name: Array.isArray(body) ? name : `${name}.${key}`, body: inner }),
+  );
+}
+
 /** Whether the tables let a role use an entry point. Every role includes `inspect`. */
 function mayUse(scopes: readonly string[], name: string): boolean {
   const row = routes[name] ?? commands[name];
@@ -165,8 +173,11 @@ describe('the roles', () => {
   );
 
   it('show support all that happened, but no secret or URL', async () => {
-    const visits = await walk({ scopes: ROLES.support });
     const ofAdmin = await walk({ scopes: ROLES.admin });
+    const visits = await walk({ scopes: ROLES.support });
+    // A field that no schema declares escapes test/architecture/decided-fields.test.ts.
+    const shown = new Set(visits.flatMap(fieldsOf));
+    expect(ofAdmin.flatMap(fieldsOf).filter((field) => !shown.has(field))).toEqual([]);
     expect(succeeded(visits)).toEqual(namesOf(reads));
     expect(leaks(visits).toSorted()).toEqual(leaks(ofAdmin, kinds.settings).toSorted());
   });
@@ -233,6 +244,12 @@ describe('the roles', () => {
       await operator.must(method, path, options);
   });
 
+  it("hide a redirect's target from read", async () => {
+    const visits = await walk({ scopes: ['read'] });
+    expect(JSON.stringify(visits)).toContain('follow redirects');
+    expect(leaks(visits)).toEqual([]);
+  });
+
   it.each(['subscriptions', 'activity/subscriptions'])(
     'let only manage find a folder in %s',
     async (list) => {
@@ -280,6 +297,34 @@ describe('the roles', () => {
     expect(await resend(work.webhook)).toBe(202);
     for (const id of [work.filtered, late])
       expect([await resend(id), await resend(id, millrace())]).toEqual([404, 202]);
+  });
+
+  it("keep a field that a transform omits from a key that can't read the topic", async () => {
+    const own = { start: 'earliest', transform: { omit: ['note'] } };
+    const settings = { url: receiver.url, retry: { maxAttempts: 1 } };
+    const webhook = await millrace().createWebhook(work.topic, settings, own);
+    const queue = await millrace().createQueue(work.topic, own);
+    await untilPasses(async () =>
+      expect(await millrace().text(`/v1/subscriptions/${webhook}/dead-letters`)).toContain(
+        work.messageId,
+      ),
+    );
+    const rights = { scopes: ROLES.support, subscriptions: [webhook, queue, work.queue] };
+    const visits = await walk(rights, reads, [{ ...work.targets[0]!, webhook, queue }]);
+    expect(markersIn(visits)).toEqual(expect.arrayContaining(['extension']));
+    expect(markersIn(visits)).not.toContain('payload');
+
+    const limited = millrace().as(await millrace().createKey(rights));
+    const onData = { data: { prefix: { note: 'p' } } };
+    const retry = async (client: typeof limited, id: string, filter: object, dryRun = true) => {
+      const json = { state: 'dead', filter, dryRun };
+      return (await client.call('POST', `/v1/subscriptions/${id}/retry`, { json })).status;
+    };
+    expect(await retry(limited, webhook, onData)).toBe(403);
+    expect(await retry(limited, webhook, onData, false)).toBe(403);
+    expect(await retry(limited, webhook, { prefix: { own: 'p' } })).toBe(200);
+    expect(await retry(limited, work.queue, onData)).toBe(200);
+    expect(await retry(await withScopes(...ROLES.support), webhook, onData)).toBe(200);
   });
 
   it('let operate retry a failed scheduled event, but move no other', async () => {

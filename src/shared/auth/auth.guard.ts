@@ -9,7 +9,7 @@ import { requireInTime } from '#kafka/transport/transport.errors.js';
 import { principalOfCall, rememberPrincipal } from './current-principal.decorator.js';
 import { KeyUses } from './key-uses.js';
 import { KeyVerifier } from './key-verifier.js';
-import type { HiddenPart } from './narrow-scopes/masks.js';
+import { undecidedPart, type Decision } from './narrow-scopes/masks.js';
 import { maskResponse } from './narrow-scopes/response-masks.js';
 import { OpenTopics } from './open-topics.js';
 import { areReadsAudited, PayloadReads } from './payload-reads.js';
@@ -36,9 +36,8 @@ export const OPEN_TO = 'millrace:open-to';
 export const SHOWS_PAYLOADS = 'millrace:shows-payloads';
 
 /** The narrow scope that may call a handler, and what it does not see there. */
-export interface Opening {
+export interface Opening extends Decision {
   readonly scope: NarrowScope;
-  readonly hidden: readonly HiddenPart[];
 }
 
 /** A request passes the guard twice: as the global one, and as that of its route. */
@@ -163,15 +162,13 @@ export class AuthGuard implements CanActivate {
     rememberPrincipal(call, principal);
     this.uses.note(principal.keyUid);
     this.calls?.admit(principal.tenant);
-    // For a key without a narrow scope, the handler alone decides what it shows.
-    const opening = hasScope(principal, 'inspect')
-      ? this.reflector.get<Opening | undefined>(OPEN_TO, context.getHandler())
-      : undefined;
-    if (access.scope !== null) {
-      const wide = [access.scope, ...(access.orScopes ?? [])] as Scope[];
-      requireAnyScope(principal, opening?.scope ?? wide[0]!, ...wide);
-    }
-    if (opening) maskResponse(call, principal, opening.hidden);
+    const wide = [access.scope ?? [], access.orScopes ?? []].flat() as Scope[];
+    const opening = this.reflector.get<Opening | undefined>(OPEN_TO, context.getHandler());
+    const narrow = hasScope(principal, 'inspect') ? opening?.scope : undefined;
+    if (access.scope !== null) requireAnyScope(principal, narrow ?? wide[0]!, ...wide);
+    // For any other key, the handler alone decides what it shows.
+    if (opening && (narrow || (wide.includes('read') && hasScope(principal, 'read'))))
+      maskResponse(call, principal, [undecidedPart(opening.decided, wide), ...opening.hidden]);
     if (access.unlimited) requireUnlimited(principal);
     return true;
   }

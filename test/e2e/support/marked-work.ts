@@ -10,7 +10,7 @@ import type { S3StandIn } from '../../support/s3-stand-in.js';
 export const kinds = {
   payloads: ['payload', 'binary', 'extension', 'record', 'example', 'progress', 'result'],
   texts: ['error', 'stack', 'answer', 'fault'],
-  settings: ['secret', 'url', 'folder', 'template', 'client', 'verify'],
+  settings: ['secret', 'url', 'redirect', 'folder', 'template', 'client', 'verify'],
   credentials: ['header', 'password'],
 } as const;
 type Kind = (typeof kinds)[keyof typeof kinds][number];
@@ -63,7 +63,8 @@ async function createWebhooks(
   const at = (name: string) => new URL(`/${name}/${mark('url')}`, receiver.url).href;
   receiver.respond(({ path }) => ({
     status: path.startsWith('/moved') ? 301 : 400,
-    headers: { location: at('new') },
+    // Not the marker of the webhook's own URL, which no error ever quotes.
+    headers: { location: `/${mark('redirect')}` },
     body: mark('answer'),
   }));
   const own = { tenant, start: 'earliest' };

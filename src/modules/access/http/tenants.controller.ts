@@ -9,7 +9,7 @@ import * as s from '#common/json/schema.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
 import * as sample from '#kafka/contracts/samples.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
-import { hides, OpenTo } from '#shared/auth/narrow-scopes/open-to.decorator.js';
+import { OpenTo, pageOf, viewOf } from '#shared/auth/narrow-scopes/open-to.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { FindTenants } from '../use-cases/find-tenants.js';
@@ -41,7 +41,7 @@ export class TenantsController {
 
   @Get()
   @RequireScope('manage')
-  @OpenTo('inspect', hides.nothing)
+  @OpenTo('inspect', pageOf('tenant'))
   @Explain({
     summary: 'List tenants',
     description:
@@ -59,7 +59,7 @@ export class TenantsController {
 
   @Get(':id')
   @RequireScope('manage')
-  @OpenTo('inspect', hides.nothing)
+  @OpenTo('inspect', viewOf('tenant'))
   @Explain({
     summary: 'Read a tenant',
     description:

@@ -7,7 +7,7 @@ import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
 import type { EventInTopic } from '#kafka/contracts/delivery-shapes.js';
 import * as sample from '#kafka/contracts/samples.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
-import { hides, inPage, OpenTo } from '#shared/auth/narrow-scopes/open-to.decorator.js';
+import { OpenTo, pageOf } from '#shared/auth/narrow-scopes/open-to.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { ListAttempts, type AttemptPage } from '../use-cases/attempts/list-attempts.js';
@@ -44,7 +44,7 @@ export class AttemptsController {
   @Get('subscriptions/:id/attempts')
   @ApiTags('subscriptions')
   @RequireScope('manage')
-  @OpenTo('inspect', inPage(hides.attempt))
+  @OpenTo('inspect', pageOf('attempt'))
   @Explain({
     summary: 'List attempts',
     description:
@@ -65,7 +65,7 @@ export class AttemptsController {
   @Get('activity/attempts')
   @ApiTags('activity')
   @RequireScope('manage')
-  @OpenTo('inspect', inPage(hides.attempt))
+  @OpenTo('inspect', pageOf('attempt'))
   @Explain({
     summary: "List a tenant's attempts",
     description:
@@ -84,7 +84,7 @@ export class AttemptsController {
   @Get('subscriptions/:id/deliveries/:deliveryId/attempts')
   @ApiTags('subscriptions')
   @RequireScope('manage')
-  @OpenTo('inspect', inPage(hides.attempt))
+  @OpenTo('inspect', pageOf('attempt'))
   @Explain({
     summary: 'List the attempts of a delivery',
     description:

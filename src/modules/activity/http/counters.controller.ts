@@ -3,7 +3,7 @@ import { ApiOkResponse, ApiTags } from '@nestjs/swagger';
 
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
-import { hides, OpenTo } from '#shared/auth/narrow-scopes/open-to.decorator.js';
+import { OpenTo, viewOf } from '#shared/auth/narrow-scopes/open-to.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { GetCounts, type Counts } from '../use-cases/counters/get-counts.js';
@@ -53,7 +53,7 @@ export class CountersController {
 
   @Get('subscriptions/:id/counts')
   @RequireScope('manage', 'consume')
-  @OpenTo('inspect', hides.nothing)
+  @OpenTo('inspect', viewOf('counts'))
   @Explain({
     summary: 'Count jobs or deliveries by state',
     description: 'For a queue or a webhook. The scope `consume` is enough only for a queue.',
@@ -79,7 +79,7 @@ export class CountersController {
 
   @Get('activity/overview')
   @RequireScope('manage', 'read')
-  @OpenTo('inspect', hides.overview)
+  @OpenTo('inspect', viewOf('overview'))
   @Explain({
     summary: 'Show what flows, fails and lags',
     description:
@@ -107,7 +107,7 @@ export class CountersController {
 
   @Get('activity/series')
   @RequireScope('manage', 'read')
-  @OpenTo('inspect', hides.nothing)
+  @OpenTo('inspect', viewOf('series'))
   @Explain({
     summary: 'Get rates, latency and backlog per minute',
     description:

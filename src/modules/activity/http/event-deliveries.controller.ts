@@ -14,10 +14,10 @@ import * as sample from '#kafka/contracts/samples.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import { holderOf } from '#shared/auth/holder.js';
 import {
-  hides,
-  inPage,
   OpenTo,
+  pageOf,
   ShowsPayloads,
+  viewOf,
 } from '#shared/auth/narrow-scopes/open-to.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
@@ -72,7 +72,7 @@ export class EventDeliveriesController {
 
   @Get('topics/:topic/events/:partition/:offset/deliveries')
   @RequireScope('manage', 'publish')
-  @OpenTo('inspect', hides.deliveriesOfEvent)
+  @OpenTo('inspect', viewOf('deliveriesOfEvent'))
   @ShowsPayloads()
   @Explain({
     summary: "List an event's deliveries",
@@ -168,7 +168,7 @@ export class EventDeliveriesController {
 
   @Get('events')
   @RequireScope('consume')
-  @OpenTo('inspect', inPage(hides.foundEvent))
+  @OpenTo('inspect', pageOf('foundEvent'))
   @ShowsPayloads()
   @Explain({
     summary: 'Search the events of all topics',
@@ -191,7 +191,7 @@ export class EventDeliveriesController {
 
   @Get('events/:messageId')
   @RequireScope('consume')
-  @OpenTo('inspect', inPage(hides.foundEvent))
+  @OpenTo('inspect', pageOf('foundEvent'))
   @ShowsPayloads()
   @Explain({
     summary: 'Find an event by its message id',

@@ -4,7 +4,7 @@ import { ApiOkResponse, ApiTags } from '@nestjs/swagger';
 import { Explain } from '#common/openapi/explain.decorator.js';
 import * as sample from '#kafka/contracts/samples.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
-import { hides, OpenTo } from '#shared/auth/narrow-scopes/open-to.decorator.js';
+import { OpenTo, pageOf } from '#shared/auth/narrow-scopes/open-to.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { healthySince } from '#shared/subscriptions/domain/health.js';
@@ -76,7 +76,7 @@ export class ListsController {
   /** The scope `read` is not enough, because `q` searches the URLs of endpoints. */
   @Get('subscriptions')
   @RequireScope('manage')
-  @OpenTo('inspect', hides.subscriptionFigures)
+  @OpenTo('inspect', pageOf('subscriptionFigures'))
   @Explain({
     summary: 'List subscriptions with their figures',
     description:
@@ -93,7 +93,7 @@ export class ListsController {
 
   @Get('topics')
   @RequireScope('manage', 'read')
-  @OpenTo('inspect', hides.nothing)
+  @OpenTo('inspect', pageOf('topicFigures'))
   @Explain({
     summary: 'List topics with their figures',
     description:

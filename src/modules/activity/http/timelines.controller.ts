@@ -8,12 +8,7 @@ import { Quotas } from '#common/quota/quotas.js';
 import * as sample from '#kafka/contracts/samples.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import { holderOf } from '#shared/auth/holder.js';
-import {
-  hides,
-  inPage,
-  OpenTo,
-  ShowsPayloads,
-} from '#shared/auth/narrow-scopes/open-to.decorator.js';
+import { OpenTo, pageOf, ShowsPayloads } from '#shared/auth/narrow-scopes/open-to.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { noTotals } from '../domain/timeline/event-state.js';
@@ -32,7 +27,7 @@ export class TimelinesController {
 
   @Get(':correlationId')
   @RequireScope('manage')
-  @OpenTo('inspect', inPage(hides.timelineEvent))
+  @OpenTo('inspect', pageOf('timelineEvent'))
   @ShowsPayloads()
   @Explain({
     summary: 'Show a timeline',

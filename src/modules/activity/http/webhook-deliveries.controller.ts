@@ -10,10 +10,10 @@ import { HIDDEN_VALUE } from '#kafka/contracts/webhook-settings.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import { holderOf } from '#shared/auth/holder.js';
 import {
-  hides,
-  inPage,
   OpenTo,
+  pageOf,
   ShowsPayloads,
+  viewOf,
 } from '#shared/auth/narrow-scopes/open-to.decorator.js';
 import { hasAnyScope } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
@@ -67,7 +67,7 @@ export class WebhookDeliveriesController {
 
   @Get()
   @RequireScope('manage')
-  @OpenTo('inspect', inPage(hides.delivery))
+  @OpenTo('inspect', pageOf('delivery'))
   @ShowsPayloads()
   @Explain({
     summary: "List a webhook's deliveries",
@@ -94,7 +94,7 @@ export class WebhookDeliveriesController {
 
   @Get(':deliveryId')
   @RequireScope('manage')
-  @OpenTo('inspect', hides.delivery)
+  @OpenTo('inspect', viewOf('delivery'))
   @ShowsPayloads()
   @Explain({
     summary: 'Read a delivery',

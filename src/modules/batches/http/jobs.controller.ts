@@ -9,10 +9,10 @@ import { setLocation } from '#common/http/set-location.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import {
-  hides,
-  inPage,
   OpenTo,
+  pageOf,
   ShowsPayloads,
+  viewOf,
 } from '#shared/auth/narrow-scopes/open-to.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
@@ -86,7 +86,7 @@ export class JobsController {
 
   @Get()
   @RequireScope('manage')
-  @OpenTo('inspect', inPage(hides.batchJob))
+  @OpenTo('inspect', pageOf('batchJob'))
   @Explain({
     summary: 'List batch jobs',
     description: 'Returns the jobs that the key may see, sorted by id.',
@@ -105,7 +105,7 @@ export class JobsController {
 
   @Get(':id')
   @RequireScope('manage')
-  @OpenTo('inspect', hides.batchJob)
+  @OpenTo('inspect', viewOf('batchJob'))
   @Explain({
     summary: 'Read a batch job',
     description: 'Returns its definition and progress, with an estimate of the remaining time.',
@@ -118,7 +118,7 @@ export class JobsController {
 
   @Get(':id/slices')
   @RequireScope('manage')
-  @OpenTo('inspect', inPage(hides.slice))
+  @OpenTo('inspect', pageOf('slice'))
   @ShowsPayloads()
   @Explain({
     summary: "List a job's slices",
@@ -139,7 +139,7 @@ export class JobsController {
 
   @Get(':id/files')
   @RequireScope('manage')
-  @OpenTo('inspect', inPage(hides.file))
+  @OpenTo('inspect', pageOf('file'))
   @Explain({
     summary: "List an export's files",
     description: 'Returns the written files with their ranges, oldest first.',
@@ -172,7 +172,7 @@ export class JobsController {
   @Post(':id/retry')
   @HttpCode(200)
   @RequireScope('manage')
-  @OpenTo('operate', hides.batchJob)
+  @OpenTo('operate', viewOf('batchJob'))
   @Explain({
     summary: 'Retry failed slices',
     description: 'Each failed slice resumes at its saved progress.',
@@ -189,7 +189,7 @@ export class JobsController {
   @Post(':id/cancel')
   @HttpCode(200)
   @RequireScope('manage')
-  @OpenTo('operate', hides.batchJob)
+  @OpenTo('operate', viewOf('batchJob'))
   @Explain({
     summary: 'Cancel a batch job',
     description: 'Ends the job and its leases permanently, unless it is done.',

@@ -22,7 +22,12 @@ import { PageQuery } from '#common/http/page-query.js';
 import { RequestInvalid } from '#common/http/request-errors.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
-import { hides, OpenTo, ShowsPayloads } from '#shared/auth/narrow-scopes/open-to.decorator.js';
+import {
+  OpenTo,
+  pageOf,
+  ShowsPayloads,
+  viewOf,
+} from '#shared/auth/narrow-scopes/open-to.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { ManageSchemas, type FoundSchema } from '../use-cases/manage-schemas.js';
@@ -93,7 +98,7 @@ export class SchemasController {
 
   @Get()
   @RequireScope('consume', 'manage')
-  @OpenTo('inspect', hides.nothing)
+  @OpenTo('inspect', pageOf('eventType'))
   @Explain({
     summary: 'List the event types of a topic',
     description:
@@ -112,7 +117,7 @@ export class SchemasController {
 
   @Get(':type')
   @RequireScope('consume', 'manage')
-  @OpenTo('inspect', hides.eventType)
+  @OpenTo('inspect', viewOf('eventType'))
   @ShowsPayloads()
   @Explain({
     summary: 'Read an event type',
@@ -131,7 +136,7 @@ export class SchemasController {
 
   @Get(':type/:version')
   @RequireScope('consume', 'manage')
-  @OpenTo('inspect', hides.eventType)
+  @OpenTo('inspect', viewOf('eventType'))
   @ShowsPayloads()
   @Explain({
     summary: 'Read a version of a schema',

@@ -24,7 +24,7 @@ import {
   type TopicView,
 } from '#kafka/contracts/catalog.contracts.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
-import { hides, OpenTo } from '#shared/auth/narrow-scopes/open-to.decorator.js';
+import { OpenTo, pageOf, viewOf } from '#shared/auth/narrow-scopes/open-to.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import type { Topic } from '../domain/topic.js';
@@ -61,7 +61,7 @@ export class TopicsController {
   /** Two scopes allow this, so the use case checks them. */
   @Get()
   @DeclareScope()
-  @OpenTo('inspect', hides.nothing)
+  @OpenTo('inspect', pageOf('topic'))
   @Explain({
     summary: 'List topics',
     description:
@@ -78,7 +78,7 @@ export class TopicsController {
 
   @Get(':topic')
   @RequireScope('manage')
-  @OpenTo('inspect', hides.nothing)
+  @OpenTo('inspect', viewOf('topic'))
   @Explain({
     summary: 'Read a topic',
     description: 'Returns its settings, with partitions and retention as Kafka has them now.',
@@ -95,7 +95,7 @@ export class TopicsController {
 
   @Get(':topic/offsets')
   @RequireScope('manage')
-  @OpenTo('inspect', hides.nothing)
+  @OpenTo('inspect', viewOf('offsets'))
   @Explain({
     summary: "Read a topic's offsets",
     description:

@@ -14,7 +14,7 @@ import {
 import { MAX_REPLY_BYTES, type RequestOf } from '#kafka/contracts/contract.js';
 import { HandlesRequest } from '#kafka/transport/server/handles.decorators.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
-import { hides, OpenTo } from '#shared/auth/narrow-scopes/open-to.decorator.js';
+import { OpenTo, pageOf, viewOf } from '#shared/auth/narrow-scopes/open-to.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { topicView } from '../http/topic.dto.js';
@@ -45,7 +45,7 @@ export class TopicsHandlers {
 
   @HandlesRequest(getTopic)
   @RequireScope('manage')
-  @OpenTo('inspect', hides.nothing)
+  @OpenTo('inspect', viewOf('topic'))
   async get(
     @CurrentPrincipal() principal: Principal,
     @Payload() { name }: RequestOf<typeof getTopic>,
@@ -69,7 +69,7 @@ export class TopicsHandlers {
 
   @HandlesRequest(listTopics)
   @RequireScope('consume', 'manage')
-  @OpenTo('inspect', hides.nothing)
+  @OpenTo('inspect', pageOf('topic'))
   async list(
     @CurrentPrincipal() principal: Principal,
     @Payload() { limit = DEFAULT_PAGE_LIMIT, cursor, q }: RequestOf<typeof listTopics>,

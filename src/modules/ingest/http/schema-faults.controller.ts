@@ -6,7 +6,7 @@ import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
 import { schemaCheckings } from '#kafka/contracts/catalog.contracts.js';
 import * as sample from '#kafka/contracts/samples.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
-import { hides, OpenTo } from '#shared/auth/narrow-scopes/open-to.decorator.js';
+import { OpenTo, viewOf } from '#shared/auth/narrow-scopes/open-to.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { faultReasons } from '#shared/publishing/domain/check-schema.js';
@@ -51,7 +51,7 @@ export class SchemaFaultsController {
 
   @Get()
   @RequireScope('manage')
-  @OpenTo('inspect', hides.schemaFaults)
+  @OpenTo('inspect', viewOf('schemaFaults'))
   @Explain({
     summary: "Read a topic's schema faults",
     description:

@@ -8,10 +8,10 @@ import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
 import * as sample from '#kafka/contracts/samples.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import {
-  hides,
-  inPage,
   OpenTo,
+  pageOf,
   ShowsPayloads,
+  viewOf,
 } from '#shared/auth/narrow-scopes/open-to.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import {
@@ -71,7 +71,7 @@ export class QueueJobsController {
 
   @Get()
   @RequireScope('consume', 'manage')
-  @OpenTo('inspect', inPage(hides.job))
+  @OpenTo('inspect', pageOf('job'))
   @ShowsPayloads()
   @Explain({
     summary: "List a queue's jobs",
@@ -93,7 +93,7 @@ export class QueueJobsController {
 
   @Get(':jobId')
   @RequireScope('consume', 'manage')
-  @OpenTo('inspect', hides.job)
+  @OpenTo('inspect', viewOf('job'))
   @ShowsPayloads()
   @TakesReadToken()
   @ApiSecurity('token')
@@ -119,7 +119,7 @@ export class QueueJobsController {
   @Post(':jobId/cancel')
   @HttpCode(200)
   @RequireScope('consume')
-  @OpenTo('operate', hides.job)
+  @OpenTo('operate', viewOf('job'))
   @ShowsPayloads()
   @Explain({
     summary: 'Cancel a job',

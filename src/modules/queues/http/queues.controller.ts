@@ -12,7 +12,7 @@ import {
 } from '#kafka/contracts/queues.contracts.js';
 import type { CountableStats } from '#kafka/contracts/state-counts.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
-import { hides, OpenTo, ShowsPayloads } from '#shared/auth/narrow-scopes/open-to.decorator.js';
+import { OpenTo, ShowsPayloads, viewOf } from '#shared/auth/narrow-scopes/open-to.decorator.js';
 import { seesTopicFigures } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
@@ -188,7 +188,7 @@ export class QueuesController {
 
   @Get('peek')
   @RequireScope('consume')
-  @OpenTo('browse', hides.nothing)
+  @OpenTo('browse', viewOf('peek'))
   @ShowsPayloads()
   @Explain({
     summary: 'Peek at waiting messages',
@@ -209,7 +209,7 @@ export class QueuesController {
 
   @Get('stats')
   @RequireScope('consume', 'read')
-  @OpenTo('inspect', hides.nothing)
+  @OpenTo('inspect', viewOf('backlog'))
   @Explain({
     summary: "Count a queue's jobs",
     description: 'Returns the number of jobs in each state. Scale workers by `backlog`.',

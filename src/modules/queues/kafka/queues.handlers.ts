@@ -15,7 +15,7 @@ import { HandlesRequest } from '#kafka/transport/server/handles.decorators.js';
 import { MessageContext } from '#kafka/transport/server/message-context.js';
 import { JsonReply } from '#kafka/transport/server/special-replies.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
-import { hides, OpenTo } from '#shared/auth/narrow-scopes/open-to.decorator.js';
+import { OpenTo, viewOf } from '#shared/auth/narrow-scopes/open-to.decorator.js';
 import { seesTopicFigures } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
@@ -41,7 +41,7 @@ export class QueuesHandlers {
 
   @HandlesRequest(countMessages)
   @RequireScope('consume', 'read')
-  @OpenTo('inspect', hides.nothing)
+  @OpenTo('inspect', viewOf('backlog'))
   async count(
     @CurrentPrincipal() principal: Principal,
     @Payload('id') id: string,

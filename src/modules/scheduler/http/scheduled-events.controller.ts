@@ -23,10 +23,10 @@ import * as sample from '#kafka/contracts/samples.js';
 import { scheduledEventExample, scheduledEventSchema } from '#kafka/contracts/scheduler-shapes.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import {
-  hides,
-  inPage,
   OpenTo,
+  pageOf,
   ShowsPayloads,
+  viewOf,
 } from '#shared/auth/narrow-scopes/open-to.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
@@ -60,7 +60,7 @@ export class ScheduledEventsController {
 
   @Get()
   @RequireScope('manage')
-  @OpenTo('inspect', inPage(hides.listedScheduledEvent))
+  @OpenTo('inspect', pageOf('listedScheduledEvent'))
   @Explain({
     summary: "List a topic's scheduled events",
     description:
@@ -79,7 +79,7 @@ export class ScheduledEventsController {
 
   @Get(':id')
   @RequireScope('publish', 'manage')
-  @OpenTo('inspect', hides.scheduledEvent)
+  @OpenTo('inspect', viewOf('scheduledEvent'))
   @ShowsPayloads()
   @Explain({
     summary: 'Read a scheduled event',
@@ -107,7 +107,7 @@ export class ScheduledEventsController {
 
   @Patch(':id')
   @RequireScope('publish', 'manage')
-  @OpenTo('operate', hides.scheduledEvent)
+  @OpenTo('operate', viewOf('scheduledEvent'))
   @Explain({
     summary: 'Give a scheduled event another time',
     description:
@@ -134,7 +134,7 @@ export class ScheduledEventsController {
   @Delete(':id')
   @HttpCode(204)
   @RequireScope('publish', 'manage')
-  @OpenTo('operate', hides.nothing)
+  @OpenTo('operate', viewOf('nothing'))
   @Explain({
     summary: 'Cancel a scheduled event',
     description:

@@ -26,10 +26,10 @@ import {
 } from '#kafka/contracts/scheduler-shapes.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import {
-  hides,
-  inPage,
   OpenTo,
+  pageOf,
   ShowsPayloads,
+  viewOf,
 } from '#shared/auth/narrow-scopes/open-to.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
@@ -65,7 +65,7 @@ export class SchedulesController {
 
   @Get()
   @RequireScope('manage')
-  @OpenTo('inspect', inPage(hides.schedule))
+  @OpenTo('inspect', pageOf('schedule'))
   @ShowsPayloads()
   @Explain({
     summary: 'List schedules',
@@ -85,7 +85,7 @@ export class SchedulesController {
 
   @Get(':id')
   @RequireScope('manage')
-  @OpenTo('inspect', hides.schedule)
+  @OpenTo('inspect', viewOf('schedule'))
   @ShowsPayloads()
   @Explain({
     summary: 'Read a schedule',
@@ -136,7 +136,7 @@ export class SchedulesController {
   @Post(':id/pause')
   @HttpCode(200)
   @RequireScope('manage')
-  @OpenTo('operate', hides.schedule)
+  @OpenTo('operate', viewOf('schedule'))
   @ShowsPayloads()
   @Explain({
     summary: 'Pause a schedule',
@@ -156,7 +156,7 @@ export class SchedulesController {
   @Post(':id/resume')
   @HttpCode(200)
   @RequireScope('manage')
-  @OpenTo('operate', hides.schedule)
+  @OpenTo('operate', viewOf('schedule'))
   @ShowsPayloads()
   @Explain({
     summary: 'Resume a paused schedule',

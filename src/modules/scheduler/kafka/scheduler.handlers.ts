@@ -24,7 +24,7 @@ import { DeadlinePassed, ReplyAddressInvalid } from '#kafka/transport/transport.
 import { headerNames } from '#kafka/transport/wire/headers.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import { holderOf } from '#shared/auth/holder.js';
-import { hides, OpenTo } from '#shared/auth/narrow-scopes/open-to.decorator.js';
+import { OpenTo, viewOf } from '#shared/auth/narrow-scopes/open-to.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { ScheduledEventNotFound } from '../domain/scheduler.errors.js';
@@ -87,7 +87,7 @@ export class SchedulerHandlers {
   }
 
   @RequireScope('publish', 'manage')
-  @OpenTo('operate', hides.nothing)
+  @OpenTo('operate', viewOf('nothing'))
   @HandlesRequest(cancelScheduledEvent)
   async cancel(
     @Payload() { ifMatch, tenant, ...name }: RequestOf<typeof cancelScheduledEvent>,

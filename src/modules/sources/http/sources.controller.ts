@@ -23,7 +23,7 @@ import { PageQuery } from '#common/http/page-query.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
-import { hides, inPage, OpenTo } from '#shared/auth/narrow-scopes/open-to.decorator.js';
+import { OpenTo, pageOf, viewOf } from '#shared/auth/narrow-scopes/open-to.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { originOf } from '#shared/auth/sessions/browser-request.js';
@@ -84,7 +84,7 @@ export class SourcesController {
 
   @Get()
   @RequireScope('manage')
-  @OpenTo('inspect', inPage(hides.source))
+  @OpenTo('inspect', pageOf('source'))
   @Explain({
     summary: 'List sources',
     description: 'Returns the sources that the key may see.',
@@ -102,7 +102,7 @@ export class SourcesController {
 
   @Get(':id')
   @RequireScope('manage')
-  @OpenTo('inspect', hides.source)
+  @OpenTo('inspect', viewOf('source'))
   @Explain({
     summary: 'Read a source',
     description: 'Returns its definition, URL and health, with an `ETag` for `If-Match`.',
@@ -159,7 +159,7 @@ export class SourcesController {
 
   @Get(':id/refusals')
   @RequireScope('manage')
-  @OpenTo('inspect', inPage(hides.refusal))
+  @OpenTo('inspect', pageOf('refusal'))
   @Explain({
     summary: "List a source's last refusals",
     description:

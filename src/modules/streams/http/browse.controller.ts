@@ -11,10 +11,10 @@ import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import { holderOf } from '#shared/auth/holder.js';
 import { requireRightToFilter } from '#shared/auth/narrow-scopes/open-attributes.js';
 import {
-  hides,
-  inPage,
   OpenTo,
+  pageOf,
   ShowsPayloads,
+  viewOf,
 } from '#shared/auth/narrow-scopes/open-to.decorator.js';
 import { requireAnyScope } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
@@ -48,7 +48,7 @@ export class BrowseController {
 
   @Get()
   @RequireScope('consume')
-  @OpenTo('inspect', inPage(hides.event))
+  @OpenTo('inspect', pageOf('event'))
   @ShowsPayloads()
   @Explain({
     summary: "Read a topic's events",
@@ -92,7 +92,7 @@ export class BrowseController {
 
   @Get(':partition/:offset')
   @RequireScope('consume')
-  @OpenTo('inspect', hides.event)
+  @OpenTo('inspect', viewOf('event'))
   @ShowsPayloads()
   @Explain({
     summary: 'Read one event',

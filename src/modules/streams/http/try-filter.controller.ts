@@ -9,7 +9,7 @@ import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
 import { Quotas } from '#common/quota/quotas.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import { holderOf } from '#shared/auth/holder.js';
-import { hides, OpenTo, ShowsPayloads } from '#shared/auth/narrow-scopes/open-to.decorator.js';
+import { OpenTo, ShowsPayloads, viewOf } from '#shared/auth/narrow-scopes/open-to.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { InspectEvents } from '../use-cases/inspect-events.js';
@@ -36,7 +36,7 @@ export class TryFilterController {
   @HttpCode(200)
   @ExactNumbers()
   @RequireScope('consume')
-  @OpenTo('browse', hides.nothing)
+  @OpenTo('browse', viewOf('trial'))
   @ShowsPayloads()
   @Explain({
     summary: 'Try a filter or a transform',

@@ -16,10 +16,10 @@ import {
 import * as sample from '#kafka/contracts/samples.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import {
-  hides,
-  inPage,
   OpenTo,
+  pageOf,
   ShowsPayloads,
+  viewOf,
 } from '#shared/auth/narrow-scopes/open-to.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
@@ -50,7 +50,7 @@ export class SubscriptionDeadLettersController {
 
   @Get()
   @RequireScope('manage')
-  @OpenTo('inspect', inPage(hides.deadLetter))
+  @OpenTo('inspect', pageOf('deadLetter'))
   @Explain({
     summary: 'List dead letters',
     description: 'Returns the events that Millrace gave up, oldest first, without payloads.',
@@ -74,7 +74,7 @@ export class SubscriptionDeadLettersController {
 
   @Get(':messageId')
   @RequireScope('manage')
-  @OpenTo('inspect', hides.deadLetter)
+  @OpenTo('inspect', viewOf('deadLetter'))
   @ShowsPayloads()
   @Explain({
     summary: 'Read a dead letter',

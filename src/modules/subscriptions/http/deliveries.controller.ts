@@ -15,7 +15,7 @@ import {
 } from '#kafka/contracts/delivery-shapes.js';
 import * as sample from '#kafka/contracts/samples.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
-import { hides, inPage, OpenTo } from '#shared/auth/narrow-scopes/open-to.decorator.js';
+import { OpenTo, pageOf, viewOf } from '#shared/auth/narrow-scopes/open-to.decorator.js';
 import { withVisibleDebugInfo } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
@@ -47,7 +47,7 @@ export class DeliveriesController {
 
   @Get('failure-groups')
   @RequireScope('manage')
-  @OpenTo('inspect', inPage(hides.failureGroup))
+  @OpenTo('inspect', pageOf('failureGroup'))
   @Explain({
     summary: 'List failure groups',
     description:
@@ -80,7 +80,7 @@ export class DeliveriesController {
   @ExactNumbers()
   @HttpCode(200)
   @RequireScope('manage')
-  @OpenTo('operate', hides.nothing)
+  @OpenTo('operate', viewOf('operation'))
   @Explain({
     summary: 'Retry jobs or deliveries',
     description:
@@ -104,7 +104,7 @@ export class DeliveriesController {
   @Post('resend')
   @HttpCode(202)
   @RequireScope('manage')
-  @OpenTo('operate', hides.nothing)
+  @OpenTo('operate', viewOf('operation'))
   @Explain({
     summary: 'Send events again',
     description:

@@ -10,7 +10,7 @@ import { writtenFileFields, type WrittenFile } from '#kafka/contracts/batches.co
 import { operationSchema, type OperationState } from '#kafka/contracts/delivery-shapes.js';
 import * as sample from '#kafka/contracts/samples.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
-import { hides, inPage, OpenTo } from '#shared/auth/narrow-scopes/open-to.decorator.js';
+import { OpenTo, pageOf } from '#shared/auth/narrow-scopes/open-to.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { accepted, acceptedHeaders } from '#shared/subscriptions/http/operation.dto.js';
@@ -25,7 +25,7 @@ export class FilesController {
 
   @Get('files')
   @RequireScope('manage')
-  @OpenTo('inspect', inPage(hides.file))
+  @OpenTo('inspect', pageOf('file'))
   @Explain({
     summary: 'List written files',
     description: 'Returns the files of a batch subscription, each with its range of offsets.',

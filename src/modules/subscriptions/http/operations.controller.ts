@@ -6,7 +6,7 @@ import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
 import { operationSchema, type OperationState } from '#kafka/contracts/delivery-shapes.js';
 import * as sample from '#kafka/contracts/samples.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
-import { hides, OpenTo } from '#shared/auth/narrow-scopes/open-to.decorator.js';
+import { OpenTo, viewOf } from '#shared/auth/narrow-scopes/open-to.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { AskDelivery } from '../use-cases/ask-delivery.js';
 
@@ -20,7 +20,7 @@ export class OperationsController {
   /** The scope depends on the operation, so the use case checks it. */
   @Get(':id')
   @DeclareScope()
-  @OpenTo('inspect', hides.nothing)
+  @OpenTo('inspect', viewOf('operation'))
   @Explain({
     summary: "Read an operation's progress",
     description:

@@ -13,7 +13,7 @@ import {
   type SubscriptionView,
 } from '#kafka/contracts/subscription-shapes.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
-import { hides, OpenTo } from '#shared/auth/narrow-scopes/open-to.decorator.js';
+import { OpenTo, pageOf, viewOf } from '#shared/auth/narrow-scopes/open-to.decorator.js';
 import { hasAnyScope, seesTopicFigures } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
@@ -56,7 +56,7 @@ export class SubscriptionActionsController {
   @Post('pause')
   @HttpCode(200)
   @RequireScope('manage')
-  @OpenTo('operate', hides.subscription)
+  @OpenTo('operate', viewOf('subscription'))
   @Explain({
     summary: 'Pause a subscription',
     description:
@@ -74,7 +74,7 @@ export class SubscriptionActionsController {
   @Post('resume')
   @HttpCode(200)
   @RequireScope('manage')
-  @OpenTo('operate', hides.subscription)
+  @OpenTo('operate', viewOf('subscription'))
   @Explain({
     summary: 'Resume a paused or disabled subscription',
     description: 'Delivery continues where it stopped.',
@@ -113,7 +113,7 @@ export class SubscriptionActionsController {
 
   @Get('stats')
   @RequireScope('manage', 'read')
-  @OpenTo('inspect', hides.stats)
+  @OpenTo('inspect', viewOf('stats'))
   @Explain({
     summary: "Read a subscription's progress",
     description: 'Shows how far it is behind its topic. The fields depend on its kind.',
@@ -146,7 +146,7 @@ export class SubscriptionActionsController {
 
   @Get('gaps')
   @RequireScope('manage', 'read')
-  @OpenTo('inspect', hides.nothing)
+  @OpenTo('inspect', pageOf('gap'))
   @Explain({
     summary: 'List missed events',
     description:

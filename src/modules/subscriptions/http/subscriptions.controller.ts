@@ -33,7 +33,7 @@ import {
   type SubscriptionView,
 } from '#kafka/contracts/subscription-shapes.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
-import { hides, inPage, OpenTo } from '#shared/auth/narrow-scopes/open-to.decorator.js';
+import { OpenTo, pageOf, viewOf } from '#shared/auth/narrow-scopes/open-to.decorator.js';
 import { hasScope, requireScope } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
@@ -89,7 +89,7 @@ export class SubscriptionsController {
 
   @Get()
   @RequireScope('manage')
-  @OpenTo('inspect', inPage(hides.subscription))
+  @OpenTo('inspect', pageOf('subscription'))
   @Explain({
     summary: 'List subscriptions',
     description:
@@ -107,7 +107,7 @@ export class SubscriptionsController {
 
   @Get(':id')
   @RequireScope('manage')
-  @OpenTo('inspect', hides.subscription)
+  @OpenTo('inspect', viewOf('subscription'))
   @Explain({
     summary: 'Read a subscription',
     description: 'Returns its definition, status and health, with an `ETag` for `If-Match`.',

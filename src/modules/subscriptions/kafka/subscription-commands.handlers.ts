@@ -19,7 +19,7 @@ import {
 import type { SubscriptionReply } from '#kafka/contracts/subscription-command-shapes.js';
 import { HandlesRequest } from '#kafka/transport/server/handles.decorators.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
-import { hides, inPage, OpenTo } from '#shared/auth/narrow-scopes/open-to.decorator.js';
+import { OpenTo, pageOf, viewOf } from '#shared/auth/narrow-scopes/open-to.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import {
@@ -82,7 +82,7 @@ export class SubscriptionCommandsHandlers {
 
   @HandlesRequest(getSubscription)
   @RequireScope('manage')
-  @OpenTo('inspect', hides.subscription)
+  @OpenTo('inspect', viewOf('subscription'))
   async get(
     @CurrentPrincipal() principal: Principal,
     @Payload('id') id: string,
@@ -92,7 +92,7 @@ export class SubscriptionCommandsHandlers {
 
   @HandlesRequest(listSubscriptions)
   @RequireScope('manage')
-  @OpenTo('inspect', inPage(hides.subscription))
+  @OpenTo('inspect', pageOf('subscription'))
   async list(
     @CurrentPrincipal() principal: Principal,
     @Payload() query: RequestOf<typeof listSubscriptions>,
@@ -104,7 +104,7 @@ export class SubscriptionCommandsHandlers {
 
   @HandlesRequest(pauseSubscription)
   @RequireScope('manage')
-  @OpenTo('operate', hides.subscription)
+  @OpenTo('operate', viewOf('subscription'))
   async pause(
     @CurrentPrincipal() principal: Principal,
     @Payload('id') id: string,
@@ -114,7 +114,7 @@ export class SubscriptionCommandsHandlers {
 
   @HandlesRequest(resumeSubscription)
   @RequireScope('manage')
-  @OpenTo('operate', hides.subscription)
+  @OpenTo('operate', viewOf('subscription'))
   async resume(
     @CurrentPrincipal() principal: Principal,
     @Payload('id') id: string,
@@ -124,7 +124,7 @@ export class SubscriptionCommandsHandlers {
 
   @HandlesRequest(enableSubscription)
   @RequireScope('manage')
-  @OpenTo('operate', hides.subscription)
+  @OpenTo('operate', viewOf('subscription'))
   async enable(
     @CurrentPrincipal() principal: Principal,
     @Payload('id') id: string,

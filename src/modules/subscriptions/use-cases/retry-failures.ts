@@ -1,11 +1,11 @@
 import { Injectable } from '@nestjs/common';
 
-import { compileFilter } from '#common/events/filter/compile-filter.js';
+import { compileFilter, readsData } from '#common/events/filter/compile-filter.js';
 import type { RedriveRequest } from '#kafka/contracts/delivery-requests.js';
 import type { OperationState, RedriveCount } from '#kafka/contracts/delivery-shapes.js';
 import { readTopics } from '#kafka/contracts/subscription-topics.js';
 import { requireRightToFilter } from '#shared/auth/narrow-scopes/open-attributes.js';
-import { tenantFor } from '#shared/auth/permissions.js';
+import { hasScope, requireTopic, tenantFor } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { newOperationId } from '#shared/subscriptions/domain/operation.js';
 import { operationEntry } from '#shared/telemetry/audit/audit-entry.js';
@@ -27,6 +27,21 @@ import { DeliveryKinds } from '../kinds/delivery-kinds.js';
 import { AskDelivery } from './ask-delivery.js';
 import { ReadSubscriptions } from './read-subscriptions.js';
 
+/**
+ * A filter sees the data before the transform, so its matches reveal the fields that the transform
+ * leaves out. A caller must be able to get those anyway: from the topic, or by changing the transform.
+ */
+function requireRightToUnshapedData(
+  principal: Principal,
+  subscription: Subscription,
+  filter: unknown,
+): void {
+  if (!subscription.options.transform || !readsData(filter) || hasScope(principal, 'manage'))
+    return;
+  for (const topic of [...readTopics(subscription), ...(subscription.deletedTopics ?? [])])
+    requireTopic(principal, topic);
+}
+
 /** Ends the pauses of retries, and gives dead letters their attempts again (the engine's redrive). */
 @Injectable()
 export class RetryFailures {
@@ -39,8 +54,8 @@ export class RetryFailures {
 
   /**
    * Starts an operation, or counts dead letters for a later confirmation.
-   * @throws RequestInvalid, FilterInvalid, TenantForbidden, ConfirmationNotAlone,
-   *   ConfirmationOutdated, and the errors of AskDelivery
+   * @throws RequestInvalid, FilterInvalid, ScopeMissing, TopicForbidden, TenantForbidden,
+   *   ConfirmationNotAlone, ConfirmationOutdated, and the errors of AskDelivery
    */
   async execute(
     principal: Principal,
@@ -63,6 +78,7 @@ export class RetryFailures {
     }
     compileFilter(filter);
     requireRightToFilter(principal, filter, 'manage');
+    requireRightToUnshapedData(principal, subscription, filter);
     return dryRun
       ? this.count(subscription, { ids, at, filter, group })
       : this.askDelivery.start(principal, id, 'redrive', { ids, at, filter, group });

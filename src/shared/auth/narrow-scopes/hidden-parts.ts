@@ -3,7 +3,15 @@ import type { Scope } from '#kafka/contracts/access.contracts.js';
 import type { Health } from '#kafka/contracts/health.contracts.js';
 import { originOf } from '#kafka/contracts/stored-url.js';
 import { HIDDEN_VALUE } from '#kafka/contracts/webhook-settings.js';
-import { masked, NEEDS_BROWSE, onlyOrigin, type HiddenPart, type Mask } from './masks.js';
+import { besideItems, decidedFields, type ResponseName } from './decided-fields.js';
+import {
+  masked,
+  NEEDS_BROWSE,
+  onlyOrigin,
+  type Decision,
+  type HiddenPart,
+  type Mask,
+} from './masks.js';
 import { OPEN_ATTRIBUTES } from './open-attributes.js';
 
 /** @param wide the scopes that show it without `browse` */
@@ -57,23 +65,18 @@ const target = (row: { readonly kind: string }) =>
 const errorUnlessQueue = (rows: readonly { readonly subscription: { readonly kind: string } }[]) =>
   rows.map((row) => (row.subscription.kind === 'queue' ? row : masked(row, { error })));
 
-/** The decisions that `@OpenTo` takes. */
-export const hides = {
-  nothing: [],
+const hiddenParts: Partial<Record<ResponseName, readonly HiddenPart[]>> = {
   eventType: [content({ examples: () => [] }, 'manage', 'consume')],
   schemaFaults: [content({ faults: { detail: text } }, 'manage')],
   event: [content({ event, headers: omit, dataText: omit }, 'consume')],
   foundEvent: [content({ excerpt: toNull }, 'consume')],
   scheduledEvent: [content({ event: omit, error }, 'manage', 'publish')],
-  listedScheduledEvent: [content({ error }, 'manage')],
+  listedScheduledEvent: [content({ event: omit, error }, 'manage')],
   schedule: [content({ event, lastRun: { error } }, 'manage')],
   source: [secret({ url, publicUrl: url, verifyToken: value })],
   refusal: [content({ detail: text }, 'manage')],
   subscription: [content({ health }, 'manage'), secret(definition)],
-  subscriptionFigures: [
-    content(withHealth, 'manage'),
-    secret({ data: (rows: readonly { readonly kind: string }[]) => rows.map(target) }),
-  ],
+  subscriptionFigures: [content({ health }, 'manage'), secret(target)],
   overview: [
     content(
       { unhealthy: withHealth, withGaps: withHealth, withDeadLetters: withHealth },
@@ -106,8 +109,19 @@ export const hides = {
   ],
   batchJob: [content({ error }, 'manage'), secret({ files, folderUrl: url })],
   slice: [content({ result: toNull, error: text }, 'manage')],
-} as const satisfies Record<string, readonly HiddenPart[]>;
+};
 
-/** The same decision for each item of a page. */
-export const inPage = (parts: readonly HiddenPart[]): HiddenPart[] =>
-  parts.map(({ mask, shownTo }) => ({ mask: { data: mask }, shownTo }));
+/** The decision for the response with this name. */
+export const viewOf = (name: ResponseName): Decision => ({
+  decided: decidedFields[name],
+  hidden: hiddenParts[name] ?? [],
+});
+
+/** The decision for a page whose items have this name. */
+export const pageOf = (name: ResponseName): Decision => ({
+  decided: { data: decidedFields[name], nextCursor: {}, ...besideItems[name] },
+  hidden: viewOf(name).hidden.map(({ mask, shownTo }) => ({
+    mask: { data: (items: readonly unknown[]) => items.map((item) => masked(item, mask)) },
+    shownTo,
+  })),
+});

@@ -1,5 +1,9 @@
 /** Takes out of a response what its caller may not see. Pure. */
-import { parseKeepingDigits, stringifyKeepingDigits } from '#common/json/long-numbers.js';
+import {
+  LongNumber,
+  parseKeepingDigits,
+  stringifyKeepingDigits,
+} from '#common/json/long-numbers.js';
 import type { Scope } from '#kafka/contracts/access.contracts.js';
 import { HIDDEN_PATH } from '#kafka/contracts/stored-url.js';
 import { hasAnyScope, hasScope } from '../permissions.js';
@@ -15,13 +19,53 @@ export interface HiddenPart {
   readonly shownTo: readonly Scope[];
 }
 
+/** Stands for a value whose own fields are not Millrace's, such as a filter or a payload. */
+export const WHOLE = 'whole';
+
+/** The decided fields of an object, or of each item of an array. A plain value has none. */
+export interface Fields {
+  readonly [name: string]: Fields | typeof WHOLE;
+}
+
+/** @param names those with plain values or lists of them, separated by white space */
+export const fields = (names: string, ...others: Fields[]): Fields =>
+  Object.assign(
+    Object.fromEntries((names.match(/\S+/g) ?? []).map((name) => [name, {}])),
+    ...others,
+  ) as Fields;
+
+function onlyDecided(value: unknown, decided: Fields[string]): unknown {
+  const isPlain = typeof value !== 'object' || value === null || value instanceof LongNumber;
+  if (isPlain || decided === WHOLE) return value;
+  if (Array.isArray(value)) return value.map((item) => onlyDecided(item, decided));
+  const kept = Object.entries(value).filter(([name]) => Object.hasOwn(decided, name));
+  return Object.fromEntries(
+    kept.map(([name, inner]) => [name, onlyDecided(inner, decided[name]!)]),
+  );
+}
+
+/**
+ * All fields on which nobody has decided. `read` sees none of them, because it is only for figures.
+ * @param wide the scopes of the route's `@RequireScope`
+ */
+export const undecidedPart = (decided: Fields, wide: readonly Scope[]): HiddenPart => ({
+  mask: (whole: unknown) => onlyDecided(whole, decided),
+  shownTo: ['admin', ...wide.filter((scope) => scope !== 'read')],
+});
+
+/** What a response may show to a narrow scope: the decided fields, without the hidden parts. */
+export interface Decision {
+  readonly decided: Fields;
+  readonly hidden: readonly HiddenPart[];
+}
+
 /** Replaces a text that may quote a payload. */
 export const NEEDS_BROWSE = 'Hidden. It needs the scope browse.';
 
 /** In the JSON of a webhook's error. A redirect often repeats the secret path of the URL. */
 const REDIRECT_TARGET = /(?<=Millrace does not follow redirects) \(to (?:[^"\\]|\\.){0,2000}/g;
 
-/** The JSON of a response as a key with a narrow scope sees it. @throws SyntaxError */
+/** The JSON of a response as a key with a narrow scope, or `read`, sees it. @throws SyntaxError */
 export function maskJson(json: string, principal: Principal, parts: readonly HiddenPart[]): string {
   const text = hasScope(principal, 'manage') ? json : json.replace(REDIRECT_TARGET, '.');
   const hidden = parts.filter(({ shownTo }) => !hasAnyScope(principal, ...shownTo));

@@ -21,7 +21,7 @@ export function maskResponse(
   principal: Principal,
   parts: readonly HiddenPart[],
 ): void {
-  if (parts.length > 0) masksOfCalls.set(call, (json) => maskJson(json, principal, parts));
+  masksOfCalls.set(call, (json) => maskJson(json, principal, parts));
 }
 
 /**
@@ -36,7 +36,8 @@ export class ResponseMasks implements OnModuleInit {
     const server = this.host.httpAdapter.getInstance() as FastifyInstance;
     server.addHook('onSend', (request, reply, body, done) => {
       const mask = masksOfCalls.get(request);
-      done(null, mask === undefined || reply.statusCode >= 400 ? body : mask(String(body)));
+      const isExempt = reply.statusCode >= 400 || reply.statusCode === 204;
+      done(null, mask === undefined || isExempt ? body : mask(String(body)));
     });
   }
 }

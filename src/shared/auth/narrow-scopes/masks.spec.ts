@@ -1,0 +1,23 @@
+import type { Scope } from '#kafka/contracts/access.contracts.js';
+import { ADMIN } from '../principal.js';
+import { fields, maskJson, undecidedPart, WHOLE } from './masks.js';
+
+describe('a field without a decision', () => {
+  const decided = { data: fields('id tags', { result: WHOLE }) };
+  const json =
+    '{"data":[{"id":9007199254740993,"tags":["a",{"new":1}],"result":{"a":1},"new":1}],"constructor":1}';
+  const seenBy = (...scopes: Scope[]) =>
+    maskJson(json, { ...ADMIN, scopes: new Set(scopes) }, [
+      undecidedPart(decided, ['manage', 'read']),
+    ]);
+
+  it.each<Scope>(['inspect', 'browse', 'read', 'consume'])('is hidden from %s', (scope) => {
+    expect(seenBy(scope)).toBe(
+      '{"data":[{"id":9007199254740993,"tags":["a",{}],"result":{"a":1}}]}',
+    );
+  });
+
+  it("is shown to the route's own scope", () => {
+    expect([seenBy('inspect', 'manage'), seenBy('admin')]).toEqual([json, json]);
+  });
+});
