@@ -10,8 +10,9 @@ export class SigningSecretInvalid extends errorClass('WEBHOOKS.SECRET_INVALID', 
 /** Why an attempt failed. No request returns these codes, so they have no class. */
 export type AttemptCode =
   /**
-   * In attempts and dead letters. The response is not HTTP even for a tolerant parser, has more
-   * than 64 KiB of headers, has endless interim responses, or changes the protocol.
+   * In attempts and dead letters. The receiver speaks only HTTP/2. Or its response is not HTTP even
+   * for a tolerant parser, has more than 64 KiB of headers, has endless interim responses, or
+   * changes the protocol.
    * @remedy Fix the receiver; see [what it may do](docs/webhooks/troubleshooting.md).
    */
   | 'WEBHOOKS.ANSWER_INVALID'

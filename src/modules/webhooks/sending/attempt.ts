@@ -109,7 +109,8 @@ export interface SharedConnection {
   readonly hadLongBeenIdle: boolean;
   /** Closes the idle connections to the same origin. */
   closeIdleSiblings(): void;
-  attemptEnded(): void;
+  /** @param status that of its response; 0: none has begun */
+  attemptEnded(status: number): void;
 }
 
 /** The functions of an HTTP client that an attempt uses. */
@@ -301,7 +302,7 @@ export class Attempt implements Dispatcher.DispatchHandler {
 
   private end(): void {
     this.done = true;
-    this.connection?.attemptEnded();
+    this.connection?.attemptEnded(this.response.status);
     clearTimeout(this.deadline);
     clearTimeout(this.openEnd);
   }

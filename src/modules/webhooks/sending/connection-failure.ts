@@ -43,6 +43,15 @@ const isInvalidResponse = (error: Error): boolean =>
   // A 101 has no error class of its own either.
   (error instanceof errors.SocketError && error.message === 'bad upgrade');
 
+/** In TLS, the receiver refuses HTTP/1.1. Otherwise it begins with a SETTINGS frame (RFC 9113, section 3.4). */
+function speaksOnlyHttp2(error: Error): boolean {
+  const { rawPacket } = error as { readonly rawPacket?: Buffer };
+  return (
+    errorCode(error) === 'ERR_SSL_TLSV1_ALERT_NO_APPLICATION_PROTOCOL' ||
+    rawPacket?.toString('hex', 3, 9) === '040000000000'
+  );
+}
+
 const failed = (code: AttemptCode, message: string): ConnectionFailure => ({
   outcome: 'failed',
   error: { code, message },
@@ -84,6 +93,11 @@ export function connectionFailure(error: Error): ConnectionFailure {
     return failed(
       'WEBHOOKS.NAME_UNRESOLVED',
       `The receiver's host name could not be resolved (${cause}).`,
+    );
+  if (speaksOnlyHttp2(error))
+    return failed(
+      'WEBHOOKS.ANSWER_INVALID',
+      `The receiver speaks only HTTP/2 (${cause}). Millrace sends webhooks with HTTP/1.1, so the receiver must allow that too.`,
     );
   if (tlsCode.test(cause))
     return failed(

@@ -5,6 +5,7 @@ import { ExpiringSet } from '#common/net/expiring-set.js';
 import { systemClock } from '#common/time/clock.js';
 import { Connections } from './connections.js';
 import { IdleConnections } from './idle-connections.js';
+import { Renewals } from './renewals.js';
 import { certificateGroups } from './send-limits.js';
 
 describe('the connections of client certificates', () => {
@@ -14,6 +15,7 @@ describe('the connections of client certificates', () => {
       clock: systemClock,
       idle: new IdleConnections(1),
       shortLived: new ExpiringSet(1, systemClock),
+      renewals: new Renewals(systemClock),
     };
     const connections = new Connections(() => () => undefined, services);
     const groupOf = (id: string) =>

@@ -8,6 +8,7 @@ import { isStillReachedBy } from '#common/net/guarded-connector.js';
 import type { Clock } from '#common/time/clock.js';
 import type { Post, SharedConnection } from './attempt.js';
 import type { IdleConnection, IdleConnections } from './idle-connections.js';
+import type { Renewals } from './renewals.js';
 import {
   bodyBytesPerPlace,
   connectionLifetimeMs,
@@ -26,11 +27,15 @@ export interface PoolServices {
   readonly idle: IdleConnections;
   /** The origins where a connection has just ended with its first request. */
   readonly shortLived: ExpiringSet;
+  readonly renewals: Renewals;
 }
+
+/** Whether a status blames the server and not the request, so that another server might succeed. */
+const blamesServer = (status: number): boolean => status >= 500 || status === 421;
 
 /**
  * Reports its connection to each attempt, which undici does not do, and replaces the connection
- * after its lifetime.
+ * after its lifetime, or after a failure of its server.
  */
 class PooledConnection extends Client implements SharedConnection, IdleConnection {
   carried = 0;
@@ -39,6 +44,8 @@ class PooledConnection extends Client implements SharedConnection, IdleConnectio
   hadLongBeenIdle = false;
   /** Undefined while it connects. */
   socket: Socket | undefined;
+  /** The count of renewals when it was opened. */
+  private readonly renewal: number;
   private connectedAt = Infinity;
   private connectMs = 0;
   private idleSince = Infinity;
@@ -56,6 +63,7 @@ class PooledConnection extends Client implements SharedConnection, IdleConnectio
       keepAliveMaxTimeout: longestIdleConnectionMs,
       keepAliveTimeoutThreshold: keepAliveMarginMs,
     });
+    this.renewal = pool.services.renewals.count;
     this.on('drain', () => this.becameFree());
     this.on('disconnect', () => this.disconnected());
     this.on('connectionError', () => this.disconnected());
@@ -81,8 +89,9 @@ class PooledConnection extends Client implements SharedConnection, IdleConnectio
   }
 
   /** Undici's events come too late: the next attempt must know at once whether it needs a handshake. */
-  attemptEnded(): void {
+  attemptEnded(status: number): void {
     queueMicrotask(() => {
+      if (blamesServer(status)) this.renew();
       if (this.socket?.destroyed === false) return;
       if (this.carried === 1) this.pool.services.shortLived.add(this.pool.origin);
       this.discard();
@@ -99,6 +108,14 @@ class PooledConnection extends Client implements SharedConnection, IdleConnectio
     this.pool.services.idle.delete(this);
     this.closing = this.close();
     this.pool.remove(this, this.closing);
+  }
+
+  /** The idle connections may lead to the same server, and the retry would take one of them. */
+  private renew(): void {
+    const { origin, connections, services } = this.pool;
+    const latest = services.renewals.afterFailure(origin, this.renewal);
+    for (const each of connections)
+      if (each.renewal < latest && (each === this || each.isFree)) each.retire();
   }
 
   private openSocket(target: buildConnector.Options, callback: buildConnector.Callback): void {

@@ -40,6 +40,18 @@ export const longIdleMs = 10_000;
  */
 export const connectionLifetimeMs = 600_000;
 
+/** How long after a renewal of an origin's connections the next may follow. Each one doubles that. */
+export const firstRenewalPauseMs = 250;
+
+/** The limit of that doubling. */
+export const longestRenewalPauseMs = 60_000;
+
+/** After this time without a renewal, the pauses begin anew. */
+export const renewalMemoryMs = 300_000;
+
+/** Maximum number of origins whose last renewal is remembered. */
+export const renewedOrigins = 100_000;
+
 /** How often the name of a connected receiver is resolved again. A lookup adds at most 3 s. */
 export const nameCheckMs = 50_000;
 

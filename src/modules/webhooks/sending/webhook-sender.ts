@@ -24,6 +24,7 @@ import { Connections } from './connections.js';
 import type { TargetOrigin } from './engine/ports.js';
 import { IdleConnections } from './idle-connections.js';
 import { OAuth2Attempts } from './oauth2-attempts.js';
+import { Renewals } from './renewals.js';
 import {
   assumedHandshakeMs,
   shortLivedMs,
@@ -121,7 +122,8 @@ export class WebhookSender {
   ) {
     const connectorFor = (pem?: TargetTls) => guardedConnector(guard, { ...pem, proxy });
     const shortLived = (this.shortLived = new ExpiringSet(shortLivedMs, clock));
-    this.connections = new Connections(connectorFor, { guard, clock, idle, shortLived });
+    const renewals = new Renewals(clock);
+    this.connections = new Connections(connectorFor, { guard, clock, idle, shortLived, renewals });
     this.oauth2 = new OAuth2Attempts((tls) => this.connections.of(tls).connect, clock);
     this.singleOrigins = new ExpiringSet(singleConnectionsMs, clock, singleConnectionOrigins);
   }

@@ -13,7 +13,7 @@ export type FailureView = s.Infer<typeof failureSchema>;
 /** The stored texts may advise the operator, so they never pass. */
 const SENTENCES: Readonly<Record<string, string>> = {
   'WEBHOOKS.ADDRESS_FORBIDDEN': "The endpoint's address is not public.",
-  'WEBHOOKS.ANSWER_INVALID': 'The response was not valid HTTP.',
+  'WEBHOOKS.ANSWER_INVALID': 'The endpoint did not respond with valid HTTP/1.1.',
   'WEBHOOKS.BATCH_ANSWER_INVALID': 'The response did not say which events have failed.',
   'WEBHOOKS.BATCH_ITEM_FAILED': 'The endpoint reported that this event has failed.',
   'WEBHOOKS.CERTIFICATE_EXPIRED': 'The client certificate has expired. Please contact support.',

@@ -1,5 +1,9 @@
+import { once } from 'node:events';
+import { createSecureServer, createServer } from 'node:http2';
+import type { AddressInfo } from 'node:net';
 import pDefer from 'p-defer';
 
+import { certificate, privateKey } from '../../../support/certificate.js';
 import { misbehave, type Answer } from '../../../support/receiver.js';
 import { SendingHarness } from './sending-harness.js';
 
@@ -180,6 +184,18 @@ describe('an attempt at a receiver', () => {
   it('without TLS fails if the URL requires https', async () => {
     const url = harness.receiver.url.replace('http:', 'https:');
     expect(await harness.send({ url })).toMatchObject(failed('WEBHOOKS.TLS_FAILED'));
+  });
+
+  it.each([
+    ['http', () => createServer()],
+    ['https', () => createSecureServer({ cert: certificate, key: privateKey })],
+  ])('that speaks only HTTP/2 over %s says so', async (scheme, create) => {
+    const server = create().listen(0, '127.0.0.1');
+    await once(server, 'listening');
+    const url = `${scheme}://127.0.0.1:${(server.address() as AddressInfo).port}/`;
+    expect(await harness.send({ url }).finally(() => server.close())).toMatchObject({
+      error: { code: 'WEBHOOKS.ANSWER_INVALID', message: expect.stringContaining('only HTTP/2') },
+    });
   });
 
   it.each([

@@ -12,6 +12,7 @@ import type { AttemptResult } from '#modules/webhooks/domain/response.js';
 import { Attempt } from '#modules/webhooks/sending/attempt.js';
 import { IdleConnections } from '#modules/webhooks/sending/idle-connections.js';
 import { PooledConnections } from '#modules/webhooks/sending/pooled-connections.js';
+import { Renewals } from '#modules/webhooks/sending/renewals.js';
 import { SingleConnections } from '#modules/webhooks/sending/single-connections.js';
 import { certificate, privateKey } from '../../../support/certificate.js';
 
@@ -58,6 +59,7 @@ describe.each([
       clock: systemClock,
       idle: new IdleConnections(1),
       shortLived: new ExpiringSet(1, systemClock),
+      renewals: new Renewals(systemClock),
     };
     const connections = new Connections(guardedConnector(guard, { ca: ca as string }), services);
     const result = await new Promise<AttemptResult>((settle, abandoned) => {

@@ -1,5 +1,6 @@
 import { jest } from '@jest/globals';
 import { Socket } from 'node:net';
+import pDefer from 'p-defer';
 
 import { plainEvent } from '#common/events/cloud-event.js';
 import { EventData } from '#common/events/event-data.js';
@@ -63,6 +64,48 @@ describe('a kept connection', () => {
     expect(await connectionsAt(connectionLifetimeMs)).toBe(1);
     expect(receiver.requests.at(-1)!.headers.connection).toBe('close');
     expect(await connectionsAt(connectionLifetimeMs + 1)).toBe(2);
+  });
+
+  it.each([421, 500, 502, 503])(
+    'is replaced after a %i, with the others that may lead to the same server',
+    async (status) => {
+      await openIdle(3);
+      const running = pDefer<{ status: number }>();
+      receiver.respond(() => running.promise);
+      const late = send();
+      await receiver.received(4);
+      receiver.respond(() => ({ status }));
+      await send();
+      expect(sender.originOf(target()).connections()).toBe(1);
+      running.resolve({ status });
+      await late;
+      await until(() => receiver.openConnections, 0);
+    },
+  );
+
+  it.each([400, 429])('stays after a %i', async (status) => {
+    receiver.respond(() => ({ status }));
+    await send();
+    await send();
+    expect(receiver.connections).toBe(1);
+  });
+
+  it.each([
+    ['is down', () => 503],
+    ['fails every other request', (count: number) => (count % 2 ? 503 : 200)],
+  ])('is replaced ever more rarely at a receiver that %s', async (_, statusOf) => {
+    receiver.respond(() => ({ status: statusOf(receiver.requests.length) }));
+    const handshakesIn = async (ms: number, everyMs: number) => {
+      const before = receiver.connections;
+      for (const end = nowMs + ms; nowMs < end; nowMs += everyMs) await send();
+      return receiver.connections - before;
+    };
+    expect(await handshakesIn(1_000, 10)).toBe(4);
+    await handshakesIn(60_000, 1_000);
+    expect(await handshakesIn(120_000, 1_000)).toBe(2);
+    // A later outage starts anew.
+    nowMs += 300_000;
+    expect(await handshakesIn(1_000, 10)).toBeGreaterThanOrEqual(3);
   });
 
   it('stays when the budget is full if it is used more than others', async () => {
