@@ -392,6 +392,8 @@ export interface CheckpointStore {
     partitions: readonly PartitionName[],
     rows?: number,
   ): Promise<readonly AcquiredPartition[]>;
+  /** Frees its memory of the acquisitions in a topic. It changes nothing that is stored. */
+  forget(topic: string): void;
   /** The page at `nextCursor`; undefined: a newer owner has come. Repeating it is safe. */
   nextPage(acquired: AcquiredPartition, rows: number): Promise<LanePage | undefined>;
   /**

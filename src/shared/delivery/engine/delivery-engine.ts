@@ -86,6 +86,7 @@ const CLOCK_EVERY_MS = 1_000;
 const LANES_SLEEP_EVERY_MS = 1_000;
 /** A subscriber outlasts its lanes, so that a short pause does not cost its concurrency limit. */
 const SUBSCRIBERS_SLEEP_EVERY_MS = 15_000;
+const FORGET_TOPICS_EVERY_MS = 60_000;
 /** Above this number, it sleeps with its last lane. Each takes about 10 kB. */
 const MOST_SUBSCRIBERS = 2_000;
 
@@ -113,6 +114,7 @@ export class DeliveryEngine implements PartitionGroupListener {
     new PeriodicTask({ everyMs: CLOCK_EVERY_MS, run: async () => this.followClock() }),
     new PeriodicTask({ everyMs: LANES_SLEEP_EVERY_MS, run: () => this.sleepAndWake() }),
     new PeriodicTask({ everyMs: SUBSCRIBERS_SLEEP_EVERY_MS, run: async () => this.known.sleep() }),
+    new PeriodicTask({ everyMs: FORGET_TOPICS_EVERY_MS, run: async () => this.forgetTopics() }),
   ];
   private stopListening = (): void => undefined;
   private failureShares: FailureShares = new Map();
@@ -386,6 +388,20 @@ export class DeliveryEngine implements PartitionGroupListener {
     this.woken = 0;
     for (const { lanes } of this.owners.values())
       await forEachYielding(lanes.toWake(), (uid) => lanes.wake(uid));
+  }
+
+  /** Frees what is left of the topics without a subscription, an assigned partition or an owner. */
+  private forgetTopics(): void {
+    const unused = [...new Set([...this.topics.keys(), ...this.ownersByTopic.keys()])].filter(
+      (topic) =>
+        !this.topics.get(topic)?.size &&
+        !this.ownersByTopic.get(topic)?.size &&
+        this.assigned.of(topic).length === 0,
+    );
+    for (const topic of unused) {
+      for (const map of [this.topics, this.ownersByTopic, this.acquiredAt]) map.delete(topic);
+      this.options.store.forget(topic);
+    }
   }
 
   private ownersOf(topic: string): readonly PartitionOwner[] {

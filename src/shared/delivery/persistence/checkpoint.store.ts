@@ -182,6 +182,11 @@ export class PostgresCheckpointStore implements CheckpointStore {
     );
   }
 
+  forget(topic: string): void {
+    for (const names of [this.epochs, this.unanswered])
+      for (const name of names.keys()) if (name.startsWith(`${topic}/`)) names.delete(name);
+  }
+
   private remember(partition: AcquiredPartition): void {
     const key = nameOf(partition);
     this.epochs.set(key, Math.max(this.epochs.get(key) ?? 0, partition.ownerEpoch));

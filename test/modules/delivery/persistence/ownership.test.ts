@@ -313,6 +313,17 @@ describe('an acquisition', () => {
       expect((await acquireOne(store, partition)).pending).toHaveLength(2);
     });
 
+    it('not in a topic that the store has forgotten, until its next acquisition', async () => {
+      const uid = randomUUID();
+      const { partition } = await written({ floor: 10, writes: [dead(uid, 5)] });
+      await redrive(uid);
+      store.forget(partition.topic);
+      expect(await store.takeRedriven([partition])).toEqual([]);
+      await acquireOne(store, partition);
+      store.forget(partition.topic.slice(0, -1));
+      expect(offsetsOf(await store.takeRedriven([partition]))).toEqual([5]);
+    });
+
     it('never for a former owner', async () => {
       const uid = randomUUID();
       const { partition } = await written({ floor: 10, writes: [dead(uid, 5)] });

@@ -1,3 +1,4 @@
+import { jest } from '@jest/globals';
 import { setImmediate as turn } from 'node:timers/promises';
 
 import { PARTITION } from '#shared/delivery/core/testing/store-model.js';
@@ -34,6 +35,28 @@ beforeEach(async () => {
   hook.sleep();
 });
 afterEach(() => hook.kill());
+
+describe('a topic', () => {
+  it('leaves nothing in the engine once it has no subscription and no assigned partition', async () => {
+    const { engine } = hook.owner;
+    const forget = jest.spyOn(hook.store, 'forget');
+    const left = () => {
+      engine['forgetTopics']();
+      return engine['topics'].size + engine['ownersByTopic'].size + engine['acquiredAt'].size;
+    };
+    engine['onChange'](hook.state.uid, undefined);
+    expect(left()).toBe(3);
+    engine.onLost([PARTITION]);
+    expect([left(), forget.mock.calls]).toEqual([0, [[PARTITION.topic]]]);
+
+    hook.announce();
+    expect(left()).toBeGreaterThan(0);
+    engine.onAssigned([PARTITION]);
+    while (engine.unserved.length > 0) await turn();
+    await hook.add(1);
+    expect(hook.accepted.at(-1)).toBe(1);
+  });
+});
 
 describe('a webhook without unfinished events', () => {
   it('has no lane and no subscriber, also at a new owner, until its next event', async () => {

@@ -51,6 +51,9 @@ export class MemoryStore implements CheckpointStore, DelayedRows {
     return [acquired];
   };
 
+  /** It has one partition, so there is nothing to free. */
+  forget(): void {}
+
   write: CheckpointStore['write'] = async ([checkpoint]) => {
     const outcome = await this.outcome;
     this.whileWriting?.();
