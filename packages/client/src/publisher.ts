@@ -102,9 +102,8 @@ export class Publisher {
   ): Promise<Published> {
     for (const name of QUEUE_OPTIONS) requireThat(!(name in Object(options)), IN_EVENT);
     const { idempotencyKey } = known(options, ...OPTIONS);
-    // A generated id or a key already names this call. Your own id may have named earlier ones too.
-    const isOwnId = idempotencyKey === undefined && event?.id != null;
-    const sent = { idempotencyKey, callId: isOwnId ? crypto.randomUUID() : undefined };
+    // A generated id already names this call. Your own id may have named earlier ones too.
+    const sent = { idempotencyKey, callId: event?.id == null ? undefined : crypto.randomUUID() };
     return this.#send('events', topic, event, sent, options, prepare);
   }
 

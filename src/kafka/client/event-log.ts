@@ -220,11 +220,12 @@ export interface LogAdmin {
   ): Promise<ReadonlyMap<number, number>>;
   /**
    * Like `offsets`, for some partitions and without retries. The result lacks partitions whose
-   * offset is unavailable, for example because they have no leader.
+   * offset is unavailable, for example because they have no leader. A time after the last record
+   * returns -1.
    */
   knownOffsets(
     topic: string,
-    at: 'earliest' | 'latest',
+    at: Exclude<OffsetAt, 'highWatermark'>,
     partitions: readonly number[],
   ): Promise<ReadonlyMap<number, number>>;
   /**

@@ -47,14 +47,17 @@ describe('an add whose response is lost', () => {
     expect(await queue.counts()).toMatchObject({ waiting: 1 });
   });
 
-  it('is cancelled although its first copy is older than the queue', async () => {
+  it('is cancelled if a copy is older than the queue, and spares other data with its id', async () => {
     const client = millrace().library();
     const topic = await millrace().createTopic();
     const { id, messageId } = await client.publish(topic, { data: 1 });
     const queue = await millrace().createQueue(topic, { start: 'latest' });
-    await client.publish(topic, { id, data: 1 });
+    for (const data of ['another job', 1])
+      await millrace().must('POST', `/v1/topics/${topic}/events?id=${id}`, { json: data });
     const cancelled = await client.queue(queue, { topic }).cancel(messageId);
-    expect(cancelled).toMatchObject({ state: 'cancelled', offset: 1 });
+    expect(cancelled).toMatchObject({ state: 'cancelled', offset: 2 });
+    const { data: jobs } = await client.queue(queue, { topic }).list({ state: 'waiting' });
+    expect(jobs).toMatchObject([{ data: 'another job' }]);
   });
 
   it('is not called cancelled while a copy runs, or after one has run', async () => {

@@ -41,7 +41,10 @@ export function repeatedCalls(app: () => IngestApp, topic: () => TopicState): vo
   });
 
   it('reads nothing for a first attempt, and nothing from before it for a repeat', async () => {
-    const [read, offsets] = [jest.spyOn(app().log, 'read'), jest.spyOn(app().log.admin, 'offsets')];
+    const [read, offsets] = [
+      jest.spyOn(app().log, 'read'),
+      jest.spyOn(app().log.admin, 'knownOffsets'),
+    ];
     await send({ id: 'a', callId: '1' });
     expect([...read.mock.calls, ...offsets.mock.calls]).toEqual([]);
     const before = Date.now();
@@ -68,13 +71,18 @@ export function repeatedCalls(app: () => IngestApp, topic: () => TopicState): vo
       );
     const first = send({ id: 'a' });
     await reach(1);
-    const repeat = send({ id: 'a', ...AGAIN });
+    const offsets = jest.spyOn(app().log.admin, 'knownOffsets');
+    const repeat = send({ id: 'a', firstAttemptAgeSeconds: 0 });
     await reach(2);
+    const arrivedAt = Date.now();
     // This later repeat has searched and stored its event, so the first one has had time for that.
     await send({ id: 'b', ...AGAIN });
     proceed();
     await Promise.all([first, repeat]);
     expect(await storedIds()).toBe('ba');
+    // The wait has not moved the start of the search.
+    const { timestamp } = offsets.mock.calls.at(-2)![1] as { timestamp: number };
+    expect(timestamp).toBeLessThanOrEqual(arrivedAt - 2_000);
   });
 
   it('stores nothing in a partition that it cannot read, and goes on with the others', async () => {

@@ -217,7 +217,7 @@ export class KafkaAdmin implements LogAdmin {
 
   async knownOffsets(
     topic: string,
-    at: 'earliest' | 'latest',
+    at: Exclude<OffsetAt, 'highWatermark'>,
     partitions: readonly number[],
   ): Promise<ReadonlyMap<number, number>> {
     return this.lookup.known(topic, at, partitions);

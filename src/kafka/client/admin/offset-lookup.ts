@@ -78,7 +78,7 @@ export class OffsetLookup {
   /** See LogAdmin.knownOffsets. */
   async known(
     topic: string,
-    at: 'earliest' | 'latest',
+    at: Exclude<OffsetAt, 'highWatermark'>,
     wanted: readonly number[],
   ): Promise<ReadonlyMap<number, number>> {
     const { partitions } = await this.describe(topic);

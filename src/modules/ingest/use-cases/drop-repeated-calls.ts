@@ -20,6 +20,8 @@ import type { Position, PublishOutcome } from '#shared/publishing/domain/stored-
 const CLOCK_SKEW_MS = 2_000;
 /** After this time, the events that were not found are stored. A copy is better than a loss. */
 const SEARCH_MS = 5_000;
+/** So that a slow partition does not use up the time of the others. */
+const PARTITIONS_AT_ONCE = 8;
 /** Other requests share the thread. */
 const RECORDS_PER_TURN = 200;
 
@@ -83,10 +85,15 @@ export class DropRepeatedCalls {
     events: readonly AcceptedEvent[],
     store: StoreSome,
   ): Promise<readonly PublishOutcome[]> {
-    await Promise.allSettled(this.earlierAttempts(request));
-    const known = await this.quotas.scan(request.holder, new AbortController().signal, () =>
-      this.find(request),
-    );
+    const { holder, calls } = request;
+    // The age is counted up to now, so this comes before the waits.
+    const ageMs = 1_000 * Math.max(...Array.from(calls, (c) => c?.firstAttemptAgeSeconds ?? 0));
+    const since = this.clock.now().getTime() - ageMs - CLOCK_SKEW_MS;
+    const earlier = this.earlierAttempts(request);
+    if (earlier.length > 0)
+      await this.quotas.during('waiting_scans', holder, () => Promise.allSettled(earlier));
+    const never = new AbortController().signal;
+    const known = await this.quotas.scan(holder, never, () => this.find(request, since));
     const rest = [...events.keys()].filter((index) => !known.has(index));
     const unknown = rest.map((index) => events[index]!);
     const stored = rest.length === 0 ? [] : await store(unknown, rest);
@@ -105,39 +112,45 @@ export class DropRepeatedCalls {
     );
   }
 
-  /** The outcomes of the events that must not be stored now, by their index. */
-  private async find(request: CalledEvents): Promise<Map<number, PublishOutcome>> {
-    const { topic: name, accepted, calls } = request;
+  /**
+   * The outcomes of the events that must not be stored now, by their index.
+   * @param timestamp where the search begins, in Unix milliseconds
+   */
+  private async find(
+    { topic: name, accepted, calls }: CalledEvents,
+    timestamp: number,
+  ): Promise<Map<number, PublishOutcome>> {
     const known = new Map<number, PublishOutcome>();
     const topic = await this.log.admin.describeTopic(name);
     if (topic === undefined) return known;
-    const ageMs = 1_000 * Math.max(...Array.from(calls, (c) => c?.firstAttemptAgeSeconds ?? 0));
-    const timestamp = Math.max(0, Math.floor(this.clock.now().getTime() - ageMs - CLOCK_SKEW_MS));
+    const repeats = (index: number): boolean => isRepeat(calls[index]);
+    const nameAt = (index: number) => nameOf(name, accepted[index]!.event, calls[index]?.callId);
+    const byPartition = groupBy([...accepted.keys()], (index) =>
+      partitionFor(accepted[index]!.record.partitionBy, topic.partitions.length),
+    );
+    const unsearched = [...byPartition.keys()].filter((at) => byPartition.get(at)!.some(repeats));
     const [starts, ends] = await Promise.all([
-      this.log.admin.offsets(name, { timestamp }, []),
-      this.log.admin.offsets(name, 'highWatermark', []),
+      this.log.admin.knownOffsets(name, { timestamp }, unsearched),
+      this.log.admin.knownOffsets(name, 'latest', unsearched),
     ]);
     const timeUp = AbortSignal.timeout(SEARCH_MS);
-    const partitionOf = (index: number): number =>
-      partitionFor(accepted[index]!.record.partitionBy, topic.partitions.length);
-    const nameAt = (index: number) => nameOf(name, accepted[index]!.event, calls[index]?.callId);
-    for (const [partition, indexes] of groupBy([...accepted.keys()], partitionOf)) {
-      const wanted = groupBy(
-        indexes.filter((index) => isRepeat(calls[index])),
-        nameAt,
-      );
-      if (wanted.size === 0) continue;
-      const range = { partition, from: starts.get(partition), to: ends.get(partition) };
-      try {
-        for (const [found, position] of await this.search(topic, range, wanted, timeUp))
-          for (const index of wanted.get(found)!) known.set(index, position);
-      } catch (error) {
-        if (!(error instanceof LogUnavailable)) throw error;
-        // The partition may be back before a write gives up, which would then store a copy. Its
-        // new events wait too, so that they keep their order.
-        for (const index of indexes) known.set(index, error);
+    const searchNext = async (): Promise<void> => {
+      for (let partition; (partition = unsearched.pop()) !== undefined;) {
+        const indexes = byPartition.get(partition)!;
+        const wanted = groupBy(indexes.filter(repeats), nameAt);
+        const range = { partition, from: starts.get(partition), to: ends.get(partition) };
+        try {
+          for (const [found, position] of await this.search(topic, range, wanted, timeUp))
+            for (const index of wanted.get(found)!) known.set(index, position);
+        } catch (error) {
+          if (!(error instanceof LogUnavailable)) throw error;
+          // The partition may be back before a write gives up, which would then store a copy. Its
+          // new events wait too, so that they keep their order.
+          for (const index of indexes) known.set(index, error);
+        }
       }
-    }
+    };
+    await Promise.all(Array.from({ length: PARTITIONS_AT_ONCE }, searchNext));
     return known;
   }
 
@@ -149,8 +162,9 @@ export class DropRepeatedCalls {
     timeUp: AbortSignal,
   ): Promise<ReadonlyMap<string, Position>> {
     if (from === undefined || to === undefined)
-      throw new LogUnavailable(`Partition ${partition} of ${topic.name} has no leader.`);
+      throw new LogUnavailable(`Partition ${partition} of ${topic.name} is not available.`);
     const found = new Map<string, Position>();
+    if (from < 0) return found;
     const scan = new BoundedScan(this.log, topic, { partition, from, to });
     try {
       for (let count = 1; found.size < names.size && !timeUp.aborted; count += 1) {

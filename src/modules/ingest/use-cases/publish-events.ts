@@ -53,11 +53,11 @@ type Caller = Pick<Publication, 'principal' | 'deduplication' | 'calls'> &
 const isDeduplicated = ({ deduplicationSeconds = 0 }: TopicState, caller: Caller): boolean =>
   deduplicationSeconds > 0 || caller.deduplication !== undefined;
 
-/** The calls of the events that get no reservation. That of the others finds their repeats. */
-const unreservedCalls = (topic: TopicState, { calls = [], deduplication }: Caller) =>
-  topic.deduplicationSeconds
-    ? []
-    : calls.map((call, index) => (deduplication?.[index] ? undefined : call));
+/** A reservation finds the repeats of its event, so such an event keeps only the id of its call. */
+const callsOf = (topic: TopicState, { calls = [], deduplication }: Caller) =>
+  calls.map((call, index) =>
+    topic.deduplicationSeconds || deduplication?.[index] ? { callId: call?.callId } : call,
+  );
 
 /** Checks events and publishes them to Kafka if all are valid. */
 @Injectable()
@@ -155,7 +155,7 @@ export class PublishEvents {
     publication: Caller,
   ): Promise<readonly PublishOutcome[]> {
     const { principal, deduplication: keys, partial } = publication;
-    const calls = unreservedCalls(topic, publication);
+    const calls = callsOf(topic, publication);
     const request = { topic: topic.name, calls, holder: holderOf(principal) };
     const outcomes = await this.writer.write(topic, accepted, principal, (traced) =>
       this.repeats.execute({ ...request, accepted: traced }, (events, indexes) => {

@@ -65,7 +65,7 @@ export class FindRelatedJobs implements Successors {
         if (record === undefined) return undefined;
         scan.take();
         const read = fromLog(record);
-        return { record, read, eventId: read.event.id };
+        return { record, read, eventId: read.event.id, type: read.event.type };
       };
       const own = await next();
       if (own?.record.offset !== offset || own.read.messageId !== jobId) return [];

@@ -78,8 +78,8 @@ export interface RecallServices {
   readonly saves: () => boolean;
   /** Saves the present state of these partitions with the next write. @returns whether that succeeded */
   readonly save: (partitions: readonly PartitionName[]) => Promise<boolean>;
-  /** Rows have returned to memory. A user may have requested their retries meanwhile. */
-  readonly onRecalled: () => void;
+  /** Call it when an event in memory may have a requested retry that its lane does not know. */
+  readonly readRetriesAgain: () => void;
 }
 
 /** Recalls a subscription's `delayed` rows into memory when they are nearly due, some at a time. */
@@ -432,7 +432,7 @@ export class DelayedEvents implements DelayKeeper {
     if (!this.isUnsaved) return true;
     if (!(await this.services.save(this.subscriber.partitions))) return false;
     this.isUnsaved = false;
-    this.services.onRecalled();
+    this.services.readRetriesAgain();
     return true;
   }
 }

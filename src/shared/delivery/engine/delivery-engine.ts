@@ -162,7 +162,7 @@ export class DeliveryEngine implements PartitionGroupListener {
       decodingListener: options.decodingListener,
       buckets: options.buckets,
       delayedRows: options.delayedRows,
-      onRecalled: () => void (this.retried = new Set()),
+      readRetriesAgain: () => void (this.retried = new Set()),
       records: new RecordLoader(store, eventLog),
       log,
       partitionCount: partitionCounts(eventLog, options.clock, log),

@@ -29,6 +29,7 @@ import {
   type PartOutcome,
 } from './operation-parts.js';
 import { firstOfKey, firstRowsOfKey } from './pending-records.js';
+import { pendingAt } from './plans.js';
 import { reviveChosen } from './redrive.store.js';
 import { mayHaveRows } from '#common/database/row-probe.js';
 import { keepSubscriptions } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
@@ -76,6 +77,8 @@ interface RetryEnd extends PendingName {
   readonly delivered: boolean;
   /** Null: any operation. */
   readonly operationId: string | null;
+  /** The offset of the event that has superseded it, if the owner did not know of the request. */
+  readonly successor?: number | undefined;
 }
 
 function endsOf({
@@ -84,10 +87,22 @@ function endsOf({
   ends,
   writes,
   failedRetries,
+  earlyEnds = [],
 }: PartitionCheckpoint): readonly RetryEnd[] {
+  const causes = new Map(
+    earlyEnds.map((end) => [`${end.subscriptionUid}/${end.offset}`, end.cause]),
+  );
+  const successorOf = (uid: string, offset: number): number | undefined => {
+    let last: number | undefined;
+    for (let by; typeof (by = causes.get(`${uid}/${last ?? offset}`)) === 'number';) last = by;
+    return last;
+  };
   const dead = writes.filter(({ state }) => state === 'dead');
   return [
-    ...ends.map((end) => ({ ...end, partition, delivered: true, operationId: null })),
+    ...ends.map((end) => {
+      const successor = causes.size > 0 ? successorOf(end.subscriptionUid, end.offset) : undefined;
+      return { ...end, partition, delivered: true, operationId: null, successor };
+    }),
     ...dead.map((write) => ({ ...write, partition, delivered: false, operationId: null })),
     ...failedRetries.map((retry) => ({ ...retry, topic, partition, delivered: false })),
   ];
@@ -95,7 +110,8 @@ function endsOf({
 
 /**
  * Ends the requested retries of events that are settled or that a retry did not deliver. A retry
- * that is requested while its event's end is being stored ends too.
+ * that is requested while its event's end is being stored ends too, or passes to the successor of
+ * a unique job.
  * @returns the progress that their operations made
  */
 export function endRequestedRetries(
@@ -128,15 +144,16 @@ async function endRetries(
       `${subscriptionUid}/${topicId || topic}/${partition}/${offset}`,
   );
   if (ends.length === 0) return [];
-  const [rows] = await manager.query<[EndedRetry[], number]>(
+  const [rows] = await manager.query<[(EndedRetry & MovingRetry)[], number]>(
     `DELETE FROM requested_retries r
      USING unnest($1::uuid[], $2::text[], $3::int[], $4::bigint[], $5::text[], $6::boolean[],
-         $7::text[])
-       AS n (subscription_uid, topic_id, partition, "offset", operation_id, delivered, topic)
+         $7::text[], $8::bigint[])
+       AS n (subscription_uid, topic_id, partition, "offset", operation_id, delivered, topic, successor)
      WHERE r.subscription_uid = n.subscription_uid AND r.topic_id = n.topic_id
        AND r.partition = n.partition AND r."offset" = n."offset" AND r.topic = coalesce(n.topic, r.topic)
        AND r.operation_id = coalesce(n.operation_id, r.operation_id)
-     RETURNING r.operation_id AS "operationId", r."offset", n.delivered`,
+     RETURNING r.operation_id AS "operationId", r."offset", n.delivered, n.successor,
+       r.subscription_uid AS "subscriptionUid", r.topic_id AS "topicId", r.partition`,
     columnsOf(
       ends,
       'subscriptionUid',
@@ -146,9 +163,29 @@ async function endRetries(
       'operationId',
       'delivered',
       'topic',
+      'successor',
     ),
   );
-  return stepsOf(rows);
+  const ended = [];
+  for (const row of rows)
+    if (row.successor === null || !(await passToSuccessor(manager, row))) ended.push(row);
+  return stepsOf(ended);
+}
+
+type MovingRetry = Omit<PendingName, 'offset'> & {
+  readonly partition: number;
+  readonly operationId: string;
+  readonly successor: string | null;
+};
+
+/** @returns false if the successor is no waiting unique job, or has a request of its own */
+async function passToSuccessor(manager: EntityManager, retry: MovingRetry): Promise<boolean> {
+  const successor = `(SELECT e.* FROM (VALUES ($1::uuid, $3, $4::int, $5::bigint))
+    AS n (subscription_uid, topic_id, partition, "offset"), LATERAL ${pendingAt('n')} AS e
+    WHERE ${stateIn('undelivered')} AND burst IS NULL AND ${IS_UNIQUE}) AS successor`;
+  const { subscriptionUid, operationId, topicId, partition } = retry;
+  const values = [subscriptionUid, operationId, topicId, partition, retry.successor];
+  return (await manager.query<unknown[]>(requesting(successor), values)).length > 0;
 }
 
 /** A requested retry that has ended. */

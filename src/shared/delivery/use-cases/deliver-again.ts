@@ -26,6 +26,7 @@ import { topicViews } from '#kafka/contracts/subscription-topics.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
+import { newOperationId } from '#shared/subscriptions/domain/operation.js';
 import { requireTopic } from '#shared/subscriptions/domain/require-topic.js';
 import {
   SubscriptionMatcher,
@@ -148,12 +149,9 @@ export class DeliverAgain {
     // Second, so that an event that dies meanwhile is in one of the two lists.
     const dead =
       withDead && messageIds ? await this.deadLetters.rowIds(subscriptionUid, messageIds, at) : [];
-    // Without a position, each id would cost a search of the log.
-    if (messageIds?.length === 1 && rowIds!.length + dead.length === 0) {
-      const successor = await this.successors?.successorOf(subscription, messageIds[0]!, at);
-      if (successor)
-        return this.retry({ ...request, messageIds: [successor.messageId], at: successor.at });
-    }
+    const hasRows = (rowIds?.length ?? 0) + dead.length > 0;
+    const instead = hasRows ? undefined : await this.forSuccessor(subscription, request);
+    if (instead) return this.retry(instead);
     // A redrive can last for days, so later retries must not join it.
     const operation = requestedOperation(
       dead.length > 0 ? 'redrive' : 'retry',
@@ -168,8 +166,23 @@ export class DeliverAgain {
       group,
       dead,
     );
+    // The event may have been merged since its row was found. This operation's id is used up then.
+    const isEmpty = hasRows && (state?.total === 0 || state?.id !== operation.id);
+    const late = isEmpty ? await this.forSuccessor(subscription, request) : undefined;
+    if (late) return this.retry({ ...late, operationId: newOperationId(this.options.kind) });
     this.steps.wakeSoon();
     return this.delivery.carryOut(subscriptionUid, state);
+  }
+
+  /** Only for a single id, because without a position each one costs a search of the log. */
+  private async forSuccessor(
+    subscription: SubscriptionState,
+    request: RetryRequest,
+  ): Promise<RetryRequest | undefined> {
+    const { messageIds, at } = request;
+    if (messageIds?.length !== 1) return undefined;
+    const successor = await this.successors?.successorOf(subscription, messageIds[0]!, at);
+    return successor && { ...request, messageIds: [successor.messageId], at: successor.at };
   }
 
   private async operationOf(request: OperationRequest) {

@@ -9,6 +9,7 @@ import type { AcceptedEvent } from './accept-event.js';
 
 const CALL_HEADER = 'millrace-call';
 const VALID_CALL_ID = /^[!-~]{1,64}$/;
+const NO_DATA = Buffer.alloc(0);
 const UUID = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/;
 
 /** What a client says about the call that has sent an event. */
@@ -19,10 +20,11 @@ export interface ClientCall {
   readonly firstAttemptAgeSeconds?: number;
 }
 
-/** A record, with the id of its event. */
+/** A record, with the id and the type of its event. */
 interface NamedRecord {
   readonly eventId: string;
-  readonly record: { readonly headers: readonly KafkaHeader[] };
+  readonly type: string;
+  readonly record: { readonly headers: readonly KafkaHeader[]; readonly value: Buffer | null };
 }
 
 /** Whether a member of an event in JSON format belongs to `ClientCall`. */
@@ -57,9 +59,12 @@ export const mayHaveCopies = ({ eventId, record }: NamedRecord): boolean =>
 
 /**
  * Whether two records with one message id were stored for the same call. After a failed call, the
- * application may send a generated id again as its own, so only one of them has a `callId`.
+ * application may send a generated id again as its own, so only one of them has a `callId`. A UUID
+ * may also be a caller's own id, so the content must then be equal too.
  */
 export function areCopies(one: NamedRecord, other: NamedRecord): boolean {
   const [first, second] = [callIdOf(one.record), callIdOf(other.record)];
-  return first === undefined || second === undefined ? UUID.test(one.eventId) : first === second;
+  if (first !== undefined && second !== undefined) return first === second;
+  const hasSameData = (one.record.value ?? NO_DATA).equals(other.record.value ?? NO_DATA);
+  return UUID.test(one.eventId) && one.type === other.type && hasSameData;
 }

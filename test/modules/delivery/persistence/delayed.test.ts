@@ -267,6 +267,21 @@ describe('delayed rows', () => {
     await new RequestedRetryStore(schema.dataSource).ask(operation, [partition.topic], [id], true);
     const { records } = await delayed.dueUntil(uid, { partitions: [partition], until, limit: 9 });
     expect(records.map(({ offset }) => offset)).toEqual(due);
+
+    // The owner merges the job before it knows of the request.
+    const merged = { subscriptionUid: uid, topicId: TOPIC_ID, offset: 2 };
+    const successor = retry(uid, 4, { ...untried, ...key, state: 'retry' });
+    const earlyEnds = [2, 3].map((offset) => ({ ...merged, offset, cause: offset + 1 }));
+    const merge = {
+      floor: 3,
+      ends: [{ ...merged, covered: true }],
+      writes: [successor],
+      earlyEnds,
+    };
+    await store.write([checkpoint(partition, ownerEpoch, merge)]);
+    const requests = await store.requestedRetries([operation.id], [partition]);
+    const offsets = requests.map(({ offset }) => offset).filter((offset) => offset >= 0);
+    expect(offsets).toEqual(due.length > 0 ? [4] : []);
   });
 
   it('become a gap when the log no longer has their events', async () => {

@@ -59,6 +59,7 @@ export class LeasingLane extends Lane {
    * @param wantedReady how many ready deliveries the present requests need
    * @param onDeadLetters called when a checkpoint has stored dead letters
    * @param onOutcomes the same for outcomes
+   * @param onEarlyEnds the same for jobs that were merged or cancelled
    */
   constructor(
     options: LaneSetup,
@@ -66,6 +67,7 @@ export class LeasingLane extends Lane {
     private readonly wantedReady: () => number,
     private readonly onDeadLetters: () => void,
     private readonly onOutcomes?: () => void,
+    private readonly onEarlyEnds?: () => void,
   ) {
     super(options, queueKind);
     this.young = new YoungLeases(this.parts, options);
@@ -480,7 +482,8 @@ export class LeasingLane extends Lane {
     return this.young.collect(changes, this.leases);
   }
 
-  private stored({ writes, written, outcomes }: LaneChanges): void {
+  private stored({ writes, written, outcomes, earlyEnds }: LaneChanges): void {
+    if (earlyEnds.length > 0) this.onEarlyEnds?.();
     if (outcomes.length > 0) this.onOutcomes?.();
     this.ending = [];
     if (writes.some(({ state }) => state === 'dead')) this.onDeadLetters();

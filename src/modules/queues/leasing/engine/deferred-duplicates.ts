@@ -12,7 +12,8 @@ const ROWS_IN_A_ROUND = 5 * KEYS_IN_A_ROUND;
 
 /**
  * Merges unique jobs that wait as `delayed` rows. Only jobs in memory can merge (`UniqueJobs`), so
- * this recalls the rows of a key long before their time. The job that remains leaves memory again.
+ * this recalls the rows of a key long before their time. The job that remains is like any distant
+ * one: it leaves memory again if the lane has many.
  *
  * A lane notes a key when it reads a duplicate. A crash loses those notes, and the rows then merge
  * when they are nearly due, or when a user cancels or retries one.

@@ -192,7 +192,9 @@ export class PullSubscriber extends Subscriber {
     const onFault = (): void => void (this.services.counts.deadLetters += 1);
     const onDeadLetters = (): void => this.services.onDeadLetters?.(this.state.uid);
     const onOutcomes = (): void => this.services.onOutcomes?.(this.state.uid);
-    return new LeasingLane(options, onFault, wantedReady, onDeadLetters, onOutcomes);
+    // The checkpoint may have passed a requested retry to the successor of a merged job.
+    const onEarlyEnds = this.services.readRetriesAgain;
+    return new LeasingLane(options, onFault, wantedReady, onDeadLetters, onOutcomes, onEarlyEnds);
   }
 
   override outcomesOf(owned: SubscriberLane): OutcomeOf {

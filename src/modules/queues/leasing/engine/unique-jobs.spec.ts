@@ -1,3 +1,4 @@
+import { PARTITION } from '#shared/delivery/core/testing/store-model.js';
 import { QueueRun, type RunOptions } from './testing/queue-run.js';
 
 const PLAIN = { key: 'k', type: 'a', delayMs: 0, bytes: 100 };
@@ -272,7 +273,10 @@ describe('delayed unique jobs', () => {
     const { earlyEnds } = run.simulation.store.model;
     while (earlyEnds.size < 3) await run.wait(100, null);
     expect(Object.fromEntries(earlyEnds)).toEqual({ 1: 4, 3: 4, 2: 5 });
-    expect(run.simulation.owner.subscriber.readsOn).toBe(false);
+    const { subscriber } = run.simulation.owner;
+    expect(subscriber.readsOn).toBe(false);
+    // They would keep the jobs that are due from returning to memory.
+    expect(subscriber.laneIn(PARTITION)!.lane.delays.recalled.size).toBe(0);
   });
 
   it.each([

@@ -109,6 +109,8 @@ export class LaneDelays implements LaneRule {
     if (isRetry || operationId !== null || !this.parts.kind.hasDelays) return;
     // Debounce needs its deliveries in memory, so that a newer event can supersede them.
     if (this.parts.rules.schedules(delivery) || (due ?? 0) <= this.keeper.now + NEAR_MS) return;
+    // One that was recalled early, to merge, must not take the room of those that are due.
+    this.recalled.delete(delivery);
     if (orderKey !== null) this.distant.add(delivery);
     else if (state === 'retrying') this.deferLine(delivery);
   }

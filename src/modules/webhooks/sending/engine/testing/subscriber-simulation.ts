@@ -155,7 +155,7 @@ export class SubscriberSimulation {
       buckets,
       maxPending: 100,
       delayedRows: new MemoryStore(),
-      onRecalled: ignore,
+      readRetriesAgain: ignore,
       saves: () => true,
       save: () => Promise.resolve(true),
       attempts,
