@@ -1,4 +1,4 @@
-export type Suite = 'quick' | 'gate' | 'slow' | 'clients' | 'console';
+export type Suite = 'quick' | 'gate' | 'kafka' | 'slow' | 'clients' | 'console';
 
 /** One run of Jest. */
 export interface Pass {
@@ -10,7 +10,7 @@ export interface Pass {
 }
 
 export const root: string;
-export const passes: Readonly<Record<Exclude<Suite, 'clients'>, readonly Pass[]>>;
+export const passes: Readonly<Record<Exclude<Suite, 'kafka' | 'clients'>, readonly Pass[]>>;
 export function suiteOf(path: string): Suite;
 export function isInGate(path: string): boolean;
 export function dependsOnLayout(path: string): boolean;

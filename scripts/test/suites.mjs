@@ -7,6 +7,7 @@ export const root = resolve(import.meta.dirname, '../..');
 /** The first rule that matches a file's path gives its suite. */
 const RULES = [
   [/\.(slow|alone)\.test\.ts$/, 'slow'],
+  [/^test\/kafka\/faults\//, 'kafka'],
   [/^test\/(clients|kafka|sqs)\//, 'clients'],
   [/^test\/console\//, 'console'],
   [/^packages\/(broker|kafka-protocol)\//, 'gate'],
@@ -18,7 +19,7 @@ const RULES = [
 export const suiteOf = (path) => RULES.find(([pattern]) => pattern.test(path))[1];
 
 /** Whether `.ci/run` runs a file. */
-export const isInGate = (path) => ['quick', 'gate'].includes(suiteOf(path));
+export const isInGate = (path) => ['quick', 'gate', 'kafka'].includes(suiteOf(path));
 
 export const isSpec = (path) => path.endsWith('.spec.ts');
 

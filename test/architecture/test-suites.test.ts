@@ -38,9 +38,10 @@ describe("a test's path", () => {
     expect(runsOf(path)).toEqual(runs);
   });
 
-  it('puts each file into a pass, or among the foreign clients', () => {
+  it('puts each file into a pass, or among those on Apache Kafka', () => {
     expect(files).toContain('test/architecture/test-suites.test.ts');
-    const isLeftOut = (path: string) => runsOf(path).length === 0 && suiteOf(path) !== 'clients';
+    const isLeftOut = (path: string) =>
+      runsOf(path).length === 0 && !['kafka', 'clients'].includes(suiteOf(path));
     expect(files.filter(isLeftOut)).toEqual([]);
     expect(files.filter(dependsOnBroker)).toContain('test/e2e/core/group.test.ts');
   });

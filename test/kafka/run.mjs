@@ -141,7 +141,16 @@ const runEndToEnd = (pass) => withSystemPostgres((env) => runOnGuardedKafka(pass
 
 const parts = {
   /** The default, which `.ci/run` runs. */
-  broker: () => runEndToEnd({ name: 'What depends on the broker', takes: dependsOnBroker }),
+  async broker() {
+    await runEndToEnd({ name: 'What depends on the broker', takes: dependsOnBroker });
+    await run({
+      name: 'Faults of a cluster',
+      takes: (path) => suiteOf(path) === 'kafka',
+      // Each file starts three brokers of its own.
+      workers: 1,
+      isRepeat: false,
+    });
+  },
 
   /** All features with a process per module, and some on a Kafka with unusual defaults. */
   async layouts() {

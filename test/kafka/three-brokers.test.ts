@@ -20,6 +20,7 @@ import {
   grantOnPrefix,
   grantOptionalPermissions,
 } from './permissions.mjs';
+import { untilBrokersServe } from './support/brokers.js';
 import { Stage } from './support/stage.js';
 import { ThreeNodes } from './three-nodes.mjs';
 import { describeTutorial } from './tutorial.js';
@@ -42,13 +43,7 @@ describe('An Apache Kafka of three brokers', () => {
     await nodes.start();
     process.env['MILLRACE_TEST_KAFKA'] = nodes.addresses[0];
     process.env['MILLRACE_TEST_KAFKA_BROKERS'] = nodes.addresses.join();
-    const admin = foreignKafka(nodes.addresses).admin();
-    const assertThree = async () => {
-      await admin.connect();
-      const { brokers } = await admin.describeCluster();
-      if (brokers.length < 3) throw new Error(`Only ${brokers.length} brokers have started.`);
-    };
-    await untilPasses(assertThree, 300).finally(() => admin.disconnect());
+    await untilBrokersServe(nodes.addresses);
   }, 600_000);
 
   afterAll(() => nodes.stop());

@@ -20,6 +20,8 @@ const SMALL_JVM = [...HEAP, '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1'];
 const ADDED = [
   ...GUARDED,
   loginModules(),
+  // Once 50 connections wait, a frozen broker would accept no more, which is easier to notice.
+  'socket.listen.backlog.size=4096',
   'offsets.topic.num.partitions=3',
   'transaction.state.log.num.partitions=1',
   'share.coordinator.state.topic.num.partitions=1',

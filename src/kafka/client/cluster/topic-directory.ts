@@ -4,6 +4,8 @@ import type { Cluster } from './cluster.js';
 interface Known {
   readonly topic: TopicDescription;
   readonly at: number;
+  /** Whether one of its leaders has failed since. */
+  isDoubted?: boolean;
 }
 
 const ASK_TIMEOUT_MS = 2_000;
@@ -29,6 +31,18 @@ export class TopicDirectory {
   /** The cached description, however old. */
   peek(name: string): TopicDescription | undefined {
     return this.known.get(name)?.topic;
+  }
+
+  /** Like `peek`, but undefined if a leader of the topic has failed since. */
+  trusted(name: string): TopicDescription | undefined {
+    const known = this.known.get(name);
+    return known?.isDoubted ? undefined : known?.topic;
+  }
+
+  /** A request to this broker has failed. A frozen one never reports that it has lost a partition. */
+  doubt(broker: number): void {
+    for (const known of this.known.values())
+      known.isDoubted ||= known.topic.partitions.some(({ leader }) => leader === broker);
   }
 
   /** Asks Kafka. Concurrent callers share the request. @throws LogUnavailable */

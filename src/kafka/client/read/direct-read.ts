@@ -2,6 +2,7 @@ import { ErrorCode } from '@millrace/kafka-protocol/error-codes.js';
 import type { OffsetLookup } from '../admin/offset-lookup.js';
 import { retrying } from '../cluster/retrying.js';
 import { LogOffsetOutOfRange, LogTopicGone, LogUnavailable } from '../log.errors.js';
+import type { FetchResult } from '../protocol/fetch.js';
 import type { PartitionAddress } from '../protocol/partition-address.js';
 import type { DamageCheck } from './damage-check.js';
 import { decodeFetched, isSuspicious, type FetchedChunks } from './fetched.js';
@@ -53,7 +54,15 @@ export class DirectRead {
     leader: Leader,
   ): Promise<FetchedChunks> {
     const options = { offset, maxBytes: DIRECT_BYTES, by: 'catch-up' } as const;
-    const result = await this.fetcher.fetchOne(address, leader, options);
+    let result: FetchResult;
+    try {
+      result = await this.fetcher.fetchOne(address, leader, options);
+    } catch (error) {
+      // A silent leader uses up the time for retries, so its successor is asked here.
+      const next = leader.inSync.length > 1 ? await this.fetcher.relocate(address) : leader;
+      if (next.leaderEpoch <= leader.leaderEpoch) throw error;
+      return this.fetch(address, offset, next);
+    }
     if (result.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {
       throw await this.outOfRange(address, offset);
     }

@@ -67,9 +67,9 @@ export class Fetcher {
     return this.leaderIn(await this.directory.refresh(address.topic), address);
   }
 
-  /** Returns the cached leader. @throws LogTopicGone, LogUnavailable */
+  /** Returns the cached leader, unless a request to it has failed. @throws LogTopicGone, LogUnavailable */
   async locate(address: PartitionAddress): Promise<Leader> {
-    const known = this.directory.peek(address.topic);
+    const known = this.directory.trusted(address.topic);
     return known === undefined ? this.relocate(address) : this.leaderIn(known, address);
   }
 
@@ -80,7 +80,8 @@ export class Fetcher {
 
   /** Whether the broker names topics by their ids in fetch requests. @throws LogUnavailable */
   async fetchesById(broker: number): Promise<boolean> {
-    return (await this.cluster.fetchVersion(broker, VERSION_TIMEOUT_MS)) >= FETCH_BY_ID;
+    const version = this.cluster.fetchVersion(broker, VERSION_TIMEOUT_MS);
+    return (await this.answerOf(broker, version)) >= FETCH_BY_ID;
   }
 
   /**
@@ -152,11 +153,22 @@ export class Fetcher {
     byId: boolean,
   ): Promise<Decoded<typeof fetchApi.response>> {
     const connection = typeof by === 'string' ? this.cluster.connection(broker, by) : by;
-    return connection.send(
+    const answer = connection.send(
       [fetchApi, byId ? FETCH_BY_ID : FETCH_BY_NAME],
       fetchRequest(this.toKafka(request), this.cluster.isolation),
       Math.min(request.maxWaitMs + RESPONSE_TIMEOUT_MS, LONGEST_TIMEOUT_MS),
     );
+    return this.answerOf(broker, answer);
+  }
+
+  /** Every request passes here, so no reader keeps asking a broker that has been replaced. */
+  private async answerOf<Answer>(broker: number, request: Promise<Answer>): Promise<Answer> {
+    try {
+      return await request;
+    } catch (error) {
+      this.directory.doubt(broker);
+      throw error;
+    }
   }
 
   private toKafka(request: FetchRequest): FetchRequest {
