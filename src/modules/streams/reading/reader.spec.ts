@@ -3,6 +3,8 @@ import * as fc from 'fast-check';
 import type { Partition, Type } from '../../../../test/support/fake-partition.js';
 import { cases } from '../../../../test/support/property-cases.js';
 import { PARTITIONS, turns, StreamSimulation } from '../../../../test/support/stream-simulation.js';
+import { decodeCursor } from '../domain/cursor.js';
+import { startAtOffsets } from './starting-point.js';
 
 /** A step that changes the simulation. Counterexamples show its name. */
 interface Step {
@@ -115,6 +117,9 @@ const steps = fc.oneof(
   })),
 );
 
+const commitAt = ({ committed }: StreamSimulation, offset: number, leaderEpoch: number) =>
+  (committed[0] = { topicId: 'k', offset, leaderEpoch, filterRevision: 1 });
+
 describe('a reader', () => {
   it('delivers every matching event, in order, whatever happens around it', async () => {
     await fc.assert(
@@ -182,6 +187,23 @@ describe('a reader', () => {
     expect([...simulation.handedOut.keys()]).toContain('0/3');
     simulation.commit(before);
     expect(simulation.committed[0]).toMatchObject({ offset: 3 });
+    simulation.reader.end('closed');
+  });
+
+  it.each<[string, number, (simulation: StreamSimulation) => unknown]>([
+    ['nothing is committed', 4, () => undefined],
+    ['an earlier offset is committed', 4, (simulation) => commitAt(simulation, 2, 7)],
+    ['a later offset is committed', 5, (simulation) => commitAt(simulation, 5, 7)],
+    ['the log was truncated', 2, (simulation) => commitAt(simulation, 2, 8)],
+    ['a seek has moved it', 1, (simulation) => simulation.seek(0, 1)],
+  ])('that began at offset 4 and regains its partition when %s is at %i', (_, offset, happen) => {
+    const simulation = new StreamSimulation();
+    simulation.reader.end('closed');
+    simulation.reader = simulation.open(startAtOffsets('k', new Map([[0, 4]]), { 0: 7 }));
+    happen(simulation);
+    simulation.interrupt(0);
+    const { positions } = decodeCursor(simulation.reader.cursor);
+    expect(positions.find(({ partition: of }) => of === 0)).toMatchObject({ offset });
     simulation.reader.end('closed');
   });
 

@@ -17,7 +17,7 @@ export interface StartingPoint {
   positionOf(partition: number): MatchedPosition | undefined;
 }
 
-/** `from` applies the first time that the reader gets a partition. */
+/** `from` applies the first time that the reader gets a partition. Later it is a lower bound. */
 export const startAtOffsets = (
   topicId: string,
   offsets: ReadonlyMap<number, number>,
@@ -83,18 +83,22 @@ export interface Beginning {
 
 /** Where one reader starts in the partitions that it gets over time. */
 export class Beginnings {
-  private readonly everHeld = new Set<number>();
+  /** The epoch of each partition's last seek when the reader first got it. */
+  private readonly firstSought = new Map<number, number>();
 
   constructor(private readonly startingPoint: StartingPoint | undefined) {}
 
   /**
    * The requested start, if the reader never had the partition and the start belongs to the present
-   * topic. Otherwise the committed position. Events that a newer filter must match are read again.
+   * topic. Otherwise the committed position, but only after a seek one before `from`. Events that a
+   * newer filter must match are read again.
    * @param first whether the reader has only just started
    */
   of(grant: Grant, subscription: SubscriptionState, first: boolean): Beginning {
     const committed = committedPosition(subscription, grant);
-    const asked = this.askedFor(grant, first);
+    const asked = this.firstSought.has(grant.partition)
+      ? this.boundOf(grant, subscription, committed)
+      : this.askedFor(grant, first);
     const chosen = asked?.topicId === committed.topicId ? asked : committed;
     const rematched = (stored: MatchedPosition): Position => ({
       topicId: stored.topicId,
@@ -111,9 +115,26 @@ export class Beginnings {
   }
 
   private askedFor(grant: Grant, first: boolean): MatchedPosition | undefined {
-    const again = this.everHeld.has(grant.partition);
-    this.everHeld.add(grant.partition);
-    if (again || !this.startingPoint?.applies(grant, first)) return undefined;
+    this.firstSought.set(grant.partition, grant.soughtEpoch);
+    if (!this.startingPoint?.applies(grant, first)) return undefined;
     return this.startingPoint.positionOf(grant.partition);
+  }
+
+  /**
+   * `from`, if the committed position is before it. A cursor is no bound: its client may have
+   * dropped earlier events when it lost the partition, and expects them again.
+   */
+  private boundOf(
+    { partition, soughtEpoch }: Grant,
+    subscription: SubscriptionState,
+    committed: MatchedPosition,
+  ): MatchedPosition | undefined {
+    const from = this.startingPoint?.positionOf(partition);
+    if (from === undefined || this.startingPoint?.isCursor) return undefined;
+    const wasSought = soughtEpoch > this.firstSought.get(partition)!;
+    // A newer leader has written a lower offset only if the log was truncated.
+    const wasTruncated = (committed.leaderEpoch ?? -1) > (from.leaderEpoch ?? Infinity);
+    const isBefore = rematchOffset(subscription, partition, committed) < from.offset;
+    return isBefore && !wasSought && !wasTruncated ? from : undefined;
   }
 }
