@@ -79,20 +79,24 @@ export class ReportReader implements LoopOwner, OnApplicationBootstrap, OnModule
   }
 
   async ready(signal: AbortSignal): Promise<boolean> {
-    const slice = this.isAhead ? undefined : this.slice;
-    this.slice = undefined;
-    if (this.isAhead) this.position = await this.store.position();
+    if (this.isAhead) {
+      this.slice = undefined;
+      this.position = await this.store.position();
+    }
     this.isAhead = false;
     if (this.position.topicId === '') await this.findTopic();
-    if (slice === undefined || slice.nextOffset === this.position.offset) return true;
+    const { slice } = this;
+    if (slice === undefined) return true;
     this.storing = this.storeReports.execute(this.position, slice);
     this.position = await this.storing;
+    // Only now. Reading it again would count as a success, and end the loop's backoff.
+    this.slice = undefined;
     if (slice.nextOffset >= slice.endOffset) await sleep(LINGER_MS, signal);
     return true;
   }
 
   take(slice: LogSlice): void {
-    this.slice = slice;
+    if (slice.nextOffset !== this.position.offset) this.slice = slice;
   }
 
   async onLost(error: PositionLost): Promise<boolean> {
