@@ -40,6 +40,7 @@ async function start(
     modules: requested.modules,
     env: process.env,
     ...platform.overrides,
+    database: { ...platform.overrides.database, peers: registration },
     keys: { ...platform.overrides.keys, tokenSalt: () => registration.tokenSalt },
   });
   running.application = async () => {

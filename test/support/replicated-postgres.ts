@@ -53,7 +53,7 @@ export class ReplicatedPostgres {
   primary!: Server;
   replica!: Server;
   private readonly children: ChildProcess[] = [];
-  /** Between the primary and an asynchronous replica. */
+  /** Between the primary and a replica that can be held. */
   private link: TcpProxy | undefined;
 
   private constructor(
@@ -61,14 +61,28 @@ export class ReplicatedPostgres {
     private readonly program: string,
     private readonly user: SystemUser | undefined,
     private readonly isSynchronous: boolean,
+    private readonly canHold: boolean,
   ) {}
 
-  /** @param isSynchronous whether commits wait for the replica */
-  static async start(folder: string, isSynchronous = true): Promise<ReplicatedPostgres> {
+  /**
+   * @param isSynchronous whether commits wait for the replica
+   * @param canHold whether `holdReplication` works
+   */
+  static async start(
+    folder: string,
+    isSynchronous = true,
+    canHold = false,
+  ): Promise<ReplicatedPostgres> {
     await chmod(folder, 0o755);
     const [user, port] = await Promise.all([unprivilegedUser(), freePort()]);
     const binaries = await runnableBinaries(findPostgresBinaries(), user, folder);
-    const postgres = new ReplicatedPostgres(folder, binaries.postgres, user, isSynchronous);
+    const postgres = new ReplicatedPostgres(
+      folder,
+      binaries.postgres,
+      user,
+      isSynchronous,
+      canHold,
+    );
     const directory = postgres.directoryOf(port);
     await initialiseCluster({ binaries, user, directory, password: PASSWORD, onSpawned() {} });
     postgres.primary = await postgres.run(port);
@@ -82,12 +96,18 @@ export class ReplicatedPostgres {
     await ended(this.primary.child);
   }
 
+  /** Shuts the primary down cleanly, which sends the rest of its WAL to the replica. */
+  async shutDown(): Promise<void> {
+    this.primary.child.kill('SIGINT');
+    await ended(this.primary.child);
+  }
+
   /** Starts the crashed primary, which recovers from its WAL. */
   async restart(): Promise<void> {
     this.primary = await this.run(this.primary.port);
   }
 
-  /** Cuts an asynchronous replica off, once it has all commits so far. */
+  /** Cuts the replica off, once it has all commits so far. */
   async holdReplication(): Promise<void> {
     const [{ lsn }] = await query(this.primary.port, 'SELECT pg_current_wal_lsn() AS lsn');
     await eventually(
@@ -116,13 +136,10 @@ export class ReplicatedPostgres {
     });
     await this.write(join(directory, 'standby.signal'), '');
     await this.link?.stop();
-    if (!this.isSynchronous) this.link = await TcpProxy.start('127.0.0.1', from);
+    if (this.canHold) this.link = await TcpProxy.start('127.0.0.1', from);
     const source = databaseUrlAt(this.link?.ownPort ?? from);
     this.replica = await this.run(port, `primary_conninfo=${source}`);
-    if (this.isSynchronous) {
-      await query(from, `ALTER SYSTEM SET synchronous_standby_names = '*'`);
-      await query(from, 'SELECT pg_reload_conf()');
-    }
+    if (this.isSynchronous) await this.waitFor('*');
     await this.untilStreaming();
   }
 
@@ -140,6 +157,12 @@ export class ReplicatedPostgres {
     );
   }
 
+  /** Makes the primary's commits wait for these replicas. */
+  async waitFor(names: '*' | ''): Promise<void> {
+    await query(this.primary.port, `ALTER SYSTEM SET synchronous_standby_names = '${names}'`);
+    await query(this.primary.port, 'SELECT pg_reload_conf()');
+  }
+
   private directoryOf(port: number): string {
     return join(this.folder, String(port));
   }
@@ -151,10 +174,10 @@ export class ReplicatedPostgres {
 
   private async run(port: number, ...settings: string[]): Promise<Server> {
     // By default, commits would wait 5 s for the replica after a restart of the primary.
-    // The tests with an asynchronous replica only kill processes, which needs no sync to disk.
-    if (!this.isSynchronous) settings.push('fsync=off');
+    // The tests that hold replication only kill processes, which needs no sync to disk.
+    if (this.canHold) settings.push('fsync=off');
     const all = [...SETTINGS, 'wal_retrieve_retry_interval=500ms', ...settings];
-    const output = this.isSynchronous ? 1 : 'ignore';
+    const output = this.canHold ? 'ignore' : 1;
     const child = spawn(
       this.program,
       [...postgresArguments(this.directoryOf(port), port), ...all.flatMap((each) => ['-c', each])],

@@ -15,6 +15,19 @@ export interface PoolPlan {
   readonly shared?: { readonly connections: number; readonly migrations: number };
 }
 
+/** The other processes of the installation, as Kafka knows them (ADR 323). */
+export interface Peers {
+  /** How many have left so far. Only a change of the number has a meaning. */
+  departures(): number;
+  /**
+   * Announces that a promoted server has all commits of this process, and waits some seconds.
+   * Never rejects. @returns whether each process with one of the modules has announced the same
+   */
+  vouchFor(serverId: string, modules: readonly string[]): Promise<boolean>;
+  /** Begins to remove the killed ones, which would never vouch. */
+  callRoll(): void;
+}
+
 /** How to reach Postgres. */
 export interface DatabaseSettings {
   readonly url: string;
@@ -28,6 +41,8 @@ export interface DatabaseSettings {
   readonly declaredRestore?: string;
   /** Kafka's copy of each module's heartbeat, which the platform reads. The database must have it. */
   readonly heartbeats?: ReadonlyMap<string, { readonly epoch: number; readonly number: number }>;
+  /** The platform provides them; undefined: each promotion counts as a failover. */
+  readonly peers?: Peers;
   /** Where each module's schema is, as the platform has found it (docs/design/start.md). */
   readonly places?: ReadonlyMap<string, string>;
   /** The platform derives it; undefined: each module has 5 connections. */

@@ -79,6 +79,8 @@ export interface PoolLinks {
   /** Gets each connection before the module first uses it. If it rejects, the connection has failed. */
   readonly admit: (client: ClientBase) => Promise<void>;
   readonly onWrite: () => void;
+  /** See `TimelyClient.afterCommit`. */
+  readonly afterCommit: (client: ClientBase) => Promise<void>;
 }
 
 const driver = { ...pg, Pool: ConnectionPool };
@@ -113,6 +115,7 @@ function connection(
         await client.enter(module, settings);
         if (!admitted.has(client)) await links?.admit(client);
         admitted.add(client);
+        client.afterCommit ??= links && (() => links.afterCommit(client));
       },
       onWrite: links?.onWrite,
     },

@@ -47,6 +47,7 @@ class DataSources {
     this.connections = new SharedConnections(database.pools?.shared?.connections);
     this.migrating = pLimit(database.pools?.shared?.migrations ?? Infinity);
     failovers.onAnyFailover(() => this.connections.retire());
+    failovers.onSwitchover(() => this.connections.retire());
   }
 
   async open(schema: ModuleSchema): Promise<DataSource> {
@@ -57,6 +58,7 @@ class DataSources {
       connections: this.connections,
       admit: (client) => this.failovers.admit(client, schema),
       onWrite: () => this.failovers.noteWrite(),
+      afterCommit: (client) => this.failovers.noteCommit(client),
     });
     const attempt = async () => {
       await migrateSchema(url, schema);

@@ -79,6 +79,9 @@ export class TimelyClient extends Client {
   isSpent = false;
   /** The schema that it has entered last. */
   schema: string | undefined;
+  /** Runs after a write is committed. If it rejects, so does the statement, like a lost response. */
+  afterCommit: (() => Promise<void>) | undefined;
+  private awaitsCommit = false;
   private settings: SessionSettings = {};
 
   constructor(config?: string | ClientConfig) {
@@ -89,8 +92,9 @@ export class TimelyClient extends Client {
     const query = this.query as (...parts: unknown[]) => unknown;
     this.query = ((statement: unknown, ...rest: unknown[]) => {
       const result = query.call(this, named(statement, this.schema), ...rest);
-      noteIfWritten(statement, result, () => (this.hasWritten = true));
-      return this.closeIfUseless(result);
+      noteIfWritten(statement, result, () => (this.hasWritten = this.awaitsCommit = true));
+      this.closeIfUseless(result);
+      return result instanceof Promise ? result.then((rows) => this.confirm(rows)) : result;
     }) as Client['query'];
   }
 
@@ -110,7 +114,18 @@ export class TimelyClient extends Client {
     this.settings = own;
   }
 
-  private closeIfUseless(result: unknown): unknown {
+  private async confirm(result: unknown): Promise<unknown> {
+    if (!this.awaitsCommit || this.getTransactionStatus() !== 'I') return result;
+    this.awaitsCommit = false;
+    await this.afterCommit?.().catch((cause: unknown) => {
+      this.isSpent = true;
+      // Callers know these words of pg: the write may or may not be stored.
+      throw new Error('Connection terminated before the commit was confirmed', { cause });
+    });
+    return result;
+  }
+
+  private closeIfUseless(result: unknown): void {
     if (result instanceof Promise)
       result.catch((error: unknown) => {
         if (error instanceof Error && error.message === TIMEOUT_MESSAGE) this.timeout = error;
@@ -118,7 +133,6 @@ export class TimelyClient extends Client {
         this.isSpent = true;
         void this.end();
       });
-    return result;
   }
 }
 

@@ -1,6 +1,7 @@
 import { hostname } from 'node:os';
 import { PeriodicTask } from '#common/async/periodic-task.js';
-import { waitAtMost } from '#common/async/wait.js';
+import { sleep, waitAtMost } from '#common/async/wait.js';
+import type { Peers } from '#common/config/database.config.js';
 import type { Settings } from '#common/config/settings.js';
 import { FORMAT } from '#common/database/format-mark.js';
 import { newUid } from '#common/entities/ids.js';
@@ -18,18 +19,22 @@ const FAILURES_BEFORE_WARNING = 3;
 const REGISTER_WITHIN_MS = 5_000;
 /** A process that cannot sign off only delays the next roll call. */
 const LEAVE_WITHIN_MS = 500;
+/** The processes reach a promoted Postgres at different times, and none uses it meanwhile. */
+const VOUCH_WITHIN_MS = 10_000;
+const VOUCHES_POLL_MS = 100;
 
 /**
  * Tells the installation that this process runs, and with which encryption keys (ADR 173). It
- * writes only at the start, at the end, and after a roll call.
+ * writes only at the start, at the end, after a roll call, and after a switchover of Postgres.
  */
-export class Registration {
+export class Registration implements Peers {
   /** Follows the installation's. Until that is read, no earlier token is valid. */
   tokenSalt: string = newUid();
   private readonly id = newUid();
   private readonly own: OwnKeys;
   private readonly topic: InstallationTopic;
   private hasNews = false;
+  private vouchesFor: string | undefined;
   private readonly task = new PeriodicTask(
     {
       pauseMs: () => RETRY_MS,
@@ -43,7 +48,7 @@ export class Registration {
   constructor(
     private readonly settings: Pick<Settings, 'modules' | 'kafka' | 'keys'>,
     private readonly log: PlatformLog,
-    stopping: AbortSignal,
+    private readonly stopping: AbortSignal,
     private readonly onRefused: (refusal: EncryptionKeyRefused) => void,
   ) {
     this.own = new OwnKeys(settings.keys);
@@ -68,13 +73,48 @@ export class Registration {
     await waitAtMost(LEAVE_WITHIN_MS, this.topic.close());
   }
 
+  departures(): number {
+    return this.topic.records.departures;
+  }
+
+  async vouchFor(serverId: string, modules: readonly string[]): Promise<boolean> {
+    this.vouchesFor = serverId;
+    this.hasNews = true;
+    this.task.wake();
+    const ended = new AbortController();
+    const signal = AbortSignal.any([ended.signal, this.stopping]);
+    const untilAllVouch = async (): Promise<boolean> => {
+      for (; !signal.aborted; await sleep(VOUCHES_POLL_MS, signal)) {
+        // The task meets the same errors, and reports them.
+        const facts = await this.topic.records.read().catch(() => undefined);
+        if (!facts?.processes.has(this.id)) continue;
+        const writers = [...facts.processes.values()].filter((each) =>
+          each.modules.some((module) => modules.includes(module)),
+        );
+        if (writers.every(({ vouchesFor }) => vouchesFor === serverId)) return true;
+      }
+      return false;
+    };
+    const haveAll = await waitAtMost(VOUCH_WITHIN_MS, untilAllVouch());
+    ended.abort();
+    return haveAll ?? false;
+  }
+
+  callRoll(): void {
+    this.topic.records.callRoll().catch((error: unknown) => {
+      if (!this.stopping.aborted)
+        this.log.warn(`A switchover of Postgres may count as a failover: ${messageOf(error)}`);
+    });
+  }
+
   /** It writes before it reads the keys. So a rotation sees this process, or this process sees it. */
   private async attend(): Promise<SharedKeys | undefined> {
     const { records } = this.topic;
     this.hasNews = false;
     let facts = await records.read();
     this.tokenSalt = facts.tokenSalt ?? '';
-    if (!records.hasAnswered(this.id)) {
+    const { vouchesFor } = this;
+    if (!records.hasAnswered(this.id) || facts.processes.get(this.id)?.vouchesFor !== vouchesFor) {
       const { modules } = this.settings;
       const self = {
         host: hostname(),
@@ -82,6 +122,7 @@ export class Registration {
         modules,
         keys: this.own.all,
         format: FORMAT,
+        vouchesFor,
       };
       await records.write({ processes: new Map([[this.id, self]]) });
       facts = await records.read();

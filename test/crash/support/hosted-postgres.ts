@@ -6,7 +6,7 @@ import { withSession } from '#common/database/session.js';
 import { databaseUrlAt, ReplicatedPostgres } from '../../support/replicated-postgres.js';
 import { TcpProxy } from './tcp-proxy.js';
 
-/** A primary and an asynchronous replica behind one address, as a host offers them. */
+/** A primary and a replica behind one address, as a host offers them. */
 export class HostedPostgres {
   private constructor(
     private readonly folder: string,
@@ -14,9 +14,9 @@ export class HostedPostgres {
     private readonly address: TcpProxy,
   ) {}
 
-  static async start(): Promise<HostedPostgres> {
+  static async start(isSynchronous = false): Promise<HostedPostgres> {
     const folder = await mkdtemp(join(tmpdir(), 'millrace-hosted-'));
-    const servers = await ReplicatedPostgres.start(folder, false);
+    const servers = await ReplicatedPostgres.start(folder, isSynchronous, true);
     const address = await TcpProxy.start('127.0.0.1', servers.primary.port);
     return new HostedPostgres(folder, servers, address);
   }
@@ -40,9 +40,20 @@ export class HostedPostgres {
     await work();
     await servers.crash();
     onCrashed?.();
-    this.address.leadTo(servers.replica.port);
-    await servers.promote();
-    await servers.addReplica();
+    await this.promote();
+  }
+
+  /** Shuts the primary down cleanly. After `duringOutage`, the replica takes its place. */
+  async switchOver(duringOutage?: () => Promise<unknown>): Promise<void> {
+    await this.servers.shutDown();
+    await duringOutage?.();
+    await this.promote();
+  }
+
+  private async promote(): Promise<void> {
+    this.address.leadTo(this.servers.replica.port);
+    await this.servers.promote();
+    await this.servers.addReplica();
   }
 
   async remove(): Promise<void> {

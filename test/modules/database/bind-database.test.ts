@@ -6,6 +6,7 @@ import { Logger } from '@nestjs/common';
 import { Client } from 'pg';
 import { keysConfig } from '#common/config/keys.config.js';
 import { loadSettings } from '#common/config/load-settings.js';
+import { FORMAT } from '#common/database/format-mark.js';
 import { migrateSchema } from '#common/database/migrate-schema.js';
 import { fingerprintOf } from '#common/encryption/key-ring.js';
 import { KafkaEventLog } from '#kafka/client/kafka-event-log.js';
@@ -197,6 +198,34 @@ describe('the salt of tokens', () => {
       expect(await saltOn(second)).not.toBe(before);
     } finally {
       await Promise.all([topic.close(), running.stop()]);
+    }
+  });
+});
+
+describe('a promoted Postgres', () => {
+  it("needs the word of a module's processes, until a roll call removes the killed ones", async () => {
+    const kafka = { brokers: [broker], ssl: false, prefix };
+    const keys = keysConfig({ MILLRACE_ENCRYPTION_KEY: '1'.repeat(64) }, { adminKey: '' });
+    const { signal } = new AbortController();
+    const topic = new InstallationTopic(kafka, keptLog(), signal);
+    const [one, other, elsewhere] = [['streams'], ['streams', 'access'], ['queues']].map(
+      (modules) => new Registration({ modules, kafka, keys }, keptLog(), signal, () => {}),
+    ) as [Registration, Registration, Registration];
+    const bothVouch = (server: string) =>
+      Promise.all([one, other].map((each) => each.vouchFor(server, ['streams'])));
+    try {
+      for (const each of [one, other, elsewhere]) await each.start();
+      expect(await bothVouch('second')).toEqual([true, true]);
+
+      const killed = { host: 'gone', pid: 1, modules: ['streams'], keys: [], format: FORMAT };
+      await topic.write({ processes: new Map([['killed', { ...killed, vouchesFor: 'second' }]]) });
+      const departures = one.departures();
+      expect(await bothVouch('third')).toEqual([false, false]);
+      one.callRoll();
+      await eventually(() => one.departures() > departures, Boolean);
+      expect(await bothVouch('fourth')).toEqual([true, true]);
+    } finally {
+      await Promise.all([one.stop(), other.stop(), elsewhere.stop(), topic.close()]);
     }
   });
 });

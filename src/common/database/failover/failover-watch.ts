@@ -2,11 +2,21 @@ import { Inject, Injectable, Logger } from '@nestjs/common';
 import type { ConfigType } from '@nestjs/config';
 import type { ClientBase } from 'pg';
 
-import { databaseConfig } from '#common/config/database.config.js';
+import { databaseConfig, type Peers } from '#common/config/database.config.js';
 import { describeFailover } from '#common/text/describe-failover.js';
 import type { ModuleSchema } from '../data-source-options.js';
+import { DatabaseUnavailable } from '../database.errors.js';
 import { RowProbe } from '../row-probe.js';
-import { readHeartbeats, recordFailover, serverOf, storeHeartbeats } from './heartbeat-table.js';
+import { CommitTrail, type Mark } from './commit-trail.js';
+import {
+  readHeartbeats,
+  recordFailover,
+  recordSwitchover,
+  replayedPosition,
+  serverOf,
+  storeHeartbeats,
+  writtenPosition,
+} from './heartbeat-table.js';
 import {
   hasFailedOver,
   isBefore,
@@ -27,6 +37,8 @@ import {
 const IDLE_CHECK_MS = 5_000;
 /** Without writes, a heartbeat only bounds the window of a later failover (ADR 306). */
 const IDLE_BEAT_MS = 3_600_000;
+/** Also at each start, which usually follows a kill. */
+const ROLL_CALL_EVERY_MS = 3_600_000;
 
 /** A schema's row, and the server from which the process has last read it. */
 export interface Reading {
@@ -52,11 +64,19 @@ export class FailoverWatch {
   private beatenAt = -Infinity;
   private checkedAt = -Infinity;
   private loggedFor: string | undefined;
+  private readonly peers: Peers | undefined;
+  private readonly trail = new CommitTrail();
+  /** The trail costs a round trip for each commit, so only a synchronous replica gets one. */
+  private keepsTrail = false;
+  private rollCalledAt = -Infinity;
+  private verdict: { readonly serverId: string; readonly isProven: Promise<boolean> } | undefined;
+  private readonly switchoverListeners: (() => void)[] = [];
 
   constructor(
-    @Inject(databaseConfig.KEY) { heartbeats }: ConfigType<typeof databaseConfig>,
+    @Inject(databaseConfig.KEY) { heartbeats, peers }: ConfigType<typeof databaseConfig>,
     private readonly probe: RowProbe,
   ) {
+    this.peers = peers;
     this.known = new Map(
       [...(heartbeats ?? [])].filter(([, each]) => isPlausible(each, Date.now())),
     );
@@ -103,11 +123,27 @@ export class FailoverWatch {
     this.listeners.push({ module: undefined, call: listener });
   }
 
+  /** Calls `listener` when the process finds all its commits on a promoted server. */
+  onSwitchover(listener: () => void): void {
+    this.switchoverListeners.push(listener);
+  }
+
   /** Checks a connection that is new to a module, and records any failover. @throws the errors of `pg` */
   async admit(client: ClientBase, schema: ModuleSchema): Promise<void> {
     this.schemas.set(schema.module, schema);
-    this.servers.set(client, await serverOf(client));
+    const server = await serverOf(client);
+    this.servers.set(client, server);
+    await this.trail.reach(server, () => replayedPosition(client));
     await this.check(client, [schema.module]);
+  }
+
+  /**
+   * Notes where a connection's commit is in the WAL. The process may rely on it only afterwards.
+   * @throws DatabaseUnavailable if the server is no longer the primary; the errors of `pg`
+   */
+  async noteCommit(client: ClientBase): Promise<void> {
+    await this.followWal(client);
+    if (this.trail.hasLeft(this.servers.get(client)!)) throw new DatabaseUnavailable();
   }
 
   /** The process may have changed a row, so the next `beat` stores a heartbeat. */
@@ -184,8 +220,12 @@ export class FailoverWatch {
       const known = knownBefore.get(module);
       const isLost = (row: StoredHeartbeat): boolean =>
         hasFailedOver(row, server, known) ||
+        this.wasPassedOver(module, row, server) ||
         (isReported && standingOf(row, server) === 'restarted');
       let stored = rows[at]!;
+      const mark = this.trail.survivedOn(server);
+      if (mark?.timeline === stored.timeline && (await this.isProven(server, mark)))
+        stored = await recordSwitchover(client, module, mark.timeline, server.timeline);
       if (isLost(stored)) {
         const epochAfter = (row: StoredHeartbeat) =>
           isLost(row) ? nextEpoch(row, known, Date.now()) : undefined;
@@ -195,6 +235,47 @@ export class FailoverWatch {
       if (stored.isPending) this.logOnce(stored.lastFailover!, server);
       this.adopt(module, stored, server);
     }
+    const isSynchronous = rows.some((row) => row.isSynchronous);
+    this.keepsTrail = isSynchronous && server.timeline !== '' && this.peers !== undefined;
+    await this.followWal(client);
+    if (this.keepsTrail && performance.now() - this.rollCalledAt >= ROLL_CALL_EVERY_MS) {
+      this.rollCalledAt = performance.now();
+      this.peers!.callRoll();
+    }
+  }
+
+  private async followWal(client: ClientBase): Promise<void> {
+    if (!this.keepsTrail) return this.trail.interrupt();
+    const { timeline } = this.servers.get(client)!;
+    await this.trail.extend(timeline, this.peers!.departures(), () => writtenPosition(client));
+  }
+
+  /** Vouches for a server, once. @returns whether it has the commits of all processes */
+  private isProven(server: Server, mark: Mark): Promise<boolean> {
+    if (this.verdict?.serverId !== server.id)
+      this.verdict = { serverId: server.id, isProven: this.prove(server, mark) };
+    return this.verdict.isProven;
+  }
+
+  private async prove(server: Server, mark: Mark): Promise<boolean> {
+    for (const listener of this.switchoverListeners) listener();
+    const haveAllVouched = await this.peers!.vouchFor(server.id, [...this.schemas.keys()]);
+    // A process that has left since the mark may have written behind it.
+    const isProven = haveAllVouched && this.peers!.departures() === mark.departures;
+    if (isProven) this.logger.log('Postgres has switched over to a replica, and has lost nothing.');
+    else
+      this.logger.warn(
+        'The promoted Postgres has all commits of this process. But not every other process has confirmed the same, so it counts as a failover.',
+      );
+    return isProven;
+  }
+
+  /** Whether the others have accepted a promotion that this process cannot vouch for. */
+  private wasPassedOver(module: string, row: StoredHeartbeat, server: Server): boolean {
+    const former = this.readings.get(module);
+    if (former === undefined || former.server.timeline === server.timeline) return false;
+    const isAccepted = row.timeline !== null && row.epoch === former.stored.epoch;
+    return isAccepted && this.trail.survivedOn(server) === undefined;
   }
 
   private logOnce(window: FailoverWindow, server: Server): void {

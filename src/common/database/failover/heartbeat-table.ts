@@ -33,10 +33,15 @@ const textOf = (time: string): string =>
 const COLUMNS = `epoch::float8, number::float8, timeline, compared_on AS "comparedOn",
   failed_over_to AS "failedOverTo", is_pending AS "isPending", ${textOf('replay_since')} AS "replaySince",
   CASE WHEN lost_until IS NOT NULL THEN json_build_object(
-    'since', ${textOf('lost_since')}, 'until', ${textOf('lost_until')}) END AS "lastFailover"`;
+    'since', ${textOf('lost_since')}, 'until', ${textOf('lost_until')}) END AS "lastFailover",
+  current_setting('synchronous_standby_names') <> '' AS "isSynchronous"`;
 
 /** The name of a WAL file begins with its timeline. The control file learns of it minutes later. */
 const TIMELINE = `left(pg_walfile_name(pg_current_wal_lsn()), 8)`;
+
+/** A host may withhold the WAL's functions. */
+const isWithheld = (error: unknown): boolean =>
+  error instanceof DatabaseError && !meansDatabaseUnavailable(error);
 
 /** Asks a connection for its server. */
 export async function serverOf(client: ClientBase): Promise<Server> {
@@ -46,11 +51,33 @@ export async function serverOf(client: ClientBase): Promise<Server> {
        FROM (SELECT ${timeline} AS timeline) AS server`,
     );
   const { rows } = await ask(TIMELINE).catch((error: unknown) => {
-    if (!(error instanceof DatabaseError) || meansDatabaseUnavailable(error)) throw error;
-    // A host may withhold the WAL's functions. The heartbeats alone then show a loss.
+    if (!isWithheld(error)) throw error;
+    // The heartbeats alone then show a loss.
     return ask(`''::text`);
   });
   return rows[0]!;
+}
+
+/** How far the server has written its WAL, in bytes. */
+export async function writtenPosition(client: ClientBase): Promise<bigint> {
+  const { rows } = await client.query<{ at: string }>(`SELECT pg_current_wal_lsn() - '0/0' AS at`);
+  return BigInt(rows[0]!.at);
+}
+
+/**
+ * How far a promoted server has replayed the WAL of its former primary, in bytes. Undefined if it
+ * has restarted since: after a crash, the function would return a position in its own timeline.
+ */
+export async function replayedPosition(client: ClientBase): Promise<bigint | undefined> {
+  try {
+    const { rows } = await client.query<{ at: string }>(
+      `SELECT pg_last_wal_replay_lsn() - '0/0' AS at WHERE pg_last_wal_receive_lsn() IS NOT NULL`,
+    );
+    return rows[0] && BigInt(rows[0].at);
+  } catch (error) {
+    if (isWithheld(error)) return undefined;
+    throw error;
+  }
 }
 
 /** Runs a statement for each module, all in one transaction. @returns the row of each, if any */
@@ -96,6 +123,25 @@ export const storeHeartbeats = (
     (table) => `UPDATE ${table} SET number = number + ${Number(hasWritten)}, at = now()
       WHERE compared_on = ${escapeLiteral(server.id)} AND NOT is_pending RETURNING ${COLUMNS}`,
   );
+
+/**
+ * Moves a schema to the next timeline without a new epoch, because nothing was lost.
+ * @returns the row, which another process may have moved before, with or without a failover
+ */
+export async function recordSwitchover(
+  client: ClientBase,
+  module: string,
+  from: string,
+  to: string,
+): Promise<StoredHeartbeat> {
+  const [row] = await forEach(
+    client,
+    [module],
+    (table) => `UPDATE ${table} SET timeline = CASE timeline WHEN ${escapeLiteral(from)}
+      THEN ${escapeLiteral(to)} ELSE timeline END RETURNING ${COLUMNS}`,
+  );
+  return row!;
+}
 
 /** A failover of one schema. */
 export interface Failover {

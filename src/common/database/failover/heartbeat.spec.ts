@@ -14,6 +14,7 @@ const stored: StoredHeartbeat = {
   timeline: '1',
   comparedOn: server.id,
   isPending: false,
+  isSynchronous: false,
   replaySince: null,
   lastFailover: null,
   failedOverTo: null,

@@ -38,6 +38,8 @@ export interface StoredHeartbeat extends Heartbeat {
   readonly lastFailover: FailoverWindow | null;
   /** The id of the server on which that failover was recorded. */
   readonly failedOverTo: string | null;
+  /** Whether the server's commits waited for a replica when the row was read. */
+  readonly isSynchronous: boolean;
 }
 
 /**
@@ -59,8 +61,8 @@ export const isBefore = (one: Heartbeat, other: Heartbeat): boolean =>
   one.epoch === other.epoch ? one.number < other.number : one.epoch < other.epoch;
 
 /**
- * Whether the schema may lack commits, and no process has dealt with that yet. A promotion always
- * counts, because it may have lost the commits after the last heartbeat.
+ * Whether the schema may lack commits, and no process has dealt with that yet. A promotion counts
+ * unless all processes have vouched for it, because it may have lost the commits after the last heartbeat.
  * @param known the newest heartbeat that the process knew before it read `stored`
  */
 export function hasFailedOver(stored: StoredHeartbeat, server: Server, known?: Heartbeat): boolean {

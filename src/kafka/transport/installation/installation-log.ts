@@ -57,6 +57,7 @@ const processSchema = s.object({
   modules: texts,
   keys: texts,
   format: s.optional(s.integer('The format of its data. 0.1.0 names none.')),
+  vouchesFor: s.optional(s.string('A promoted Postgres that has all its commits.')),
 });
 
 type RestoreRecord = s.Infer<typeof restoreSchema>;
@@ -167,6 +168,7 @@ export class InstallationLog {
   private readonly stopping = new AbortController();
   private readonly follower: PartitionFollower;
   private isFollowing = false;
+  private departed = 0;
 
   constructor(
     private readonly log: EventLog,
@@ -205,6 +207,11 @@ export class InstallationLog {
 
   write(change: InstallationChange): Promise<void> {
     return this.send(entriesOf(change));
+  }
+
+  /** Rises whenever a process leaves or is removed, and when the topic may have lost such a record. */
+  get departures(): number {
+    return this.departed;
   }
 
   /** Whether a process has registered after the last roll call, as of the last `read`. */
@@ -253,6 +260,7 @@ export class InstallationLog {
 
   private take({ offset, key, value }: LogRecord): void {
     const name = String(key);
+    if (value === null && name.startsWith(PROCESS)) this.departed += 1;
     if (value === null) this.records.delete(name);
     else {
       const content = parseValue(this.topic, value);
@@ -264,6 +272,7 @@ export class InstallationLog {
 
   private reset(): void {
     this.records.clear();
+    this.departed += 1;
     this.topics.forget([this.topic]);
     this.listener.onChange?.();
   }
