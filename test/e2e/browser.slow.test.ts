@@ -131,7 +131,7 @@ describe('pages in Chromium', () => {
     const working = client.work(
       'pdf',
       async (_, { progress }) => {
-        progress(50);
+        void progress(50);
         await shows({ state: 'running', progress: 50 });
         return 'may.pdf';
       },

@@ -22,7 +22,7 @@ export class PhotosWorker {
     const source = job.lastDelivery ? 'mirror' : 'origin';
     for (let row = Number(job.progress ?? 0); row < photos.length; row += 1) {
       await this.backend.do(`fetch ${photos[row]} from ${source}`);
-      progress(row + 1);
+      void progress(row + 1);
     }
   }
 

@@ -48,6 +48,7 @@ export type {
 export type { Finished, Outcome, WaitOptions } from './wait-for.js';
 export type { WatchOptions } from './watch.js';
 export type { Delivery, Webhook } from './webhook.js';
+export { causedByAbort } from './work/failure.js';
 export {
   RejectMessage,
   RetryMessage,

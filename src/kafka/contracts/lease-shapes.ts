@@ -170,7 +170,13 @@ export type Settlement =
       readonly stack?: string | undefined;
       readonly progress?: string;
     }
-  | { readonly verb: 'extend'; readonly leaseMs: number | null; readonly progress?: string }
+  | {
+      readonly verb: 'extend';
+      readonly leaseMs: number | null;
+      readonly progress?: string;
+      /** The worker is stopping, so an expiry of this lease is no crash. */
+      readonly stopping?: true;
+    }
   | {
       readonly verb: 'reject';
       readonly reason: string;

@@ -258,6 +258,11 @@ export const settleFields = {
     queueLimits.leaseSeconds,
     "For `extend`: how long the leases last from now on. Default: the queue's setting.",
   ),
+  stopping: s.optional(
+    s.boolean(
+      'For `extend`: the worker is stopping. If these leases run out, the messages return at once, and lose neither a lease nor an attempt.',
+    ),
+  ),
   unhandledSeconds: optionalInteger(
     queueLimits.delaySeconds,
     'For `release`: the worker has no handler for the messages. They return after a pause. If their first such release is this long ago, they become dead letters with `reason`.',
@@ -297,6 +302,7 @@ export interface SettleRequest {
   readonly results?: s.Infer<typeof settleFields.results>;
   readonly delaySeconds?: number | null;
   readonly leaseSeconds?: number | null;
+  readonly stopping?: boolean | null;
   readonly unhandledSeconds?: number | null;
   readonly reason?: string | null;
   readonly stack?: string | null;

@@ -46,7 +46,7 @@ describe('the client', () => {
     const stop = new AbortController();
     const handler: WorkHandler = async ({ event }, { progress }) => {
       if (event.data === 'bad') throw new RejectMessage('It is bad.');
-      progress(50);
+      void progress(50);
       const look = () =>
         publisher!.waitFor(good!, { ...only, timeoutSeconds: 0 }).catch((error) => error.problem);
       await eventually(look, ({ outcomes }) => outcomes[0].progress === 50);

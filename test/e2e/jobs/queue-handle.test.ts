@@ -101,7 +101,7 @@ describe("a queue's handle", () => {
     let stored: unknown;
     const first = queue.work(async (job, { progress, signal }) => {
       if (job.progress === undefined) {
-        progress('snoozed');
+        void progress('snoozed');
         throw new SnoozeMessage(1);
       }
       await progress('awaited');
@@ -112,6 +112,23 @@ describe("a queue's handle", () => {
     await first;
     work(queue, ({ attempts, progress }) => [stored, attempts, progress]);
     expect(await queue.result(id)).toEqual(['awaited', 1, 'stopped']);
+  });
+
+  it('goes on with a job whose handler has outlived the stop of its worker', async () => {
+    const retry = { maxAttempts: 1, backoffSeconds: [600] };
+    const queue = client.queue(name, { leaseSeconds: 3, retry });
+    const { id } = await queue.add('import', {});
+    const first = queue.work(
+      async (_, { progress }) => {
+        await progress('half');
+        void first.close({ graceSeconds: 0 });
+        await new Promise(() => {});
+      },
+      { onError: () => {} },
+    );
+    await first;
+    work(queue, ({ attempts, progress }) => [attempts, progress]);
+    expect(await queue.result(id)).toEqual([1, 'half']);
   });
 
   it('changes the settings that it names if it is asked to, and its key may', async () => {

@@ -40,6 +40,29 @@ function chainOf(thrown: unknown): unknown[] {
   return chain;
 }
 
+/** How libraries mark the error with which they replace a signal's reason. */
+const ABORT_NAME = /(Abort|Aborted|Cancel|Canceled|Cancelled)Error$/;
+const ABORT_CODES: readonly unknown[] = ['ABORT_ERR', 'ERR_CANCELED', 'UND_ERR_ABORTED'];
+
+/**
+ * Whether the signal has aborted, and an error comes from that: its reason, or a library's own abort
+ * error, is anywhere among the causes.
+ */
+export function causedByAbort(thrown: unknown, signal: AbortSignal): boolean {
+  if (!signal.aborted) return false;
+  // The loop also visits what it adds, and a circle of causes adds nothing.
+  const all = new Set([thrown]);
+  for (const error of all) {
+    if (error === signal.reason) return true;
+    const { name, code, cause, errors, constructor } = (error ?? {}) as Thrown;
+    const names = [name, constructor?.name].filter((each) => typeof each === 'string');
+    if (ABORT_CODES.includes(code) || names.some((each) => ABORT_NAME.test(each))) return true;
+    all.add(cause);
+    if (Array.isArray(errors)) for (const each of errors) all.add(each);
+  }
+  return false;
+}
+
 /** The class, with the code and the HTTP status unless the message names them. */
 function kindOf(error: Thrown): string | undefined {
   const { name, message, code, status = error.$metadata?.httpStatusCode } = error;

@@ -39,8 +39,8 @@ export interface WorkContext<Events = AnyEvents> {
   /** The id of the message's queue. */
   readonly queue: string;
   /**
-   * Aborts when the worker begins to stop. A handler that then throws its reason gives the job back,
-   * and uses no attempt.
+   * Aborts when the worker begins to stop. A handler that then throws its reason, or an error that
+   * an abort has caused, gives the job back and uses no attempt.
    */
   readonly stopping: AbortSignal;
   /**
@@ -48,7 +48,7 @@ export interface WorkContext<Events = AnyEvents> {
    * await it, it is sent at once, and gives true when it is stored. It never rejects: false means
    * that the value was refused, or that the lease has ended.
    */
-  readonly progress: (value: unknown) => PromiseLike<boolean>;
+  readonly progress: (value: unknown) => Promise<boolean>;
   /**
    * Like the client's `publish`, with this message as the cause and in its trace, wherever you call
    * it: also in a callback of a rate limiter or an emitter that several jobs share.
@@ -72,7 +72,8 @@ export interface RunningWorker extends Promise<void> {
   close(options?: {
     /**
      * After this time, the handlers' signals abort. A handler that then throws gives its job back with
-     * its progress, and uses no attempt. One that still runs 2 s later loses its lease. Default: no limit.
+     * its progress, and uses no attempt. One that still runs 2 s later is left behind, and its job
+     * goes back when its lease ends. The worker then waits for no poll either. Default: no limit.
      */
     readonly graceSeconds?: number;
   }): Promise<void>;

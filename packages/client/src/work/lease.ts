@@ -2,8 +2,10 @@ import { MillraceError } from '../errors.js';
 import type { QueueMessage, WorkContext } from './handler.js';
 import { jsonOf, valueDropped } from './result.js';
 import type { Pending, Settler } from './settler.js';
+import { StoredProgress } from './stored-progress.js';
 
-const PROGRESS_EVERY_MS = 250;
+/** Progress, or the worker's stop, lets the next extension follow this soon. */
+const NEWS_EVERY_MS = 250;
 const MAX_PROGRESS_BYTES = 1_024;
 
 /** Only an extension tells of a cancellation, so a handler that uses its signal needs them often. */
@@ -63,6 +65,8 @@ export class Lease {
   #extended: Promise<void> | undefined;
   #onExtended: (() => void) | undefined;
   #stopping: AbortController | undefined;
+  /** Whether the next extension must announce the worker's stop. Millrace remembers that. */
+  #announcesStop = false;
   #state: 'running' | 'ended' | 'lost' = 'running';
 
   /**
@@ -112,13 +116,18 @@ export class Lease {
   }
 
   /** Lets the next extension come early, and carry this value. */
-  report(progress: unknown): PromiseLike<boolean> {
+  report(progress: unknown): Promise<boolean> {
     const isPlanned = this.#progress !== undefined;
     this.#progress = progress;
     if (!isPlanned) this.#holder.onChange(this);
-    // Unlike a promise, this learns whether the handler waits. Only then is a request worth it.
-    // oxlint-disable-next-line no-thenable
-    return { then: (onStored) => this.#store().then(onStored) };
+    return new StoredProgress(() => this.#store());
+  }
+
+  /** Tells the handler and Millrace that the worker stops. If the lease then runs out, that is no crash. */
+  announceStop(reason: MillraceError): void {
+    this.#announcesStop = true;
+    this.#holder.onChange(this);
+    this.stopping.abort(reason);
   }
 
   /** Sends the progress after the extension that is under way. @returns whether it is stored */
@@ -156,7 +165,7 @@ export class Lease {
   }
 
   get #extendAt(): number {
-    if (this.#progress !== undefined) return this.#since + PROGRESS_EVERY_MS;
+    if (this.#progress !== undefined || this.#announcesStop) return this.#since + NEWS_EVERY_MS;
     return (
       this.#since +
       Math.min(this.#lengthMs / 3, this.#controller && !this.revokedBy ? WATCH_EVERY_MS : Infinity)
@@ -167,10 +176,12 @@ export class Lease {
     const progress = this.#takeProgress();
     this.#extended = new Promise((resolve) => (this.#onExtended = resolve));
     const { receipt, leaseSeconds } = this.#message;
+    const stopping = this.#announcesStop || undefined;
     this.#extension = {
       receipt,
       isOpen: true,
       resolve: (sentAt, { cancelled }) => {
+        if (stopping) this.#announcesStop = false;
         this.#since = sentAt;
         this.#endsAt = sentAt + this.#lengthMs;
         this.#holder.onChange(this);
@@ -179,14 +190,19 @@ export class Lease {
           this.abort(new MillraceError('CLIENT.JOB_CANCELLED', 'The job was cancelled.'));
       },
       reject: (error) => {
-        if (progress === undefined || (error as MillraceError).status !== 400)
-          return this.lose(error);
-        this.#dropProgress(error);
+        if ((error as MillraceError).status !== 400) return this.lose(error);
+        // The lease matters more than what its extension carries.
+        if (progress !== undefined) this.#dropProgress(error);
+        else if (stopping) this.#announcesStop = false;
+        else return this.lose(error);
         this.#onExtended!();
         this.#extend();
       },
     };
-    this.#holder.settler.send({ verb: 'extend', leaseSeconds, progress }, this.#extension);
+    this.#holder.settler.send(
+      { verb: 'extend', leaseSeconds, progress, stopping },
+      this.#extension,
+    );
   }
 
   /** Returns a copy, because the handler may change its object while the request waits. */
@@ -243,7 +259,7 @@ export class HandlerContext {
   declare readonly signal: AbortSignal;
   declare readonly stopping: AbortSignal;
   readonly queue: string;
-  readonly progress = (value: unknown): PromiseLike<boolean> => this.#lease.report(value);
+  readonly progress = (value: unknown): Promise<boolean> => this.#lease.report(value);
   readonly #lease: Lease;
 
   constructor(

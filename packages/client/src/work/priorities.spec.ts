@@ -34,7 +34,7 @@ class FakeQueue {
     if (verb === 'ack') await sleep(10);
     const results = (body.ack ?? body.receipts ?? []).map(() => ({}));
     if (verb === 'release') this.released += results.length;
-    else this.acked += results.length;
+    else if (verb !== 'extend') this.acked += results.length;
     if (body.max === 0 && !this.ready) await sleep(2_000, this.arrival.signal);
     const length = Math.min(body.max ?? 0, this.ready);
     const messages = Array.from({ length }, () => ({ receipt: `${this.leased++}` }));

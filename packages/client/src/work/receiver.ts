@@ -47,6 +47,7 @@ export class Receiver<Data> {
   /** Whether Millrace has allowed prefetch with its last messages. */
   mayPrefetch = false;
   readonly #connection: Connection;
+  readonly #signal: AbortSignal | undefined;
   readonly #leaseSeconds: number | undefined;
   readonly #alarm = new Alarm(() => this.#endDelay());
   readonly #kept: Pending[] = [];
@@ -63,12 +64,15 @@ export class Receiver<Data> {
   /** Whether Millrace knows `waitAfterAck`. */
   #canWait = false;
 
+  /** @param signal aborts the requests that lease messages */
   constructor(
     connection: Connection,
     settler: Settler,
     queue: WorkQueue,
     { leaseSeconds, prefetch, workerName = hostAndPid() }: WorkOptions,
+    signal?: AbortSignal,
   ) {
+    this.#signal = signal;
     this.#connection = connection;
     this.settler = settler;
     this.queue = queue;
@@ -225,7 +229,7 @@ export class Receiver<Data> {
     max: number,
     acks: Pending[],
     fields: object,
-    signal?: AbortSignal,
+    signal = this.#signal,
   ): Promise<Received<Data>> {
     const sentAt = performance.now();
     const leaseSeconds = this.#leaseSeconds;

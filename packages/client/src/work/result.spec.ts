@@ -90,7 +90,7 @@ describe('progress', () => {
   it('is sent four times a second at most, and the newest wins', async () => {
     const { bodies } = await work(1, async (_, { progress }) => {
       for (let percent = 1; percent <= 100; percent += 1) {
-        progress(percent);
+        void progress(percent);
         await sleep(9);
       }
       await sleep(2_000);
@@ -101,7 +101,7 @@ describe('progress', () => {
 
   it.each([false, true])("goes with each job's failure; refused: %s", async (refused) => {
     const handler: WorkHandler = ({ receipt }, { progress }) => {
-      progress(receipt);
+      void progress(receipt);
       throw new Error('No.');
     };
     const { bodies } = await work(2, handler, undefined, (body) => refused && 'progress' in body);

@@ -16,7 +16,7 @@ export type Settlement =
   | { verb: 'release'; reason?: undefined; delaySeconds?: number; progress?: unknown }
   | { verb: 'nack'; reason: string; stack?: string; delaySeconds?: number; progress?: unknown }
   | { verb: 'release'; reason: string; unhandledSeconds: number; progress?: unknown }
-  | { verb: 'extend'; leaseSeconds: number; progress?: unknown }
+  | { verb: 'extend'; leaseSeconds: number; progress?: unknown; stopping?: true }
   | { verb: 'reject'; reason: string; stack?: string; progress?: unknown };
 
 /** A receipt that waits for its result. */

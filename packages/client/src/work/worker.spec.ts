@@ -20,6 +20,7 @@ const takes =
 /** Stands for the status of an extension that succeeds, and whose job is cancelled. */
 const CANCELLED = -1;
 const hangs: WorkHandler = () => new Promise(() => {});
+const wrapped = (cause: unknown) => new Error('The import failed.', { cause });
 const problem = (status: number) => ({ status, code: `STATUS_${status}`, detail: '' });
 const respond = (body: object, status = 200) =>
   Object.assign(Response.json(null, { status }), { json: async () => body });
@@ -42,6 +43,7 @@ function start(ready: string[], handler: WorkHandler, options: WorkOptions = {},
   const [settlements, errors]: [string[], unknown[]] = [[], []];
   const statuses = new Map<string, number>();
   const requests: string[] = [];
+  const announcements: object[] = [];
   const resultsOf = (verb: string, receipts: string[]) => {
     settlements.push(`${verb} ${receipts}`);
     return receipts
@@ -67,6 +69,11 @@ function start(ready: string[], handler: WorkHandler, options: WorkOptions = {},
       ack?: string[];
       leaseSeconds?: number;
     };
+    if (body.stopping && !('progress' in body)) {
+      announcements.push(body);
+      if (statuses.has('stopping')) return respond(problem(400), 400);
+      return respond({ results: receipts.map(() => ({})) });
+    }
     requests.push([verb, max, ack ?? receipts].filter(Boolean).join(' '));
     if (verb !== 'receive') bodies.push(body);
     if (body.delaySeconds > 604_800) return respond(problem(400), 400);
@@ -106,7 +113,7 @@ function start(ready: string[], handler: WorkHandler, options: WorkOptions = {},
     await jest.runAllTimersAsync();
     return done;
   }
-  return { ready, requests, settlements, bodies, errors, statuses, drain, worker };
+  return { ready, requests, settlements, bodies, announcements, errors, statuses, drain, worker };
 }
 
 describe('a worker', () => {
@@ -450,7 +457,7 @@ describe('a worker', () => {
       seen.push('stopping');
       await sleep(1e6, signal);
       seen.push(signal.reason.code);
-      progress({ row: 7 });
+      void progress({ row: 7 });
       throw new Error('canceled');
     });
     await pass(1);
@@ -475,6 +482,61 @@ describe('a worker', () => {
     await drain();
     expect(settlements).toEqual(['release a', 'nack b']);
     expect(errors).toMatchObject([{ message: 'No funds.' }]);
+  });
+
+  it.each<[string, (reason: unknown) => unknown]>([
+    ['deep among the causes', (reason) => wrapped(wrapped(wrapped(wrapped(wrapped(reason)))))],
+    ['in an AggregateError', (reason) => wrapped(new AggregateError([new Error('No.'), reason]))],
+    ['replaced by an AbortError', () => wrapped(new DOMException('Aborted.', 'AbortError'))],
+    ['replaced by a code', () => Object.assign(new Error('canceled'), { code: 'ERR_CANCELED' })],
+    ['replaced by a class', () => new (class APIUserAbortError extends Error {})()],
+  ])('gives a job back if the abort of `stopping` is %s', async (_, errorOf) => {
+    const { drain, settlements, errors } = start(['a'], async (_job, { stopping }) => {
+      await sleep(1e6, stopping);
+      throw errorOf(stopping.reason);
+    });
+    await pass(1);
+    await drain();
+    expect([settlements, errors]).toEqual([['release a'], []]);
+  });
+
+  it('counts an abort error before a stop, and a circle of causes during one', async () => {
+    const { drain, settlements } = start(['a', 'b'], async ({ key }, { stopping }) => {
+      if (key === 'a') throw new DOMException('Aborted.', 'AbortError');
+      await sleep(1e6, stopping);
+      const error = new Error('No funds.');
+      throw Object.assign(error, { cause: error });
+    });
+    await pass(1);
+    await drain();
+    expect(settlements).toEqual(['nack a', 'nack b']);
+  });
+
+  it('announces its stop at once, because the process may be killed before any deadline', async () => {
+    const { worker, announcements, drain } = start(['a', 'b'], takes(5));
+    await pass(1);
+    void worker.close();
+    await pass(0.1);
+    expect(announcements).toEqual([{ receipts: ['a', 'b'], leaseSeconds: 30, stopping: true }]);
+    await drain();
+  });
+
+  it('keeps its leases if Millrace refuses the announcement', async () => {
+    const { statuses, drain, settlements, errors } = start(['a'], takes(5));
+    statuses.set('stopping', 400);
+    await pass(1);
+    await drain();
+    expect([settlements, errors]).toEqual([['extend a', 'ack a'], []]);
+  });
+
+  it.each([['a'], ['a', 'b']])('keeps its deadline while a poll is silent (%#)', async (...ids) => {
+    const fetch = (_: string, init: RequestInit) => hang(init);
+    const worker = new Millrace({ fetch }).work(ids, hangs);
+    const closed = jest.fn();
+    await pass(1);
+    void worker.close({ graceSeconds: 1 }).then(closed);
+    await pass(3.1);
+    expect([closed.mock.calls.length, jest.getTimerCount()]).toEqual([1, 0]);
   });
 
   it('lets the lease of a handler that ignores the deadline run out', async () => {
@@ -504,7 +566,7 @@ describe('a worker', () => {
     const cause = new TypeError('No such column.');
     const { drain, settlements, bodies, errors } = start(['a', 'b'], ({ key }, { progress }) => {
       if (key === 'b') throw new RejectMessage('A bad file.', { cause });
-      progress('polled');
+      void progress('polled');
       throw new SnoozeMessage(30);
     });
     await pass(1);
@@ -515,6 +577,19 @@ describe('a worker', () => {
       { stack: expect.stringContaining('Caused by: TypeError: No such column.\n    at ') },
     ]);
     expect(errors).toMatchObject([{ cause }]);
+  });
+
+  it('returns a promise for progress, whose `catch` alone sends nothing early', async () => {
+    const seen: unknown[] = [];
+    const { drain, bodies } = start(['a'], async (_, { progress }) => {
+      seen.push(progress(1).catch(() => 'failed') instanceof Promise);
+      await sleep(10);
+      seen.push(await progress(2).catch(() => 'failed'), await progress(3).finally(() => {}));
+    });
+    await pass(0.1);
+    await drain();
+    expect(seen).toEqual([true, true, true]);
+    expect(bodies.flatMap(({ progress }) => progress ?? [])).toEqual([2, 3]);
   });
 
   it('sends awaited progress at once, and says whether it is stored', async () => {

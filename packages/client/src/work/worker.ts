@@ -3,7 +3,7 @@ import { MillraceError, requireThat } from '../errors.js';
 import { after, nextTurn, onAbort } from '../signals.js';
 import { inContextOf, publishFor, type Publishes } from '../trace.js';
 import { Alarm } from './alarm.js';
-import { settlementFor } from './failure.js';
+import { causedByAbort, settlementFor } from './failure.js';
 import type { QueueMessage, RunningWorker } from './handler.js';
 import { complete, handlerEnded, type Job } from './job.js';
 import { HandlerContext, Lease, leaseLost, type LeaseHolder } from './lease.js';
@@ -46,6 +46,8 @@ export class Worker<Data> {
   /** The jobs that came without `mayPrefetch`. */
   readonly #withoutPrefetch = new Set<Job<Data>>();
   readonly #stopping = new AbortController();
+  /** Aborts the polls, when the worker can no longer wait for the leases that they may bring. */
+  readonly #polling = new AbortController();
   readonly #stopped = new AbortController();
   readonly #alarm = new Alarm(() => this.#checkDeadlines());
   readonly #failures: unknown[] = [];
@@ -88,7 +90,14 @@ export class Worker<Data> {
       close: ({ graceSeconds = Infinity } = {}) => {
         requireThat(graceSeconds >= 0, 'Set graceSeconds to 0 or more.');
         this.#stop();
-        const cancel = after(graceSeconds * 1000, () => this.#endGrace());
+        const cancelGrace = after(graceSeconds * 1000, () => this.#endGrace());
+        const cancelLimit = after((graceSeconds + AFTER_GRACE_SECONDS) * 1000, () =>
+          this.#polling.abort(this.#stopReason),
+        );
+        const cancel = (): void => {
+          cancelGrace();
+          cancelLimit();
+        };
         // A second promise would reject unhandled if the caller awaits only the worker.
         running.then(cancel, cancel);
         return running;
@@ -122,7 +131,7 @@ export class Worker<Data> {
   #receiverOf(queue: WorkQueue): Receiver<Data> {
     const call = { params: { id: queue.id }, signal: this.#stopped.signal };
     const settler = new Settler(this.#connection, call);
-    return new Receiver(this.#connection, settler, queue, this.#options);
+    return new Receiver(this.#connection, settler, queue, this.#options, this.#polling.signal);
   }
 
   #flush(): void {
@@ -136,7 +145,7 @@ export class Worker<Data> {
     this.#flush();
     for (const job of this.#jobs)
       if (job.result) this.#limitSaving(job);
-      else job.lease.stopping.abort(this.#stopReason);
+      else job.lease.announceStop(this.#stopReason);
     this.#wake();
   }
 
@@ -149,7 +158,8 @@ export class Worker<Data> {
   }
 
   #fail(error: unknown): void {
-    this.#failures.push(error);
+    // An aborted poll is no failure.
+    if (error !== this.#stopReason) this.#failures.push(error);
     this.#stop();
   }
 
@@ -341,11 +351,9 @@ export class Worker<Data> {
     const failed = (error: unknown): void => {
       handlerEnded(job);
       if (!this.#isOpen(job)) return;
-      // Node's own functions wrap the reason of a signal.
-      const causes = [error, (error as Error | undefined)?.cause];
-      if (causes.includes(this.#stopReason)) return this.#finish(job);
+      if (this.#isStopping && causedByAbort(error, lease.stopping.signal)) return this.#finish(job);
       const settlement = settlementFor(error);
-      const isAbort = lease.revokedBy && causes.includes(lease.revokedBy);
+      const isAbort = lease.revokedBy && causedByAbort(error, lease.signal);
       if (!isAbort && settlement.verb !== 'release') this.#notify(error, message);
       // Many libraries answer an abort with an error of their own.
       this.#finish(job, this.#isPastGrace && settlement.verb === 'nack' ? undefined : settlement);
@@ -477,6 +485,7 @@ export class Worker<Data> {
     }
     if (this.#isPastGrace) {
       // A release would let another worker run this job, or the next of its key, beside the handler.
+      // The stop is announced, so the end of the lease costs the job nothing.
       job.lease.lose();
       return this.#remove(job);
     }

@@ -478,9 +478,11 @@ describe('a job that only goes back', () => {
   @Injectable()
   class Imports {
     @QueueWorker('imports')
-    async run({ id }: QueueMessage, { signal }: WorkContext): Promise<void> {
+    async run({ id }: QueueMessage, { signal, stopping }: WorkContext): Promise<void> {
       steps.push(id);
       if (id === 'polls') throw new SnoozeMessage(5);
+      const ask = () => sleep(600_000, undefined, { signal: stopping });
+      if (id === 'wraps') await Promise.any([ask(), ask()]);
       await sleep(600_000, undefined, { signal });
     }
 
@@ -497,5 +499,14 @@ describe('a job that only goes back', () => {
     await app!.close();
     expect(server.requests.filter((each) => each === 'imports release')).toHaveLength(2);
     expect([steps, log.lines]).toEqual([['polls', 'long'], []]);
+  });
+
+  it('is no failure if the stop is deep among the causes of its error', async () => {
+    server.waiting.push('wraps');
+    await start([Imports]);
+    await until(() => steps.includes('wraps'));
+    await app!.close();
+    expect(server.requests).toContain('imports release');
+    expect([steps, log.lines]).toEqual([['wraps'], []]);
   });
 });

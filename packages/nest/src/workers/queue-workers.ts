@@ -1,4 +1,5 @@
 import {
+  causedByAbort,
   Millrace,
   MillraceError,
   type QueueMessage,
@@ -52,10 +53,10 @@ async function invoke(
 
 /** Whether a handler's error only returns its job, for a snooze or a shutdown. That is no failure. */
 function goesBack(error: unknown, { signal, stopping }: WorkContext): boolean {
-  const { code, cause } = (error ?? {}) as Partial<MillraceError>;
-  if (code === 'CLIENT.MESSAGE_SNOOZED') return true;
-  if (code === 'CLIENT.MESSAGE_REJECTED' || !stopping.aborted) return false;
-  return [error, cause, signal.reason].includes(stopping.reason);
+  const { code } = (error ?? {}) as Partial<MillraceError>;
+  if (code === 'CLIENT.MESSAGE_SNOOZED' || causedByAbort(error, stopping)) return true;
+  const isPastGrace = stopping.aborted && signal.reason === stopping.reason;
+  return isPastGrace && code !== 'CLIENT.MESSAGE_REJECTED';
 }
 
 const hasQueue = ({ queues }: Worker, queue: string): boolean =>

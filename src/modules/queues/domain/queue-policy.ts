@@ -138,6 +138,7 @@ export function settlementOf({
   progress,
   delaySeconds,
   leaseSeconds,
+  stopping,
   reason,
   stack,
   unhandledSeconds,
@@ -154,7 +155,12 @@ export function settlementOf({
   if (verb === 'nack')
     return { verb, delayMs: millisecondsOf(delaySeconds), reason: reason ?? undefined, ...report };
   if (verb === 'extend')
-    return { verb, leaseMs: millisecondsOf(leaseSeconds), progress: report.progress };
+    return {
+      verb,
+      leaseMs: millisecondsOf(leaseSeconds),
+      progress: report.progress,
+      stopping: stopping || undefined,
+    };
   if (verb === 'reject')
     return { verb, reason: reason ?? 'The worker rejected the message.', ...report };
   if (verb === 'release')

@@ -67,7 +67,12 @@ export class ReceiptsBody extends bulkBodyOf({
 export class NackBody extends bulkBodyOf({ receipts, delaySeconds, ...failure }) {}
 
 /** Body of POST /v1/queues/{id}/extend. */
-export class ExtendBody extends bulkBodyOf({ receipts, leaseSeconds, progress }) {}
+export class ExtendBody extends bulkBodyOf({
+  receipts,
+  leaseSeconds,
+  progress,
+  stopping: settleFields.stopping,
+}) {}
 
 /** Body of POST /v1/queues/{id}/reject. */
 export class RejectBody extends bulkBodyOf({ receipts, ...failure }) {}

@@ -82,6 +82,8 @@ export interface LeaseId {
   readonly failsByExpiry?: true | undefined;
   /** A user has cancelled the event. It ends with this lease. */
   readonly cancelled?: true;
+  /** The worker has announced its stop, so an expiry counts as a release. */
+  readonly stopping?: true;
   /** Only in a row: since when the event's workers have had no handler for it. */
   readonly unhandledSince?: number | undefined;
 }

@@ -197,6 +197,7 @@ export class LaneLeases {
       // An expiry uses up no attempt if the worker could not settle, for example without an owner.
       const wasOwned = this.owned.mayDeliver && (ended.due ?? now) > this.ownedSince;
       if (ended.lastLease?.cancelled) this.endCancelled(ended, moment);
+      else if (ended.lastLease?.stopping) this.releaseStopped(ended, moment);
       else if (wasOwned && !this.unanswered.has(ended.lastLease!.number) && this.services.saves())
         this.lose(ended, moment);
       else this.release(ended, moment);
@@ -363,6 +364,12 @@ export class LaneLeases {
       delivery.noteEnd('receive');
       void this.fail(delivery, { error: NO_LEASE }, 0, moment);
     }
+  }
+
+  /** Ends the lease of a worker that has announced its stop, like its own release would (ADR 327). */
+  private releaseStopped(delivery: QueueDelivery, moment: Moment): void {
+    if (delivery.progress !== undefined) delivery.expiredLeases = 0;
+    this.release(delivery, moment);
   }
 
   /** Counts an expired lease. `maxLostLeases` spares a message that ran beside others. */

@@ -34,6 +34,11 @@ const event = fc.record({
 });
 const settlement = fc.constantFrom<Settlement[]>(
   { verb: 'release' },
+  { verb: 'release', delayMs: 0 },
+  { verb: 'release', delayMs: 2_000 },
+  { verb: 'release', delayMs: 12_000, progress: '70' },
+  { verb: 'extend', leaseMs: 1_000, stopping: true },
+  { verb: 'extend', leaseMs: 5_000, stopping: true, progress: '60' },
   { verb: 'nack', delayMs: 0 },
   { verb: 'nack', delayMs: 2_000 },
   { verb: 'nack', delayMs: 7_000 },
@@ -206,6 +211,26 @@ describe('a queue', () => {
   it.each(RARE)('%s', async (_, ordered, script) => {
     await expect(play({ ordered, maxOutstanding: 1_000 }, script)).resolves.toBeUndefined();
   });
+
+  it.each([undefined, 2])(
+    'keeps a job through announced stops, without a backoff or a second worker (maxLostLeases: %s)',
+    async (maxLostLeases) => {
+      await play({ ordered: true, maxOutstanding: 1_000, maxLostLeases }, async (run) => {
+        const { simulation } = run;
+        simulation.policy = { ...simulation.policy, schedule: { pausesMs: [60_000], jitter: 0 } };
+        await run.crash();
+        await run.publish([PLAIN, PLAIN]);
+        for (const between of ['wake', 'crash', 'handOver', 'wake'] as const) {
+          expect(await run.receive(2)).toMatchObject([{ offset: 0, deliveryCount: 1 }]);
+          await run.settle(0, { verb: 'extend', leaseMs: 3_000, stopping: true });
+          await run.wait(2_000, null);
+          await run[between]();
+          expect(await run.receive(2)).toEqual([]);
+          await run.wait(1_000, null);
+        }
+      });
+    },
+  );
 
   it.each(['nothing', 'crash', 'handOver'] as const)(
     'makes one dead letter of a message that ends its workers, with %s between the leases',

@@ -265,9 +265,12 @@ function change(
       return leases.fail(delivery, failureOf(settlement), settlement.delayMs, moment, isLogged);
     case 'reject':
       return leases.deadLetter(delivery, failureOf(settlement));
-    case 'extend':
-      leases.lane.lease(delivery, id, moment.now, settlement.leaseMs ?? leases.policy().leaseMs);
+    case 'extend': {
+      const { stopping, leaseMs } = settlement;
+      const extended = stopping ? { ...id, stopping } : id;
+      leases.lane.lease(delivery, extended, moment.now, leaseMs ?? leases.policy().leaseMs);
       return id.cancelled ? 'cancelled' : 'done';
+    }
     case 'release':
       // The job has run and its worker is alive, so the crashes of a long life must not add up.
       if ((settlement.delayMs ?? settlement.progress) !== undefined) delivery.expiredLeases = 0;

@@ -36,6 +36,9 @@ interface Message extends Pick<SimulatedEvent, 'key' | 'tenant' | 'isUnique'> {
   hasSuperseded?: boolean;
   /** It is finished when its lease ends. */
   isCancelling?: boolean;
+  /** The lease whose worker has announced its stop. */
+  stopping?: LeasedEvent;
+  hasProgress?: boolean;
 }
 
 /** A message as if no worker had ever got it. */
@@ -49,6 +52,7 @@ const reopened = (message: Message): Message => ({
   ended: undefined,
   hasSuperseded: false,
   isCancelling: false,
+  hasProgress: false,
 });
 
 /** A plain queue in memory. It checks what the real one answers. Times are Unix milliseconds. */
@@ -139,7 +143,9 @@ export class QueueModel {
       `${settlement.verb} of ${leased.offset}: ${result}, not ${expected}`,
     );
     if (result !== 'done' && result !== 'cancelled') return;
+    if ('progress' in settlement) message.hasProgress = true;
     if (settlement.verb === 'extend') {
+      if (settlement.stopping) message.stopping = leased;
       if (message.lease) message.lease.endsAt = now + settlement.leaseMs!;
       return;
     }
@@ -150,6 +156,8 @@ export class QueueModel {
     if (settlement.verb === 'ack') message.fate = 'finished';
     if (settlement.verb === 'reject') message.fate = 'dead';
     if (settlement.verb === 'nack') this.fail(message, now + settlement.delayMs!);
+    if (settlement.verb === 'release' && settlement.delayMs !== undefined)
+      Object.assign(message, { due: now + settlement.delayMs, expired: 0 });
   }
 
   /** The store says that a later message has taken the place of this one. */
@@ -195,9 +203,11 @@ export class QueueModel {
         this.endCancelled(message);
         continue;
       }
+      const isAnnounced = message.stopping === message.lease.of;
       this.noteEnd(message);
       message.lease = undefined;
-      if (!isStoreUp) continue;
+      if (isAnnounced && message.hasProgress) message.expired = 0;
+      if (isAnnounced || !isStoreUp) continue;
       message.expired += 1;
       if (this.maxLostLeases === undefined) this.fail(message, now);
       else if (message.expired >= this.maxLostLeases && message.fate === 'open')
