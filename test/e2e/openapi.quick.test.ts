@@ -3,11 +3,12 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 
 import { startInstallation, type Installation } from '../support/installation.js';
+import { placesOfNumbers, withNumber, type Schema } from './support/body-numbers.js';
 import { explanationFaults } from './support/openapi-examples.js';
 
 interface Operation {
   readonly requestBody?: {
-    readonly content: Readonly<Record<string, { readonly schema?: object }>>;
+    readonly content: Readonly<Record<string, { readonly schema?: Schema; example?: unknown }>>;
   };
   readonly security?: readonly Readonly<Record<string, readonly string[]>>[];
   readonly responses: Readonly<
@@ -18,7 +19,10 @@ interface Operation {
 interface Document {
   readonly openapi: string;
   readonly paths: Readonly<Record<string, Readonly<Record<string, Operation>>>>;
-  readonly components: { readonly securitySchemes: Readonly<Record<string, object>> };
+  readonly components: {
+    readonly securitySchemes: Readonly<Record<string, object>>;
+    readonly schemas: Readonly<Record<string, Schema>>;
+  };
 }
 
 /** The REST routes that users rely on. */
@@ -176,6 +180,39 @@ describe('the OpenAPI document of a whole process', () => {
       'get /: no example',
       'get /: body must NOT have additional properties',
     ]);
+  });
+
+  it('treats 100 / 60 like 1.5 in every number of every body', async () => {
+    const headers = {
+      authorization: `Bearer ${installation.adminKey}`,
+      'content-type': 'application/json',
+    };
+    const refusalOf = async (method: string, path: string, json: unknown) => {
+      const url = installation.url(method, path.replaceAll(/\{[^}]+\}/g, 'missing'));
+      const response = await fetch(url, { method, headers, body: JSON.stringify(json) });
+      const text = await response.text();
+      return response.status === 400 ? (JSON.parse(text) as { detail: string }).detail : null;
+    };
+    const [checked, faults]: [string[], string[]] = [[], []];
+    for (const [path, item] of Object.entries(document.paths))
+      for (const [verb, { requestBody }] of Object.entries(item)) {
+        const { schema = {}, example } = requestBody?.content['application/json'] ?? {};
+        const method = verb.toUpperCase();
+        // Filters keep all digits on purpose.
+        const places = placesOfNumbers(schema, document.components.schemas).filter(
+          (place) => !place.includes('filter'),
+        );
+        const checks = places.map(async (place) => {
+          const name = `${method} ${path} ${place.join('.')}`;
+          const short = await refusalOf(method, path, withNumber(example, place, 1.5));
+          const long = await refusalOf(method, path, withNumber(example, place, 100 / 60));
+          checked.push(name);
+          if (long !== short) faults.push(`${name}: ${long}`);
+        });
+        await Promise.all(checks);
+      }
+    expect(checked).toContain('PATCH /v1/subscriptions/{id} queue.perTenant.maxPerSecond');
+    expect(faults).toEqual([]);
   });
 
   it('does not call the key a JWT', () => {

@@ -16,6 +16,14 @@ describe('JSON bodies', () => {
     );
   });
 
+  it('keep all digits in a filter, and have doubles everywhere else', () => {
+    const text = '{"filter":{"a":[9007199254740993]},"queue":{"rate":1.6666666666666667}}';
+    const expected = { filter: { a: [{ number: '9007199254740993' }] }, queue: { rate: 100 / 60 } };
+    const parseExact = (json: string) => parseJsonBody(Buffer.from(json), { exactNumbers: true });
+    expect(parseExact(text)).toEqual(expected);
+    expect(parseExact(`{"patch":${text}}`)).toEqual({ patch: expected });
+  });
+
   it.each([
     '{"__proto__":1}',
     '[{"a":{"\\u005F\\u005fproto__":{}}}]',

@@ -45,7 +45,7 @@ export const READS_OWN_BODY: BodyConfig = { readsOwnBody: true };
 export const readsOwnBody = ({ routeOptions }: FastifyRequest): boolean =>
   (routeOptions.config as BodyConfig | undefined)?.readsOwnBody === true;
 
-/** Keeps all digits of the numbers in a handler's body: see `parseExactly`. */
+/** Keeps all digits of the numbers in the `filter` of a handler's body: see `parseExactly`. */
 export const ExactNumbers = (): MethodDecorator =>
   RouteConfig({ exactNumbers: true } satisfies BodyConfig);
 
@@ -56,6 +56,19 @@ export const KeepDigits = (): MethodDecorator =>
 /** Also gives a handler the bytes of its JSON body, through Nest's `@RawBody()`. */
 export const KeepRawBody = (): MethodDecorator =>
   RouteConfig({ keepRawBody: true } satisfies BodyConfig);
+
+/**
+ * Only a filter understands `NumberText`, so all other numbers become doubles. A command has its
+ * filter one level down, in its definition or its patch.
+ */
+function parseWithExactFilter(text: string): unknown {
+  const body: unknown = JSON.parse(text);
+  const exact = Object(parseExactly(text));
+  const members = Object.entries(Object(body)).map(([name, member]) => [member, exact[name]]);
+  for (const [plain, withDigits] of [[body, exact], ...members])
+    if (Object.hasOwn(Object(plain), 'filter')) plain.filter = withDigits.filter;
+  return body;
+}
 
 /**
  * Parses a JSON body and rejects invalid UTF-8 and keys that could pollute prototypes. An empty
@@ -69,7 +82,7 @@ export function parseJsonBody(body: Buffer, config: BodyConfig = {}): unknown {
   let value: unknown;
   try {
     if (config.keepsDigits) value = parseKeepingDigits(text);
-    else value = config.exactNumbers ? parseExactly(text) : JSON.parse(text);
+    else value = config.exactNumbers ? parseWithExactFilter(text) : JSON.parse(text);
   } catch (error) {
     throw new BodyNotJson('The body is not valid JSON.', {}, { cause: error });
   }

@@ -84,7 +84,7 @@ export interface RequestContract<Request, Reply> extends ContractBase {
   readonly checkedSchema?: JsonSchema;
   /** A member of a public command that its handler gets as a Buffer of valid JSON, not parsed. */
   readonly unparsed?: string;
-  /** Whether numbers keep all their digits: see `parseExactly`. */
+  /** Whether the numbers of its filter keep all their digits: see `parseExactly`. */
   readonly exactNumbers?: true;
   /** Whether a command, or a reply, carries a user's JSON: see `parseKeepingDigits`. */
   readonly keepsDigits?: true;
