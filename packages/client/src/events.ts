@@ -166,7 +166,7 @@ export function encodeEvent(
     source,
     data,
     uniqueKey,
-    key = uniqueKey,
+    key = uniqueKey ?? undefined,
     subject,
     time,
     tenant,
@@ -175,7 +175,7 @@ export function encodeEvent(
   for (const name of Object.keys(event))
     if (!FIELDS.includes(name)) throw eventInvalid(unknownField(name));
   if (
-    uniqueKey !== undefined &&
+    uniqueKey != null &&
     (!key || typeof key !== 'string' || key !== uniqueKey || event.keyBase64 !== undefined)
   )
     throw eventInvalid('"uniqueKey" must be a non-empty string, with no other key set');

@@ -4,14 +4,14 @@
 export interface QueueOptions {
   /**
    * How long the job waits before its first attempt: up to seven days, and within the topic's
-   * retention. To wait longer, or to delay all subscriptions, use `schedule`.
+   * retention. A negative delay means now. To wait longer, or to delay all subscriptions, use `schedule`.
    */
   readonly delaySeconds?: number;
   /** Like `delaySeconds`, as a time. A past one means now. */
   readonly runAt?: Date | string;
   /** After this many failed attempts, the job is dead. Default: the queue's setting. */
   readonly maxAttempts?: number;
-  /** The pause after each failed attempt. The last one repeats. Default: the queue's setting. */
+  /** The pause after each failed attempt. The last one repeats, and `[]` means none. Default: the queue's setting. */
   readonly backoffSeconds?: number | readonly number[];
   /**
    * A queue merges waiting jobs with the same tenant, type and `uniqueKey` into the newest, and
@@ -46,7 +46,8 @@ export function asExtension(value: unknown): unknown {
   if (value === undefined || value === null) return value;
   if (typeof value === 'number') return isInt32(value) ? value : value.toFixed(3);
   if (isDateLike(value)) return value.toJSON() ?? String(value);
-  if (Array.isArray(value)) return value.join(',');
+  // As in a queue's settings, an empty list of pauses means no pause.
+  if (Array.isArray(value)) return value.length === 0 ? 0 : value.join(',');
   return String(value);
 }
 

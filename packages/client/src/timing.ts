@@ -26,5 +26,6 @@ export function timingOf(event: NewEvent, timing: Timing) {
     replace === false || (replace === true && event?.id),
     '"replace" must be true or false, and needs an event with an "id".',
   );
-  return { publishAt, delaySeconds, replace };
+  // A computed delay may have passed already, like a time.
+  return { publishAt, delaySeconds: delaySeconds && Math.max(0, delaySeconds), replace };
 }

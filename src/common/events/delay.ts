@@ -4,7 +4,7 @@ import type { CloudEvent } from './cloud-event.js';
 /** The longest time for which a queue holds back a message: 7 days. */
 const MAX_DELAY_SECONDS = 604_800;
 
-const SECONDS = /^\d+(\.\d+)?$/;
+const SECONDS = /^-?\d+(\.\d+)?$/;
 
 /**
  * Why a queue cannot hold back a message for this long; undefined: it can.
@@ -60,8 +60,9 @@ export function ownDelayOf(
       retentionSeconds,
     );
   }
+  // A delay that a caller has computed from a time may have passed already, like a `runat`.
   if (SECONDS.test(String(value)))
-    return checked('`delaySeconds`', Number(value), retentionSeconds);
+    return checked('`delaySeconds`', Math.max(0, Number(value)), retentionSeconds);
   return '`delaySeconds` must be a number of seconds without a unit, such as 3600.';
 }
 

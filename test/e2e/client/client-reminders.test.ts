@@ -228,7 +228,6 @@ describe("a reminder in the client's outbox", () => {
 
   it.each<[object | undefined, object?]>([
     [undefined],
-    [{ delaySeconds: -1 }],
     [{ delaySeconds: 1e9 }],
     [{ publishAt: '2030-01-01T09:00' }],
     [{ ...LATER, idempotencyKey: 'k' }],

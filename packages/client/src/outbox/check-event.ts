@@ -40,7 +40,7 @@ export function isDateTime(text: string): boolean {
 }
 
 const isDelay = (text: string): boolean =>
-  /^\d+(?:\.\d+)?$/.test(text) && Number(text) <= MAX_DELAY_SECONDS;
+  /^-?\d+(?:\.\d+)?$/.test(text) && Number(text) <= MAX_DELAY_SECONDS;
 
 const isRunAt = (text: string): boolean =>
   isDateTime(text) && Date.parse(text) <= Date.now() + MAX_DELAY_SECONDS * 1000;
@@ -64,10 +64,7 @@ const RULES = new Map<string, Rule>([
   ['dataschema', ['an absolute URI', isUriAfter(SCHEME)]],
   ['time', ['a Date, or a date-time as in RFC 3339', isDateTime]],
   ['datacontenttype', ['the media type of the data', (text) => MEDIA_TYPE.test(text)]],
-  [
-    'delayseconds',
-    [`a number of seconds from 0 to ${MAX_DELAY_SECONDS}. ${USE_SCHEDULE}`, isDelay],
-  ],
+  ['delayseconds', [`a number of seconds up to ${MAX_DELAY_SECONDS}. ${USE_SCHEDULE}`, isDelay]],
   ['runat', [`a time within 7 days. ${USE_SCHEDULE}`, isRunAt]],
   ['maxattempts', ['a whole number from 1 to 1000', isMaxAttempts]],
   [

@@ -54,8 +54,8 @@ export function scheduling(topic: string, event: NewEvent, json: string, timing:
   const at = publishAt && isDateTime(publishAt) ? Math.max(0, Date.parse(publishAt)) : NaN;
   const seconds = delaySeconds ?? Math.max(0, at - Date.now()) / 1000;
   requireThat(
-    seconds >= 0 && seconds <= MAX_DELAY_SECONDS,
-    'Pass a delay of at least 0, or a time with its zone. The limit is ten years.',
+    seconds <= MAX_DELAY_SECONDS,
+    'Pass a delay, or a time with its zone. The limit is ten years.',
   );
   const encoded = JSON.parse(json) as Record<string, string>;
   // Millrace sets the time of the publication.

@@ -1,4 +1,5 @@
 import { settlementFor } from './failure.js';
+import { SnoozeMessage } from './handler.js';
 
 describe('the reason of a failure', () => {
   it('ends with the innermost cause and its code, however long the messages are', () => {
@@ -30,4 +31,8 @@ describe('the stack of a failure', () => {
     expect(parts).toEqual(Array(4).fill(expect.stringMatching(/failure\.spec\.ts:\d+/)));
     expect(stack.length).toBeLessThanOrEqual(4_000);
   });
+});
+
+it('takes a snooze whose computed delay has passed as one of no time', () => {
+  expect(settlementFor(new SnoozeMessage(-1.5))).toEqual({ verb: 'release', delaySeconds: 0 });
 });

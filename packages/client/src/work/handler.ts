@@ -101,19 +101,17 @@ export class RetryMessage extends MillraceError {
   readonly delaySeconds: number;
 
   /**
-   * @param delaySeconds is rounded up to whole seconds
+   * @param delaySeconds is rounded up to whole seconds; a negative one means now
    * @throws MillraceError CLIENT.ARGUMENT_INVALID
    */
   constructor(delaySeconds: number, reason?: string) {
-    super(
-      RETRY_REQUESTED,
-      reason || `The handler asked for another try in ${Math.ceil(delaySeconds)} s.`,
-    );
+    const seconds = Math.max(0, Math.ceil(delaySeconds));
+    super(RETRY_REQUESTED, reason || `The handler asked for another try in ${seconds} s.`);
     requireThat(
-      Number.isFinite(delaySeconds) && delaySeconds >= 0,
+      Number.isFinite(delaySeconds),
       `Pass RetryMessage or SnoozeMessage a number of seconds, not ${delaySeconds}.`,
     );
-    this.delaySeconds = Math.ceil(delaySeconds);
+    this.delaySeconds = seconds;
   }
 }
 
