@@ -58,7 +58,7 @@ export type ScheduleOptions = PublishOptions & Timing;
 /** An event that Millrace publishes later. */
 export type Scheduled = components['schemas']['ScheduledEventView'];
 
-type Prepare = () => Promise<void>;
+type Prepare = (isTopicMissing?: true) => Promise<void>;
 
 const OPTIONS = ['signal', 'idempotencyKey'] as const;
 
@@ -91,7 +91,8 @@ export class Publisher {
   }
 
   /**
-   * @param prepare runs when the event is copied and counted, before it is sent
+   * @param prepare runs when the event is copied and counted, before it is sent, and once more
+   *   if its topic is missing
    * @throws PublishError
    */
   async publish(
@@ -153,6 +154,7 @@ export class Publisher {
           mayAbort: signal !== undefined,
           givesUp,
           declaresRepeats: route === 'events' && idempotencyKey === undefined,
+          recreate: prepare && (() => prepare(true)),
           doubts: 0,
           resolve,
           reject,

@@ -66,3 +66,6 @@ function delayOf(retryAfter: string): number | undefined {
   const ms = /^\d+$/.test(retryAfter) ? +retryAfter * 1000 : Date.parse(retryAfter) - Date.now();
   return ms >= 0 ? ms : undefined;
 }
+
+/** Millrace's code for a topic that it does not know. */
+export const NO_TOPIC = 'CATALOG.TOPIC_NOT_FOUND';

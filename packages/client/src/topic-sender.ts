@@ -1,7 +1,7 @@
 import type { Connection } from './connection.js';
 import { MillraceError } from './errors.js';
 import { TOPIC } from './paths.js';
-import { errorOfProblem, unexpectedResponse } from './request-errors.js';
+import { errorOfProblem, NO_TOPIC, unexpectedResponse } from './request-errors.js';
 import { nextTurn } from './signals.js';
 import { outsideContext } from './runtime.js';
 
@@ -19,6 +19,8 @@ export interface Pending {
   readonly givesUp?: ((error: MillraceError) => boolean) | undefined;
   /** Whether Millrace looks for it in the topic if an attempt says that it is a repeat. */
   readonly declaresRepeats: boolean;
+  /** Creates its topic again. It is called once at most, when Millrace does not know the topic. */
+  recreate?: (() => Promise<void>) | undefined;
   /** The number of attempts that may have stored it. */
   doubts: number;
   /** When the first of those began, in Unix milliseconds. A monotonic clock may stop in a suspend. */
@@ -172,10 +174,12 @@ export class TopicSender {
   }
 
   /** Handles the error of a whole request. */
-  #recover(batch: readonly Pending[], error: unknown): Deferred[] {
+  #recover(batch: readonly Pending[], error: unknown): Deferred[] | Promise<Deferred[]> {
     if (!(error instanceof MillraceError)) throw error;
     if (!error.mayBeStored) for (const pending of batch) pending.doubts -= 1;
     if (error.transient) return batch.map((pending) => [pending, error]);
+    if (error.code === NO_TOPIC && batch.some(({ recreate }) => recreate))
+      return Promise.all(batch.map((pending) => this.#recreateTopic(pending))).then(() => []);
     // A proxy takes less than Millrace does.
     if (error.status === 413 && batch.length > 1)
       this.#maxBytes = batch.reduce((sum, { bytes }) => sum + bytes, 0) / 2;
@@ -184,6 +188,13 @@ export class TopicSender {
       for (const pending of batch) pending.isAlone = true;
     else for (const pending of batch) this.fail(pending, error);
     return [];
+  }
+
+  /** The event keeps its place meanwhile, so no later one overtakes it. */
+  async #recreateTopic(pending: Pending): Promise<void> {
+    const { recreate } = pending;
+    pending.recreate = undefined;
+    await recreate?.().catch((error: unknown) => this.fail(pending, error));
   }
 
   /** Holds the tenants that are over their rate. Any other error makes all events wait. */

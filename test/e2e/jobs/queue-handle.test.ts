@@ -80,6 +80,34 @@ describe("a queue's handle", () => {
     for (const each of Object.values(seen)) expect(each).toEqual([2, 'u', '0,1', 0.1]);
   });
 
+  it('takes computed options: a rate, a delay that has passed, no backoff and no unique key', async () => {
+    const queue = client.queue(name, {
+      maxPerSecond: 1_000 / 60,
+      retry: { backoffSeconds: [600] },
+    });
+    const options = { delaySeconds: -0.004, backoffSeconds: [], uniqueKey: null as never };
+    const { id } = await queue.add('t', {}, options);
+    work(queue, ({ attempts }) => (attempts === 1 ? Promise.reject(new Error('No.')) : attempts));
+    expect(await queue.result(id)).toBe(2);
+    await client.schedule(name, {}, { delaySeconds: -0.004 });
+  });
+
+  it('creates its deleted queue and topic again, and keeps the order of its jobs', async () => {
+    const queue = client.queue(name, { ordering: 'key' });
+    await queue.add('t', 'old');
+    await client.subscriptions.delete(name);
+    await client.topics.delete(name, { data: 'delete' });
+    await eventually(
+      () => millrace().call('POST', `/v1/topics/${name}/events`, { json: {} }),
+      ({ status }) => status === 404,
+    );
+    const added = await Promise.all([1, 2, 3].map((data) => queue.add('t', data, { key: 'k' })));
+    const seen: unknown[] = [];
+    work(queue, ({ data }) => seen.push(data));
+    await queue.result(added[2]!.id);
+    expect(seen).toEqual([1, 2, 3]);
+  });
+
   it('holds a job until `runAt`, and names the call for a time beyond the retention', async () => {
     await client.topics.put(name, { retentionSeconds: 3_600 });
     const queue = client.queue(name);

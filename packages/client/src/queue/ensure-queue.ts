@@ -2,6 +2,7 @@ import type { Connection } from '../connection.js';
 import { allow, MillraceError } from '../errors.js';
 import type { components } from '../openapi.generated.js';
 import { QUEUE, SUBSCRIPTION, TOPIC } from '../paths.js';
+import { NO_TOPIC } from '../request-errors.js';
 import { NO_QUERY, routesOf } from '../routes.js';
 import { sleep } from '../signals.js';
 
@@ -23,7 +24,6 @@ export type QueueSettings = Partial<
   };
 
 const NO_SUBSCRIPTION = 'SUBSCRIPTIONS.NOT_FOUND';
-const NO_TOPIC = 'CATALOG.TOPIC_NOT_FOUND';
 export const ID_TAKEN = 'SUBSCRIPTIONS.ID_TAKEN';
 /** Millrace's modules learn of a new topic or queue within a moment, which needs no warning. */
 const QUIET_ROUNDS = 10;

@@ -50,7 +50,7 @@ export class Queue<Jobs = AnyEvents> extends Handle<Job<Jobs>, Filter> {
   readonly #ensure = shared((signal) =>
     ensureQueue(this.#connection, this.id, this.settings, signal),
   );
-  /** What the first `add` has learnt about the queue. */
+  /** What the first `add` has learnt about the queue. It counts until the topic is deleted. */
   #found?: Found;
 
   constructor(
@@ -77,7 +77,8 @@ export class Queue<Jobs = AnyEvents> extends Handle<Job<Jobs>, Filter> {
   ): Promise<AddedJob> {
     const event = eventOfJob(this.settings, type, data, options);
     const call = { signal, idempotencyKey };
-    const published = await this.#publisher.publish(this.topic, event, call, async () => {
+    const published = await this.#publisher.publish(this.topic, event, call, async (isMissing) => {
+      if (isMissing) this.#found = undefined;
       const { topic, tenant } = (this.#found ??= await this.#ensure(signal).catch(unlessForbidden));
       // The queue would never get this job.
       if (topic && topic !== this.topic) throw conflict(this.id, `topic "${topic}"`);
