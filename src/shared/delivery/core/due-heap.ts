@@ -30,6 +30,10 @@ export class DueHeap<Item> {
     return this.dues.keys();
   }
 
+  has(item: Item): boolean {
+    return this.dues.has(item);
+  }
+
   /** Adds an item, or changes its due time. */
   set(item: Item, due: number): void {
     if (this.dues.get(item) === due) return;

@@ -31,6 +31,8 @@ const SEARCH_AGAIN_MS = 250;
  * under a shortened schedule a Retry-After may end.
  */
 const SEARCH_EVERY_MS = 15_000;
+/** The pause between searches for untried rows while others fill the room. */
+const SEARCH_UNTRIED_MS = 1_000;
 /** With limits, a search reads few rows, because most may exceed their group's share. */
 const ROWS_WITH_LIMITS = 250;
 /** How often to check whether a group that the last search skipped has room again. */
@@ -94,6 +96,7 @@ export class DelayedEvents implements DelayKeeper {
   /** When a requested retry was last recalled. Further parts of its operation may follow soon. */
   private requestedAt = -Infinity;
   private searchedAt = -Infinity;
+  private untriedAt = -Infinity;
   /** Resolves when the running search or `withRows` call has ended. */
   private running: Promise<void> | undefined;
   /** Whether the store may still show recalled rows as `delayed`. */
@@ -162,7 +165,7 @@ export class DelayedEvents implements DelayKeeper {
   /** Forgets the times from before the clock went back, and searches for the rows from then. */
   followClock(): void {
     if (this.hasRows) this.lookAgain();
-    this.failedAt = this.requestedAt = this.searchedAt = -Infinity;
+    this.failedAt = this.requestedAt = this.searchedAt = this.untriedAt = -Infinity;
   }
 
   /** Starts to recall rows if some are nearly due, and there is room for them. */
@@ -171,11 +174,11 @@ export class DelayedEvents implements DelayKeeper {
     if (now >= this.checkSharesAt) this.checkShares(now);
     if (now < this.searchAt) return;
     // Even a full queue must learn whether rows are due, to say why they wait.
-    const room = Math.max(this.room, this.earliest === -Infinity ? 1 : 0);
+    const usual = Math.max(this.room, this.earliest === -Infinity ? 1 : 0);
+    const room = usual > 0 ? usual : this.roomForUntried(now);
     if (room <= 0 || this.subscriber.partitions.length === 0) return;
-    void this.runAlone(() =>
-      this.recallUpTo(this.subscriber.groups.isOn ? Math.min(room, ROWS_WITH_LIMITS) : room),
-    );
+    const limit = this.subscriber.groups.isOn ? Math.min(room, ROWS_WITH_LIMITS) : room;
+    void this.runAlone(() => this.recallUpTo(limit, usual <= 0));
   }
 
   /**
@@ -282,6 +285,19 @@ export class DelayedEvents implements DelayKeeper {
     return most - recalled;
   }
 
+  /**
+   * Failing retries may fill the room for hours, because they get few turns. Untried events then get
+   * a tenth in addition. Asking plans the next search for them.
+   */
+  private roomForUntried(now: number): number {
+    if (now < this.untriedAt) return 0;
+    this.untriedAt = now + SEARCH_UNTRIED_MS;
+    let room = Math.ceil(this.mostRecalled / 10);
+    for (const { lane } of this.lanes)
+      for (const { attempts } of lane.delays.recalled) if (attempts === 0) room -= 1;
+    return room;
+  }
+
   private get shares(): RecallShares {
     const { groups } = this.subscriber;
     const shares = new RecallShares(groups.settings, this.mostRecalled);
@@ -312,13 +328,13 @@ export class DelayedEvents implements DelayKeeper {
     }
   }
 
-  private async recallUpTo(limit: number): Promise<void> {
+  private async recallUpTo(limit: number, onlyUntried: boolean): Promise<void> {
     try {
       // The checkpoint comes first. Otherwise the row of a finished message could be recalled
       // again.
       await this.save();
       await this.learnOffsets();
-      await this.takeRows(limit);
+      await this.takeRows(limit, onlyUntried);
       await this.save();
       this.failedAt = -Infinity;
     } catch (error) {
@@ -348,7 +364,7 @@ export class DelayedEvents implements DelayKeeper {
     }
   }
 
-  private async takeRows(limit: number): Promise<void> {
+  private async takeRows(limit: number, onlyUntried: boolean): Promise<void> {
     const { shares, subscriber } = this;
     const { state, partitions, failureShare, scheduleOfWaiting: schedule } = subscriber;
     const { crowded } = shares;
@@ -356,13 +372,15 @@ export class DelayedEvents implements DelayKeeper {
     this.skipped = namesOf(crowded).length > 0 ? crowded : undefined;
     this.checkSharesAt = this.skipped ? this.now + CHECK_SHARES_MS : Infinity;
     // Reset before the await, so that rows deferred during the search can lower `earliest` again.
-    this.earliest = Infinity;
+    // A search for untried rows leaves the due retries behind, so their time must stay.
+    if (!onlyUntried) this.earliest = Infinity;
     this.isOutdated = false;
     for (const { lane } of this.lanes) {
       lane.delays.beginSearch();
       if (lane.delays.unknownFrom !== undefined) this.lookAgain();
     }
-    const search = { partitions, until, limit, schedule, failureShare, skipped: this.skipped };
+    const { skipped } = this;
+    const search = { partitions, until, limit, schedule, failureShare, skipped, onlyUntried };
     const { records, nextDue } = await this.services.delayedRows.dueUntil(state.uid, search);
     const followers = await this.followersOf(records);
     if (this.isOutdated) return this.lookAgain();

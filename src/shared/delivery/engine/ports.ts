@@ -68,6 +68,8 @@ export interface DueSearch {
   readonly until: number;
   readonly limit: number;
   readonly skipped?: SkippedGroups | undefined;
+  /** Whether it returns only events without a failed attempt. */
+  readonly onlyUntried?: boolean;
   /** Leaves out the delayed messages whose failures would find no room. Retries and their keys go on. */
   readonly failureShare?: FailureShare | undefined;
   /** With it, the search also finds retries that are due only because the schedule has changed. */

@@ -161,11 +161,14 @@ const PAUSES = `(SELECT attempts::int, ms * interval '1 millisecond' AS pause
   FROM unnest($7::float8[]) WITH ORDINALITY AS s (ms, attempts)) AS s`;
 const NOT_HELD = '(e.not_before > $3) IS NOT TRUE';
 
+/** An untried event does not wait until a million overdue retries are through. */
+const UNTRIED = `SELECT id FROM ${SEARCHED} AND e.attempts = 0 AND ${SINCE} <= $3
+  ORDER BY ${SINCE}, e."offset"`;
+
 /** The reasons to recall a row by the time `$3`. They take turns, so none starves another. */
 const REASONS = [
   `SELECT id FROM ${SEARCHED} AND e.due <= $3::timestamptz ORDER BY e.due, e."offset"`,
-  // An untried event does not wait until a million overdue retries are through.
-  `SELECT id FROM ${SEARCHED} AND e.attempts = 0 AND ${SINCE} <= $3 ORDER BY ${SINCE}, e."offset"`,
+  UNTRIED,
   `SELECT id FROM requested_retries r, LATERAL (
      SELECT * FROM pending_records e WHERE ${SAME_EVENT} OFFSET 0) AS e
    WHERE r.subscription_uid = $1 AND ${IS_SEARCHED}`,
@@ -177,10 +180,13 @@ const REASONS = [
        AND ${NOT_HELD} ORDER BY ${SINCE} LIMIT $4) AS shortened`,
   `SELECT id FROM ${SEARCHED} AND e.attempts > cardinality($7) AND ${SINCE} <= $3 AND ${NOT_HELD}
    ORDER BY e.attempts, ${SINCE}`,
-].map((sql) => `SELECT id, row_number() OVER () AS turn FROM (${sql} LIMIT $4) AS reason`);
+];
+
+const inTurns = (reason: string): string =>
+  `SELECT id, row_number() OVER () AS turn FROM (${reason} LIMIT $4) AS reason`;
 
 /** It returns at least one row, for `next`. */
-const DUE_ROWS = `
+const dueRows = (reasons: readonly string[]): string => `
   SELECT * FROM (SELECT least(
     (SELECT due FROM ${SEARCHED} AND e.due > $3::timestamptz ORDER BY e.due LIMIT 1),
     (SELECT min(since + pause) FROM ${PAUSES}, LATERAL (
@@ -188,10 +194,12 @@ const DUE_ROWS = `
         AND ${SINCE} > $3 - s.pause ORDER BY ${SINCE} LIMIT 1) AS first)) AS next) AS later
   LEFT JOIN (
     SELECT turn, ${DELAYED_COLUMNS} FROM (
-      SELECT id, min(turn) AS turn FROM (${REASONS.join(' UNION ALL ')}) AS found
+      SELECT id, min(turn) AS turn FROM (${reasons.map(inTurns).join(' UNION ALL ')}) AS found
       GROUP BY id ORDER BY 2, id DESC LIMIT $4) AS chosen,
       LATERAL (SELECT * FROM pending_records WHERE id = chosen.id OFFSET 0) AS e) AS recalled ON true
   ORDER BY turn, due`;
+const DUE_ROWS = dueRows(REASONS);
+const UNTRIED_ROWS = dueRows([UNTRIED]);
 
 /** The `delayed` rows, which their owner does not have in memory, and other rows without events. */
 export class DelayedStore implements DelayedRows {
@@ -212,7 +220,8 @@ export class DelayedStore implements DelayedRows {
 
   async dueUntil(subscriptionUid: string, search: DueSearch): Promise<DueRows> {
     const { partitions, until, limit, skipped, schedule, failureShare } = search;
-    const rows = await this.inIndexOrder<DelayedColumns & { next: Date | null }>(DUE_ROWS, [
+    const sql = search.onlyUntried ? UNTRIED_ROWS : DUE_ROWS;
+    const rows = await this.inIndexOrder<DelayedColumns & { next: Date | null }>(sql, [
       subscriptionUid,
       partitions.map(nameOf),
       new Date(until),

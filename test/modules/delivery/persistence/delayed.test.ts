@@ -88,6 +88,16 @@ describe('delayed rows', () => {
     expect(records).toMatchObject([{ offset: 2, tenant: 'ö' }, { offset: 3 }]);
   });
 
+  it('are left out of a search for untried ones if they have failed', async () => {
+    const { uid, partition, ownerEpoch } = await laneWith(0);
+    const writes = [1, 0].map((attempts, at) =>
+      retry(uid, at, { state: 'delayed', due: DUE, orderKey: null, pause: null, attempts }),
+    );
+    await store.write([checkpoint(partition, ownerEpoch, { writes })]);
+    const search = { partitions: [partition], until: DUE, limit: 9, onlyUntried: true };
+    expect((await delayed.dueUntil(uid, search)).records).toMatchObject([{ offset: 1 }]);
+  });
+
   it('are found if their wait began before the clock went back', async () => {
     const { uid, partition, ownerEpoch } = await laneWith(0);
     const writes = [DUE, DUE + 1, undefined].map((timedAt, at) =>

@@ -1,5 +1,5 @@
 import type { DelayKeeper } from '#shared/delivery/core/delays/lane-delays.js';
-import { defaultLaneLimits } from '#shared/delivery/core/lane/lane-options.js';
+import { defaultLaneLimits, type Offer } from '#shared/delivery/core/lane/lane-options.js';
 import { PendingBudget } from '#shared/delivery/core/lane/pending-budget.js';
 import { LeasingLane } from './leasing-lane.js';
 import type { QueueDelivery } from './queue-delivery.js';
@@ -38,10 +38,10 @@ class Queue implements DelayKeeper {
     this.lane = new LeasingLane(options, ignore, () => 0, ignore);
   }
 
-  publish(count: number, timestamp = 0): void {
+  publish(count: number, timestamp = 0, more: Pick<Offer, 'tenant' | 'due'> = {}): void {
     const record = { key: null, value: null, headers: [], timestamp };
     for (const end = this.offset + count; this.offset < end; this.offset += 1)
-      this.lane.offer({ offset: this.offset, recordKey: null, record }, this.now);
+      this.lane.offer({ offset: this.offset, recordKey: null, record, ...more }, this.now);
   }
 
   receive(): QueueDelivery {
@@ -170,6 +170,63 @@ describe('retries that keep failing', () => {
     queue.publish(200);
     queue.lane.ack(queue.nextRetry().retry);
     expect(queue.nextRetry().newBefore).toBe(3);
+  });
+
+  /** Each tenant has 150 messages that keep failing, before an older backlog. */
+  function failingTenants(tenants: readonly (string | undefined)[]): Queue {
+    const queue = new Queue();
+    for (const tenant of tenants) queue.publish(150, 0, { tenant });
+    for (let count = 0; count < 450 * tenants.length; count += 1) queue.nack(queue.receive());
+    queue.now += 1;
+    return queue;
+  }
+
+  /** Fails the retries and acks the rest, until this message comes. @returns how many came before */
+  function countBefore(queue: Queue, isWanted: (delivery: QueueDelivery) => boolean): number {
+    for (let count = 0; count < 1_000; count += 1) {
+      const delivery = queue.receive();
+      if (isWanted(delivery)) return count;
+      queue.now += 1;
+      if (delivery.hasFailed) queue.nack(delivery);
+      else queue.lane.ack(delivery);
+    }
+    return Infinity;
+  }
+
+  it('hold up no delayed message', () => {
+    const queue = failingTenants([undefined]);
+    queue.publish(1, 0, { due: queue.now + 1 });
+    queue.publish(5_000);
+    queue.now += 1;
+    expect(countBefore(queue, ({ offset }) => offset === 150)).toBeLessThanOrEqual(2);
+  });
+
+  it("hold up no other tenant's retry, however many tenants fail", () => {
+    const queue = failingTenants([...'abcde']);
+    queue.publish(1, 0, { tenant: 'good' });
+    queue.publish(5_000);
+    let first = queue.receive();
+    while (first.tenant !== 'good') first = queue.receive();
+    queue.nack(first);
+    expect(countBefore(queue, (each) => each === first)).toBeLessThanOrEqual(4);
+  });
+
+  it('take turns by tenant, also without a backlog', () => {
+    const queue = failingTenants(['a']);
+    queue.publish(1, 0, { tenant: 'b' });
+    let other = queue.receive();
+    while (other.tenant !== 'b') other = queue.receive();
+    for (const _ of [1, 2, 3]) {
+      queue.nack(other);
+      expect(countBefore(queue, (each) => each === other)).toBeLessThanOrEqual(1);
+    }
+  });
+
+  it('keep a turn beside delayed messages without end', () => {
+    const queue = failingTenants([undefined]);
+    queue.publish(500, 0, { due: queue.now + 1 });
+    queue.now += 1;
+    expect(countBefore(queue, ({ hasFailed }) => hasFailed)).toBeLessThanOrEqual(64);
   });
 
   it.each([

@@ -191,3 +191,24 @@ describe('a lost lease', () => {
     expect(await next()).toMatchObject([{ alone: false }]);
   });
 });
+
+it('recalls a delayed job although due retries fill the room for recalled ones', async () => {
+  const failing = Array.from({ length: 20 }, () => ({ key: undefined }));
+  await start({ maxDeliveries: 9 }, failing);
+  for (const _ of failing) {
+    await settle(await next(), { verb: 'nack', delayMs: MINUTE_MS });
+    // The brake after ten failures lets a new job pass every 100 ms.
+    queue.now += 100;
+  }
+  publish({ key: undefined, delayMs: 2 * MINUTE_MS });
+  await restartAfter(0);
+  const passUntil = (ms: number, isDone: () => boolean) => {
+    queue.now += ms;
+    return eventually(() => receive({ maxEvents: 0 }).then(isDone), Boolean);
+  };
+  await passUntil(0, () => rowOf(20)?.state === 'delayed');
+  await passUntil(MINUTE_MS, () => queue.store.model.delayed.length < 20);
+  await passUntil(MINUTE_MS, () => rowOf(20)!.state !== 'delayed');
+  const firstTwo = offsetsOf(await next({ maxEvents: 2 }));
+  expect(firstTwo).toContain(20);
+});

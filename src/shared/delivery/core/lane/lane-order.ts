@@ -34,7 +34,6 @@ export class LaneOrder {
   readonly retryTurns = new RetryTurns();
   private readonly ready = new TenantTurns();
   private readonly keys = new KeyTable<Delivery>();
-  private readonly dues = new DueHeap<Delivery>();
   /** Running deliveries that are not first in the line of their key. See `resume` and `lineUp`. */
   private readonly outOfTurn = new Set<Delivery>();
   private blockedBytes = 0;
@@ -48,7 +47,7 @@ export class LaneOrder {
   ) {
     this.limits = new LaneLimiter(groups, (delivery) => {
       if (delivery.state === 'ready') this.ready.put(delivery);
-      else this.dues.set(delivery, AT_ONCE);
+      else this.retryTurns.set(delivery, AT_ONCE);
     });
   }
 
@@ -87,7 +86,7 @@ export class LaneOrder {
 
   /** When the next retry is due, Unix milliseconds. */
   get nextDue(): number | undefined {
-    return this.dues.nextDue;
+    return this.retryTurns.nextDue;
   }
 
   /** Adds a delivery. It becomes ready, waits for its due time, or is `blocked` behind its key. */
@@ -129,7 +128,7 @@ export class LaneOrder {
     }
     this.limits.releaseAll(blocked);
     for (const each of blocked) {
-      this.dues.delete(each);
+      this.retryTurns.delete(each);
       this.block(each);
     }
     this.ready.prune(({ state }) => state === 'ready');
@@ -198,7 +197,7 @@ export class LaneOrder {
     if (this.endOutOfTurn(delivery)) return this.block(delivery);
     delivery.waitUntil(due);
     this.keptBack.delete(delivery);
-    this.dues.set(delivery, delivery.startsAt);
+    this.retryTurns.set(delivery, delivery.startsAt);
   }
 
   /**
@@ -251,7 +250,7 @@ export class LaneOrder {
     const hasReady = deliveries.some(({ state }) => state === 'ready');
     this.limits.releaseAll(deliveries);
     for (const delivery of deliveries) {
-      this.dues.delete(delivery);
+      this.retryTurns.delete(delivery);
       this.keepUntil(delivery, this.rules.dueOf(delivery)!);
     }
     if (hasReady) this.ready.prune(({ state }) => state === 'ready');
@@ -280,7 +279,7 @@ export class LaneOrder {
   /** Frees a delivery's key and limits. @returns the next delivery of the key, now unblocked */
   leave(delivery: Delivery): Delivery | undefined {
     this.limits.release(delivery);
-    this.dues.delete(delivery);
+    this.retryTurns.delete(delivery);
     this.held.delete(delivery);
     if (this.endOutOfTurn(delivery)) this.keys.withdraw(delivery);
     const next = this.keys.leave(delivery);
@@ -291,7 +290,7 @@ export class LaneOrder {
   /** Takes deliveries that are ready or wait for a time, to send them together. */
   takeAll(deliveries: readonly Delivery[]): void {
     for (const delivery of deliveries) {
-      this.dues.delete(delivery);
+      this.retryTurns.delete(delivery);
       this.start(delivery);
     }
     this.ready.prune(({ state }) => state === 'ready');
@@ -299,16 +298,11 @@ export class LaneOrder {
 
   /** Takes a due retry or a ready delivery, in turns. @param waiting takes the ready one */
   takeTurn(now: number, waiting: () => Delivery | undefined): Delivery | undefined {
-    const isDueFirst = this.retryTurns.take(this.dues.first, this.ready);
-    for (;;) {
-      const delivery = isDueFirst
-        ? (this.dues.take(now) ?? waiting())
-        : (waiting() ?? this.dues.take(now));
-      if (delivery === undefined) return undefined;
-      if (!this.limits.request(delivery)) continue;
-      this.start(delivery);
-      return delivery;
-    }
+    const delivery = this.retryTurns.take(now, this.ready, waiting, (each) =>
+      this.limits.request(each),
+    );
+    if (delivery !== undefined) this.start(delivery);
+    return delivery;
   }
 
   private start(delivery: Delivery): void {
@@ -326,9 +320,9 @@ export class LaneOrder {
   /** Moves due deliveries into the lines of their limits, until one is found that may start. */
   private limitDue(now: number): void {
     while (this.limits.isOn && (this.nextDue ?? Infinity) <= now) {
-      const delivery = this.dues.first!;
+      const delivery = this.retryTurns.anyDue(now)!;
       if (this.limits.request(delivery)) return;
-      this.dues.delete(delivery);
+      this.retryTurns.delete(delivery);
     }
   }
 
@@ -348,7 +342,7 @@ export class LaneOrder {
     this.ready.prune((delivery) => !dropped.has(delivery));
     for (const delivery of dropped) {
       if (delivery.state === 'blocked') this.blockedBytes -= delivery.bytes;
-      this.dues.delete(delivery);
+      this.retryTurns.delete(delivery);
       this.held.delete(delivery);
     }
     for (const delivery of promoted) this.unblock(delivery);
@@ -362,7 +356,7 @@ export class LaneOrder {
       this.keys.withdraw(delivery);
       this.blockedBytes -= delivery.bytes;
     }
-    this.dues.delete(delivery);
+    this.retryTurns.delete(delivery);
   }
 
   private keepUntil(delivery: Delivery, due: number): void {

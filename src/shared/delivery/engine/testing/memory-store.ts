@@ -106,9 +106,11 @@ export class MemoryStore implements CheckpointStore, DelayedRows {
         : { ...row, ...PARTITION, subscriptionUid: UID, operationId };
     });
 
-  dueUntil: DelayedRows['dueUntil'] = async (_, { until, limit, skipped, schedule }) => {
+  dueUntil: DelayedRows['dueUntil'] = async (_, search) => {
+    const { until, limit, skipped, schedule, onlyUntried } = search;
     const delayed = this.model.delayed.filter(
-      ({ tenant, orderKey }) =>
+      ({ tenant, orderKey, attempts }) =>
+        !(onlyUntried && attempts > 0) &&
         !skipped?.tenants.some((name) => name === tenant) &&
         !skipped?.keys.some((name) => name === orderKey?.toString('latin1')),
     );
