@@ -115,10 +115,19 @@ export abstract class Handle<Item extends Exclude<Ref, string>, Filter = unknown
     }
   }
 
-  /** Returns the newest attempts of a job or a delivery, as far as the attempt log has them. */
+  /** Returns the attempts of a job or a delivery, newest first, as far as the attempt log has them. */
   async attempts(ref: Ref, options?: CallOptions): Promise<Attempt[]> {
     const path = `${SUBSCRIPTION}/deliveries/{item}/attempts`;
-    return (await this.call<Page<Attempt>>('GET', path, options, addressOf(ref))).data;
+    const { item, query } = addressOf(ref);
+    const all: Attempt[] = [];
+    // Each snooze is an entry too, so a job's failures may be on a later page.
+    for (let cursor: string | undefined; ;) {
+      const call = { item, query: { ...query, limit: MAX_PAGE, cursor } };
+      const { data, nextCursor } = await this.call<Page<Attempt>>('GET', path, options, call);
+      all.push(...data);
+      if (!nextCursor) return all;
+      cursor = nextCursor;
+    }
   }
 
   /** Counts by state. `completed` is approximate, and covers `rangeSeconds`, by default an hour. */

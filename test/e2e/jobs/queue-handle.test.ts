@@ -159,6 +159,25 @@ describe("a queue's handle", () => {
     expect(await queue.result(id)).toEqual([1, 'half']);
   });
 
+  it('shows a failure behind many snoozes, and no time for a retry during a pause', async () => {
+    const queue = client.queue(name, { retry: { backoffSeconds: [0, 600] } });
+    const { id } = await queue.add('poll', {});
+    let runs = 0;
+    work(queue, () => {
+      runs += 1;
+      throw runs === 1 || runs > 52 ? new Error('No.') : new SnoozeMessage(0);
+    });
+    const failures = async () => (await queue.attempts(id)).filter(({ error }) => error);
+    await eventually(failures, ({ length }) => length === 2);
+    await queue.pause();
+    const job = await eventually(
+      () => queue.get(id),
+      (found) => found?.reason === 'paused',
+    );
+    expect(job).toMatchObject({ state: 'retrying', nextAttemptAt: null });
+    expect((await queue.list()).data).toMatchObject([{ state: 'retrying', nextAttemptAt: null }]);
+  });
+
   it('changes the settings that it names if it is asked to, and its key may', async () => {
     await client.queue(name, { leaseSeconds: 9, perKey: { concurrency: 1 } }).ensure();
     const changed = { retry: { maxAttempts: 2 }, perKey: null };

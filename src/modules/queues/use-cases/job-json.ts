@@ -52,6 +52,9 @@ export function showJob(principal: Principal, queue: SubscriptionState, job: Job
   const seesDebug = hasAnyScope(principal, 'manage', 'browse') && principal.tenant === null;
   const ofQueue = queue.kind === 'queue' ? queue.settings.maxDeliveries : null;
   const maxAttempts = maxAttemptsOf(job.retry, ofQueue ?? Infinity);
+  // A backoff stands still during a pause, so its end is unknown.
+  const isPlanned =
+    shown.state === 'delayed' || (shown.state === 'retrying' && queue.status === 'active');
   const json = stringifyKeepingDigits({
     ...job.names,
     ...(isHidden && { key: null, keyBase64: undefined }),
@@ -63,7 +66,7 @@ export function showJob(principal: Principal, queue: SubscriptionState, job: Job
     maxAttempts: maxAttempts === Infinity ? null : maxAttempts,
     startedAt,
     finishedAt,
-    nextAttemptAt: shown.state === 'delayed' || shown.state === 'retrying' ? until : null,
+    nextAttemptAt: isPlanned ? until : null,
     error: error ? { code: error.code, message: error.message } : null,
     resultError: seesData ? status.resultError : undefined,
     supersededByOffset: status.supersededByOffset,
