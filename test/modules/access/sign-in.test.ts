@@ -158,10 +158,14 @@ describe('a sign-in', () => {
 
   it('needs userinfo only if it could change the role', async () => {
     jest.replaceProperty(provider, 'userInfo', { error: 'invalid_token' });
-    const { cookie } = await signIn({ ...somebody('shop'), email: undefined! });
+    const ada = { ...somebody('shop'), email: undefined! };
+    const { cookie } = await signIn(ada);
     expect(await sessionOf(cookie)).toMatchObject({ role: 'developer' });
     // The third rule matches, but userinfo might have the groups for the first.
     expect(await signIn({ ...somebody(), groups: undefined! })).toMatchObject(refusal('userinfo'));
+    // A provider may leave out the claim of somebody who has lost all groups.
+    expect(await signIn({ ...ada, groups: undefined! })).toMatchObject(refusal('userinfo'));
+    await untilEnded(cookie);
   });
 
   it.each([

@@ -21,11 +21,9 @@ describe('a person', () => {
 
   it.each([
     ['groups', 'admin', { groups: 'no-admin' }],
-    ...[false, 'false', null, 0, '', [], {}].map((admin): [string, string, object] => [
-      'roles',
-      'admin',
-      { roles: { admin } },
-    ]),
+    ...[false, 'False', null, 0, '0', '', [], {}, { granted: false }].map(
+      (admin): [string, string, object] => ['roles', 'admin', { roles: { admin } }],
+    ),
     ['email', '*@k.example', { email: { 'ada@k.example': true }, email_verified: true }],
     ['constructor.name', 'Object', {}],
     ['email', '*@k.example', { email: 'ada@k.example', email_verified: 'false' }],

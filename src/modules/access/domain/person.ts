@@ -39,11 +39,11 @@ function itemsOf(claims: unknown, path: string): readonly unknown[] {
 const valuesOf = (claims: Claims, path: string): readonly string[] =>
   itemsOf(claims, path).flatMap((item) => (typeof item === 'object' ? [] : String(item)));
 
-/** `{ "admin": false }` and `{ "admin": [] }` must not make an admin. */
+/** `{ "admin": false }` and `{ "admin": { "granted": false } }` must not make an admin. */
 const affirms = (value: unknown): boolean =>
-  Boolean(value) &&
-  value !== 'false' &&
-  (typeof value !== 'object' || Object.keys(value!).length > 0);
+  typeof value === 'object'
+    ? Object.values(value ?? {}).some(affirms)
+    : !/^(false|0|)$/i.test(String(value));
 
 /** What a rule can match in a claim. Some providers send roles as the keys of an object. */
 const matchableOf = (claims: Claims, path: string): readonly string[] =>
@@ -57,7 +57,7 @@ const matchableOf = (claims: Claims, path: string): readonly string[] =>
 export const lacks = (token: Claims, claim: string): boolean =>
   claim === 'email'
     ? !(claim in token && 'email_verified' in token)
-    : !(claim in token) && itemsOf(token, claim).length === 0;
+    : !Object.keys(token).some((name) => claim === name || claim.startsWith(`${name}.`));
 
 /** Adds the claims of userinfo. One source must not vouch for the other's address. */
 export function withUserInfo(token: Claims, info: Readonly<Record<string, unknown>>): Claims {

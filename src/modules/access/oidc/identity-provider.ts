@@ -18,6 +18,17 @@ const METHODS = {
 } as const;
 type Method = keyof typeof METHODS;
 
+/** The provider has signed a person in, but withholds the claims that decide their role. */
+export class UserInfoRefused extends SignInFailed {
+  /** @param token the claims of the verified ID token */
+  constructor(
+    message: string,
+    readonly token: Claims,
+  ) {
+    super(message);
+  }
+}
+
 /** The random values that tie the provider's answer to one sign-in. */
 export interface Challenge {
   readonly state: string;
@@ -194,8 +205,9 @@ export class IdentityProvider {
       const fault = error as Fault;
       const failed = `The provider's userinfo has failed (${this.reasonOf(fault)})`;
       if (needsUserInfo(rules, token)) {
-        const Failure = chainOf(fault).some(isOutage) ? ProviderUnavailable : SignInFailed;
-        throw new Failure(`${failed}, and the ID token lacks a claim that decides the role.`);
+        const message = `${failed}, and the ID token lacks a claim that decides the role.`;
+        if (chainOf(fault).some(isOutage)) throw new ProviderUnavailable(message);
+        throw new UserInfoRefused(message, token);
       }
       this.logger.warn(`${failed}, so the sign-in uses only the ID token.`);
       return token;

@@ -18,7 +18,7 @@ import {
   type Claims,
   type PersonKey,
 } from '../domain/person.js';
-import { IdentityProvider, type Challenge } from '../oidc/identity-provider.js';
+import { IdentityProvider, UserInfoRefused, type Challenge } from '../oidc/identity-provider.js';
 import { PersonStore } from '../persistence/person.store.js';
 import { SETTINGS_ACTOR } from './end-sign-ins.js';
 
@@ -65,7 +65,7 @@ export class SignIn {
   async finish(query: string, sealed = ''): Promise<{ principal: Principal; next: string }> {
     const attempt = this.open(sealed);
     try {
-      const key = await this.admit(await this.provider.claimsOf(query, attempt));
+      const key = await this.admit(query, attempt);
       return { principal: principalOf(keyStateOf(key)), next: attempt.next };
     } catch (error) {
       this.logger.warn(messageOf(error));
@@ -97,12 +97,16 @@ export class SignIn {
     );
   }
 
-  /** A person who has lost their role also loses the sessions that it gave them. */
-  private async admit(claims: Claims): Promise<PersonKey> {
+  /** A person who can no longer show a role also loses the sessions that it gave them. */
+  private async admit(query: string, challenge: Challenge): Promise<PersonKey> {
+    let claims: Claims | undefined;
     try {
+      claims = await this.provider.claimsOf(query, challenge);
       return await this.people.admit(this.keyOf(claims));
     } catch (error) {
-      if (error instanceof NoRole) await this.people.remove(personIdOf(claims), SETTINGS_ACTOR);
+      if (error instanceof UserInfoRefused) claims = error.token;
+      if (error instanceof UserInfoRefused || error instanceof NoRole)
+        await this.people.remove(personIdOf(claims!), SETTINGS_ACTOR);
       throw error;
     }
   }
