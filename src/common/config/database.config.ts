@@ -24,6 +24,8 @@ export interface Peers {
    * Never rejects. @returns whether each process with one of the modules has announced the same
    */
   vouchFor(serverId: string, modules: readonly string[]): Promise<boolean>;
+  /** Announces that this process has recorded a failover to a server, so that nobody waits for it. */
+  objectTo(serverId: string): void;
   /** Begins to remove the killed ones, which would never vouch. */
   callRoll(): void;
 }

@@ -35,6 +35,7 @@ export class Registration implements Peers {
   private readonly topic: InstallationTopic;
   private hasNews = false;
   private vouchesFor: string | undefined;
+  private objectsTo: string | undefined;
   private readonly task = new PeriodicTask(
     {
       pauseMs: () => RETRY_MS,
@@ -91,6 +92,7 @@ export class Registration implements Peers {
         const writers = [...facts.processes.values()].filter((each) =>
           each.modules.some((module) => modules.includes(module)),
         );
+        if (writers.some(({ objectsTo }) => objectsTo === serverId)) return false;
         if (writers.every(({ vouchesFor }) => vouchesFor === serverId)) return true;
       }
       return false;
@@ -98,6 +100,13 @@ export class Registration implements Peers {
     const haveAll = await waitAtMost(VOUCH_WITHIN_MS, untilAllVouch());
     ended.abort();
     return haveAll ?? false;
+  }
+
+  objectTo(serverId: string): void {
+    if (this.objectsTo === serverId) return;
+    this.objectsTo = serverId;
+    this.hasNews = true;
+    this.task.wake();
   }
 
   callRoll(): void {
@@ -113,8 +122,10 @@ export class Registration implements Peers {
     this.hasNews = false;
     let facts = await records.read();
     this.tokenSalt = facts.tokenSalt ?? '';
-    const { vouchesFor } = this;
-    if (!records.hasAnswered(this.id) || facts.processes.get(this.id)?.vouchesFor !== vouchesFor) {
+    const { vouchesFor, objectsTo } = this;
+    const known = facts.processes.get(this.id);
+    const isCurrent = known?.vouchesFor === vouchesFor && known?.objectsTo === objectsTo;
+    if (!records.hasAnswered(this.id) || !isCurrent) {
       const { modules } = this.settings;
       const self = {
         host: hostname(),
@@ -123,6 +134,7 @@ export class Registration implements Peers {
         keys: this.own.all,
         format: FORMAT,
         vouchesFor,
+        objectsTo,
       };
       await records.write({ processes: new Map([[this.id, self]]) });
       facts = await records.read();

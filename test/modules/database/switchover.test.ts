@@ -35,10 +35,11 @@ describe('a process whose synchronous replica is promoted', () => {
 
   /** Starts a process. It stores no heartbeats, so only the WAL can show a loss. */
   async function start(module = uniqueName('shop').replaceAll('-', '_')) {
-    const others = { haveVouched: true, departures: 0 };
+    const others = { haveVouched: true, departures: 0, hasObjected: false };
     const peers = {
       departures: () => others.departures,
       vouchFor: async () => others.haveVouched,
+      objectTo: () => void (others.hasObjected = true),
       callRoll() {},
     };
     const imports = [
@@ -70,6 +71,7 @@ describe('a process whose synchronous replica is promoted', () => {
     await postgres.switchOver();
     const verdicts = await Promise.all(all.map(({ reconnect }) => reconnect()));
     expect(verdicts).toEqual(['complete', 'failed over', 'failed over']);
+    expect(all.map(({ others }) => others.hasObjected)).toEqual([false, true, true]);
   });
 
   it('misses its very last commit, even if the others have accepted the promotion', async () => {

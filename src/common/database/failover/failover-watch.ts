@@ -227,6 +227,7 @@ export class FailoverWatch {
       if (mark?.timeline === stored.timeline && (await this.isProven(server, mark)))
         stored = await recordSwitchover(client, module, mark.timeline, server.timeline);
       if (isLost(stored)) {
+        this.peers?.objectTo(server.id);
         const epochAfter = (row: StoredHeartbeat) =>
           isLost(row) ? nextEpoch(row, known, Date.now()) : undefined;
         const { afterFailover } = this.schemas.get(module)!;

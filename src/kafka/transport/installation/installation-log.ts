@@ -58,6 +58,7 @@ const processSchema = s.object({
   keys: texts,
   format: s.optional(s.integer('The format of its data. 0.1.0 names none.')),
   vouchesFor: s.optional(s.string('A promoted Postgres that has all its commits.')),
+  objectsTo: s.optional(s.string('A promoted Postgres that it counts as a failover.')),
 });
 
 type RestoreRecord = s.Infer<typeof restoreSchema>;
