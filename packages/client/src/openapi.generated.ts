@@ -1,6 +1,6 @@
 /**
  * `npm run client:types` generates this file from the OpenAPI document. Do not edit it.
- * Source: 3cd25cd4aaa7c2d2c081f611472b6fde10ed21505e7492902ee61b4f85a1076d
+ * Source: 0689ed7a81dfc81ff86e75e7b473e7ed7e91b7a9f117f2d6a9b6e7bfa7a029dc
  */
 export interface paths {
     "/livez": {
@@ -3926,6 +3926,8 @@ export interface components {
             leaseSeconds?: number;
             /** @description For all but `ack`: how far the work is, as up to 1 KiB of JSON. */
             progress?: unknown;
+            /** @description For `extend`: the worker is stopping. If these leases run out, the messages return at once, and lose neither a lease nor an attempt. */
+            stopping?: boolean;
         };
         RejectBody: {
             receipts: string[];

@@ -2,6 +2,7 @@ import { Inject, Injectable } from '@nestjs/common';
 
 import { boundedMap } from '#common/collections/bounded-map.js';
 import type { CloudEvent } from '#common/events/cloud-event.js';
+import { hasUniqueKey } from '#common/events/event-key.js';
 import { isMessageId, messageId } from '#common/events/message-id.js';
 import { RequestInvalid } from '#common/http/request-errors.js';
 import { Quotas } from '#common/quota/quotas.js';
@@ -18,7 +19,6 @@ import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts
 import { holderOf } from '#shared/auth/holder.js';
 import { tenantFor } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
-import { isUnique } from '#shared/delivery/core/order-key.js';
 import type { ReadEvent } from '#shared/delivery/engine/read-event.js';
 import { readOnce } from '#shared/schema-registry/read-once.js';
 import { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
@@ -180,7 +180,7 @@ export class FindJob {
     const { topic, topicId, partition, offset, leaderEpoch } = read.record;
     const event = await readOnce(this.decoder, read.record, queue);
     const position = { topic, topicId, partition, offset };
-    const uniqueOrderKey = isUnique(read.orderKey) ? read.orderKey! : undefined;
+    const uniqueOrderKey = hasUniqueKey(read.event) ? (read.orderKey ?? undefined) : undefined;
     return (
       event && { ...jobEventOf(queue, event, read, position), queue, leaderEpoch, uniqueOrderKey }
     );

@@ -1,5 +1,6 @@
 import { Inject, Injectable } from '@nestjs/common';
 
+import { hasUniqueKey } from '#common/events/event-key.js';
 import { ownedBy } from '#common/quota/quota.js';
 import { Quotas } from '#common/quota/quotas.js';
 import { peekUntil } from '#kafka/client/bounded-scan.js';
@@ -10,7 +11,6 @@ import type { ChosenEvent } from '#kafka/contracts/delivery-shapes.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { holderOf } from '#shared/auth/holder.js';
 import type { Principal } from '#shared/auth/principal.js';
-import { isUnique } from '#shared/delivery/core/order-key.js';
 import type { Successors } from '#shared/delivery/delivery-module.options.js';
 import { areCopies, mayHaveCopies } from '#shared/publishing/domain/client-call.js';
 import { InspectSubscriptions } from '#shared/subscriptions/use-cases/inspect-subscriptions.js';
@@ -105,7 +105,7 @@ export class FindRelatedJobs implements Successors {
     const [first, last] = await Promise.all([this.read(job), this.read({ ...job, offset })]);
     // After a truncation of the log, other events may have these offsets.
     const isMerged =
-      first?.messageId === jobId && isUnique(first.orderKey) && first.orderKey === last?.orderKey;
+      first?.messageId === jobId && hasUniqueKey(first.event) && first.orderKey === last?.orderKey;
     return isMerged ? { jobId: last.messageId, partition: job.partition, offset } : undefined;
   }
 

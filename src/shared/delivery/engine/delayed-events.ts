@@ -1,3 +1,4 @@
+import { groupBy } from '#common/collections/group-by.js';
 import type { PartitionName, PendingRecord } from '../core/checkpoint.js';
 import { isAhead } from '../core/clock-steps.js';
 import { NEAR_MS, type DelayKeeper } from '../core/delays/lane-delays.js';
@@ -31,8 +32,10 @@ const SEARCH_AGAIN_MS = 250;
  * under a shortened schedule a Retry-After may end.
  */
 const SEARCH_EVERY_MS = 15_000;
-/** The pause between searches for untried rows while others fill the room. */
-const SEARCH_UNTRIED_MS = 1_000;
+/** The pause between two searches of one kind while the room is full. See `extraSearch`. */
+const EXTRA_SEARCH_MS = 1_000;
+/** A search without some tenants passes all their due rows. It pauses this many times its duration. */
+const PAUSE_PER_SEARCH = 20;
 /** With limits, a search reads few rows, because most may exceed their group's share. */
 const ROWS_WITH_LIMITS = 250;
 /** How often to check whether a group that the last search skipped has room again. */
@@ -49,6 +52,13 @@ const namesOf = ({ tenants, keys }: SkippedGroups): string[] => [
 /** Whether a row is a unique job that merges with its duplicates, whatever their times. */
 const merges = ({ orderKey, burst, operationId }: PendingRecord): boolean =>
   !burst && operationId === null && isUnique(orderKey?.toString('latin1') ?? null);
+
+/** How many rows a search may recall, and which. */
+interface Search {
+  readonly room: number;
+  readonly onlyUntried?: true;
+  readonly withoutTenants?: readonly string[];
+}
 
 /** A lane that takes recalled rows. */
 interface RecallingLane {
@@ -97,6 +107,7 @@ export class DelayedEvents implements DelayKeeper {
   private requestedAt = -Infinity;
   private searchedAt = -Infinity;
   private untriedAt = -Infinity;
+  private otherTenantsAt = -Infinity;
   /** Resolves when the running search or `withRows` call has ended. */
   private running: Promise<void> | undefined;
   /** Whether the store may still show recalled rows as `delayed`. */
@@ -165,7 +176,8 @@ export class DelayedEvents implements DelayKeeper {
   /** Forgets the times from before the clock went back, and searches for the rows from then. */
   followClock(): void {
     if (this.hasRows) this.lookAgain();
-    this.failedAt = this.requestedAt = this.searchedAt = this.untriedAt = -Infinity;
+    this.failedAt = this.requestedAt = this.searchedAt = -Infinity;
+    this.untriedAt = this.otherTenantsAt = -Infinity;
   }
 
   /** Starts to recall rows if some are nearly due, and there is room for them. */
@@ -175,10 +187,9 @@ export class DelayedEvents implements DelayKeeper {
     if (now < this.searchAt) return;
     // Even a full queue must learn whether rows are due, to say why they wait.
     const usual = Math.max(this.room, this.earliest === -Infinity ? 1 : 0);
-    const room = usual > 0 ? usual : this.roomForUntried(now);
-    if (room <= 0 || this.subscriber.partitions.length === 0) return;
-    const limit = this.subscriber.groups.isOn ? Math.min(room, ROWS_WITH_LIMITS) : room;
-    void this.runAlone(() => this.recallUpTo(limit, usual <= 0));
+    const search = usual > 0 ? { room: usual } : this.extraSearch(now);
+    if (search === undefined || search.room <= 0 || this.subscriber.partitions.length === 0) return;
+    void this.runAlone(() => this.recallRows(search));
   }
 
   /**
@@ -287,15 +298,26 @@ export class DelayedEvents implements DelayKeeper {
 
   /**
    * Failing retries may fill the room for hours, because they get few turns. Untried events then get
-   * a tenth in addition. Asking plans the next search for them.
+   * a tenth in addition, and so do the retries of the other tenants. Asking plans the next such search.
    */
-  private roomForUntried(now: number): number {
-    if (now < this.untriedAt) return 0;
-    this.untriedAt = now + SEARCH_UNTRIED_MS;
-    let room = Math.ceil(this.mostRecalled / 10);
-    for (const { lane } of this.lanes)
-      for (const { attempts } of lane.delays.recalled) if (attempts === 0) room -= 1;
-    return room;
+  private extraSearch(now: number): Search | undefined {
+    if (now < Math.min(this.untriedAt, this.otherTenantsAt)) return undefined;
+    const tenth = Math.ceil(this.mostRecalled / 10);
+    const recalled = [...this.lanes].flatMap(({ lane }) => [...lane.delays.recalled]);
+    const retries = recalled.filter(({ attempts }) => attempts > 0);
+    if (now >= this.untriedAt) {
+      this.untriedAt = now + EXTRA_SEARCH_MS;
+      return { room: tenth - (recalled.length - retries.length), onlyUntried: true };
+    }
+    this.otherTenantsAt = now + EXTRA_SEARCH_MS;
+    const withoutTenants: string[] = [];
+    let room = tenth;
+    for (const [tenant, { length }] of groupBy(retries, (each) => each.tenant))
+      if (tenant !== undefined && length > tenth) withoutTenants.push(tenant);
+      else room -= length;
+    // One tenant after the other could otherwise grow into the extra room.
+    const mayGrow = withoutTenants.length > 0 && recalled.length < 2 * this.mostRecalled;
+    return mayGrow ? { room, withoutTenants } : undefined;
   }
 
   private get shares(): RecallShares {
@@ -328,13 +350,13 @@ export class DelayedEvents implements DelayKeeper {
     }
   }
 
-  private async recallUpTo(limit: number, onlyUntried: boolean): Promise<void> {
+  private async recallRows(search: Search): Promise<void> {
     try {
       // The checkpoint comes first. Otherwise the row of a finished message could be recalled
       // again.
       await this.save();
       await this.learnOffsets();
-      await this.takeRows(limit, onlyUntried);
+      await this.takeRows(search);
       await this.save();
       this.failedAt = -Infinity;
     } catch (error) {
@@ -364,24 +386,28 @@ export class DelayedEvents implements DelayKeeper {
     }
   }
 
-  private async takeRows(limit: number, onlyUntried: boolean): Promise<void> {
-    const { shares, subscriber } = this;
+  private async takeRows({ room, onlyUntried, withoutTenants }: Search): Promise<void> {
+    const { shares, subscriber, now: began } = this;
+    const limit = subscriber.groups.isOn ? Math.min(room, ROWS_WITH_LIMITS) : room;
     const { state, partitions, failureShare, scheduleOfWaiting: schedule } = subscriber;
     const { crowded } = shares;
     const until = this.now + NEAR_MS;
     this.skipped = namesOf(crowded).length > 0 ? crowded : undefined;
     this.checkSharesAt = this.skipped ? this.now + CHECK_SHARES_MS : Infinity;
     // Reset before the await, so that rows deferred during the search can lower `earliest` again.
-    // A search for untried rows leaves the due retries behind, so their time must stay.
-    if (!onlyUntried) this.earliest = Infinity;
+    // An extra search leaves due retries behind, so their time must stay.
+    if (!onlyUntried && !withoutTenants) this.earliest = Infinity;
     this.isOutdated = false;
     for (const { lane } of this.lanes) {
       lane.delays.beginSearch();
       if (lane.delays.unknownFrom !== undefined) this.lookAgain();
     }
-    const { skipped } = this;
+    const skipped = withoutTenants
+      ? { ...crowded, tenants: [...crowded.tenants, ...withoutTenants] }
+      : this.skipped;
     const search = { partitions, until, limit, schedule, failureShare, skipped, onlyUntried };
     const { records, nextDue } = await this.services.delayedRows.dueUntil(state.uid, search);
+    if (withoutTenants) this.otherTenantsAt += PAUSE_PER_SEARCH * Math.max(0, this.now - began);
     const followers = await this.followersOf(records);
     if (this.isOutdated) return this.lookAgain();
     this.searchedAt = this.now;

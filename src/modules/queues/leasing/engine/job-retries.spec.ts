@@ -42,6 +42,11 @@ const next = (demand?: Partial<Demand>) =>
 const settle = (runs: readonly LeasedRun[], settlement: Settlement) =>
   queue.owner.subscriber.settle(runsOf(eventsOf(runs)), settlement);
 
+function passUntil(ms: number, isDone: () => boolean) {
+  queue.now += ms;
+  return eventually(() => receive({ maxEvents: 0 }).then(isDone), Boolean);
+}
+
 async function restartAfter(ms: number) {
   await queue.owner.save();
   await queue.kill();
@@ -202,13 +207,29 @@ it('recalls a delayed job although due retries fill the room for recalled ones',
   }
   publish({ key: undefined, delayMs: 2 * MINUTE_MS });
   await restartAfter(0);
-  const passUntil = (ms: number, isDone: () => boolean) => {
-    queue.now += ms;
-    return eventually(() => receive({ maxEvents: 0 }).then(isDone), Boolean);
-  };
   await passUntil(0, () => rowOf(20)?.state === 'delayed');
   await passUntil(MINUTE_MS, () => queue.store.model.delayed.length < 20);
   await passUntil(MINUTE_MS, () => rowOf(20)!.state !== 'delayed');
   const firstTwo = offsetsOf(await next({ maxEvents: 2 }));
   expect(firstTwo).toContain(20);
+});
+
+it("recalls a tenant's retry although another's due retries fill the room", async () => {
+  const jobs = Array.from({ length: 21 }, (_, at) => ({
+    key: undefined,
+    tenant: at < 20 ? 'x' : 'y',
+  }));
+  await start({ maxDeliveries: 9 }, jobs);
+  for (const _ of jobs) {
+    const runs = await next();
+    const minutes = offsetsOf(runs)[0] === 20 ? 2 : 1;
+    await settle(runs, { verb: 'nack', delayMs: minutes * MINUTE_MS });
+    queue.now += 100;
+  }
+  await restartAfter(0);
+  await passUntil(0, () => rowOf(20)?.state === 'delayed');
+  await passUntil(MINUTE_MS, () => queue.store.model.delayed.length < 19);
+  await passUntil(MINUTE_MS, () => rowOf(20)!.state !== 'delayed');
+  expect(queue.store.model.delayed.length).toBeGreaterThan(10);
+  expect(offsetsOf(await next({ maxEvents: 2 }))).toContain(20);
 });
