@@ -115,7 +115,7 @@ export abstract class Handle<Item extends Exclude<Ref, string>, Filter = unknown
     }
   }
 
-  /** Returns the attempts of a job or a delivery, newest first, as far as the attempt log has them. */
+  /** Returns the attempts of a job or a delivery, newest first: up to 2,000 from the attempt log. */
   async attempts(ref: Ref, options?: CallOptions): Promise<Attempt[]> {
     const path = `${SUBSCRIPTION}/deliveries/{item}/attempts`;
     const { item, query } = addressOf(ref);

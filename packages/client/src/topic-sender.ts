@@ -179,7 +179,9 @@ export class TopicSender {
     if (!error.mayBeStored) for (const pending of batch) pending.doubts -= 1;
     if (error.transient) return batch.map((pending) => [pending, error]);
     if (error.code === NO_TOPIC && batch.some(({ recreate }) => recreate))
-      return Promise.all(batch.map((pending) => this.#recreateTopic(pending))).then(() => []);
+      return Promise.all(batch.map((pending) => this.#recreateTopic(pending, error))).then(
+        () => [],
+      );
     // A proxy takes less than Millrace does.
     if (error.status === 413 && batch.length > 1)
       this.#maxBytes = batch.reduce((sum, { bytes }) => sum + bytes, 0) / 2;
@@ -190,11 +192,12 @@ export class TopicSender {
     return [];
   }
 
-  /** The event keeps its place meanwhile, so no later one overtakes it. */
-  async #recreateTopic(pending: Pending): Promise<void> {
+  /** Each event has one try. It keeps its place meanwhile, so no later one overtakes it. */
+  async #recreateTopic(pending: Pending, missing: MillraceError): Promise<void> {
     const { recreate } = pending;
+    if (recreate === undefined) return this.fail(pending, missing);
     pending.recreate = undefined;
-    await recreate?.().catch((error: unknown) => this.fail(pending, error));
+    await recreate().catch((error: unknown) => this.fail(pending, error));
   }
 
   /** Holds the tenants that are over their rate. Any other error makes all events wait. */

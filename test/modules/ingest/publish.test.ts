@@ -58,6 +58,12 @@ describe('publishing over REST', () => {
     });
   });
 
+  it('stores an empty list of pauses as no pause', async () => {
+    const event = JSON.stringify(eventOf('1', { backoffSeconds: [] }));
+    expect((await app.publish(topic.name, event, { type: structured })).status).toBe(202);
+    expect(await app.stored(topic.name)).toMatchObject([{ headers: { ce_backoffseconds: '0' } }]);
+  });
+
   it('counts stored events', async () => {
     const stored = async () => {
       const text = await app.metrics();

@@ -1,5 +1,6 @@
 import { Millrace } from '../millrace.js';
 import { nextTurn } from '../signals.js';
+import { problem } from '../testing/responses.js';
 
 /** A Millrace that has the queue `mail`, and answers about it only after `open()`. */
 function slowMillrace(maxPendingBytes?: number) {
@@ -82,4 +83,22 @@ describe("while a queue's handle checks its queue", () => {
     await first;
     await mail.add('a', 3);
   });
+});
+
+it('rejects an add after one try to create its topic again, although further adds arrive', async () => {
+  const sizes: number[] = [];
+  const later: Promise<unknown>[] = [];
+  const queue = new Millrace({
+    fetch: async (url, init) => {
+      if (!url.includes('/events')) return problem(403, 'AUTH.SCOPE_MISSING');
+      sizes.push((JSON.parse(init.body as string) as unknown[]).length);
+      if (later.length < 5) later.push(queue.add('t', null).catch(() => undefined));
+      // The new add joins the next batch.
+      await new Promise((resolve) => setImmediate(resolve));
+      return problem(404, 'CATALOG.TOPIC_NOT_FOUND');
+    },
+  }).queue('gone');
+  await expect(queue.add('t', null)).rejects.toMatchObject({ code: 'CATALOG.TOPIC_NOT_FOUND' });
+  expect(sizes).toEqual([1, 2]);
+  for (const add of later) await add;
 });

@@ -40,8 +40,8 @@ function chainOf(thrown: unknown): unknown[] {
   return chain;
 }
 
-/** How libraries mark the error with which they replace a signal's reason. */
-const ABORT_NAME = /(Abort|Aborted|Cancel|Canceled|Cancelled)Error$/;
+/** How libraries mark the error with which they replace a signal's reason. An `OrderCancelledError` is none. */
+const ABORT_NAME = /(Abort|Aborted|^Cancel|^Canceled|^Cancelled)Error$/;
 const ABORT_CODES: readonly unknown[] = ['ABORT_ERR', 'ERR_CANCELED', 'UND_ERR_ABORTED'];
 
 /**

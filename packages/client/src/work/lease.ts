@@ -192,11 +192,17 @@ export class Lease {
       reject: (error) => {
         if ((error as MillraceError).status !== 400) return this.lose(error);
         // The lease matters more than what its extension carries.
-        if (progress !== undefined) this.#dropProgress(error);
-        else if (stopping) this.#announcesStop = false;
-        else return this.lose(error);
-        this.#onExtended!();
+        if (!stopping && progress === undefined) return this.lose(error);
+        // A server of 0.3.0 refuses the announcement. The progress then goes again without it.
+        if (stopping) {
+          this.#announcesStop = false;
+          if (this.#progress === undefined) this.#progress = progress;
+        } else this.#dropProgress(error);
+        const onExtended = this.#onExtended!;
         this.#extend();
+        // Whoever waits for the progress must wait until it is stored.
+        if (stopping) void this.#extended!.then(onExtended);
+        else onExtended();
       },
     };
     this.#holder.settler.send(

@@ -69,9 +69,9 @@ function start(ready: string[], handler: WorkHandler, options: WorkOptions = {},
       ack?: string[];
       leaseSeconds?: number;
     };
+    if (body.stopping && statuses.has('stopping')) return respond(problem(400), 400);
     if (body.stopping && !('progress' in body)) {
       announcements.push(body);
-      if (statuses.has('stopping')) return respond(problem(400), 400);
       return respond({ results: receipts.map(() => ({})) });
     }
     requests.push([verb, max, ack ?? receipts].filter(Boolean).join(' '));
@@ -527,6 +527,28 @@ describe('a worker', () => {
     await pass(1);
     await drain();
     expect([settlements, errors]).toEqual([['extend a', 'ack a'], []]);
+  });
+
+  it('stores the progress that came with a refused announcement', async () => {
+    const { statuses, drain, settlements, errors } = start(['a'], async (_, context) => {
+      await sleep(1e6, context.stopping);
+      if (!(await context.progress(50))) throw new Error('The progress is lost.');
+    });
+    statuses.set('stopping', 400);
+    await pass(1);
+    await drain();
+    expect([settlements, errors]).toEqual([['extend a', 'ack a'], []]);
+  });
+
+  it('reports a rejection during a stop, and an error that only sounds like an abort', async () => {
+    const { drain, settlements } = start(['a', 'b'], async ({ key }, { stopping }) => {
+      await sleep(1e6, stopping);
+      if (key === 'a') throw new RejectMessage('Too late.', { cause: stopping.reason });
+      throw new (class OrderCancelledError extends Error {})();
+    });
+    await pass(1);
+    await drain();
+    expect(settlements.toSorted()).toEqual(['nack b', 'reject a']);
   });
 
   it.each([['a'], ['a', 'b']])('keeps its deadline while a poll is silent (%#)', async (...ids) => {

@@ -351,8 +351,9 @@ export class Worker<Data> {
     const failed = (error: unknown): void => {
       handlerEnded(job);
       if (!this.#isOpen(job)) return;
-      if (this.#isStopping && causedByAbort(error, lease.stopping.signal)) return this.#finish(job);
       const settlement = settlementFor(error);
+      const mayReturn = this.#isStopping && settlement.verb !== 'reject';
+      if (mayReturn && causedByAbort(error, lease.stopping.signal)) return this.#finish(job);
       const isAbort = lease.revokedBy && causedByAbort(error, lease.signal);
       if (!isAbort && settlement.verb !== 'release') this.#notify(error, message);
       // Many libraries answer an abort with an error of their own.

@@ -57,7 +57,10 @@ const chainOf = (fault: Fault | undefined): Fault[] =>
   fault ? [fault, ...chainOf(fault.cause)] : [];
 
 const isOutage = ({ code, status = 0, message }: Fault): boolean =>
-  code === 'OAUTH_TIMEOUT' || status >= 500 || message === 'fetch failed';
+  code === 'OAUTH_TIMEOUT' ||
+  status >= 500 ||
+  [408, 429].includes(status) ||
+  message === 'fetch failed';
 
 /** Whether the provider has refused a request for tokens, and not because of its code. */
 const isRefusal = (fault: Fault): boolean =>

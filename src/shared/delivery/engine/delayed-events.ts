@@ -313,7 +313,7 @@ export class DelayedEvents implements DelayKeeper {
     const withoutTenants: string[] = [];
     let room = tenth;
     for (const [tenant, { length }] of groupBy(retries, (each) => each.tenant))
-      if (tenant !== undefined && length > tenth) withoutTenants.push(tenant);
+      if (tenant !== undefined && length > tenth / 10) withoutTenants.push(tenant);
       else room -= length;
     // One tenant after the other could otherwise grow into the extra room.
     const mayGrow = withoutTenants.length > 0 && recalled.length < 2 * this.mostRecalled;

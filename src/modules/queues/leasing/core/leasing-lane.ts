@@ -59,7 +59,7 @@ export class LeasingLane extends Lane {
    * @param wantedReady how many ready deliveries the present requests need
    * @param onDeadLetters called when a checkpoint has stored dead letters
    * @param onOutcomes the same for outcomes
-   * @param onEarlyEnds the same for jobs that were merged or cancelled
+   * @param onMerged the same for jobs that were superseded
    */
   constructor(
     options: LaneSetup,
@@ -67,7 +67,7 @@ export class LeasingLane extends Lane {
     private readonly wantedReady: () => number,
     private readonly onDeadLetters: () => void,
     private readonly onOutcomes?: () => void,
-    private readonly onEarlyEnds?: () => void,
+    private readonly onMerged?: () => void,
   ) {
     super(options, queueKind);
     this.young = new YoungLeases(this.parts, options);
@@ -483,7 +483,7 @@ export class LeasingLane extends Lane {
   }
 
   private stored({ writes, written, outcomes, earlyEnds }: LaneChanges): void {
-    if (earlyEnds.length > 0) this.onEarlyEnds?.();
+    if (earlyEnds.some(({ cause }) => cause !== 'cancelled')) this.onMerged?.();
     if (outcomes.length > 0) this.onOutcomes?.();
     this.ending = [];
     if (writes.some(({ state }) => state === 'dead')) this.onDeadLetters();

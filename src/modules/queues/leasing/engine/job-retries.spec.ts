@@ -214,10 +214,10 @@ it('recalls a delayed job although due retries fill the room for recalled ones',
   expect(firstTwo).toContain(20);
 });
 
-it("recalls a tenant's retry although another's due retries fill the room", async () => {
+it("recalls a tenant's retry although two others' due retries fill the room", async () => {
   const jobs = Array.from({ length: 21 }, (_, at) => ({
     key: undefined,
-    tenant: at < 20 ? 'x' : 'y',
+    tenant: at < 20 ? 'xy'[at % 2] : 'z',
   }));
   await start({ maxDeliveries: 9 }, jobs);
   for (const _ of jobs) {
@@ -231,5 +231,5 @@ it("recalls a tenant's retry although another's due retries fill the room", asyn
   await passUntil(MINUTE_MS, () => queue.store.model.delayed.length < 19);
   await passUntil(MINUTE_MS, () => rowOf(20)!.state !== 'delayed');
   expect(queue.store.model.delayed.length).toBeGreaterThan(10);
-  expect(offsetsOf(await next({ maxEvents: 2 }))).toContain(20);
+  expect(offsetsOf(await next({ maxEvents: 3 }))).toContain(20);
 });

@@ -193,8 +193,8 @@ export class PullSubscriber extends Subscriber {
     const onDeadLetters = (): void => this.services.onDeadLetters?.(this.state.uid);
     const onOutcomes = (): void => this.services.onOutcomes?.(this.state.uid);
     // The checkpoint may have passed a requested retry to the successor of a merged job.
-    const onEarlyEnds = this.services.readRetriesAgain;
-    return new LeasingLane(options, onFault, wantedReady, onDeadLetters, onOutcomes, onEarlyEnds);
+    const onMerged = this.services.readRetriesAgain;
+    return new LeasingLane(options, onFault, wantedReady, onDeadLetters, onOutcomes, onMerged);
   }
 
   override outcomesOf(owned: SubscriberLane): OutcomeOf {
