@@ -140,7 +140,8 @@ export abstract class Handle<Item extends Exclude<Ref, string>, Filter = unknown
 
   /**
    * Tries again now: one that is dead, retrying or delayed, or all that are in a state. A dead one
-   * gets all its attempts again. The operation's `total` says how many it has found.
+   * gets all its attempts again. A merged unique job stands for the one that has replaced it.
+   * The operation's `total` says how many it has found.
    */
   async retry(
     which: Ref | Readonly<{ state: 'dead' | 'retrying'; group?: string }>,

@@ -102,3 +102,18 @@ it('rejects an add after one try to create its topic again, although further add
   expect(sizes).toEqual([1, 2]);
   for (const add of later) await add;
 });
+
+it('checks its queue again if the server has created the topic anew', async () => {
+  const offsets = [0, 1, 0];
+  const requests: string[] = [];
+  const queue = new Millrace({
+    fetch: async (url) => {
+      if (url.includes('/compare')) requests.push('check');
+      if (!url.includes('/events')) return Response.json({ kind: 'queue', topic: 'mail' });
+      requests.push('add');
+      return Response.json({ events: [{ messageId: 'm', offset: offsets.shift() }] });
+    },
+  }).queue('mail');
+  while (offsets.length > 0) await queue.add('t', null);
+  expect(requests).toEqual(['check', 'add', 'add', 'add', 'check']);
+});

@@ -1,5 +1,5 @@
 import type { Connection } from '../connection.js';
-import { MillraceError } from '../errors.js';
+import { messageOf, MillraceError } from '../errors.js';
 import type { AnyEvents, HandlersOf, QueueMessageOf } from '../event-map.js';
 import type { Published } from '../events.js';
 import { addressOf, Handle, type CallOptions, type Operation, type Ref } from '../handle.js';
@@ -27,6 +27,7 @@ export interface AddedJob {
 type Found = Readonly<{ topic?: string; tenant?: string | null }>;
 type Filter = Readonly<{ tenant?: string; key?: string }>;
 
+const ENSURE_AGAIN_MS = 2_000;
 /** `result` needs no search for up to this many of the newest jobs. */
 const REMEMBERED_JOBS = 20_000;
 /** By message id. All handles share it, so that its size does not grow with their number. */
@@ -77,6 +78,7 @@ export class Queue<Jobs = AnyEvents> extends Handle<Job<Jobs>, Filter> {
   ): Promise<AddedJob> {
     const event = eventOfJob(this.settings, type, data, options);
     const call = { signal, idempotencyKey };
+    const wasFound = this.#found !== undefined;
     const published = await this.#publisher.publish(this.topic, event, call, async (isMissing) => {
       if (isMissing) this.#found = undefined;
       const { topic, tenant } = (this.#found ??= await this.#ensure(signal).catch(unlessForbidden));
@@ -84,7 +86,8 @@ export class Queue<Jobs = AnyEvents> extends Handle<Job<Jobs>, Filter> {
       if (topic && topic !== this.topic) throw conflict(this.id, `topic "${topic}"`);
       if (tenant && tenant !== event.tenant) throw conflict(this.id, `tenant "${tenant}"`);
     });
-    const { messageId: id, duplicate } = published;
+    const { messageId: id, duplicate, offset } = published;
+    if (wasFound && offset === 0) await this.#ensureAgain();
     if (recentJobs.size === REMEMBERED_JOBS) recentJobs.clear();
     // Your own id may get a newer duplicate, which only a search finds.
     if (!options.id) recentJobs.set(id, published);
@@ -177,5 +180,17 @@ export class Queue<Jobs = AnyEvents> extends Handle<Job<Jobs>, Filter> {
    */
   async ensure(options: CallOptions = {}): Promise<void> {
     await this.#ensure(known(options, 'signal').signal);
+  }
+
+  /**
+   * `millrace dev` creates a deleted topic again by itself, so only a first offset shows that the
+   * queue may be gone too. The job is stored by then, so its `add` must neither fail nor wait long.
+   */
+  async #ensureAgain(): Promise<void> {
+    await this.#ensure(AbortSignal.timeout(ENSURE_AGAIN_MS))
+      .catch(unlessForbidden)
+      .catch((error: unknown) =>
+        this.#connection.logger.warn(`Cannot check the queue ${this.id}: ${messageOf(error)}`),
+      );
   }
 }
