@@ -173,8 +173,12 @@ export class Lease {
   }
 
   #extend(): void {
-    const progress = this.#takeProgress();
     this.#extended = new Promise((resolve) => (this.#onExtended = resolve));
+    this.#sendExtension();
+  }
+
+  #sendExtension(): void {
+    const progress = this.#takeProgress();
     const { receipt, leaseSeconds } = this.#message;
     const stopping = this.#announcesStop || undefined;
     this.#extension = {
@@ -197,12 +201,12 @@ export class Lease {
         if (stopping) {
           this.#announcesStop = false;
           if (this.#progress === undefined) this.#progress = progress;
-        } else this.#dropProgress(error);
-        const onExtended = this.#onExtended!;
+          // Whoever waits for that progress goes on waiting until it is stored.
+          return this.#sendExtension();
+        }
+        this.#dropProgress(error);
+        this.#onExtended!();
         this.#extend();
-        // Whoever waits for the progress must wait until it is stored.
-        if (stopping) void this.#extended!.then(onExtended);
-        else onExtended();
       },
     };
     this.#holder.settler.send(
