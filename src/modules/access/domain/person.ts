@@ -45,7 +45,7 @@ const affirms = (value: unknown): boolean =>
     ? Object.values(value ?? {}).some(affirms)
     : !/^(false|0|)$/i.test(String(value));
 
-/** What a rule can match in a claim. Some providers send roles as the keys of an object. */
+/** Lists the values of a claim that a rule can match. Some providers send roles as the keys of an object. */
 const matchableOf = (claims: Claims, path: string): readonly string[] =>
   itemsOf(claims, path).flatMap((item) =>
     typeof item === 'object'

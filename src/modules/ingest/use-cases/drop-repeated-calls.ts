@@ -1,5 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Inject, Injectable } from '@nestjs/common';
+import pLimit from 'p-limit';
 
 import { groupBy } from '#common/collections/group-by.js';
 import type { CloudEvent } from '#common/events/cloud-event.js';
@@ -128,29 +129,26 @@ export class DropRepeatedCalls {
     const byPartition = groupBy([...accepted.keys()], (index) =>
       partitionFor(accepted[index]!.record.partitionBy, topic.partitions.length),
     );
-    const unsearched = [...byPartition.keys()].filter((at) => byPartition.get(at)!.some(repeats));
+    const partitions = [...byPartition.keys()].filter((at) => byPartition.get(at)!.some(repeats));
     const [starts, ends] = await Promise.all([
-      this.log.admin.knownOffsets(name, { timestamp }, unsearched),
-      this.log.admin.knownOffsets(name, 'latest', unsearched),
+      this.log.admin.knownOffsets(name, { timestamp }, partitions),
+      this.log.admin.knownOffsets(name, 'latest', partitions),
     ]);
     const timeUp = AbortSignal.timeout(SEARCH_MS);
-    const searchNext = async (): Promise<void> => {
-      for (let partition; (partition = unsearched.pop()) !== undefined;) {
-        const indexes = byPartition.get(partition)!;
-        const wanted = groupBy(indexes.filter(repeats), nameAt);
-        const range = { partition, from: starts.get(partition), to: ends.get(partition) };
-        try {
-          for (const [found, position] of await this.search(topic, range, wanted, timeUp))
-            for (const index of wanted.get(found)!) known.set(index, position);
-        } catch (error) {
-          if (!(error instanceof LogUnavailable)) throw error;
-          // The partition may be back before a write gives up, which would then store a copy. Its
-          // new events wait too, so that they keep their order.
-          for (const index of indexes) known.set(index, error);
-        }
+    await pLimit(PARTITIONS_AT_ONCE).map(partitions, async (partition) => {
+      const indexes = byPartition.get(partition)!;
+      const wanted = groupBy(indexes.filter(repeats), nameAt);
+      const range = { partition, from: starts.get(partition), to: ends.get(partition) };
+      try {
+        for (const [found, position] of await this.search(topic, range, wanted, timeUp))
+          for (const index of wanted.get(found)!) known.set(index, position);
+      } catch (error) {
+        if (!(error instanceof LogUnavailable)) throw error;
+        // The partition may be back before a write gives up, which would then store a copy. Its
+        // new events wait too, so that they keep their order.
+        for (const index of indexes) known.set(index, error);
       }
-    };
-    await Promise.all(Array.from({ length: PARTITIONS_AT_ONCE }, searchNext));
+    });
     return known;
   }
 

@@ -53,7 +53,7 @@ export const undecidedPart = (decided: Fields, wide: readonly Scope[]): HiddenPa
   shownTo: ['admin', ...wide.filter((scope) => scope !== 'read')],
 });
 
-/** What a response may show to a narrow scope: the decided fields, without the hidden parts. */
+/** A narrow scope sees the decided fields of a response, without the hidden parts. */
 export interface Decision {
   readonly decided: Fields;
   readonly hidden: readonly HiddenPart[];

@@ -12,7 +12,7 @@ const VALID_CALL_ID = /^[!-~]{1,64}$/;
 const NO_DATA = Buffer.alloc(0);
 const UUID = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/;
 
-/** What a client says about the call that has sent an event. */
+/** A client sends these members with an event, so that Millrace can recognise a repeat. */
 export interface ClientCall {
   /** The same in each attempt of the call. Undefined: no other call has the event's id. */
   readonly callId?: string;
