@@ -404,7 +404,6 @@ describe('a queue', () => {
   it('keeps the time of the first delivery if its late nack follows a crash', async () => {
     await play({ ordered: false, maxOutstanding: 1_000, maxLostLeases: 3 }, async (run) => {
       const { now: firstDeliveredAt } = run.simulation;
-      run.simulation.saveOnlyOnRequest();
       await run.publish([PLAIN]);
       await run.receive(1);
       await run.wait(3_000, null);

@@ -15,7 +15,6 @@ describe('a queue that has read one event, while Kafka has two', () => {
   beforeEach(async () => {
     ({ simulation } = new QueueRun({ ordered: false, maxOutstanding: 1_000 }));
     await simulation.takeOver();
-    simulation.saveOnlyOnRequest();
     await receive(1, false);
     simulation.publish(EVENT);
     await simulation.owner.subscriber.whenReady(600_000);

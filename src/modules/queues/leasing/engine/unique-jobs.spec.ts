@@ -39,7 +39,6 @@ describe('unique jobs', () => {
 
   it('leave the list as soon as they are superseded, although their rows remain', async () => {
     await start();
-    run.simulation.saveOnlyOnRequest();
     await run.publish([JOB, JOB]);
     const { owner, store } = run.simulation;
     const list = () => owner.subscriber.list({ state: 'waiting', after: [-1], count: 9 });

@@ -59,7 +59,10 @@ export interface SimulatedProcess<Kind> {
   readonly save: () => Promise<boolean>;
 }
 
-/** Processes that take turns to own one lane. Log, store, group and clock are in memory. */
+/**
+ * Processes that take turns to own one lane. Log, store, group and clock are in memory. A process
+ * saves only when a test or a request asks for it.
+ */
 export abstract class EngineSimulation<Kind extends Subscriber> {
   now = 1_000_000;
   readonly store = new MemoryStore();
@@ -164,11 +167,6 @@ export abstract class EngineSimulation<Kind extends Subscriber> {
     this.owner.engine.useFailureShares(this.shares);
   }
 
-  /** Stops the owner's timed checkpoints. They follow the real clock, so they can come at any step. */
-  saveOnlyOnRequest(): void {
-    this.owner.engine['checkpointers'].stop();
-  }
-
   /** Ends a process without saving anything. */
   kill({ engine }: SimulatedProcess<Kind> = this.owner): Promise<void> {
     engine.onLost([PARTITION]);
@@ -253,6 +251,8 @@ export abstract class EngineSimulation<Kind extends Subscriber> {
       limits: { ...this.limits, lane: { ...this.limits.lane, askRegistryAgainMs: 1 } },
       lookAhead: this.lookAhead,
     });
+    // Timed checkpoints follow the real clock, and would come at other steps in each run of a test.
+    engine['checkpointers'].stop();
     engine.useFailureShares(this.shares);
     this.starting = engine.start();
     return {
