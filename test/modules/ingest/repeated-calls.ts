@@ -2,7 +2,7 @@ import { jest } from '@jest/globals';
 
 import { LogUnavailable } from '#kafka/client/log.errors.js';
 import type { TopicState } from '#kafka/contracts/catalog.contracts.js';
-import { DropRepeatedCalls } from '#modules/ingest/use-cases/drop-repeated-calls.js';
+import { DropRepeatedCalls, SEARCH_MS } from '#modules/ingest/use-cases/drop-repeated-calls.js';
 import { eventually } from '../../support/eventually.js';
 import type { IngestApp } from './ingest-app.js';
 
@@ -104,6 +104,18 @@ export function repeatedCalls(app: () => IngestApp, topic: () => TopicState): vo
         partition === 0 ? { error: { status: 503 } } : { partition },
       ),
     );
+  });
+
+  it('stores a repeat and counts it if the search runs out of time', async () => {
+    await send({ id: 'a' });
+    const timeout = AbortSignal.timeout.bind(AbortSignal);
+    const limits = jest
+      .spyOn(AbortSignal, 'timeout')
+      .mockImplementation((ms) => (ms === SEARCH_MS ? AbortSignal.abort() : timeout(ms)));
+    await send({ id: 'a', ...AGAIN });
+    limits.mockRestore();
+    expect(await storedIds()).toBe('aa');
+    expect(await app().metrics()).toMatch(/^millrace_ingest_unsure_repeats_total 1$/m);
   });
 
   it.each([{ callId: '' }, { callId: 7 }, { firstAttemptAgeSeconds: -1 }])(

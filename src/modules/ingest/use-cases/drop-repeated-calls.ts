@@ -16,11 +16,12 @@ import { partitionFor } from '#kafka/client/publish/batcher.js';
 import type { AcceptedEvent } from '#shared/publishing/domain/accept-event.js';
 import { callIdOf, withCallId, type ClientCall } from '#shared/publishing/domain/client-call.js';
 import type { Position, PublishOutcome } from '#shared/publishing/domain/stored-events.js';
+import { PublishMetrics } from '#shared/publishing/writing/publish-metrics.js';
 
 /** Another process may have stamped the first attempt's record, with a clock that is behind. */
 const CLOCK_SKEW_MS = 2_000;
 /** After this time, the events that were not found are stored. A copy is better than a loss. */
-const SEARCH_MS = 5_000;
+export const SEARCH_MS = 5_000;
 /** So that a slow partition does not use up the time of the others. */
 const PARTITIONS_AT_ONCE = 8;
 /** Other requests share the thread. */
@@ -62,6 +63,7 @@ export class DropRepeatedCalls {
     @Inject(EVENT_LOG) private readonly log: EventLog,
     @Inject(CLOCK) private readonly clock: Clock,
     private readonly quotas: Quotas,
+    private readonly metrics: PublishMetrics,
   ) {}
 
   /**
@@ -173,6 +175,8 @@ export class DropRepeatedCalls {
         scan.take();
         if (count % RECORDS_PER_TURN === 0) await nextTurn();
       }
+      if (timeUp.aborted && scan.position < to)
+        this.metrics.countUnsureRepeats(names.size - found.size);
       return found;
     } finally {
       await scan.close();

@@ -42,6 +42,11 @@ export class PublishMetrics {
     help: 'Reservations that a repeat took over, because the log did not have their event.',
     registers: [],
   });
+  private readonly unsure = new Counter({
+    name: 'millrace_ingest_unsure_repeats_total',
+    help: 'Repeated events that were stored, because the search for their first attempt ran out of time.',
+    registers: [],
+  });
   private readonly rateLimited = new Counter({
     name: 'millrace_ingest_rate_limited_events_total',
     help: "Events that were refused for now, because of a tenant's eventsPerSecond.",
@@ -53,7 +58,13 @@ export class PublishMetrics {
     @InjectStateTable(topicsState) private readonly topics: StateTable<TopicState>,
   ) {
     registry.addCollector(() => this.collect());
-    for (const metric of [this.faults, this.undecided, this.takeovers, this.rateLimited])
+    for (const metric of [
+      this.faults,
+      this.undecided,
+      this.takeovers,
+      this.unsure,
+      this.rateLimited,
+    ])
       registry.registerMetric(metric);
     for (const reason of faultReasons) this.faults.inc({ reason }, 0);
   }
@@ -71,6 +82,11 @@ export class PublishMetrics {
   /** Adds reservations whose event was not in the log. */
   countTakeovers(reservations: number): void {
     this.takeovers.inc(reservations);
+  }
+
+  /** Adds repeated events that are stored although they may be copies. */
+  countUnsureRepeats(repeats: number): void {
+    this.unsure.inc(repeats);
   }
 
   /** Adds events that a tenant's rate has refused for now. */
