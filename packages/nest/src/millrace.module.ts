@@ -2,6 +2,7 @@ import { Millrace, type Logger as ClientLogger, type QueueSettings } from '@mill
 import { Global, Inject, Logger, Module, type DynamicModule } from '@nestjs/common';
 import { ModulesContainer } from '@nestjs/core';
 
+import { EarlyStopModule } from './early-stop.module.js';
 import { explain, stackOf } from './errors.js';
 import { DISTANCES, startLastAndStopFirst } from './hook-order.js';
 import { ConfigurableModuleClass, OPTIONS, type MillraceModuleOptions } from './options.js';
@@ -35,6 +36,7 @@ function createClient(options: MillraceModuleOptions): Millrace {
  */
 @Global()
 @Module({
+  imports: [EarlyStopModule],
   providers: [
     { provide: Millrace, inject: [OPTIONS], useFactory: createClient },
     QueueWorkers,
