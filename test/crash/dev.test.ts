@@ -7,6 +7,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { Kafka, logLevel } from 'kafkajs';
 import { eventually } from '../support/eventually.js';
 
 const packages = join(import.meta.dirname, '../../packages');
@@ -87,6 +88,18 @@ describe('millrace dev', () => {
     await node(COMMAND, 'publish', 'orders', '{"total":12}', '--type', 'order.first');
     expect(await printed('order.first')).toMatch(/event +orders \d:0 +order.first.*"total":12/);
     await node(COMMAND, 'publish', 'reminders', '{}', '--in', '1h');
+  });
+
+  it('adopts a topic that another program creates in its Kafka', async () => {
+    const broker = /Kafka.*?(127\.0\.0\.1:\d+)/.exec(output)![1]!;
+    const admin = new Kafka({ brokers: [broker], logLevel: logLevel.NOTHING }).admin();
+    await admin.createTopics({ topics: [{ topic: 'Payments' }] }).finally(() => admin.disconnect());
+    await eventually(
+      () => node(COMMAND, 'topics', 'list'),
+      ({ stdout }) => stdout.includes('Payments'),
+    );
+    const { stdout } = await node(COMMAND, 'topics', 'show', 'Payments', '--json');
+    expect(JSON.parse(stdout)).toMatchObject({ managed: false });
   });
 
   it('follows a file that appears later, and deletes nothing for a save', async () => {

@@ -10,7 +10,7 @@ import { commandLineOf, isRunning } from '#platform/running-processes.js';
 import { START_SCRIPT } from '../docs/support/blocks.js';
 import { nodeProgram, pnpmProgram } from '../kafka/cached-tools.mjs';
 import { downloadEnvironment } from '../support/certificates.mjs';
-import { MillraceClient } from '../support/client.js';
+import { MillraceClient, uniqueName } from '../support/client.js';
 import { eventually } from '../support/eventually.js';
 import { startInstallation, type Installation } from '../support/installation.js';
 import { Receiver } from '../support/receiver.js';
@@ -44,6 +44,12 @@ const program = (topic: string) => `
 
 /** The rest of the repository has Nest 12. */
 const NEST_11 = '@nestjs/common@11.2.14 @nestjs/core@11.2.14 reflect-metadata@0.2.2 rxjs@7.8.2';
+
+const TSC = [
+  `node "${root}/node_modules/typescript/bin/tsc" --strict --module node16`,
+  `--types node --typeRoots "${root}/node_modules/@types"`,
+  '--experimentalDecorators --emitDecoratorMetadata',
+].join(' ');
 
 /** Its provider closes in the first hook of a stop, while its handler still runs. */
 const nestProgram = (topic: string, queue: string) => `
@@ -81,6 +87,61 @@ const nestProgram = (topic: string, queue: string) => `
   main();
 `;
 
+/** Its first handler fails once in an Observable, and then emits. Each line needs a part of Nest. */
+const kafkaProgram = (topic: string, brokers: readonly string[]) => `
+  import { MillraceServer, type MillraceContext } from '@millrace/nest/kafka';
+  import { Controller, Module } from '@nestjs/common';
+  import { NestFactory } from '@nestjs/core';
+  import { ClientKafka, Ctx, EventPattern, KafkaContext, Payload } from '@nestjs/microservices';
+  import { mergeMap, timer } from 'rxjs';
+
+  const client = { brokers: ${JSON.stringify(brokers)}, logLevel: 0 };
+  const kafka = new ClientKafka({ client, producerOnlyMode: true });
+  let finish: () => void;
+
+  @Controller()
+  class Handlers {
+    @EventPattern('${topic}')
+    pay(@Payload() order: { total: number }, @Ctx() context: KafkaContext) {
+      const { attempts } = (context as MillraceContext).getJob();
+      console.log(order.total, context.getMessage().key, attempts);
+      return timer(1).pipe(
+        mergeMap(() => {
+          if (attempts === 1) throw new Error('The bank is down.');
+          return kafka.emit('${topic}.paid', order);
+        }),
+      );
+    }
+
+    @EventPattern('${topic}.paid')
+    ship(@Ctx() context: KafkaContext) {
+      console.log('millrace-causationid' in context.getMessage().headers!);
+      finish();
+    }
+  }
+
+  @Module({ controllers: [Handlers] })
+  class App {}
+
+  async function main() {
+    const strategy = new MillraceServer(
+      { client, consumer: { groupId: '${topic}' } },
+      { queue: { retry: { backoffSeconds: [] } }, stableGroupId: true },
+    );
+    const warn = (text: string) => text.startsWith('Attempt') && console.log(text.split(': ').pop());
+    const logger = { log() {}, error() {}, warn };
+    const app = await NestFactory.createMicroservice(App, { strategy, logger });
+    await app.listen();
+    await new Promise<void>((resolve) => {
+      finish = resolve;
+      kafka.emit('${topic}', { key: 'ada', value: { total: 12 } });
+    });
+    await app.close();
+    await kafka.close();
+  }
+  main();
+`;
+
 const SLOW_MS = 600_000;
 let packed: string;
 let server: string;
@@ -101,14 +162,14 @@ describe('the tarballs of the libraries, installed in an empty folder', () => {
   let folder: string;
   let topic: string;
 
-  const run = (command: string) =>
+  const run = (command: string, cwd = folder) =>
     new Promise<string>((done, fail) => {
       const env = {
         ...downloadEnvironment(),
         MILLRACE_URL: installation.url('GET', '/'),
         MILLRACE_API_KEY: installation.adminKey,
       };
-      exec(command, { cwd: folder, env }, (error, output) =>
+      exec(command, { cwd, env }, (error, output) =>
         error ? fail(new Error(error.message + output)) : done(output),
       );
     });
@@ -126,10 +187,7 @@ describe('the tarballs of the libraries, installed in an empty folder', () => {
       await writeFile(join(folder, `a.${extension}`), program(topic));
       await writeFile(join(folder, `nest.${extension}`), nestProgram(own, queue));
     }
-    const options = `--strict --module node16 --types node --typeRoots "${root}/node_modules/@types"`;
-    const decorators = '--experimentalDecorators --emitDecoratorMetadata';
-    const files = 'a.mts a.cts nest.mts nest.cts';
-    await run(`node "${root}/node_modules/typescript/bin/tsc" ${options} ${decorators} ${files}`);
+    await run(`${TSC} a.mts a.cts nest.mts nest.cts`);
   }, 400_000);
 
   afterAll(async () => {
@@ -150,6 +208,29 @@ describe('the tarballs of the libraries, installed in an empty folder', () => {
       expect(await readdir(join(folder, 'node_modules'))).not.toContain('kafkajs');
       expect(await run(`node --no-experimental-require-module ${name}`)).toBe('handled\nclosed\n');
     },
+  );
+
+  it.each(['10.4.22', '11.2.12'])(
+    'run a worker, and the handlers of a Kafka service, on Nest %s',
+    async (version) => {
+      const cwd = await mkdtemp(join(packed, 'nest-'));
+      const nest = ['common', 'core', 'microservices'].map((name) => `@nestjs/${name}@${version}`);
+      const packages = [...libraries, ...nest, 'kafkajs@2.2.4', 'reflect-metadata@0.2.2'];
+      const client = new MillraceClient(installation);
+      const own = await client.createTopic({ partitions: 1 });
+      const queue = await client.createQueue(own, { start: 'earliest' });
+      const service = kafkaProgram(uniqueName('orders'), installation.kafka.brokers);
+      await writeFile(join(cwd, 'package.json'), '{}');
+      await writeFile(join(cwd, 'worker.cts'), nestProgram(own, queue));
+      await writeFile(join(cwd, 'service.cts'), service);
+      await run(`npm install --prefer-offline --no-audit ${packages.join(' ')}`, cwd);
+      // As in Nest's own template. Its types name the packages of all other transports.
+      await run(`${TSC} --skipLibCheck worker.cts service.cts`, cwd);
+      expect(await run('node worker.cjs', cwd)).toBe('handled\nclosed\n');
+      const lines = (await run('node service.cjs', cwd)).trim().split('\n');
+      expect(lines).toEqual(['12 ada 1', 'The bank is down.', '12 ada 2', 'true']);
+    },
+    SLOW_MS,
   );
 
   it('bring their commands', async () => {

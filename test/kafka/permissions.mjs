@@ -14,6 +14,7 @@ const ROW = /^\| (topic|group|cluster) +\| `(.+?)` +\| \w+ +\| (.+?) +\|/gm;
  */
 const NAMES = {
   'millrace.': ['millrace.'],
+  'billing-server': ['replaced-'],
   orders: ['adopted-', '..Orders_V2-'],
   'shop.': ['topic-', 'again-', 'commanded-', 'closed-', 'orders-', 'compacted-', 'new-', 'held-'],
 };

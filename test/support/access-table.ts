@@ -240,6 +240,7 @@ export const routes: Readonly<Record<string, Route>> = {
   },
   'PATCH /v1/subscriptions/{id}': { scope: manage, limit: 'subscription', request: json({}) },
   'DELETE /v1/subscriptions/{id}': { scope: manage, limit: 'subscription', request: stale },
+  'POST /v1/subscriptions/{id}/hand-back': { scope: manage, limit: 'installation' },
   'POST /v1/subscriptions/{id}/pause': { scope: manage, limit: 'subscription' },
   'POST /v1/subscriptions/{id}/resume': { scope: manage, limit: 'subscription' },
   'POST /v1/subscriptions/{id}/seek': {

@@ -149,16 +149,20 @@ export class MillraceClient {
 
   /** A new `@millrace/client` with this key. Each request goes to the process that has its route. */
   library(options: MillraceOptions = {}): Millrace {
+    const { fetch: send, ...others } = options;
+    return new Millrace({ ...this.connection(send), ...others });
+  }
+
+  /** The options with which `library` reaches the installation. */
+  connection(
+    send: MillraceOptions['fetch'] = (...all) => fetch(...all),
+  ): Pick<MillraceOptions, 'url' | 'apiKey' | 'fetch'> {
     const url = 'http://gateway.test';
-    return new Millrace({
+    return {
       url,
       apiKey: this.key,
-      ...options,
       fetch: (address, init) =>
-        (options.fetch ?? fetch)(
-          this.installation.url(init.method!, address.slice(url.length)),
-          init,
-        ),
-    });
+        send(this.installation.url(init.method!, address.slice(url.length)), init),
+    };
   }
 }

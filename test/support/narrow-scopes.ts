@@ -104,6 +104,7 @@ export const openedBy: Readonly<Record<NarrowScope | 'none', readonly string[]>>
     'DELETE /v1/subscriptions/{id}',
     'POST /v1/subscriptions/{id}/seek',
     'POST /v1/subscriptions/{id}/flush',
+    'POST /v1/subscriptions/{id}/hand-back',
     'GET /v1/subscriptions/{id}/secret',
     'POST /v1/subscriptions/{id}/secret/rotate',
     'POST /v1/subscriptions/{id}/test/{type}',

@@ -1,6 +1,6 @@
 /**
  * `npm run client:types` generates this file from the OpenAPI document. Do not edit it.
- * Source: 0689ed7a81dfc81ff86e75e7b473e7ed7e91b7a9f117f2d6a9b6e7bfa7a029dc
+ * Source: e14a34cf566f4f0f032f485c60ed79331cbb91323705b756b1dc896859da9cbf
  */
 export interface paths {
     "/livez": {
@@ -1089,6 +1089,26 @@ export interface paths {
          * @description Moves the subscription to a time, to offsets, or to an end of the topic. `dryRun` only returns the offsets, and a `confirmation` that moves it to exactly these offsets.
          */
         post: operations["SubscriptionActionsController_seek"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/subscriptions/{id}/hand-back": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Hand a queue's topic back to the consumer group that it has replaced
+         * @description Pauses the queue, waits up to 20 s for its running jobs, and commits its lowest unfinished offsets for `replacesGroup`. It can take two minutes. After an error, repeat it.
+         */
+        post: operations["SubscriptionActionsController_handBack"];
         delete?: never;
         options?: never;
         head?: never;
@@ -3177,10 +3197,11 @@ export interface components {
              */
             delaySeconds?: number | null;
             /**
+             * @description Which events of a tenant go one at a time, in order: those of a `key`, or of a `partition`. With `key`, events without a key have no order. With `key-or-partition`, they keep the order of their partition.
              * @default none
              * @enum {string|null}
              */
-            ordering?: "none" | "key" | null;
+            ordering?: "none" | "key" | "partition" | "key-or-partition" | null;
             /**
              * @description Jobs that all workers together may run at a time.
              * @default 20000
@@ -3211,6 +3232,17 @@ export interface components {
              * @default null
              */
             resultSeconds?: number | null;
+            /**
+             * @description `record`: workers get each Kafka record untouched, with all its headers, in place of the event's data. Not with a tenant or a transform.
+             * @default event
+             * @enum {string|null}
+             */
+            payload?: "event" | "record" | null;
+            /**
+             * @description A Kafka consumer group whose work on the topic the queue takes over. The queue starts at the group's offsets, and is paused while a member subscribes to the topic.
+             * @default null
+             */
+            replacesGroup?: string | null;
             /** @description Limits for each tenant. They do not apply to events without a tenant. Null: none. */
             perTenant?: components["schemas"]["GroupLimitBody"] | null;
             /** @description Limits for each key of a tenant. They do not apply to events without a key. Null: none. */
@@ -3307,10 +3339,11 @@ export interface components {
         };
         WebhookBody: {
             /**
+             * @description Which events of a tenant go one at a time, in order: those of a `key`, or of a `partition`. With `key`, events without a key have no order. With `key-or-partition`, they keep the order of their partition.
              * @default none
              * @enum {string|null}
              */
-            ordering?: "none" | "key" | null;
+            ordering?: "none" | "key" | "partition" | "key-or-partition" | null;
             /**
              * @description The maximum number of concurrent requests. Null: Millrace finds the limit.
              * @default null
@@ -3477,6 +3510,13 @@ export interface components {
                 offsets: {
                     [key: string]: number;
                 };
+            } | {
+                group: string;
+                /**
+                 * @description Where a partition without a commit starts. Without it, that is `earliest`, and a group without any commit is refused.
+                 * @enum {string}
+                 */
+                otherwise?: "earliest" | "latest";
             };
             /** @description Required without `topics`. */
             topic?: string;
@@ -3495,10 +3535,11 @@ export interface components {
         };
         WebhookPatchBody: {
             /**
+             * @description Which events of a tenant go one at a time, in order: those of a `key`, or of a `partition`. With `key`, events without a key have no order. With `key-or-partition`, they keep the order of their partition.
              * @default none
              * @enum {string|null}
              */
-            ordering?: "none" | "key" | null;
+            ordering?: "none" | "key" | "partition" | "key-or-partition" | null;
             /**
              * @description The maximum number of concurrent requests. Null: Millrace finds the limit.
              * @default null
@@ -3597,6 +3638,13 @@ export interface components {
                 offsets: {
                     [key: string]: number;
                 };
+            } | {
+                group: string;
+                /**
+                 * @description Where a partition without a commit starts. Without it, that is `earliest`, and a group without any commit is refused.
+                 * @enum {string}
+                 */
+                otherwise?: "earliest" | "latest";
             };
             /** @description Immutable. */
             id?: string;
@@ -3667,6 +3715,13 @@ export interface components {
                 offsets: {
                     [key: string]: number;
                 };
+            } | {
+                group: string;
+                /**
+                 * @description Where a partition without a commit starts. Without it, that is `earliest`, and a group without any commit is refused.
+                 * @enum {string}
+                 */
+                otherwise?: "earliest" | "latest";
             };
             /** @description Required without `topics`. */
             topic?: string;
@@ -3868,6 +3923,11 @@ export interface components {
              * @default 0
              */
             prefetch?: number;
+            /**
+             * @description For an ordered queue: further messages that wait behind the leased ones, and that the worker will handle in their order. They have `follows`. Start them soon, or release them.
+             * @default 0
+             */
+            followers?: number;
             /**
              * @description How long to wait for the first message.
              * @default 1
@@ -4759,8 +4819,11 @@ export interface components {
             leaseSeconds: number;
             /** @description How long a message is held back after its event's timestamp, at most the topic's retention. The event's extension `delayseconds` overrides it. */
             delaySeconds: number;
-            /** @enum {string} */
-            ordering: "none" | "key";
+            /**
+             * @description Which events of a tenant go one at a time, in order: those of a `key`, or of a `partition`. With `key`, events without a key have no order. With `key-or-partition`, they keep the order of their partition.
+             * @enum {string}
+             */
+            ordering: "none" | "key" | "partition" | "key-or-partition";
             /** @description Jobs that all workers together may run at a time. */
             concurrency: number;
             /** @description Messages that workers receive per second. Null: no limit. */
@@ -4773,6 +4836,13 @@ export interface components {
             shareOutcomes?: boolean;
             /** @description How long the result of an acknowledged message is kept. Null: results are not kept. */
             resultSeconds?: number | null;
+            /**
+             * @description `record`: workers get each Kafka record untouched, with all its headers, in place of the event's data. Not with a tenant or a transform.
+             * @enum {string}
+             */
+            payload?: "event" | "record";
+            /** @description A Kafka consumer group whose work on the topic the queue takes over. The queue starts at the group's offsets, and is paused while a member subscribes to the topic. */
+            replacesGroup?: string | null;
             retry: components["schemas"]["QueueRetryView"];
             /** @description Limits for each tenant. They do not apply to events without a tenant. Null: none. */
             perTenant?: components["schemas"]["GroupLimitView"] | null;
@@ -4837,8 +4907,11 @@ export interface components {
         };
         WebhookView: {
             url: string;
-            /** @enum {string} */
-            ordering: "none" | "key";
+            /**
+             * @description Which events of a tenant go one at a time, in order: those of a `key`, or of a `partition`. With `key`, events without a key have no order. With `key-or-partition`, they keep the order of their partition.
+             * @enum {string}
+             */
+            ordering: "none" | "key" | "partition" | "key-or-partition";
             /** @description The maximum number of concurrent requests. Null: Millrace finds the limit. */
             concurrency: number | null;
             /** @description The maximum number of requests per second, retries included. Null: no limit. */
@@ -4911,7 +4984,7 @@ export interface components {
              * @description Null: it is healthy.
              * @enum {string|null}
              */
-            reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "workers" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "requested" | "failover" | "gone" | "failing" | "topic-deleted" | null;
+            reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "workers" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "requested" | "failover" | "gone" | "failing" | "topic-deleted" | "cut-over" | "group-returned" | "handed-back" | null;
             /** @description The reason in words. */
             message: string | null;
             /**
@@ -4939,6 +5012,8 @@ export interface components {
             certificateExpiresAt?: string;
             /** @description Only if its stored failures take half of their share, or more: that fact in words. */
             storageWarning?: string;
+            /** @description Only if it is ordered by key, and got events without one in the last day. */
+            orderWarning?: string;
         };
         SubscriptionView: {
             uid: string;
@@ -4969,7 +5044,7 @@ export interface components {
                 } | null;
             } | null;
             deadLetterRetentionSeconds: number | null;
-            /** @description As requested. */
+            /** @description As requested; a group's start as its offsets. */
             start: ("earliest" | "latest") | {
                 /** Format: date-time */
                 time: string;
@@ -5039,6 +5114,35 @@ export interface components {
             /** Format: date-time */
             finishedAt: string | null;
             partitions: components["schemas"]["SoughtPartitionView"][];
+        };
+        DeadLetterSummaryView: {
+            /** @example msg_… */
+            messageId: string;
+            /** @description The event's key. Null: it has none, or `keyBase64`. */
+            key: string | null;
+            /** @description Replaces `key` if the key is not text, or is empty. */
+            keyBase64?: string;
+            /**
+             * @description The record has a key and a null value: the key is deleted.
+             * @enum {boolean}
+             */
+            tombstone?: true;
+            eventId: string;
+            source: string;
+            type: string;
+            partition: number;
+            offset: number;
+            /** @description Only for a webhook with `topics`. */
+            topic?: string;
+            /** @description The message id. */
+            id: string;
+            attempts: number;
+            /** Format: date-time */
+            deadAt: string;
+            /** @description Error of the last attempt. */
+            error: components["schemas"]["AttemptFaultView"];
+            /** @description Why the last move to the queue's `deadLetterTopic` failed. */
+            moveError?: components["schemas"]["AttemptFaultView"];
         };
         UndeliveredView: {
             /** @description Its own events that are neither delivered nor dead letters. */
@@ -5126,35 +5230,6 @@ export interface components {
         PortalSendingView: {
             /** @description How many will be sent. */
             events: number;
-        };
-        DeadLetterSummaryView: {
-            /** @example msg_… */
-            messageId: string;
-            /** @description The event's key. Null: it has none, or `keyBase64`. */
-            key: string | null;
-            /** @description Replaces `key` if the key is not text, or is empty. */
-            keyBase64?: string;
-            /**
-             * @description The record has a key and a null value: the key is deleted.
-             * @enum {boolean}
-             */
-            tombstone?: true;
-            eventId: string;
-            source: string;
-            type: string;
-            partition: number;
-            offset: number;
-            /** @description Only for a webhook with `topics`. */
-            topic?: string;
-            /** @description The message id. */
-            id: string;
-            attempts: number;
-            /** Format: date-time */
-            deadAt: string;
-            /** @description Error of the last attempt. */
-            error: components["schemas"]["AttemptFaultView"];
-            /** @description Why the last move to the queue's `deadLetterTopic` failed. */
-            moveError?: components["schemas"]["AttemptFaultView"];
         };
         DeadLetterSummaryPageView: {
             data: components["schemas"]["DeadLetterSummaryView"][];
@@ -7674,6 +7749,8 @@ export interface operations {
                 dryRun?: boolean;
                 /** @description True: fail instead of creating a topic that Kafka lacks. False: fail instead of adopting a topic that Kafka has. Omitted: create or adopt it. */
                 adopt?: boolean;
+                /** @description A new topic without `partitions` gets the broker's default, as if a producer had created it. */
+                brokerPartitions?: boolean;
             };
             header?: never;
             path: {
@@ -11132,6 +11209,63 @@ export interface operations {
                      *     }
                      */
                     "application/json": components["schemas"]["StartedSeekView"];
+                };
+            };
+            /** @description An error; docs/reference/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    SubscriptionActionsController_handBack: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example mail */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "group": "billing-server",
+                     *       "offsets": {
+                     *         "0": 42
+                     *       },
+                     *       "repeats": 3,
+                     *       "running": 0,
+                     *       "dead": 0,
+                     *       "deadLetters": []
+                     *     }
+                     */
+                    "application/json": {
+                        group: string;
+                        /** @description Where the group continues, by partition. */
+                        offsets: {
+                            [key: string]: number;
+                        };
+                        /** @description The group gets at most this many jobs again that have ended in the queue. */
+                        repeats: number;
+                        /** @description Jobs that have not ended in time. The group gets them too. */
+                        running: number;
+                        /** @description Dead letters. The group gets only those from its offset on. All stay in the queue. */
+                        dead: number;
+                        /** @description The first 100 of them. */
+                        deadLetters: components["schemas"]["DeadLetterSummaryView"][];
+                    };
                 };
             };
             /** @description An error; docs/reference/errors.md explains the codes. */
@@ -16764,6 +16898,22 @@ export interface operations {
                              * @enum {boolean}
                              */
                             alone?: true;
+                            /**
+                             * @description For `followers`: start it only after the message before it has succeeded, and acknowledge it only with or after that one. Otherwise release it, with or before that one.
+                             * @enum {boolean}
+                             */
+                            follows?: true;
+                            /** @description With `payload: record`: the Kafka record. `event` then has no data. */
+                            record?: {
+                                /** @description Unix milliseconds. */
+                                timestamp: number;
+                                /** @description Base64. */
+                                key: string | null;
+                                /** @description Base64. */
+                                value: string | null;
+                                /** @description Each header's name, and its value as base64 or null. Names may repeat. */
+                                headers: (string | null)[][];
+                            };
                             /** @description The same for every delivery of the event. */
                             messageId: string;
                             topic: string;

@@ -8,5 +8,8 @@ export type {
 } from './kafka/client.js';
 export { CloudEventDeserializer } from './kafka/cloud-event-deserializer.js';
 export { CloudEventSerializer, KafkaEvent } from './kafka/cloud-event-serializer.js';
+export { MillraceContext } from './kafka/strategy/context.js';
+export { MillraceServer } from './kafka/strategy/millrace-server.js';
+export type { HandlerOptions, MillraceServerOptions } from './kafka/strategy/options.js';
 export { millraceKafkaServer } from './kafka/server.js';
 export type { DomainEvent, DomainEventName, MillraceKafkaServerOptions } from './kafka/server.js';

@@ -15,6 +15,14 @@ export const CORRELATION_EXTENSIONS: readonly string[] = [
   CAUSATION_SUBSCRIPTION,
 ];
 
+/**
+ * The record headers that link a record to its cause without making it a CloudEvent, and their
+ * extensions. Any `ce_` header would change how the record is read (ADR 332).
+ */
+export const CAUSE_HEADERS: ReadonlyMap<string, string> = new Map(
+  CORRELATION_EXTENSIONS.map((name) => [`millrace-${name}`, name]),
+);
+
 /** A longer id names no chain. It would make every later event larger. */
 const MAX_CORRELATION_ID_LENGTH = 256;
 

@@ -12,6 +12,8 @@ import type { LogError } from './log.errors.js';
 export interface RecordHeader {
   readonly name: string;
   readonly value: Buffer;
+  /** Set if the producer has sent null. `value` is then empty. */
+  readonly isNull?: true;
 }
 
 /** A record to publish. */
@@ -303,6 +305,31 @@ export interface PartitionGroup {
   leave(): Promise<void>;
 }
 
+/**
+ * The consumer groups of other applications. Every method throws LogGroupForbidden if Kafka denies
+ * it, and LogUnavailable if Kafka does not respond.
+ */
+export interface ConsumerGroups {
+  /**
+   * Says whether a member subscribes to a topic. A group that does not exist has no members.
+   * @returns undefined during a rebalance, when Kafka does not show subscriptions
+   */
+  subscriptions(groupId: string): Promise<((topic: string) => boolean) | undefined>;
+  /** The committed offsets in those of these partitions that have one. */
+  commits(
+    groupId: string,
+    topic: string,
+    partitions: readonly number[],
+  ): Promise<ReadonlyMap<number, number>>;
+  /**
+   * Commits offsets of one topic. If the group has members, it joins them for a moment, which costs
+   * them two rebalances.
+   * @returns false, without a commit, if a member subscribes to the topic
+   * @throws LogRequestInvalid if the group has members, and does not use the classic protocol
+   */
+  commit(groupId: string, topic: string, offsets: ReadonlyMap<number, number>): Promise<boolean>;
+}
+
 /** Lists of topic names. */
 export type TopicLists = readonly (readonly string[])[];
 
@@ -324,6 +351,7 @@ export interface JoinGroupOptions {
 export interface EventLog {
   readonly publisher: LogPublisher;
   readonly admin: LogAdmin;
+  readonly groups: ConsumerGroups;
   /** Opens a reader. It fetches nothing before the first `next`. */
   read(options: PartitionReadOptions): PartitionReader;
   /** Sets whether the records that are fetched from now on lose their CloudEvents headers (ADR 293). */

@@ -3,6 +3,7 @@ import { OffsetLookup } from './admin/offset-lookup.js';
 import { Cluster } from './cluster/cluster.js';
 import { TopicDirectory } from './cluster/topic-directory.js';
 import type {
+  ConsumerGroups,
   EventLog,
   JoinGroupOptions,
   LogAdmin,
@@ -11,6 +12,7 @@ import type {
   PartitionReadOptions,
   TopicDescription,
 } from './event-log.js';
+import { KafkaConsumerGroups } from './group/consumer-groups.js';
 import { CoordinatorClient } from './group/coordinator-client.js';
 import { GroupMember } from './group/group-member.js';
 import { groupTimes } from './group/group-times.js';
@@ -35,6 +37,7 @@ const unreadableWarning = (count: number): string =>
 export class KafkaEventLog implements EventLog {
   readonly publisher: Batcher;
   readonly admin: LogAdmin;
+  readonly groups: ConsumerGroups;
   /** Public for metrics. */
   readonly readers: ReaderPool;
   private readonly cluster: Cluster;
@@ -53,6 +56,7 @@ export class KafkaEventLog implements EventLog {
     const topics = new KafkaPublishTopics(this.cluster, directory);
     this.publisher = new Batcher(topics, new KafkaProduceTransport(this.cluster), limits);
     this.admin = new KafkaAdmin(this.cluster, directory);
+    this.groups = new KafkaConsumerGroups(this.cluster);
     this.readers = new ReaderPool(
       new Fetcher(this.cluster, directory),
       new OffsetLookup(this.cluster, directory),

@@ -31,6 +31,18 @@ export class LogForbidden extends LogUnavailable {
   }
 }
 
+/**
+ * Kafka's authorizer denies Millrace's user an operation on a consumer group or its topic.
+ * @remedy Grant [the permission](docs/kafka/permissions.md) that `detail` names.
+ */
+export class LogGroupForbidden extends logErrorClass('LOG.GROUP_FORBIDDEN', 'conflict') {
+  constructor(operation: string, resource: 'group' | 'topic', name: string) {
+    super(
+      `Millrace's Kafka user lacks ${operation} on the ${resource} "${name}". Grant it in Kafka.`,
+    );
+  }
+}
+
 /** Kafka lacks a part of the protocol that Millrace needs. That lasts until somebody upgrades it. */
 export class LogTooOld extends LogUnavailable {}
 

@@ -16,9 +16,30 @@ export const filterSchema = s.nullable(
   s.anyObject('A CloudEvents filter expression. Default: all events.'),
 );
 
-/** The start of a subscription. No form allows other fields, so only one matches. */
-export const startSchema = s.oneOf([
+/** The id of a Kafka consumer group. */
+export const groupIdField = s.string({ minLength: 1, maxLength: 255, pattern: '^[ -~]+$' });
+
+/** No form allows other fields, so only one matches. */
+const positionForms = [
   s.choice(['earliest', 'latest']),
   s.closed({ time: s.time() }),
   s.closed({ offsets: s.record(s.integer()) }),
-]);
+];
+
+/** A position in a request. */
+export const startSchema = s.oneOf(positionForms);
+
+/** The committed offsets of a Kafka consumer group, as the start of a subscription. */
+export const groupStartSchema = s.closed({
+  group: groupIdField,
+  otherwise: s.optional(
+    s.choice(
+      ['earliest', 'latest'],
+      'Where a partition without a commit starts. Without it, that is `earliest`, and a group without any commit is refused.',
+    ),
+  ),
+});
+export type GroupStart = s.Infer<typeof groupStartSchema>;
+
+/** The start of a subscription. */
+export const subscriptionStartSchema = s.oneOf([...positionForms, groupStartSchema]);

@@ -1,6 +1,19 @@
 /** Flow control: the limits and the debounce that queues and webhooks share. This is no contract. */
 import * as s from '#common/json/schema.js';
 
+/** The values of `ordering`. */
+export const orderings = ['none', 'key', 'partition', 'key-or-partition'] as const;
+export type Ordering = (typeof orderings)[number];
+
+/** Which events go one at a time, in the order of the topic. */
+export const orderingField = s.defaulted(
+  s.choice(
+    orderings,
+    'Which events of a tenant go one at a time, in order: those of a `key`, or of a `partition`. With `key`, events without a key have no order. With `key-or-partition`, they keep the order of their partition.',
+  ),
+  'none',
+);
+
 /** The range of both times of a debounce, in seconds. */
 export const debounceRange = { minimum: 0, maximum: 604_800 } as const;
 

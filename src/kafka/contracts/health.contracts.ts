@@ -4,6 +4,7 @@ import { gapReasons, undeliveredSchema } from './delivery-shapes.js';
 import type { ModuleName } from './module-names.js';
 import * as sample from './samples.js';
 import { stallReasons } from './stall.js';
+import { cutOverReasons } from './subscriptions.contracts.js';
 
 /** The states that follow from deliveries. The other two follow from a subscription's status. */
 const deliveryStates = ['healthy', 'behind', 'failing', 'stalled'] as const;
@@ -16,6 +17,7 @@ export const healthReasons = [
   ...(['endpoint', 'workers', 'destination', 'undecodable', 'transform', 'hidden-field'] as const),
   ...stallReasons,
   ...(['requested', 'failover', 'gone', 'failing', 'topic-deleted'] as const),
+  ...cutOverReasons,
 ] as const;
 export type HealthReason = (typeof healthReasons)[number];
 
@@ -41,6 +43,9 @@ const healthFields = {
   ),
   storageWarning: s.optional(
     s.string('Only if its stored failures take half of their share, or more: that fact in words.'),
+  ),
+  orderWarning: s.optional(
+    s.string('Only if it is ordered by key, and got events without one in the last day.'),
   ),
 };
 

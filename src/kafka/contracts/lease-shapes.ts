@@ -82,6 +82,8 @@ export interface QueueCounts extends MessageCounts {
   readonly stopped: readonly number[];
   /** Since when the oldest message has been due, Unix milliseconds; null: none is due. */
   readonly oldestAt: number | null;
+  /** Whether a worker has asked this owner in the last seconds. */
+  readonly hasWorker?: boolean;
 }
 
 /** Names a list of a queue's jobs. */
@@ -134,6 +136,8 @@ export interface Demand {
   readonly maxEvents: number;
   /** Further events that would wait in the worker. */
   readonly prefetch?: number;
+  /** Further events that wait behind the given ones, and that the worker would handle in order. */
+  readonly followers?: number;
   readonly maxBytes: number;
   /** How long to wait for the first event. */
   readonly waitMs: number;

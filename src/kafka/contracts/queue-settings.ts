@@ -1,13 +1,11 @@
 /** The settings in a queue's definition. This is no contract. */
 import * as s from '#common/json/schema.js';
 import { TOPIC_NAME } from './catalog.contracts.js';
-import { flowFields } from './flow-settings.js';
+import { groupIdField } from './event-shapes.js';
+import { flowFields, orderingField } from './flow-settings.js';
 
 /** The default of `concurrency`. */
 export const DEFAULT_OUTSTANDING = 20_000;
-
-/** `key`: only one message of each key is out at a time, in the order of the topic. */
-export const queueOrderings = ['none', 'key'] as const;
 
 const TWELVE_HOURS = 43_200;
 const SEVEN_DAYS = 604_800;
@@ -78,7 +76,7 @@ export const queueFields = {
     }),
     0,
   ),
-  ordering: s.defaulted(s.choice(queueOrderings), 'none'),
+  ordering: orderingField,
   concurrency: s.defaulted(
     s.integer({
       ...queueLimits.concurrency,
@@ -120,6 +118,20 @@ export const queueFields = {
     ),
     null,
   ),
+  payload: s.defaulted(
+    s.choice(
+      ['event', 'record'],
+      "`record`: workers get each Kafka record untouched, with all its headers, in place of the event's data. Not with a tenant or a transform.",
+    ),
+    'event',
+  ),
+  replacesGroup: s.defaulted(
+    s.nullable(
+      groupIdField,
+      "A Kafka consumer group whose work on the topic the queue takes over. The queue starts at the group's offsets, and is paused while a member subscribes to the topic.",
+    ),
+    null,
+  ),
 };
 
 /** The settings of a queue. An older one lacks the optional ones, which means off. */
@@ -129,6 +141,8 @@ export const queueViewSchema = s.named('QueueView', {
   resultSeconds: s.optional(queueFields.resultSeconds),
   outcomeTopic: s.optional(queueFields.outcomeTopic),
   shareOutcomes: s.optional(queueFields.shareOutcomes),
+  payload: s.optional(queueFields.payload),
+  replacesGroup: s.optional(queueFields.replacesGroup),
   ...flowFields,
 });
 export type QueueView = s.Infer<typeof queueViewSchema>;

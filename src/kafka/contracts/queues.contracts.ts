@@ -97,6 +97,11 @@ export const receiveFields = {
     'Further messages that will wait in the worker. Millrace adds them only where that is safe, up to 1,000 with `max`. Start them soon, or release them.',
     0,
   ),
+  followers: optionalInteger(
+    { ...queueLimits.messages, minimum: 0 },
+    'For an ordered queue: further messages that wait behind the leased ones, and that the worker will handle in their order. They have `follows`. Start them soon, or release them.',
+    0,
+  ),
   waitSeconds: optionalInteger(
     queueLimits.waitSeconds,
     'How long to wait for the first message.',
@@ -150,6 +155,25 @@ const messageSchema = s.object({
   alone: s.optional(
     s.confirmed(
       'Its leases have expired, so it may crash workers. The response has no other message. Run nothing beside it.',
+    ),
+  ),
+  follows: s.optional(
+    s.confirmed(
+      'For `followers`: start it only after the message before it has succeeded, and acknowledge it only with or after that one. Otherwise release it, with or before that one.',
+    ),
+  ),
+  record: s.optional(
+    s.object(
+      {
+        timestamp: s.integer('Unix milliseconds.'),
+        key: s.nullable(s.string('Base64.')),
+        value: s.nullable(s.string('Base64.')),
+        headers: s.array(
+          s.array(s.nullable(s.string())),
+          "Each header's name, and its value as base64 or null. Names may repeat.",
+        ),
+      },
+      'With `payload: record`: the Kafka record. `event` then has no data.',
     ),
   ),
   ...envelopeFields,
@@ -393,6 +417,28 @@ export const callOwner = defineRequest<OwnerRequest, OwnerReply>({
   description: "Passes a worker's request to the process that owns its queue.",
   schema: aboutSubscription({ processId: s.nullable(s.string()), call: s.anyObject() }),
   replySchema: {},
+});
+
+const unfinishedSchema = s.object({
+  topicId: s.string(),
+  offsets: s.record(s.integer(), "Each partition's lowest offset whose job has not ended."),
+  isSeeking: s.boolean('Whether a seek waits to be carried out. `offsets` are then its target.'),
+  running: s.integer('Jobs that workers have.'),
+  ended: s.integer('At most this many jobs after `offsets` have ended.'),
+  dead: s.integer(),
+  hasWorker: s.boolean('Whether a worker has asked for jobs in the last seconds.'),
+});
+export type UnfinishedJobs = s.Infer<typeof unfinishedSchema>;
+
+/** For the cut-over between a consumer group and a queue. */
+export const findUnfinishedJobs = defineRequest<AboutSubscription, UnfinishedJobs>({
+  name: 'queues.unfinished.find.v1',
+  owner: 'queues',
+  access: 'internal',
+  timeoutMs: 20_000,
+  description: "Where a reader without the queue's state would have to continue.",
+  schema: aboutSubscription({}),
+  replySchema: unfinishedSchema,
 });
 
 /** Wakes the requests that follow a message. */

@@ -1,7 +1,7 @@
 /** Subscriptions as REST and commands take and show them. These are no contracts. */
 import * as s from '#common/json/schema.js';
 import { batchFields, batchViewSchema, filesInputFields, s3InputFields } from './batch-settings.js';
-import { filterSchema, startSchema } from './event-shapes.js';
+import { filterSchema, startSchema, subscriptionStartSchema } from './event-shapes.js';
 import { flowInputFields, flowOf } from './flow-settings.js';
 import { healthSchema, healthStates } from './health.contracts.js';
 import { queueFields, queueRetrySchema, queueViewSchema } from './queue-settings.js';
@@ -41,7 +41,7 @@ export const commonFields = {
   tenant: s.optional(s.nullable(s.string('Immutable.'))),
   ...optionInputFields,
   start: s.optional(
-    s.annotated(startSchema, {
+    s.annotated(subscriptionStartSchema, {
       default: 'latest',
       description: 'Where the subscription starts. Converted to offsets at creation. Immutable.',
     }),
@@ -145,7 +145,7 @@ export const subscriptionSchema = s.named('SubscriptionView', {
   filter: s.nullable(s.anyObject()),
   tenant: s.nullable(s.string()),
   ...s.undescribed(optionFields),
-  start: s.annotated<unknown>(startSchema, 'As requested.'),
+  start: s.annotated<unknown>(startSchema, "As requested; a group's start as its offsets."),
   startOffsets: s.record(s.integer(), 'The start as offsets by partition.'),
   recordHeaders: s.array(s.string(), 'Kafka headers that events are delivered with.'),
   queue: s.nullable(queueViewSchema, 'Only for kind `queue`.'),

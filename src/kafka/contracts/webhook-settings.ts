@@ -1,12 +1,8 @@
 /** The delivery settings in a webhook subscription's definition. This is no contract. */
 import * as s from '#common/json/schema.js';
-import { flowFields } from './flow-settings.js';
+import { flowFields, orderingField } from './flow-settings.js';
 import { storedUrlSchema, type StoredUrl } from './stored-url.js';
 import { credentialFields, storedCredentialFields } from './webhook-credentials.js';
-
-/** `key`: the next event of a key waits until the earlier one is delivered or a dead letter. */
-export const webhookOrderings = ['none', 'key'] as const;
-export type WebhookOrdering = (typeof webhookOrderings)[number];
 
 /** The format of a webhook's body. */
 export const webhookPayloads = [
@@ -89,7 +85,7 @@ export type WebhookBatch = s.Infer<typeof webhookBatchSchema>;
 
 /** The plain values among a webhook's settings. */
 export const webhookFields = {
-  ordering: s.defaulted(s.choice(webhookOrderings), 'none'),
+  ordering: orderingField,
   concurrency: s.defaulted(
     s.nullable(
       s.integer(webhookLimits.concurrency),

@@ -43,6 +43,7 @@ import { CancelJob } from './use-cases/cancel-job.js';
 import { CountMessages } from './use-cases/count-messages.js';
 import { FindJob } from './use-cases/find-job.js';
 import { FindRelatedJobs } from './use-cases/find-related-jobs.js';
+import { FindUnfinishedJobs } from './use-cases/find-unfinished-jobs.js';
 import { FollowJob } from './use-cases/follow-job.js';
 import { IssueJobToken } from './use-cases/issue-job-token.js';
 import { LeaseForModule } from './use-cases/lease-for-module.js';
@@ -119,6 +120,7 @@ class QueuePolicies implements DeliveryPolicies<PullPolicy> {
         AskOwners,
         FindJob,
         FindRelatedJobs,
+        FindUnfinishedJobs,
         { provide: Successors, useExisting: FindRelatedJobs },
         CancelJob,
         FollowJob,

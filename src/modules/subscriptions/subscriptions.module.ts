@@ -29,6 +29,7 @@ import { SubscriptionCommandsHandlers } from './kafka/subscription-commands.hand
 import { SubscriptionsHandlers } from './kafka/subscriptions.handlers.js';
 import { Confirmations } from './kinds/confirmations.js';
 import { DeliveryKinds } from './kinds/delivery-kinds.js';
+import { GroupStarts } from './kinds/group-starts.js';
 import { SubscriptionSettings } from './kinds/subscription-settings.js';
 import { SubscriptionTopics } from './kinds/subscription-topics.js';
 import { SubscriptionViews } from './kinds/subscription-views.js';
@@ -50,9 +51,11 @@ import { ChangeSubscription } from './use-cases/change-subscription.js';
 import { CheckEventTypes } from './use-cases/check-event-types.js';
 import { ClearTenant } from './use-cases/clear-tenant.js';
 import { CreateSubscription } from './use-cases/create-subscription.js';
+import { CutOver } from './use-cases/cut-over.js';
 import { DeleteSubscription } from './use-cases/delete-subscription.js';
 import { DropTopic } from './use-cases/drop-topic.js';
 import { FollowPortal } from './use-cases/follow-portal.js';
+import { HandBack } from './use-cases/hand-back.js';
 import { ManageDeadLetters } from './use-cases/manage-dead-letters.js';
 import { ManageSecrets } from './use-cases/manage-secrets.js';
 import { pauseAfterFailover } from './use-cases/pause-after-failover.js';
@@ -70,9 +73,11 @@ const useCases = [
   CheckEventTypes,
   ClearTenant,
   CreateSubscription,
+  CutOver,
   DeleteSubscription,
   DropTopic,
   FollowPortal,
+  HandBack,
   ManageDeadLetters,
   ManageSecrets,
   ReadSubscriptions,
@@ -132,6 +137,7 @@ const fromSettings: Provider[] = [
     DeletedTopics,
     DeliveryKinds,
     FilesDefinitions,
+    GroupStarts,
     LogPositions,
     SubscriptionSettings,
     SubscriptionStore,

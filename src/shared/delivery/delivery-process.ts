@@ -133,7 +133,7 @@ export class DeliveryProcess implements OnApplicationBootstrap, OnModuleDestroy 
   private reportLimits(now: number): Promise<void> {
     const reports = [...this.engine.allSubscribers].flatMap(
       ({ hasFlowControl, state, limitWatch }) =>
-        hasFlowControl || this.limitReports.hasWaitsOf(state.uid)
+        hasFlowControl || limitWatch.hasNews || this.limitReports.hasWaitsOf(state.uid)
           ? limitWatch.reports(now)
           : limitWatch.heldReports(now),
     );

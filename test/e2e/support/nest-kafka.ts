@@ -5,8 +5,8 @@ import {
   type MillraceKafka,
   type MillraceKafkaClientOptions,
 } from '@millrace/nest/kafka';
-import { ConsoleLogger, type Type } from '@nestjs/common';
-import { ClientKafka, ClientsModule } from '@nestjs/microservices';
+import { ConsoleLogger, type ModuleMetadata, type Type } from '@nestjs/common';
+import { ClientKafka, ClientsModule, type MicroserviceOptions } from '@nestjs/microservices';
 import { Test } from '@nestjs/testing';
 import { Kafka, logLevel, Partitioners, type Admin } from 'kafkajs';
 import { lastValueFrom } from 'rxjs';
@@ -76,19 +76,49 @@ export class NestServices {
   async serve(controller: Type): Promise<void> {
     const { prefix } = this.installation.kafka;
     const options = { prefix, client: this.client, consumer: QUICK_TO_CLOSE };
-    const module = await Test.createTestingModule({ controllers: [controller] })
-      .setLogger(silent)
-      .compile();
     const server = millraceKafkaServer({ service: uniqueName('listener'), ...options });
-    const app = module.createNestMicroservice(server);
-    this.running.push(app);
-    await app.listen();
+    await this.start({ controllers: [controller] }, server);
   }
 
-  /** Creates topics that kafkajs can read, whatever codec the broker prefers. */
+  /** Nest's options for a member of a group, with quick rebalances. */
+  optionsOf(groupId: string) {
+    const consumer = { groupId, heartbeatInterval: 200, ...QUICK_TO_CLOSE };
+    const producer = { createPartitioner: Partitioners.DefaultPartitioner };
+    return { client: this.client, consumer, producer, postfixId: '' };
+  }
+
+  /** Starts a microservice. `stop` closes it, unless the test has done so. */
+  async start(metadata: ModuleMetadata, options: MicroserviceOptions) {
+    const module = await Test.createTestingModule(metadata).setLogger(silent).compile();
+    const app = module.createNestMicroservice(options);
+    let closing: Promise<void> | undefined;
+    const service = { close: () => (closing ??= app.close()) };
+    this.running.push(service);
+    await app.listen();
+    return service;
+  }
+
+  /** Nest's own client, which can send requests to these topics. */
+  async plainClient(...requestTopics: string[]): Promise<ClientKafka> {
+    const client = new ClientKafka({
+      ...this.optionsOf(uniqueName('plain')),
+      subscribe: { fromBeginning: true },
+      producerOnlyMode: requestTopics.length === 0,
+    });
+    this.running.push(client);
+    for (const topic of requestTopics) client.subscribeToResponseOf(topic);
+    await client.connect();
+    return client;
+  }
+
+  /** Creates topics of one partition that kafkajs can read, whatever codec the broker prefers. */
   createTopics(...names: string[]): Promise<void> {
+    return this.createTopicsOf(1, names);
+  }
+
+  createTopicsOf(numPartitions: number, names: string[]): Promise<void> {
     const configEntries = [{ name: 'compression.type', value: 'producer' }];
-    const topics = names.map((topic) => ({ topic, numPartitions: 1, configEntries }));
+    const topics = names.map((topic) => ({ topic, numPartitions, configEntries }));
     return this.withAdmin(async (admin) => {
       await admin.createTopics({ topics, waitForLeaders: false });
       await topicsAreKnown(admin, names);

@@ -354,6 +354,8 @@ export const fileSchema: object = {
                 "enum": [
                   "none",
                   "key",
+                  "partition",
+                  "key-or-partition",
                   null
                 ]
               },
@@ -400,6 +402,26 @@ export const fileSchema: object = {
                 ],
                 "minimum": 1,
                 "maximum": 604800
+              },
+              "payload": {
+                "type": [
+                  "string",
+                  "null"
+                ],
+                "enum": [
+                  "event",
+                  "record",
+                  null
+                ]
+              },
+              "replacesGroup": {
+                "type": [
+                  "string",
+                  "null"
+                ],
+                "minLength": 1,
+                "maxLength": 255,
+                "pattern": "^[ -~]+$"
               },
               "perTenant": {
                 "type": [
@@ -565,6 +587,8 @@ export const fileSchema: object = {
                 "enum": [
                   "none",
                   "key",
+                  "partition",
+                  "key-or-partition",
                   null
                 ]
               },
@@ -1066,6 +1090,28 @@ export const fileSchema: object = {
                     "additionalProperties": {
                       "type": "integer"
                     }
+                  }
+                }
+              },
+              {
+                "type": "object",
+                "required": [
+                  "group"
+                ],
+                "additionalProperties": false,
+                "properties": {
+                  "group": {
+                    "type": "string",
+                    "minLength": 1,
+                    "maxLength": 255,
+                    "pattern": "^[ -~]+$"
+                  },
+                  "otherwise": {
+                    "type": "string",
+                    "enum": [
+                      "earliest",
+                      "latest"
+                    ]
                   }
                 }
               }

@@ -40,7 +40,7 @@ interface Options extends FilterOptions, CredentialOptions {
   readonly topic?: string;
   readonly topics?: string[] | 'portal';
   readonly kind: keyof typeof OPTIONS_OF;
-  readonly start?: Position;
+  readonly start?: ReturnType<typeof startOf>;
   readonly tenant?: string;
   readonly allTenants?: boolean;
   readonly raw?: boolean;
@@ -51,6 +51,11 @@ interface Options extends FilterOptions, CredentialOptions {
   readonly format?: string;
   readonly settings?: Credentials & { readonly files?: object };
 }
+
+const GROUP = 'group:';
+
+const startOf = (text: string): Position | { group: string } =>
+  text.startsWith(GROUP) ? { group: text.slice(GROUP.length) } : position(text);
 
 /** Adds `millrace subscriptions create`. */
 export function addCreateSubscription(subscriptions: Command, session: () => Session): void {
@@ -75,7 +80,11 @@ export function addCreateSubscription(subscriptions: Command, session: () => Ses
       '--name <name>',
       "for people; with a tenant's key the default is <id>, and Millrace generates the id",
     )
-    .option('--start <position>', `${POSITION_FORMS} (default: latest)`, position)
+    .option(
+      '--start <position>',
+      `${POSITION_FORMS}; or group:billing for a consumer group's offsets (default: latest)`,
+      startOf,
+    )
     .addOption(typeOption())
     .addOption(filterOption())
     .option('--transform <json>', 'shapes the payload, such as {"omit":["email"]}', jsonObject)
@@ -84,7 +93,7 @@ export function addCreateSubscription(subscriptions: Command, session: () => Ses
     .option('--raw', 'the bytes of each record, on a topic that decodes them')
     .option(
       '--ordering <ordering>',
-      'queue, webhook: "key" delivers the events of a key one by one',
+      'queue, webhook: key, partition or key-or-partition; their events go one by one',
     )
     .option('--endpoint <url>', "webhook: the receiver's address", httpUrl);
   withCredentialOptions(command)

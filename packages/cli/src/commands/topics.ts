@@ -1,6 +1,6 @@
 import { Option, type Command } from 'commander';
 
-import { Failure } from '../failure.js';
+import { codeOf, Failure } from '../failure.js';
 import type { Session } from '../session.js';
 import { examples, facts } from '../text.js';
 import { atLeast, duration, jsonObject } from '../values.js';
@@ -9,6 +9,9 @@ import { addTryFilter } from './try-filter.js';
 
 const PATH = '/v1/topics/{topic}';
 const TYPE_PATH = '/v1/topics/{topic}/schemas/{type}';
+
+/** The list of topics names this many that could be adopted. */
+const MENTIONED = 5;
 
 const retentionOf = (text: string): number => (text === 'forever' ? -1 : duration(text));
 
@@ -72,12 +75,12 @@ export function addTopics(program: Command, session: () => Session): void {
     .option('--settings <json>', 'other fields of the topic', jsonObject)
     .action((topic, options) => create(session(), topic, options));
   topics
-    .command('adopt [topic]')
-    .description('add a topic of Kafka to the catalog, unchanged; without a name, list them')
+    .command('adopt [topics...]')
+    .description('add topics of Kafka to the catalog, unchanged; without a name, list them')
     .addOption(decodeOption())
     .addOption(headersOption())
-    .action((topic, options) =>
-      topic === undefined ? listAdoptable(session()) : adopt(session(), topic, options),
+    .action((names, options) =>
+      names.length === 0 ? listAdoptable(session()) : adoptAll(session(), names, options),
     );
   topics
     .command('show <topic>')
@@ -124,8 +127,8 @@ async function removeType(session: Session, topic: string, type: string) {
   await session.show({ deleted: type }, `The type ${type} of ${topic} is deleted.`);
 }
 
-const list = (session: Session) =>
-  session.list(
+async function list(session: Session) {
+  await session.list(
     (query) => session.request('GET', '/v1/topics', { query }),
     ({ name, partitions, retentionSeconds, status }) => ({
       name,
@@ -134,6 +137,16 @@ const list = (session: Session) =>
       status,
     }),
   );
+  const others = await session
+    .request('GET', '/v1/adoptable-topics', { query: { limit: MENTIONED } })
+    // Only a key without limits may know of them, and the list above needs no Kafka.
+    .catch((error: unknown) => {
+      if (codeOf(error) === undefined) throw error;
+    });
+  if (!others?.data.length) return;
+  const names = others.data.map(({ name }) => name).join(', ') + (others.nextCursor ? ', …' : '');
+  session.note(`Kafka has further topics: ${names}. \`millrace topics adopt\` adds them.`);
+}
 
 async function create(
   session: Session,
@@ -174,14 +187,17 @@ const listAdoptable = (session: Session) =>
     ({ name }) => ({ name }),
   );
 
-async function adopt(
+/** It stops at the first failure. Adopting a topic again changes nothing. */
+async function adoptAll(
   session: Session,
-  topic: string,
+  topics: readonly string[],
   body: { decode?: DecodeMode; cloudEventsHeaders?: HeaderMode },
 ) {
-  const request = { params: { topic }, query: { adopt: true }, body };
-  const saved = await session.request('PUT', PATH, request);
-  await session.show(saved, `The topic ${topic} is ready. Partitions: ${saved.partitions}.`);
+  for (const topic of topics) {
+    const request = { params: { topic }, query: { adopt: true }, body };
+    const saved = await session.request('PUT', PATH, request);
+    await session.show(saved, `The topic ${topic} is ready. Partitions: ${saved.partitions}.`);
+  }
 }
 
 async function show(session: Session, topic: string) {

@@ -13,7 +13,7 @@ type Definition = components['schemas']['PutSubscriptionBody'];
  * `resultSeconds` is an hour.
  */
 export type QueueSettings = Partial<
-  Pick<Definition, 'topic' | 'start' | 'filter' | 'transform' | 'tenant' | 'allTenants'>
+  Pick<Definition, 'topic' | 'start' | 'filter' | 'transform' | 'tenant' | 'allTenants' | 'raw'>
 > &
   NonNullable<Definition['queue']> & {
     /**
@@ -21,6 +21,11 @@ export type QueueSettings = Partial<
      * Otherwise you get a warning if it differs. Default: only under `millrace dev`.
      */
     readonly update?: boolean;
+    /**
+     * Whether Millrace adopts the topic if Kafka has it already. That needs the scope `manage`.
+     * Default: only under `millrace dev`.
+     */
+    readonly adoptTopic?: boolean;
   };
 
 const NO_SUBSCRIPTION = 'SUBSCRIPTIONS.NOT_FOUND';
@@ -51,7 +56,9 @@ export async function ensureQueue(
     transform,
     tenant,
     allTenants,
+    raw,
     update,
+    adoptTopic,
     ...queue
   }: QueueSettings,
   signal?: AbortSignal,
@@ -70,6 +77,7 @@ export async function ensureQueue(
     topic: topic ?? id,
     start,
     allTenants,
+    raw,
     queue: { resultSeconds: 3600, ...queue },
   } as const;
   // It uses POST, because PUT would replace a queue that somebody has just created.
@@ -82,7 +90,10 @@ export async function ensureQueue(
       const found = await route('GET', TOPIC, NO_QUERY)(name, options).catch(allow(NO_TOPIC));
       // An operator decides about a topic that Kafka has lost, and about adopting one.
       if (found?.status === 'missing') throw error;
-      if (!found) await withBody('PUT', TOPIC)(name, {}, { signal, adopt: false });
+      // The group's producers may rely on the order of the one partition that Kafka would give them.
+      const brokerPartitions = (name === body.topic && !!queue.replacesGroup) || undefined;
+      const how = { signal, adopt: adoptTopic ? undefined : false, brokerPartitions };
+      if (!found) await withBody('PUT', TOPIC)(name, {}, how);
     });
   const explain = (error: MillraceError): never => {
     const message = `Cannot create the queue "${id}": ${error?.message}`;

@@ -22,6 +22,16 @@ export interface QueueMessage<Data = unknown> extends Message<Data> {
   readonly leaseSeconds: number;
   /** Its leases have expired, so it may crash workers. No other handler runs beside it. */
   readonly alone?: true;
+  /** It came with the job before it of its key, for the option `followers`. */
+  readonly follows?: true;
+  /** With the queue's `payload: 'record'`: the Kafka record. Its bytes are base64. */
+  readonly record?: {
+    /** Unix milliseconds. */
+    readonly timestamp: number;
+    readonly key: string | null;
+    readonly value: string | null;
+    readonly headers: readonly (readonly [name: string, value: string | null])[];
+  };
 }
 
 /**

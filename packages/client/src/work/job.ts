@@ -20,6 +20,10 @@ export interface Job<Data> {
   freePlace?: () => void;
   /** When the worker gives up its start, then its handler, and then its result. */
   giveUpAt: number;
+  /** The follower that may start when this job has succeeded. */
+  next?: Job<Data>;
+  /** For a follower: starts it, in the place that has been kept for it. */
+  begin?: () => void;
   /** Its result, once it has one. */
   result?: Pending;
 }

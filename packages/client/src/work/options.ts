@@ -12,6 +12,12 @@ export interface WorkOptions {
    * start or until their acks are saved. A kill can repeat these too. Default: 100. 0 turns it off.
    */
   readonly prefetch?: number;
+  /**
+   * For one ordered queue: whether a worker with quick handlers takes several jobs of a key at once,
+   * and runs them in order. Otherwise each waits until the ack of the last is saved. A kill can then
+   * repeat them from the first, as a Kafka consumer does. Default: false.
+   */
+  readonly followers?: boolean;
   /** How long a dead worker's messages wait. Default: the queue's setting. */
   readonly leaseSeconds?: number;
   /**
@@ -59,6 +65,7 @@ export function checked(options: WorkOptions): WorkOptions {
     'onStall',
     'workerName',
     'prefetch',
+    'followers',
     'unhandledSeconds',
     'weights',
   );

@@ -4,6 +4,8 @@ const MOST = 100;
 const LATELY_MS = 50;
 /** A prefetched message that has not started after this time is released. */
 export const START_WITHIN_MS = 250;
+/** Followers for this many times `LATELY_MS` still start in time behind the prefetched messages. */
+export const FOLLOWERS_PER_PREFETCH = 3;
 /** If a release or an ack is this late, a handler has blocked the event loop. */
 const BLOCKED_MS = 1_000;
 /** After that, prefetch pauses for this many times the wait. */

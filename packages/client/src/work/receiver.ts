@@ -123,9 +123,15 @@ export class Receiver<Data> {
    * @param room how many more messages the worker may hold
    * @param places how many it can start at once
    * @param isWorking whether handlers may finish during the request
+   * @param followers how many it may hold beyond that, behind others of their key
    * @throws MillraceError
    */
-  async receive(room: number, places: number, isWorking: boolean): Promise<Received<Data>> {
+  async receive(
+    room: number,
+    places: number,
+    isWorking: boolean,
+    followers = 0,
+  ): Promise<Received<Data>> {
     const acks = this.#acksToCarry(room);
     const total = Math.min(MAX_MESSAGES, room + acks.length);
     const max = Math.min(places, total);
@@ -138,7 +144,11 @@ export class Receiver<Data> {
     const cancel = carries ? after(patienceMs, () => this.flush(acks)) : undefined;
     try {
       const wait = waits ? WAIT_WITH_ACKS : WAIT;
-      const received = await this.#request(max, acks, { ...wait, prefetch });
+      const received = await this.#request(max, acks, {
+        ...wait,
+        prefetch,
+        followers: Math.min(MAX_MESSAGES, followers) || undefined,
+      });
       this.#note(received, max);
       const unanswered = acks.filter(({ isOpen }) => isOpen);
       if (unanswered.length > 0) this.flush(unanswered);

@@ -9,7 +9,7 @@ import { complete, handlerEnded, type Job } from './job.js';
 import { HandlerContext, Lease, leaseLost, type LeaseHolder } from './lease.js';
 import { checked, type WorkOptions } from './options.js';
 import { OverdueHandlers } from './overdue-handlers.js';
-import { START_WITHIN_MS } from './prefetch.js';
+import { FOLLOWERS_PER_PREFETCH, START_WITHIN_MS } from './prefetch.js';
 import { Priorities } from './priorities.js';
 import { listOf, warnIfUngrouped, type WorkQueue, type WorkQueues } from './queue-list.js';
 import { Receiver, WAIT_WITH_ACKS_SECONDS, type Received } from './receiver.js';
@@ -61,6 +61,8 @@ export class Worker<Data> {
   /** The places of `concurrency` that no handler takes. */
   #places = 0;
   #concurrency = 0;
+  /** Those of the jobs that came as followers. They take no room from other keys. */
+  #followers = 0;
   #router!: Router<Data>;
   #isStopping = false;
   #isPastGrace = false;
@@ -111,6 +113,10 @@ export class Worker<Data> {
     this.#router = new Router(handlers, this.#connection.logger, this.#options.unhandledSeconds);
     this.#setConcurrency(concurrency);
     const queues = listOf(named, weights);
+    requireThat(
+      !this.#options.followers || queues.length === 1,
+      'Only a worker of one queue takes followers.',
+    );
     this.#receivers = queues.map((queue) => this.#receiverOf(queue));
     const cancel = onAbort(signal, () => this.#stop());
     const { signal: stopping } = this.#stopping;
@@ -178,8 +184,12 @@ export class Worker<Data> {
       try {
         const mayPrefetch = receiver.mayPrefetch && this.#withoutPrefetch.size === 0;
         const ahead = mayPrefetch ? receiver.prefetch.count(performance.now()) : 0;
-        const room = this.#concurrency + ahead - this.#jobs.size;
-        if (this.#places > 0 && room + receiver.keptAcks > 0) await this.#receive(receiver, room);
+        const room = this.#concurrency + ahead - this.#jobs.size + this.#followers;
+        const followers = this.#options.followers
+          ? ahead * FOLLOWERS_PER_PREFETCH - this.#followers
+          : 0;
+        if (this.#places > 0 && room + receiver.keptAcks > 0)
+          await this.#receive(receiver, room, Math.max(0, followers));
         else {
           if (receiver.keptAcks > 0) receiver.stopKeeping();
           await this.#change();
@@ -194,7 +204,7 @@ export class Worker<Data> {
     }
   }
 
-  async #receive(receiver: Receiver<Data>, room: number): Promise<void> {
+  async #receive(receiver: Receiver<Data>, room: number, followers: number): Promise<void> {
     if (receiver.isIdle && this.#jobs.size === 0) {
       if (!(await this.#watch(receiver))) return;
       // The concurrency may have changed meanwhile.
@@ -202,7 +212,7 @@ export class Worker<Data> {
     }
     const askedAt = performance.now();
     const isWorking = this.#jobs.size > receiver.keptAcks;
-    const received = await receiver.receive(room, this.#places, isWorking);
+    const received = await receiver.receive(room, this.#places, isWorking, followers);
     await this.#startAll(this.#acceptAll(receiver, received, askedAt));
   }
 
@@ -265,6 +275,7 @@ export class Worker<Data> {
         result: undefined,
       };
       this.#jobs.add(job);
+      if (message.follows) this.#followers += 1;
       if (!received.mayPrefetch) this.#withoutPrefetch.add(job);
       this.#alarm.setBy(lease.dueAt);
       return job;
@@ -284,10 +295,24 @@ export class Worker<Data> {
 
   #startAll(received: Job<Data>[]): Promise<void> {
     const jobs: Job<Data>[] = [];
-    for (const job of received)
-      if (this.#router.handlerOf(job.message)) jobs.push(job);
-      else this.#finish(job, this.#router.decline(job.receiver.queue.id, job.message));
+    for (const [at, job] of received.entries()) {
+      if (!job.message.follows) continue;
+      received[at - 1]!.next = job;
+      this.#giveUpAfter(job, START_WITHIN_MS / 1000);
+      // Its callback is made here, so that it does not inherit the context of the handler before it.
+      void new Promise<void>((resolve) => (job.begin = resolve)).then(() =>
+        this.#startFollower(job),
+      );
+    }
+    for (const job of received) if (!job.message.follows && this.#hasHandler(job)) jobs.push(job);
     return jobs[0]?.message.alone ? this.#startAlone(jobs) : this.#startInTurn(jobs);
+  }
+
+  /** Gives a job back if it has no handler. */
+  #hasHandler(job: Job<Data>): boolean {
+    if (this.#router.handlerOf(job.message)) return true;
+    this.#finish(job, this.#router.decline(job.receiver.queue.id, job.message));
+    return false;
   }
 
   /** It may end the process, so the results of the others must be saved first. A stop releases it. */
@@ -380,8 +405,9 @@ export class Worker<Data> {
 
   /** The first outcome of a job counts: a handler may return after its time is up. By default, the job goes back. */
   #finish(job: Job<Data>, settlement: Settlement = { verb: 'release' }, entry?: ResultEntry): void {
-    const { lease, startedAt } = job;
+    const { lease, startedAt, next } = job;
     if (!this.#isOpen(job)) return;
+    if (next && (settlement.verb !== 'ack' || lease.isLost)) this.#finish(next);
     if (startedAt !== undefined) {
       this.#places += 1;
       job.receiver.prefetch.finished(startedAt, performance.now());
@@ -395,6 +421,16 @@ export class Worker<Data> {
     if (startedAt !== undefined && settlement.verb !== 'ack')
       settlement.progress = lease.finalProgress();
     this.#settle(job, settlement, entry);
+    if (next && this.#isOpen(next) && this.#hasHandler(next)) {
+      this.#places -= 1;
+      next.begin!();
+    }
+  }
+
+  #startFollower(job: Job<Data>): void {
+    this.#places += 1;
+    if (this.#places > 0) this.#start(job);
+    else this.#finish(job);
   }
 
   #settle(job: Job<Data>, settlement: Settlement, entry?: ResultEntry): void {
@@ -430,7 +466,9 @@ export class Worker<Data> {
         else this.#remove(job);
       },
     };
-    if (settlement.verb === 'ack' && !entry) receiver.ack(job.result);
+    // The acks of one key share one route, so that none is saved before an earlier one.
+    const keepsOrder = job.next !== undefined || message.follows;
+    if (settlement.verb === 'ack' && !entry && !keepsOrder) receiver.ack(job.result);
     else {
       receiver.settler.send(settlement, job.result);
       if (settlement.verb !== 'release') job.freePlace ??= this.#priorities?.reserve(receiver);
@@ -439,7 +477,7 @@ export class Worker<Data> {
   }
 
   #remove(job: Job<Data>): void {
-    this.#jobs.delete(job);
+    if (this.#jobs.delete(job) && job.message.follows) this.#followers -= 1;
     this.#withoutPrefetch.delete(job);
     job.freePlace?.();
     this.#wake();

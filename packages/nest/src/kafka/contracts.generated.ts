@@ -401,6 +401,11 @@ export interface components {
                      */
                     readonly prefetch?: number;
                     /**
+                     * @description For an ordered queue: further messages that wait behind the leased ones, and that the worker will handle in their order. They have `follows`. Start them soon, or release them.
+                     * @default 0
+                     */
+                    readonly followers?: number;
+                    /**
                      * @description How long to wait for the first message.
                      * @default 1
                      */
@@ -441,6 +446,22 @@ export interface components {
                          * @enum {boolean}
                          */
                         readonly alone?: true;
+                        /**
+                         * @description For `followers`: start it only after the message before it has succeeded, and acknowledge it only with or after that one. Otherwise release it, with or before that one.
+                         * @enum {boolean}
+                         */
+                        readonly follows?: true;
+                        /** @description With `payload: record`: the Kafka record. `event` then has no data. */
+                        readonly record?: {
+                            /** @description Unix milliseconds. */
+                            readonly timestamp: number;
+                            /** @description Base64. */
+                            readonly key: string | null;
+                            /** @description Base64. */
+                            readonly value: string | null;
+                            /** @description Each header's name, and its value as base64 or null. Names may repeat. */
+                            readonly headers: readonly (readonly (string | null)[])[];
+                        };
                         /** @description The same for every delivery of the event. */
                         readonly messageId: string;
                         readonly topic: string;
@@ -815,6 +836,13 @@ export interface components {
                             readonly offsets: {
                                 readonly [key: string]: number;
                             };
+                        } | {
+                            readonly group: string;
+                            /**
+                             * @description Where a partition without a commit starts. Without it, that is `earliest`, and a group without any commit is refused.
+                             * @enum {string}
+                             */
+                            readonly otherwise?: "earliest" | "latest";
                         };
                         /** @description For kind `queue`. */
                         readonly queue?: {
@@ -822,8 +850,11 @@ export interface components {
                             readonly leaseSeconds?: number | null;
                             /** @description How long a message is held back after its event's timestamp, at most the topic's retention. The event's extension `delayseconds` overrides it. */
                             readonly delaySeconds?: number | null;
-                            /** @enum {string|null} */
-                            readonly ordering?: "none" | "key" | null;
+                            /**
+                             * @description Which events of a tenant go one at a time, in order: those of a `key`, or of a `partition`. With `key`, events without a key have no order. With `key-or-partition`, they keep the order of their partition.
+                             * @enum {string|null}
+                             */
+                            readonly ordering?: "none" | "key" | "partition" | "key-or-partition" | null;
                             /** @description Jobs that all workers together may run at a time. */
                             readonly concurrency?: number | null;
                             /** @description Messages that workers receive per second. Null: no limit. */
@@ -836,6 +867,13 @@ export interface components {
                             readonly shareOutcomes?: boolean | null;
                             /** @description How long the result of an acknowledged message is kept. Null: results are not kept. */
                             readonly resultSeconds?: number | null;
+                            /**
+                             * @description `record`: workers get each Kafka record untouched, with all its headers, in place of the event's data. Not with a tenant or a transform.
+                             * @enum {string|null}
+                             */
+                            readonly payload?: "event" | "record" | null;
+                            /** @description A Kafka consumer group whose work on the topic the queue takes over. The queue starts at the group's offsets, and is paused while a member subscribes to the topic. */
+                            readonly replacesGroup?: string | null;
                             /** @description Limits for each tenant. They do not apply to events without a tenant. Null: none. */
                             readonly perTenant?: {
                                 /** @description Deliveries that run at the same time. Null: no limit. */
@@ -888,8 +926,11 @@ export interface components {
                              * @description Required, except in a patch.
                              */
                             readonly url?: string;
-                            /** @enum {string|null} */
-                            readonly ordering?: "none" | "key" | null;
+                            /**
+                             * @description Which events of a tenant go one at a time, in order: those of a `key`, or of a `partition`. With `key`, events without a key have no order. With `key-or-partition`, they keep the order of their partition.
+                             * @enum {string|null}
+                             */
+                            readonly ordering?: "none" | "key" | "partition" | "key-or-partition" | null;
                             /** @description The maximum number of concurrent requests. Null: Millrace finds the limit. */
                             readonly concurrency?: number | null;
                             /** @description The maximum number of requests per second, retries included. Null: no limit. */
@@ -1077,7 +1118,7 @@ export interface components {
                         } | null;
                     } | null;
                     readonly deadLetterRetentionSeconds: number | null;
-                    /** @description As requested. */
+                    /** @description As requested; a group's start as its offsets. */
                     readonly start: ("earliest" | "latest") | {
                         /** Format: date-time */
                         readonly time: string;
@@ -1101,8 +1142,11 @@ export interface components {
                         readonly leaseSeconds: number;
                         /** @description How long a message is held back after its event's timestamp, at most the topic's retention. The event's extension `delayseconds` overrides it. */
                         readonly delaySeconds: number;
-                        /** @enum {string} */
-                        readonly ordering: "none" | "key";
+                        /**
+                         * @description Which events of a tenant go one at a time, in order: those of a `key`, or of a `partition`. With `key`, events without a key have no order. With `key-or-partition`, they keep the order of their partition.
+                         * @enum {string}
+                         */
+                        readonly ordering: "none" | "key" | "partition" | "key-or-partition";
                         /** @description Messages that workers receive per second. Null: no limit. */
                         readonly maxPerSecond: number | null;
                         /** @description Millrace moves dead letters to this topic. Setting it needs the right to publish there. Null: they stay in the queue. */
@@ -1113,6 +1157,13 @@ export interface components {
                         readonly shareOutcomes?: boolean;
                         /** @description How long the result of an acknowledged message is kept. Null: results are not kept. */
                         readonly resultSeconds?: number | null;
+                        /**
+                         * @description `record`: workers get each Kafka record untouched, with all its headers, in place of the event's data. Not with a tenant or a transform.
+                         * @enum {string}
+                         */
+                        readonly payload?: "event" | "record";
+                        /** @description A Kafka consumer group whose work on the topic the queue takes over. The queue starts at the group's offsets, and is paused while a member subscribes to the topic. */
+                        readonly replacesGroup?: string | null;
                         /**
                          * GroupLimitView
                          * @description Limits for each tenant. They do not apply to events without a tenant. Null: none.
@@ -1158,8 +1209,11 @@ export interface components {
                      */
                     readonly webhook: {
                         readonly url: string;
-                        /** @enum {string} */
-                        readonly ordering: "none" | "key";
+                        /**
+                         * @description Which events of a tenant go one at a time, in order: those of a `key`, or of a `partition`. With `key`, events without a key have no order. With `key-or-partition`, they keep the order of their partition.
+                         * @enum {string}
+                         */
+                        readonly ordering: "none" | "key" | "partition" | "key-or-partition";
                         /** @description The maximum number of requests per second, retries included. Null: no limit. */
                         readonly maxPerSecond: number | null;
                         readonly timeoutSeconds: number;
@@ -1328,7 +1382,7 @@ export interface components {
                          * @description Null: it is healthy.
                          * @enum {string|null}
                          */
-                        readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "workers" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "requested" | "failover" | "gone" | "failing" | "topic-deleted" | null;
+                        readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "workers" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "requested" | "failover" | "gone" | "failing" | "topic-deleted" | "cut-over" | "group-returned" | "handed-back" | null;
                         /** @description The reason in words. */
                         readonly message: string | null;
                         /**
@@ -1356,6 +1410,8 @@ export interface components {
                         readonly certificateExpiresAt?: string;
                         /** @description Only if its stored failures take half of their share, or more: that fact in words. */
                         readonly storageWarning?: string;
+                        /** @description Only if it is ordered by key, and got events without one in the last day. */
+                        readonly orderWarning?: string;
                     };
                 };
             };
@@ -1450,7 +1506,7 @@ export interface components {
                             } | null;
                         } | null;
                         readonly deadLetterRetentionSeconds: number | null;
-                        /** @description As requested. */
+                        /** @description As requested; a group's start as its offsets. */
                         readonly start: ("earliest" | "latest") | {
                             /** Format: date-time */
                             readonly time: string;
@@ -1474,8 +1530,11 @@ export interface components {
                             readonly leaseSeconds: number;
                             /** @description How long a message is held back after its event's timestamp, at most the topic's retention. The event's extension `delayseconds` overrides it. */
                             readonly delaySeconds: number;
-                            /** @enum {string} */
-                            readonly ordering: "none" | "key";
+                            /**
+                             * @description Which events of a tenant go one at a time, in order: those of a `key`, or of a `partition`. With `key`, events without a key have no order. With `key-or-partition`, they keep the order of their partition.
+                             * @enum {string}
+                             */
+                            readonly ordering: "none" | "key" | "partition" | "key-or-partition";
                             /** @description Messages that workers receive per second. Null: no limit. */
                             readonly maxPerSecond: number | null;
                             /** @description Millrace moves dead letters to this topic. Setting it needs the right to publish there. Null: they stay in the queue. */
@@ -1486,6 +1545,13 @@ export interface components {
                             readonly shareOutcomes?: boolean;
                             /** @description How long the result of an acknowledged message is kept. Null: results are not kept. */
                             readonly resultSeconds?: number | null;
+                            /**
+                             * @description `record`: workers get each Kafka record untouched, with all its headers, in place of the event's data. Not with a tenant or a transform.
+                             * @enum {string}
+                             */
+                            readonly payload?: "event" | "record";
+                            /** @description A Kafka consumer group whose work on the topic the queue takes over. The queue starts at the group's offsets, and is paused while a member subscribes to the topic. */
+                            readonly replacesGroup?: string | null;
                             /**
                              * GroupLimitView
                              * @description Limits for each tenant. They do not apply to events without a tenant. Null: none.
@@ -1531,8 +1597,11 @@ export interface components {
                          */
                         readonly webhook: {
                             readonly url: string;
-                            /** @enum {string} */
-                            readonly ordering: "none" | "key";
+                            /**
+                             * @description Which events of a tenant go one at a time, in order: those of a `key`, or of a `partition`. With `key`, events without a key have no order. With `key-or-partition`, they keep the order of their partition.
+                             * @enum {string}
+                             */
+                            readonly ordering: "none" | "key" | "partition" | "key-or-partition";
                             /** @description The maximum number of requests per second, retries included. Null: no limit. */
                             readonly maxPerSecond: number | null;
                             readonly timeoutSeconds: number;
@@ -1701,7 +1770,7 @@ export interface components {
                              * @description Null: it is healthy.
                              * @enum {string|null}
                              */
-                            readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "workers" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "requested" | "failover" | "gone" | "failing" | "topic-deleted" | null;
+                            readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "workers" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "requested" | "failover" | "gone" | "failing" | "topic-deleted" | "cut-over" | "group-returned" | "handed-back" | null;
                             /** @description The reason in words. */
                             readonly message: string | null;
                             /**
@@ -1729,6 +1798,8 @@ export interface components {
                             readonly certificateExpiresAt?: string;
                             /** @description Only if its stored failures take half of their share, or more: that fact in words. */
                             readonly storageWarning?: string;
+                            /** @description Only if it is ordered by key, and got events without one in the last day. */
+                            readonly orderWarning?: string;
                         };
                     }[];
                     readonly nextCursor: string | null;
@@ -1806,6 +1877,13 @@ export interface components {
                             readonly offsets: {
                                 readonly [key: string]: number;
                             };
+                        } | {
+                            readonly group: string;
+                            /**
+                             * @description Where a partition without a commit starts. Without it, that is `earliest`, and a group without any commit is refused.
+                             * @enum {string}
+                             */
+                            readonly otherwise?: "earliest" | "latest";
                         };
                         /** @description For kind `queue`. */
                         readonly queue?: {
@@ -1813,8 +1891,11 @@ export interface components {
                             readonly leaseSeconds?: number | null;
                             /** @description How long a message is held back after its event's timestamp, at most the topic's retention. The event's extension `delayseconds` overrides it. */
                             readonly delaySeconds?: number | null;
-                            /** @enum {string|null} */
-                            readonly ordering?: "none" | "key" | null;
+                            /**
+                             * @description Which events of a tenant go one at a time, in order: those of a `key`, or of a `partition`. With `key`, events without a key have no order. With `key-or-partition`, they keep the order of their partition.
+                             * @enum {string|null}
+                             */
+                            readonly ordering?: "none" | "key" | "partition" | "key-or-partition" | null;
                             /** @description Jobs that all workers together may run at a time. */
                             readonly concurrency?: number | null;
                             /** @description Messages that workers receive per second. Null: no limit. */
@@ -1827,6 +1908,13 @@ export interface components {
                             readonly shareOutcomes?: boolean | null;
                             /** @description How long the result of an acknowledged message is kept. Null: results are not kept. */
                             readonly resultSeconds?: number | null;
+                            /**
+                             * @description `record`: workers get each Kafka record untouched, with all its headers, in place of the event's data. Not with a tenant or a transform.
+                             * @enum {string|null}
+                             */
+                            readonly payload?: "event" | "record" | null;
+                            /** @description A Kafka consumer group whose work on the topic the queue takes over. The queue starts at the group's offsets, and is paused while a member subscribes to the topic. */
+                            readonly replacesGroup?: string | null;
                             /** @description Limits for each tenant. They do not apply to events without a tenant. Null: none. */
                             readonly perTenant?: {
                                 /** @description Deliveries that run at the same time. Null: no limit. */
@@ -1879,8 +1967,11 @@ export interface components {
                              * @description Required, except in a patch.
                              */
                             readonly url?: string;
-                            /** @enum {string|null} */
-                            readonly ordering?: "none" | "key" | null;
+                            /**
+                             * @description Which events of a tenant go one at a time, in order: those of a `key`, or of a `partition`. With `key`, events without a key have no order. With `key-or-partition`, they keep the order of their partition.
+                             * @enum {string|null}
+                             */
+                            readonly ordering?: "none" | "key" | "partition" | "key-or-partition" | null;
                             /** @description The maximum number of concurrent requests. Null: Millrace finds the limit. */
                             readonly concurrency?: number | null;
                             /** @description The maximum number of requests per second, retries included. Null: no limit. */
@@ -2117,6 +2208,13 @@ export interface components {
                             readonly offsets: {
                                 readonly [key: string]: number;
                             };
+                        } | {
+                            readonly group: string;
+                            /**
+                             * @description Where a partition without a commit starts. Without it, that is `earliest`, and a group without any commit is refused.
+                             * @enum {string}
+                             */
+                            readonly otherwise?: "earliest" | "latest";
                         };
                         /** @description For kind `queue`. */
                         readonly queue?: {
@@ -2124,8 +2222,11 @@ export interface components {
                             readonly leaseSeconds?: number | null;
                             /** @description How long a message is held back after its event's timestamp, at most the topic's retention. The event's extension `delayseconds` overrides it. */
                             readonly delaySeconds?: number | null;
-                            /** @enum {string|null} */
-                            readonly ordering?: "none" | "key" | null;
+                            /**
+                             * @description Which events of a tenant go one at a time, in order: those of a `key`, or of a `partition`. With `key`, events without a key have no order. With `key-or-partition`, they keep the order of their partition.
+                             * @enum {string|null}
+                             */
+                            readonly ordering?: "none" | "key" | "partition" | "key-or-partition" | null;
                             /** @description Jobs that all workers together may run at a time. */
                             readonly concurrency?: number | null;
                             /** @description Messages that workers receive per second. Null: no limit. */
@@ -2138,6 +2239,13 @@ export interface components {
                             readonly shareOutcomes?: boolean | null;
                             /** @description How long the result of an acknowledged message is kept. Null: results are not kept. */
                             readonly resultSeconds?: number | null;
+                            /**
+                             * @description `record`: workers get each Kafka record untouched, with all its headers, in place of the event's data. Not with a tenant or a transform.
+                             * @enum {string|null}
+                             */
+                            readonly payload?: "event" | "record" | null;
+                            /** @description A Kafka consumer group whose work on the topic the queue takes over. The queue starts at the group's offsets, and is paused while a member subscribes to the topic. */
+                            readonly replacesGroup?: string | null;
                             /** @description Limits for each tenant. They do not apply to events without a tenant. Null: none. */
                             readonly perTenant?: {
                                 /** @description Deliveries that run at the same time. Null: no limit. */
@@ -2190,8 +2298,11 @@ export interface components {
                              * @description Required, except in a patch.
                              */
                             readonly url?: string;
-                            /** @enum {string|null} */
-                            readonly ordering?: "none" | "key" | null;
+                            /**
+                             * @description Which events of a tenant go one at a time, in order: those of a `key`, or of a `partition`. With `key`, events without a key have no order. With `key-or-partition`, they keep the order of their partition.
+                             * @enum {string|null}
+                             */
+                            readonly ordering?: "none" | "key" | "partition" | "key-or-partition" | null;
                             /** @description The maximum number of concurrent requests. Null: Millrace finds the limit. */
                             readonly concurrency?: number | null;
                             /** @description The maximum number of requests per second, retries included. Null: no limit. */
@@ -2503,7 +2614,7 @@ export interface components {
                      * @description Null: it is healthy.
                      * @enum {string|null}
                      */
-                    readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "workers" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "requested" | "failover" | "gone" | "failing" | "topic-deleted" | null;
+                    readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "workers" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "requested" | "failover" | "gone" | "failing" | "topic-deleted" | "cut-over" | "group-returned" | "handed-back" | null;
                     /** @description The reason in words. */
                     readonly message: string | null;
                     /**
@@ -2531,6 +2642,8 @@ export interface components {
                     readonly certificateExpiresAt?: string;
                     /** @description Only if its stored failures take half of their share, or more: that fact in words. */
                     readonly storageWarning?: string;
+                    /** @description Only if it is ordered by key, and got events without one in the last day. */
+                    readonly orderWarning?: string;
                 };
                 readonly alerts: readonly ("failing" | "stalled" | "recovered" | "expiring" | "gap" | "certificate-expiring" | "storage-low")[];
                 /** UndeliveredView */
@@ -2577,7 +2690,7 @@ export interface components {
                      * @description Null: it is healthy.
                      * @enum {string|null}
                      */
-                    readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "workers" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "requested" | "failover" | "gone" | "failing" | "topic-deleted" | null;
+                    readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "workers" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "requested" | "failover" | "gone" | "failing" | "topic-deleted" | "cut-over" | "group-returned" | "handed-back" | null;
                     /** @description The reason in words. */
                     readonly message: string | null;
                     /**
@@ -2605,6 +2718,8 @@ export interface components {
                     readonly certificateExpiresAt?: string;
                     /** @description Only if its stored failures take half of their share, or more: that fact in words. */
                     readonly storageWarning?: string;
+                    /** @description Only if it is ordered by key, and got events without one in the last day. */
+                    readonly orderWarning?: string;
                 };
                 readonly alerts: readonly ("failing" | "stalled" | "recovered" | "expiring" | "gap" | "certificate-expiring" | "storage-low")[];
                 /** UndeliveredView */
@@ -2635,7 +2750,7 @@ export interface components {
                      * @description Null: it is healthy.
                      * @enum {string|null}
                      */
-                    readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "workers" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "requested" | "failover" | "gone" | "failing" | "topic-deleted" | null;
+                    readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "workers" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "requested" | "failover" | "gone" | "failing" | "topic-deleted" | "cut-over" | "group-returned" | "handed-back" | null;
                     /** @description The reason in words. */
                     readonly message: string | null;
                     /**
@@ -2663,6 +2778,8 @@ export interface components {
                     readonly certificateExpiresAt?: string;
                     /** @description Only if its stored failures take half of their share, or more: that fact in words. */
                     readonly storageWarning?: string;
+                    /** @description Only if it is ordered by key, and got events without one in the last day. */
+                    readonly orderWarning?: string;
                 };
                 readonly alerts: readonly ("failing" | "stalled" | "recovered" | "expiring" | "gap" | "certificate-expiring" | "storage-low")[];
                 /** UndeliveredView */
@@ -2816,7 +2933,7 @@ export interface components {
                      * @description Null: it is healthy.
                      * @enum {string|null}
                      */
-                    readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "workers" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "requested" | "failover" | "gone" | "failing" | "topic-deleted" | null;
+                    readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "workers" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "requested" | "failover" | "gone" | "failing" | "topic-deleted" | "cut-over" | "group-returned" | "handed-back" | null;
                     /** @description The reason in words. */
                     readonly message: string | null;
                     /**
@@ -2844,6 +2961,8 @@ export interface components {
                     readonly certificateExpiresAt?: string;
                     /** @description Only if its stored failures take half of their share, or more: that fact in words. */
                     readonly storageWarning?: string;
+                    /** @description Only if it is ordered by key, and got events without one in the last day. */
+                    readonly orderWarning?: string;
                 };
                 readonly alerts: readonly ("failing" | "stalled" | "recovered" | "expiring" | "gap" | "certificate-expiring" | "storage-low")[];
                 /** UndeliveredView */

@@ -1,6 +1,7 @@
 /** CloudEvents Kafka protocol binding 1.0.2: reads binary and structured mode. */
 import type { ByteRange } from '../byte-range.js';
 import { knownAttributes, noExtensions, type CloudEvent } from '../cloud-event.js';
+import { CORRELATION_EXTENSIONS } from '../correlation.js';
 import { EventBuilder } from '../event-builder.js';
 import { EventData } from '../event-data.js';
 import { recordTime } from '../record-time.js';
@@ -38,7 +39,10 @@ function viewOf(
 ): CloudEvent {
   const { attributes } = headers;
   const trace = traceExtensions(extensions, headers);
-  const traced = trace ? { ...extensions, ...trace } : extensions;
+  // An event's own cause wins as a whole, so that no chain gets the cause of another.
+  const cause = headers.cause && !CORRELATION_EXTENSIONS.some((name) => name in extensions);
+  const traced =
+    trace || cause ? { ...extensions, ...trace, ...(cause && headers.cause) } : extensions;
   const isNull = data === undefined && valueRange(record) === undefined;
   const keyed = withRecordKey(attributes, traced, keyRange(record), isNull);
   addFallbacks(attributes, record);

@@ -5,6 +5,7 @@ import { attributeFault, isAttributeName } from '../attribute-rules.js';
 import type { ByteRange } from '../byte-range.js';
 import { isKnownAttribute, knownAttributes, type KnownAttribute } from '../cloud-event.js';
 import { isEventFormat } from '../content-type.js';
+import { CAUSE_HEADERS } from '../correlation.js';
 import { valueSchemaHeaders } from '../registry/frame.js';
 import { indexOf, type StoredAttributes } from './event-view.js';
 import { RecentValues } from './recent-values.js';
@@ -32,6 +33,8 @@ export interface HeaderReading {
   dataType: ByteRange | undefined;
   traceparent: string | undefined;
   tracestate: string | undefined;
+  /** The valid extensions of `CAUSE_HEADERS`. */
+  cause: Record<string, ByteRange> | undefined;
 }
 
 const PREFIX = 'ce_';
@@ -136,6 +139,9 @@ function keep(reading: HeaderReading, header: HeaderName, value: ByteRange): voi
     if ((name === 'traceparent' || name === 'tracestate') && value.isUtf8())
       reading[name] = value.toString();
     else if (SCHEMA_HEADERS.has(name)) reading.namesSchema = true;
+    const extension = CAUSE_HEADERS.get(name);
+    if (extension !== undefined && isValidText(extension, value))
+      (reading.cause ??= {})[extension] = value;
   } else if (keepAttribute(reading, header, value) || value.isUtf8()) reading.isBinary = true;
 }
 
@@ -152,6 +158,7 @@ export function readHeaders(headers: ByteRange): HeaderReading {
     dataType: undefined,
     traceparent: undefined,
     tracestate: undefined,
+    cause: undefined,
   };
   const { buffer, start } = headers;
   const reader = new RecordReader(buffer, start);

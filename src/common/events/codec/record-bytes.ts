@@ -7,6 +7,8 @@ import type { DataMemo } from '../event-data.js';
 export interface KafkaHeader {
   readonly name: string;
   readonly value: Buffer;
+  /** Set if the producer has sent null. `value` is then empty. */
+  readonly isNull?: true;
 }
 
 /** A record that was read; the log's LogRecord is assignable to it. */

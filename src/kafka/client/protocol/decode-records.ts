@@ -57,7 +57,8 @@ const readHeaders = (reader: RecordReader): readonly RecordHeader[] => {
   for (let index = 0; index < count; index += 1) {
     const name = reader.utf8(Math.max(0, reader.varint()));
     const length = reader.varint();
-    headers.push({ name, value: length > 0 ? reader.slice(length) : empty });
+    if (length < 0) headers.push({ name, value: empty, isNull: true });
+    else headers.push({ name, value: length > 0 ? reader.slice(length) : empty });
   }
   return headers;
 };

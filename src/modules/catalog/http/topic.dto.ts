@@ -19,6 +19,11 @@ export class TopicBody extends bodyOf(topicInputSchema.properties) {}
 export class PutTopicQuery extends DryRunQuery {
   @QueryFlag(ADOPT_DESCRIPTION)
   readonly adopt?: boolean;
+
+  @QueryFlag(
+    "A new topic without `partitions` gets the broker's default, as if a producer had created it.",
+  )
+  readonly brokerPartitions?: boolean;
 }
 
 /** Query of DELETE /v1/topics/{topic}. */

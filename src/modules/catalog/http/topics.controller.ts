@@ -5,6 +5,8 @@ import {
   Get,
   Headers,
   HttpCode,
+  Inject,
+  Optional,
   Param,
   Put,
   Query,
@@ -14,6 +16,7 @@ import { ApiNoContentResponse, ApiResponse, ApiTags } from '@nestjs/swagger';
 import type { FastifyReply } from 'fastify';
 
 import { mapPage, type Page } from '#common/collections/paging.js';
+import { DEV_MODE } from '#common/config/dev-mode.js';
 import { etagOf } from '#common/entities/etag.js';
 import { DeclareScope } from '#common/http/route-access.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
@@ -56,6 +59,7 @@ export class TopicsController {
     private readonly putTopic: PutTopic,
     private readonly inspectTopics: InspectTopics,
     private readonly deleteTopic: DeleteTopic,
+    @Optional() @Inject(DEV_MODE) private readonly isDevelopment: boolean = false,
   ) {}
 
   /** Two scopes allow this, so the use case checks them. */
@@ -126,14 +130,16 @@ export class TopicsController {
     @CurrentPrincipal() principal: Principal,
     @Param('topic') name: string,
     @Body() body: TopicBody,
-    @Query() { dryRun, adopt }: PutTopicQuery,
+    @Query() { dryRun, adopt, brokerPartitions }: PutTopicQuery,
     @Headers('if-match') ifMatch: string | undefined,
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<TopicView> {
     const { topic, created } = await this.putTopic.execute(principal, name, body, {
       ifMatch,
       dryRun,
-      adopt,
+      // Under `millrace dev`, all topics are the developer's.
+      adopt: this.isDevelopment && adopt === false ? undefined : adopt,
+      brokerPartitions,
     });
     if (dryRun) return topicView(topic);
     reply.code(created ? 201 : 200);

@@ -99,6 +99,17 @@ export class KafkaTopics {
     }
   }
 
+  /** The broker's `num.partitions`, or the partitions of a topic that somebody has just created. */
+  async defaultPartitions(name: string): Promise<number> {
+    try {
+      // Kafka returns -1 to a user who may not read the new topic's configs.
+      return Math.max(1, (await this.admin.validateTopic({ name })).partitions);
+    } catch (error) {
+      if (error instanceof LogTopicExists) return (await this.factsOfExisting(name)).partitions;
+      throw error;
+    }
+  }
+
   /** Lets Kafka check `change`. */
   async tryToChange(name: string, { configs, partitions }: KafkaChange): Promise<void> {
     const options = { validateOnly: true };

@@ -20,6 +20,9 @@ import { TopicStore } from '../persistence/topic.store.js';
 import { KafkaTopics } from '../provisioning/kafka-topics.js';
 import { TopicIntents } from '../provisioning/topic-intents.js';
 
+/** See `PutTopicOptions`. */
+type CreateOptions = Partial<Readonly<Record<'adopt' | 'brokerPartitions', boolean>>>;
+
 /** Creates a topic, or adopts an existing one from Kafka. */
 @Injectable()
 export class CreateTopic {
@@ -43,21 +46,31 @@ export class CreateTopic {
     principal: Principal,
     name: string,
     input: TopicInput,
-    mayAdopt = true,
+    options: CreateOptions = {},
   ): Promise<Topic> {
-    const facts = await this.factsToAdopt(name, mayAdopt);
+    const facts = await this.factsToAdopt(name, options.adopt ?? true);
     return facts === undefined
-      ? this.make(principal, name, input)
+      ? this.make(principal, name, await this.withPartitions(name, input, options))
       : this.adopt(principal, name, input, facts);
   }
 
   /** The result that `execute` would have. @throws its errors */
-  async dryRun(name: string, input: TopicInput, mayAdopt = true): Promise<Topic> {
-    const facts = await this.factsToAdopt(name, mayAdopt);
+  async dryRun(name: string, input: TopicInput, options: CreateOptions = {}): Promise<Topic> {
+    const facts = await this.factsToAdopt(name, options.adopt ?? true);
     if (facts !== undefined) return this.adopted(name, input, facts);
     requireNewTopicName(name);
-    const intent = this.newTopic(name, input);
+    const intent = this.newTopic(name, await this.withPartitions(name, input, options));
     return withFacts(intent, await this.kafka.tryToMake(intent));
+  }
+
+  private async withPartitions(
+    name: string,
+    input: TopicInput,
+    { brokerPartitions }: CreateOptions,
+  ): Promise<TopicInput> {
+    if (!brokerPartitions || input.partitions != null) return input;
+    requireNewTopicName(name);
+    return { ...input, partitions: await this.kafka.defaultPartitions(name) };
   }
 
   private async factsToAdopt(name: string, mayAdopt: boolean): Promise<KafkaFacts | undefined> {

@@ -28,6 +28,8 @@ export interface PutTopicOptions {
   readonly dryRun?: boolean;
   /** True: never create the topic. False: never adopt it. */
   readonly adopt?: boolean;
+  /** Whether a new topic's default is the broker's number of partitions. */
+  readonly brokerPartitions?: boolean;
 }
 
 /** A topic, and whether it is new in the catalog. */
@@ -59,7 +61,7 @@ export class PutTopic {
     principal: Principal,
     name: string,
     input: TopicInput,
-    { ifMatch, dryRun = false, adopt }: PutTopicOptions = {},
+    { ifMatch, dryRun = false, adopt, brokerPartitions }: PutTopicOptions = {},
   ): Promise<PutTopicResult> {
     requireTopicName(name, this.kafka.prefix);
     requireTopic(principal, name);
@@ -75,7 +77,7 @@ export class PutTopic {
     const rehearsed =
       dryRun &&
       (await (active === undefined
-        ? this.createTopic.dryRun(name, input, adopt)
+        ? this.createTopic.dryRun(name, input, { adopt, brokerPartitions })
         : this.changeTopic.dryRun(active.uid, input, ifMatch)));
     // After the dry run, which so checks the rest also for a caller who will change the users first.
     if (input.requireTenant) await this.checkUsers.execute(name);
@@ -83,7 +85,7 @@ export class PutTopic {
     if (rehearsed) return { topic: rehearsed, created: false };
     if (active === undefined)
       return {
-        topic: await this.createTopic.execute(principal, name, input, adopt),
+        topic: await this.createTopic.execute(principal, name, input, { adopt, brokerPartitions }),
         created: true,
       };
     // A topic records only its last change of `portal`, so the endpoints must have applied that one.

@@ -1,6 +1,7 @@
 /** The JSON of a response with messages. Payloads keep their exact bytes. */
 import { createHash } from 'node:crypto';
 
+import { plainEvent } from '#common/events/cloud-event.js';
 import { writeEnvelope } from '#common/events/event-envelope.js';
 import { markOf } from '#common/events/message-id.js';
 import { headersNamed } from '#common/events/record-headers.js';
@@ -8,6 +9,7 @@ import { Fragment, JsonWriter } from '#common/json/json-writer.js';
 import { flowOf } from '#kafka/contracts/flow-settings.js';
 import type { Hold, LeasedMessage, LeasedOffsets } from '#kafka/contracts/lease-shapes.js';
 import type {
+  KindAndSettings,
   SubscriptionState,
   SubscriptionStatus,
 } from '#kafka/contracts/subscriptions.contracts.js';
@@ -26,7 +28,7 @@ const AS_SENT = { singleLine: false } as const;
 const LIST_START = '{"messages":[';
 const RECEIPT_START = new Fragment('"receipt":"');
 
-type Queue = Pick<SubscriptionState, 'uid' | 'topic' | 'recordHeaders'>;
+type Queue = Pick<SubscriptionState, 'uid' | 'topic' | 'recordHeaders'> & Partial<KindAndSettings>;
 
 /** The messages for a worker. */
 export interface LeasedMessages {
@@ -179,6 +181,7 @@ function writeRuns(
       list.fragment(RECEIPT_START);
       writeReceipt(list, event.offset, markOf(event), isKept ? -1 : event.timestamp);
       list.raw(members);
+      if (run.followers?.has(event.offset)) list.ascii('"follows":true,');
       if (deliveryCount > 1)
         list.ascii(`"firstDeliveredAt":"${new Date(firstDeliveredAt[at]!).toISOString()}",`);
       if (!closeMessage(list, queue, event, name.partition, start, maxBytes)) return count;
@@ -205,16 +208,35 @@ function openMessage(list: JsonWriter): number {
   return start;
 }
 
+const base64Of = (bytes: Buffer | null | undefined): string =>
+  bytes == null ? 'null' : `"${bytes.toString('base64')}"`;
+
+/** Writes the member `record`, and a comma. */
+function writeRecord(list: JsonWriter, { key, value, headers, timestamp }: LoggedEvent): void {
+  const all = headers.map((each) => [
+    each.name,
+    each.isNull ? null : each.value.toString('base64'),
+  ]);
+  list.ascii(
+    `"record":{"timestamp":${timestamp},"key":${base64Of(key)},"value":${base64Of(value)},`,
+  );
+  list.text(`"headers":${JSON.stringify(all)}},`);
+}
+
 /** Writes the event. @returns false if the message does not fit; it is then removed */
 function closeMessage(
   list: JsonWriter,
-  { topic, recordHeaders }: Queue,
+  queue: Queue,
   logged: LoggedEvent,
   partition: number,
   start: number,
   maxBytes: number,
 ): boolean {
-  const { event, offset, messageId } = logged;
+  const { topic, recordHeaders } = queue;
+  const { offset, messageId } = logged;
+  const hasRecord = queue.kind === 'queue' && queue.settings?.payload === 'record';
+  if (hasRecord) writeRecord(list, logged);
+  const event = hasRecord ? { ...plainEvent(logged.event), data: undefined } : logged.event;
   const headers = headersNamed(logged, recordHeaders);
   writeEnvelope(list, event, { topic, partition, offset, headers, messageId }, AS_SENT);
   list.byte(CLOSE);

@@ -51,7 +51,8 @@ export function queuePolicy(
   retentionSeconds: () => number | undefined,
 ): PullPolicy {
   return {
-    ordered: settings.ordering === 'key',
+    ordered: settings.ordering !== 'none',
+    ordering: settings.ordering,
     maxPerSecond: settings.maxPerSecond,
     ...flowOf(settings),
     schedule: {

@@ -3,8 +3,9 @@ import type { Hold, QueueCounts } from '#kafka/contracts/lease-shapes.js';
 
 /** The counts of the whole queue. */
 export function sumCounts(parts: readonly QueueCounts[]): QueueCounts {
-  const sum = (name: Exclude<keyof QueueCounts, 'stopped' | 'unreadFrom' | 'oldestAt'>) =>
-    parts.reduce((total, part) => total + (part[name] ?? 0), 0);
+  const sum = (
+    name: Exclude<keyof QueueCounts, 'stopped' | 'unreadFrom' | 'oldestAt' | 'hasWorker'>,
+  ) => parts.reduce((total, part) => total + (part[name] ?? 0), 0);
   const times = parts.flatMap(({ oldestAt }) => oldestAt ?? []);
   return {
     ready: sum('ready'),

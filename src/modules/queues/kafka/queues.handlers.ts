@@ -5,11 +5,13 @@ import { WakeUp } from '#common/async/wake-up.js';
 import { MAX_REPLY_BYTES } from '#kafka/contracts/contract.js';
 import {
   countMessages,
+  findUnfinishedJobs,
   receiveMessages,
   settleMessages,
   type ReceiveRequest,
   type SettleReply,
   type SettleRequest,
+  type UnfinishedJobs,
 } from '#kafka/contracts/queues.contracts.js';
 import { HandlesRequest } from '#kafka/transport/server/handles.decorators.js';
 import { MessageContext } from '#kafka/transport/server/message-context.js';
@@ -22,6 +24,7 @@ import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { InspectSubscriptions } from '#shared/subscriptions/use-cases/inspect-subscriptions.js';
 import { visibleStats } from '#shared/subscriptions/visible-stats.js';
 import { QueueAccess } from '../leasing/owners/queue-access.js';
+import { FindUnfinishedJobs } from '../use-cases/find-unfinished-jobs.js';
 import { ReceiveMessages } from '../use-cases/receive-messages.js';
 import { SettleMessages, settleReply } from '../use-cases/settle-messages.js';
 
@@ -29,7 +32,7 @@ import { SettleMessages, settleReply } from '../use-cases/settle-messages.js';
 const TIME_TO_REPLY_MS = 250;
 const LONGEST_POLL_MS = 30_000;
 
-/** The commands of workers that use Kafka instead of REST. */
+/** The commands of workers that use Kafka instead of REST, and the question of a cut-over. */
 @Controller()
 export class QueuesHandlers {
   constructor(
@@ -37,7 +40,13 @@ export class QueuesHandlers {
     private readonly settling: SettleMessages,
     private readonly access: QueueAccess,
     private readonly inspect: InspectSubscriptions,
+    private readonly unfinished: FindUnfinishedJobs,
   ) {}
+
+  @HandlesRequest(findUnfinishedJobs)
+  findUnfinished(@Payload('subscriptionUid') uid: string): Promise<UnfinishedJobs> {
+    return this.unfinished.execute(uid);
+  }
 
   @HandlesRequest(countMessages)
   @RequireScope('consume', 'read')

@@ -1,7 +1,6 @@
 import { Inject, Injectable } from '@nestjs/common';
 
 import { CLOCK, type Clock } from '#common/time/clock.js';
-import type { QueueCounts } from '#kafka/contracts/lease-shapes.js';
 import type { QueueStats } from '#kafka/contracts/queues.contracts.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { ProgressQueries } from '#shared/delivery/persistence/progress-queries.js';
@@ -30,7 +29,7 @@ export class CountMessages {
     ownEventsOnly = false,
   ): Promise<QueueStats> {
     const { unreadFrom, oldestAt, available, stopped, ...counts } = sumCounts(
-      partitions.length === 0 ? [] : await this.askOwners(queue),
+      partitions.length === 0 ? [] : await this.owners.counts(queue.uid),
     );
     const { deadLetters } = await this.rows.pending(queue.uid);
     let unread = 0;
@@ -46,11 +45,5 @@ export class CountMessages {
     const unsentOutcomes = hasOutcomes ? await this.outcomes.count(queue.uid) : undefined;
     const oldestAgeSeconds = Math.floor(ageMs / 1_000);
     return { ...counts, unread, backlog, deadLetters, oldestAgeSeconds, unsentOutcomes };
-  }
-
-  private askOwners({ uid }: SubscriptionState): Promise<QueueCounts[]> {
-    return this.owners
-      .of(uid)
-      .withAll((owner) => ('send' in owner ? owner.send({ name: 'counts' }) : owner.counts()));
   }
 }

@@ -95,7 +95,7 @@ describe('a receive that carries acks', () => {
   });
 
   it('leases meanwhile on a queue with limits, and releases that if they are not saved', async () => {
-    const settings = { perKey: { concurrency: 1 } };
+    const settings = { perKey: { concurrency: 1 }, ordering: 'none' };
     const { steps, receiving } = receiveWith(['not-saved'], largeMessage(), {}, settings);
     expect(await receiving.catch(problemOf)).toMatchObject({ status: 503 });
     expect(steps).toEqual(['leased', 'ack', 'release']);

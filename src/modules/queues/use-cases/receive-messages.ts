@@ -113,7 +113,7 @@ export class ReceiveMessages {
   private sharesCommit(queue: SubscriptionState): boolean {
     if (queue.kind !== 'queue') return false;
     const { perTenant, perKey, ordering, debounce } = queue.settings;
-    if (!(perTenant || perKey) || ordering === 'key' || debounce) return false;
+    if (!(perTenant || perKey) || ordering !== 'none' || debounce) return false;
     return this.owners.sole(queue.uid) !== undefined;
   }
 
@@ -195,6 +195,11 @@ export class ReceiveMessages {
     const until = performance.now() + waitMsOf(request);
     const maxEvents = max ?? receiveDefaults.max;
     const prefetch = Math.min(request.prefetch ?? 0, queueLimits.messages.maximum - maxEvents);
+    // Acks with results may reach the owner in another order than their jobs have run. And a
+    // transform that fails would take a job out of the middle of a line.
+    const hasNone = keepsResults(queue) || queue.transform != null;
+    const room = hasNone ? 0 : queueLimits.messages.maximum - maxEvents - prefetch;
+    const followers = Math.min(request.followers ?? 0, room);
     const leaseMs = millisecondsOf(leaseSeconds);
     // Postgres cannot look into a stored lease whose JSON has a NUL or half a surrogate pair.
     const worker = request.worker?.replaceAll(/[\p{Cc}\p{Cs}]/gu, '\uFFFD');
@@ -202,7 +207,16 @@ export class ReceiveMessages {
     for (;;) {
       this.access.requireStill(principal, queue);
       const waitMs = Math.min(Math.max(0, until - performance.now()), CHECK_EVERY_MS);
-      const demand = { maxEvents, prefetch, maxBytes, leaseMs, waitMs, isShortPoll, worker };
+      const demand = {
+        maxEvents,
+        prefetch,
+        followers,
+        maxBytes,
+        leaseMs,
+        waitMs,
+        isShortPoll,
+        worker,
+      };
       const messages = await this.owners.receive(queue.uid, demand, gone, () =>
         this.access.requireStill(principal, queue),
       );

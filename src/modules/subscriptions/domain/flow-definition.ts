@@ -6,6 +6,7 @@ import {
   type FlowInput,
   type FlowSettings,
   type GroupLimit,
+  type Ordering,
 } from '#kafka/contracts/flow-settings.js';
 import { FlowControlInvalid } from './subscription.errors.js';
 
@@ -45,6 +46,11 @@ export function designFlow(
   const perTenant = designLimit('perTenant', input.perTenant);
   const perKey = designLimit('perKey', input.perKey);
   const debounce = designDebounce(input.debounce);
+  if ((perKey || debounce) && input.ordering?.includes('partition'))
+    throw new FlowControlInvalid(
+      debounce ? 'debounce' : 'perKey',
+      `cannot be combined with \`ordering: ${input.ordering}\`, which treats a partition like one key.`,
+    );
   if ((perKey?.concurrency ?? 1) > 1 && (debounce || input.ordering === 'key'))
     throw new FlowControlInvalid(
       'perKey.concurrency',
@@ -57,4 +63,18 @@ export function designFlow(
         `is above \`perTenant.${name}\`. A key belongs to one tenant, so it could never reach its limit.`,
       );
   return { perTenant, perKey, debounce };
+}
+
+/**
+ * Waiting events stay in the line in which they have begun to wait. After a change between one line
+ * for the partition and one for each key, a new event would overtake them.
+ * @throws FlowControlInvalid
+ */
+export function requireSameLines(present: Ordering, wanted: Ordering): void {
+  if (present === 'none' || wanted === 'none') return;
+  if ((present === 'partition') === (wanted === 'partition')) return;
+  throw new FlowControlInvalid(
+    'ordering',
+    `cannot change from ${present} to ${wanted}, because new events would overtake those that wait. When nothing waits, set it to none first.`,
+  );
 }

@@ -13,7 +13,7 @@ import type { SubscriptionInput } from '#kafka/contracts/subscription-shapes.js'
 import { flowSettingsOf, type KindAndSettings } from '#kafka/contracts/subscriptions.contracts.js';
 import { designFlow } from './flow-definition.js';
 import { requirePauses } from './pauses.js';
-import { QueueDelayInvalid } from './subscription.errors.js';
+import { QueueDelayInvalid, QueueSettingForbidden } from './subscription.errors.js';
 
 /** The default settings. */
 export const queueDefaults: QueueSettings = designQueue(null);
@@ -27,7 +27,7 @@ export function designQueue(
   input: SubscriptionInput['queue'],
   present?: QueueSettings | null,
 ): QueueSettings {
-  const { concurrency, ...plain } = s.withDefaults(queueFields, input);
+  const { concurrency, payload, replacesGroup, ...plain } = s.withDefaults(queueFields, input);
   const kept = present &&
     !present.maxLostLeases &&
     !input?.retry?.maxLostLeases && { maxLostLeases: null };
@@ -38,13 +38,31 @@ export function designQueue(
   const { backoffEntries, delaySeconds } = queueLimits;
   requirePauses(backoffSeconds, backoffEntries.maximum, delaySeconds, 'queue');
   const renamed = { maxDeliveries: maxAttempts, backoffSeconds, maxOutstanding: concurrency };
-  // Null is not stored, so an older queue's own definition is no change.
+  // The defaults of newer settings are not stored, so an older queue's own definition is no change.
   return {
     ...plain,
     ...renamed,
     ...(maxLostLeases && { maxLostLeases }),
+    ...(payload !== 'event' && { payload }),
+    ...(replacesGroup !== null && { replacesGroup }),
     ...designFlow(input ?? {}),
   };
+}
+
+/**
+ * A whole record would reveal what the operator hides: the producers' headers from a tenant, and
+ * the fields that a transform omits. A group's offsets are the operator's too.
+ * @throws QueueSettingForbidden
+ */
+export function requireOperatorsQueue(
+  { kind, settings }: KindAndSettings,
+  { tenant, transform }: { readonly tenant: string | null; readonly transform: object | null },
+): void {
+  if (kind !== 'queue') return;
+  if (settings.payload === 'record' && (tenant !== null || transform !== null))
+    throw new QueueSettingForbidden('queue.payload', transform ? 'a transform' : 'a tenant');
+  if (settings.replacesGroup && tenant !== null)
+    throw new QueueSettingForbidden('queue.replacesGroup', 'a tenant');
 }
 
 /** Stored settings as callers read and write them. */
@@ -54,12 +72,16 @@ export function showQueue(settings: QueueSettings): QueueView {
     backoffSeconds,
     maxLostLeases = null,
     maxOutstanding,
+    payload = 'event',
+    replacesGroup = null,
     ...plain
   } = settings;
   return {
     ...plain,
     retry: { maxAttempts, backoffSeconds, maxLostLeases },
     concurrency: maxOutstanding,
+    payload,
+    replacesGroup,
   };
 }
 

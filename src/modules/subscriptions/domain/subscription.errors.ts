@@ -121,6 +121,26 @@ export class RecordHeadersForbidden extends errorClass(
   }
 }
 
+/**
+ * `queue.payload: record` or `queue.replacesGroup` is set on a queue with a tenant, or the first on
+ * one with a transform. Its workers would see what those hide.
+ * @remedy Remove one of the two.
+ */
+export class QueueSettingForbidden extends errorClass(
+  'SUBSCRIPTIONS.SETTING_FORBIDDEN',
+  'invalid',
+) {
+  constructor(field: string, other: string) {
+    super(`A queue with ${other} cannot set \`${field}\`.`, { field });
+  }
+}
+
+/**
+ * The action does not fit the state of a [cut-over](docs/kafka/cut-over.md) from a consumer group.
+ * @remedy `detail` says what to do.
+ */
+export class CutOverConflict extends errorClass('SUBSCRIPTIONS.CUT_OVER_CONFLICT', 'conflict') {}
+
 /** The subscription lacks the settings that its kind needs. */
 export class SettingsMissing extends FieldInvalid {
   /** @param field the path of the one setting without a default */

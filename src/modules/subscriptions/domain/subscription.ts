@@ -17,6 +17,7 @@ import {
   type SubscriptionStatus,
 } from '#kafka/contracts/subscriptions.contracts.js';
 import type { StartPosition } from '#shared/subscriptions/positions/start-position.js';
+import type { RequestedStart } from './requested-start.js';
 import { FieldImmutable, TransitionRefused, UnsupportedByKind } from './subscription.errors.js';
 
 /** The number of filter revisions that a subscription keeps. */
@@ -75,7 +76,7 @@ interface SubscriptionBase extends Omit<
   /** A row lacks the options that were added after its last change. Read them with `optionsOf`. */
   readonly options: Partial<SubscriptionOptions>;
   /** The start as requested. */
-  readonly requestedStart: StartPosition;
+  readonly requestedStart: RequestedStart;
   readonly recordHeaders: readonly string[];
   readonly since: Date;
   readonly createdAt: Date;
@@ -93,8 +94,14 @@ export interface SubscriptionIdentity {
   readonly topic?: string;
   readonly kind?: string;
   readonly tenant?: string | null;
-  readonly start?: StartPosition;
+  readonly start?: RequestedStart;
 }
+
+/** The start as requested. That of a group shows as its offsets, which older clients can read. */
+export const shownStart = ({ requestedStart, start }: Subscription): StartPosition =>
+  typeof requestedStart === 'object' && 'group' in requestedStart
+    ? { offsets: start }
+    : requestedStart;
 
 /** All options of a subscription. */
 export const optionsOf = ({ options }: Subscription): SubscriptionOptions =>
@@ -133,10 +140,11 @@ export function requireSameIdentity(
     topic: inTopic(subscription, change.topic ?? '')?.topic ?? subscription.topic,
     kind: subscription.kind,
     tenant: subscription.tenant,
-    start: subscription.requestedStart,
+    start: shownStart(subscription),
   };
   for (const field of ['topic', 'kind', 'tenant', 'start'] as const) {
     const wanted = change[field];
+    if (field === 'start' && isDeepStrictEqual(wanted, subscription.requestedStart)) continue;
     if (wanted !== undefined && !isDeepStrictEqual(wanted, present[field]))
       throw new FieldImmutable(field);
   }
@@ -172,7 +180,8 @@ export const withFilter = (
   filters: appendRevision(subscription.filters, { ...start, filter }),
 });
 
-const moveTo = (
+/** The subscription with another status. */
+export const moveTo = (
   subscription: Subscription,
   status: SubscriptionStatus,
   reason: string | null,

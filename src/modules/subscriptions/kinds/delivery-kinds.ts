@@ -13,7 +13,11 @@ import type {
   DeliveryStats,
   KindRequests,
 } from '#kafka/contracts/delivery-requests.js';
-import { queueRequests, type QueueStats } from '#kafka/contracts/queues.contracts.js';
+import {
+  findUnfinishedJobs,
+  queueRequests,
+  type QueueStats,
+} from '#kafka/contracts/queues.contracts.js';
 import { streamRequests, type StreamStats } from '#kafka/contracts/streams.contracts.js';
 import type { SubscriptionKind } from '#kafka/contracts/subscriptions.contracts.js';
 import { testWebhook, webhookRequests } from '#kafka/contracts/webhooks.contracts.js';
@@ -35,6 +39,7 @@ interface AllRequests
   readonly test: typeof testWebhook;
   readonly files: typeof listFiles;
   readonly flush: typeof flushBatches;
+  readonly unfinished: typeof findUnfinishedJobs;
 }
 
 /** The name of a request that a kind may support. */
@@ -45,7 +50,7 @@ export type ReplyOf<Name extends KindRequest> = NonNullable<AllRequests[Name]['r
 /** The requests that the module of each kind handles. */
 const requestsByKind: Readonly<Record<SubscriptionKind, Partial<AllRequests>>> = {
   stream: streamRequests,
-  queue: queueRequests,
+  queue: { ...queueRequests, unfinished: findUnfinishedJobs },
   webhook: { ...webhookRequests, test: testWebhook },
   batch: { ...batchRequests, files: listFiles, flush: flushBatches },
 };
@@ -70,6 +75,7 @@ const subjects: Readonly<Record<KindRequest, string>> = {
   operation: 'operations',
   files: 'files',
   flush: 'files',
+  unfinished: 'consumer group to replace',
 };
 
 /** Sends requests to the module that delivers a kind of subscription. */

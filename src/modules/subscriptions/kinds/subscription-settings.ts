@@ -11,6 +11,7 @@ import {
   type Caller,
 } from '#shared/subscriptions/file-settings/files-definitions.js';
 import { designBatch } from '../domain/batch-definition.js';
+import { requireSameLines } from '../domain/flow-definition.js';
 import { designQueue } from '../domain/queue-definition.js';
 import { SettingsUnexpected } from '../domain/subscription.errors.js';
 import type { Subscription } from '../domain/subscription.js';
@@ -31,7 +32,7 @@ export class SubscriptionSettings {
   /**
    * Turns a request into stored settings, without any I/O. If the request changes nothing, they
    * equal the present ones, including their encrypted texts.
-   * @throws SettingsUnexpected, and the errors of `designQueue`, `designBatch`,
+   * @throws SettingsUnexpected, FlowControlInvalid, and the errors of `designQueue`, `designBatch`,
    *   FilesDefinitions.revise, WebhookDefinitions.create and WebhookDefinitions.revise
    */
   design(target: Target, input: SubscriptionInput, caller: Caller): KindAndSettings {
@@ -42,12 +43,16 @@ export class SubscriptionSettings {
     switch (kind) {
       case 'stream':
         return { kind, settings: null };
-      case 'queue':
-        return { kind, settings: designQueue(input.queue, present) };
+      case 'queue': {
+        const settings = designQueue(input.queue, present);
+        if (present) requireSameLines(present.ordering, settings.ordering);
+        return { kind, settings };
+      }
       case 'webhook': {
         const settings = present
           ? this.webhooks.revise(uid, present, input.webhook ?? null)
           : this.webhooks.create(uid, input.webhook ?? null);
+        if (present) requireSameLines(present.ordering, settings.ordering);
         return { kind, settings };
       }
       case 'batch': {

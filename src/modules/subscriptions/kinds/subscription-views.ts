@@ -12,6 +12,7 @@ import {
   optionsOf,
   requestedTopics,
   type Subscription,
+  shownStart,
 } from '../domain/subscription.js';
 import { withSchedule } from '../domain/webhook/stored-names.js';
 import { hideUrls } from '../domain/webhook/webhook-secrets.js';
@@ -35,7 +36,7 @@ export class SubscriptionViews {
       webhook: kind === 'webhook' ? this.webhooks.show(uid, settings) : null,
       batch: kind === 'batch' ? showBatch(settings) : null,
       filter: currentFilter(subscription),
-      start: subscription.requestedStart,
+      start: shownStart(subscription),
       startOffsets: subscription.start,
       since,
       createdAt: subscription.createdAt.toISOString(),

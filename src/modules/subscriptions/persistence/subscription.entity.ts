@@ -11,7 +11,7 @@ import type {
   SubscriptionKind,
   SubscriptionStatus,
 } from '#kafka/contracts/subscriptions.contracts.js';
-import type { StartPosition } from '#shared/subscriptions/positions/start-position.js';
+import type { RequestedStart } from '../domain/requested-start.js';
 
 const optional = { to: (value: unknown) => value, from: (value: unknown) => value ?? undefined };
 
@@ -31,7 +31,7 @@ export class SubscriptionEntity {
   @Column('text') kind!: SubscriptionKind;
   @Column('text', { nullable: true }) tenant!: string | null;
   @Column('jsonb') options!: Partial<SubscriptionOptions>;
-  @Column('jsonb') requestedStart!: StartPosition;
+  @Column('jsonb') requestedStart!: RequestedStart;
   @Column('jsonb') start!: PartitionOffsets;
   @Column('jsonb', { default: {} }) startEpochs?: LeaderEpochs;
   @Column('jsonb') filters!: readonly FilterRevision[];

@@ -13,6 +13,7 @@ import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.
 import type { Principal } from '#shared/auth/principal.js';
 import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
 import { recordAction } from '#shared/telemetry/audit/record-action.js';
+import { unlessCuttingOver } from '../domain/cut-over.js';
 import { disable, enable, pause, resume, type Subscription } from '../domain/subscription.js';
 import { SubscriptionWriter } from '../persistence/subscription-writer.js';
 import { SubscriptionStore } from '../persistence/subscription.store.js';
@@ -28,15 +29,15 @@ export class ChangeStatus {
 
   /**
    * Stops delivery. Events that were delivered before can still be committed.
-   * @throws SubscriptionNotFound, TransitionRefused
+   * @throws SubscriptionNotFound, TransitionRefused, CutOverConflict
    */
   pause(principal: Principal, id: string): Promise<Subscription> {
-    return this.apply(principal, id, pause, subscriptionPaused);
+    return this.apply(principal, id, unlessCuttingOver(pause), subscriptionPaused);
   }
 
-  /** Resumes delivery where it stopped. @throws SubscriptionNotFound, TransitionRefused */
+  /** Resumes delivery where it stopped. @throws like `pause` */
   resume(principal: Principal, id: string): Promise<Subscription> {
-    return this.apply(principal, id, resume, subscriptionResumed);
+    return this.apply(principal, id, unlessCuttingOver(resume), subscriptionResumed);
   }
 
   /** Only for the Kafka command `enable`. @throws SubscriptionNotFound, TransitionRefused */

@@ -17,12 +17,13 @@ import { InjectStateTable } from '#kafka/transport/tokens.js';
 import { requireSubscription, seesSubscription } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { LogPositions } from '#shared/subscriptions/positions/log-positions.js';
-import { parseStart } from '#shared/subscriptions/positions/start-position.js';
 import { SubscriptionNotFound } from '#shared/subscriptions/subscription.errors.js';
 import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
 import { recordAction } from '#shared/telemetry/audit/record-action.js';
-import { requireWithinRetention } from '../domain/queue-definition.js';
+import { afterChangeOfGroup, groupOf } from '../domain/cut-over.js';
+import { requireOperatorsQueue, requireWithinRetention } from '../domain/queue-definition.js';
 import { requireNoneAdded, requireRecordHeaders } from '../domain/record-headers.js';
+import { parseRequestedStart } from '../domain/requested-start.js';
 import { applyPatch } from '../domain/subscription-input.js';
 import { FieldImmutable, SubscriptionIdTaken } from '../domain/subscription.errors.js';
 import {
@@ -37,6 +38,7 @@ import {
 import { requireTransform } from '../domain/transform-definition.js';
 import { requireNoHeadersInBatches } from '../domain/webhook/webhook-batch.js';
 import { entriesOf, hasTopic } from '../domain/webhook/webhook-topics.js';
+import { GroupStarts } from '../kinds/group-starts.js';
 import {
   requireDeadLetterTopic,
   requireOutcomeTopic,
@@ -82,6 +84,7 @@ export class ChangeSubscription {
     private readonly creation: CreateSubscription,
     private readonly subscriptionTopics: SubscriptionTopics,
     private readonly deletedTopics: DeletedTopics,
+    private readonly groupStarts: GroupStarts,
     @Inject(EVENT_LOG) private readonly log: EventLog,
     @InjectStateTable(topicsState) private readonly topics: StateTable<TopicState>,
   ) {
@@ -129,7 +132,7 @@ export class ChangeSubscription {
   ): Promise<Subscription> {
     requireSameId(patch.id, id);
     // An invalid start is reported even if the subscription does not exist.
-    parseStart(patch.start);
+    parseRequestedStart(patch.start);
     return this.replace(principal, id, (present) => applyPatch(present, patch), options);
   }
 
@@ -149,7 +152,7 @@ export class ChangeSubscription {
   ): Promise<Subscription> {
     const inputFor = (present: Subscription): SubscriptionInput => {
       const input = edit(this.views.show(present));
-      const start = input.start === undefined ? undefined : parseStart(input.start);
+      const start = input.start === undefined ? undefined : parseRequestedStart(input.start);
       requireIfMatch(ifMatch, present);
       requireSameIdentity(present, { ...input, start });
       return input;
@@ -179,7 +182,12 @@ export class ChangeSubscription {
         if (fields.length === 0) return present;
         const subject = subjectOf('subscription', present);
         recordAction(tx, auditEntry(principal, 'subscription.changed', subject, { fields }));
-        return this.writer.update(tx, changed, subscriptionUpdated, at);
+        return this.writer.update(
+          tx,
+          afterChangeOfGroup(present, changed, at),
+          subscriptionUpdated,
+          at,
+        );
       },
       dryRun,
     );
@@ -210,6 +218,7 @@ export class ChangeSubscription {
     const recordHeaders = requireRecordHeaders(present.kind, input.recordHeaders ?? []);
     requireNoHeadersInBatches(wanted, recordHeaders);
     requireTransform(wanted, options.transform, present.options.transform);
+    requireOperatorsQueue(wanted, { tenant: present.tenant, ...options });
     requireNoneAdded(principal.tenant, present.recordHeaders, recordHeaders);
     const { name = null, filter = null } = input;
     const changed = { ...present, ...wanted, name, options, recordHeaders };
@@ -228,6 +237,9 @@ export class ChangeSubscription {
     compileFilter(input.filter ?? null);
     const wanted = this.settings.design(seen, input, principal);
     await this.settings.requirePermitted(seen, wanted);
+    const group = groupOf(wanted);
+    if (group !== undefined && group !== groupOf(seen) && seen.tenant === null)
+      await this.groupStarts.requireReadable(group);
     const target = requireRightToMove(principal, wanted, seen);
     if (target !== undefined) await requireDeadLetterTopic(this.topicsByName, target, seen.topic);
     const whole = { ...seen, ...wanted };

@@ -27,16 +27,18 @@ import { maxEndpointsOf } from '#shared/auth/portal-tokens.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { TenantDirectory } from '#shared/auth/tenant-directory.js';
 import { TenantFence } from '#shared/auth/tenant-fence/tenant-fence.js';
-import { parseStart } from '#shared/subscriptions/positions/start-position.js';
 import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
 import { recordAction } from '#shared/telemetry/audit/record-action.js';
+import { requireOperatorsQueue } from '../domain/queue-definition.js';
 import { requireNoneAdded, requireRecordHeaders } from '../domain/record-headers.js';
+import { parseRequestedStart } from '../domain/requested-start.js';
 import { requireKind } from '../domain/subscription-input.js';
 import { SubscriptionIdTaken, TooManyEndpoints } from '../domain/subscription.errors.js';
 import { requireOptions, type Subscription } from '../domain/subscription.js';
 import { requireTransform } from '../domain/transform-definition.js';
 import { requireNoHeadersInBatches } from '../domain/webhook/webhook-batch.js';
 import { entriesOf, parseTopics } from '../domain/webhook/webhook-topics.js';
+import { GroupStarts } from '../kinds/group-starts.js';
 import {
   requireDeadLetterTopic,
   requireOutcomeTopic,
@@ -84,6 +86,7 @@ export class CreateSubscription {
     private readonly settings: SubscriptionSettings,
     private readonly tenants: TenantDirectory,
     private readonly memory: MemoryGuard,
+    private readonly groupStarts: GroupStarts,
   ) {
     this.topics = table.indexBy(({ name }) => name);
   }
@@ -94,7 +97,7 @@ export class CreateSubscription {
    * @throws SubscriptionIdTaken, TooManyEndpoints, IdForbidden, UnknownKind, PositionInvalid,
    * TopicNotFound, TenantForbidden, TenantRequired, AllTenantsConflict, FilterInvalid,
    * RecordHeadersForbidden, QueueDelayInvalid, LogUnavailable, MemoryFull, and the errors of
-   * SubscriptionSettings, SubscriptionTopics, and the checks in queue-targets.ts
+   * GroupStarts, SubscriptionSettings, SubscriptionTopics, and the checks in queue-targets.ts
    */
   async execute(
     principal: Principal,
@@ -186,7 +189,7 @@ export class CreateSubscription {
     input: SubscriptionInput,
   ): Promise<Subscription> {
     const kind = requireKind(input.kind);
-    const requestedStart = parseStart(input.start);
+    const requestedStart = parseRequestedStart(input.start);
     const tenant = tenantFor(principal, input.tenant);
     const options = requireOptions(kind, input);
     const { name = null, filter = null } = input;
@@ -197,10 +200,12 @@ export class CreateSubscription {
     await this.settings.requirePermitted({ uid, tenant, kind }, kindAndSettings);
     requireNoHeadersInBatches(kindAndSettings, recordHeaders);
     requireTransform(kindAndSettings, options.transform);
+    requireOperatorsQueue(kindAndSettings, { tenant, ...options });
     const target = requireRightToMove(principal, kindAndSettings);
     // Last, so that a dry run checks the definition also for a topic that does not exist yet.
     const definition = { ...input, ...kindAndSettings, tenant };
-    const selection = await this.subscriptionTopics.select(definition, requestedStart);
+    const { start, waits } = await this.groupStarts.resolve(definition, requestedStart);
+    const selection = await this.subscriptionTopics.select(definition, start);
     if (target !== undefined) await requireDeadLetterTopic(this.topics, target, selection.topic);
     const whole = { ...definition, topic: selection.topic };
     await requireOutcomeTopic(principal, this.topics, this.log.admin, whole);
@@ -215,8 +220,8 @@ export class CreateSubscription {
       options,
       requestedStart,
       recordHeaders,
-      status: 'active',
-      reason: null,
+      status: waits ? 'paused' : 'active',
+      reason: waits ? 'cut-over' : null,
       since: now,
       createdAt: now,
       health: null,

@@ -56,7 +56,8 @@ const MARGIN_MS = 2_000;
 const FIRST_IN_FLIGHT = 16;
 
 const policyOf = ({ retry, ...webhook }: WebhookSettings): PushPolicy => ({
-  ordered: webhook.ordering === 'key',
+  ordered: webhook.ordering !== 'none',
+  ordering: webhook.ordering,
   inFlight: {
     from: webhook.maxInFlight ?? FIRST_IN_FLIGHT,
     // Hundreds of batches at once would take too much memory.

@@ -15,9 +15,12 @@ const gap = fields('topic partition fromOffset toOffset reason at');
 const undelivered = fields('events isExact');
 const states = fields('healthy behind failing stalled paused disabled');
 const flow = fields('published delivered failed deadLettered');
-const health = fields('state reason message since losesAt certificateExpiresAt storageWarning', {
-  lastGap: fields('at reasons events'),
-});
+const health = fields(
+  'state reason message since losesAt certificateExpiresAt storageWarning orderWarning',
+  {
+    lastGap: fields('at reasons events'),
+  },
+);
 
 const topic = fields(
   `uid name status managed kafkaTopicId partitions replicationFactor retentionSeconds retentionBytes
@@ -35,7 +38,7 @@ const scheduledEvent = fields(
   { error, event: WHOLE },
 );
 
-const start = fields('time', { offsets: WHOLE });
+const start = fields('time group otherwise', { offsets: WHOLE });
 const limit = fields('concurrency maxPerSecond');
 const limits = { perTenant: limit, perKey: limit, debounce: fields('seconds maxSeconds') };
 const batch = fields('maxEvents maxBytes maxSeconds');
@@ -45,7 +48,7 @@ const files = fields('url format compression partitionBy successMarker', {
 // Kafka commands still have the settings' former names.
 const queue = fields(
   `leaseSeconds delaySeconds ordering deadLetterTopic outcomeTopic shareOutcomes resultSeconds
-   maxDeliveries backoffSeconds maxLostLeases maxOutstanding`,
+   payload replacesGroup maxDeliveries backoffSeconds maxLostLeases maxOutstanding`,
   limit,
   limits,
   { retry: fields('maxAttempts backoffSeconds maxLostLeases') },

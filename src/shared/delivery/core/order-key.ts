@@ -26,6 +26,16 @@ export const uniqueOrderKey = (orderKey: string, type: string): string =>
 export const isUnique = (orderKey: string | null): boolean =>
   orderKey !== null && orderKey.endsWith(UNIQUE);
 
+/** Stands for the partition. A record with this key would only wait for more events than it must. */
+const PARTITION = `${END}partition${MARK}`;
+
+/** The order key of a tenant's events that keep the order of their partition. A lane has only one. */
+export const partitionOrderKey = (tenant: string | undefined): string =>
+  orderKeyOf(Buffer.from(PARTITION, 'latin1'), tenant)!;
+
+/** Whether an order key comes from `partitionOrderKey`. */
+export const isPartition = (orderKey: string): boolean => orderKey.endsWith(PARTITION);
+
 /** An order key as a row stores it. */
 export const storedOrderKey = (orderKey: string | null): Buffer | null =>
   orderKey === null ? null : Buffer.from(orderKey, 'latin1');

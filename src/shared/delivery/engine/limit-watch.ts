@@ -14,6 +14,7 @@ import type { ReadEvent } from './read-event.js';
 const HELD_AFTER_MS = 5_000;
 /** Thousands of subscriptions may wait for hours, so their reports are renewed only this often. */
 export const RENEW_HELD_MS = 20_000;
+const ORDER_NEWS_EVERY_MS = 60_000;
 
 /** How conditions, limits and debounce affect a lane. Times are Unix ms; null keeps the stored time. */
 export interface LimitReport extends LimitWaits, PartitionName {
@@ -41,6 +42,9 @@ interface WatchedSubscriber {
 export class LimitWatch {
   /** The timestamps of the newest events without the tenant or the key that a setting needs. */
   private readonly lacked: Record<'tenant' | 'key', number | null> = { tenant: null, key: null };
+  private hasLogged = false;
+  /** The newest of `lacked.key` that a report has had. */
+  private reportedKey: number | null = null;
   /** Monotonic. */
   private renewAt = 0;
 
@@ -55,7 +59,19 @@ export class LimitWatch {
 
   /** Whether it has logged a warning, which a new watch would repeat. */
   get hasWarned(): boolean {
-    return this.lacked.tenant !== null || this.lacked.key !== null;
+    return this.hasLogged;
+  }
+
+  /** Whether an event without a key has come since the last report. */
+  get hasNews(): boolean {
+    return this.lacked.key !== this.reportedKey;
+  }
+
+  /** Notes an event that `ordering: key` cannot apply to, for the subscription's health. */
+  lacksOrder({ timestamp }: ReadEvent): void {
+    // Without the step, each second of such events would cost a write.
+    if (timestamp > (this.lacked.key ?? -Infinity) + ORDER_NEWS_EVERY_MS)
+      this.lacked.key = timestamp;
   }
 
   /** Notes a matching event that a limit or the debounce cannot apply to. Logs the first one. */
@@ -78,6 +94,7 @@ export class LimitWatch {
   reports(now: number): readonly LimitReport[] {
     const { state, busy } = this.subscriber;
     const { tenant, key } = this.lacked;
+    this.reportedKey = key;
     const lanes = [...this.lanes];
     const keepsUp = !lanes.some(({ lane }) => lane.hasReady(now));
     const { longWait } = this;
@@ -114,6 +131,7 @@ export class LimitWatch {
         `The ${kind} ${id} has ${setting}, which does not apply to its events without a ${what}. Publish them with one.`,
         { id, did: `got events without the ${what} that a setting needs` },
       );
+    this.hasLogged = true;
     this.lacked[what] = Math.max(this.lacked[what] ?? 0, timestamp);
   }
 }

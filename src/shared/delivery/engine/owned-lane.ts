@@ -221,11 +221,14 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
   /** An event as the lane takes it; undefined: the subscription does not want it. */
   offerOf(read: ReadEvent): Offer | undefined {
     if (!this.topic.matcher.matches(this.owner.topicId, read)) return undefined;
-    const { offset, orderKey: recordKey } = read;
+    const { offset } = read;
+    const { ordering, hasFlowControl, limitWatch } = this.subscriber;
+    const recordKey = read.orderKeyUnder(ordering);
     // A tenant's flood must still find its events after a webhook has changed to batches.
     const needsTenant = this.subscriber.takesTurns || this.lane.floods.hasTenants;
     const tenant = needsTenant ? read.event.tenant : undefined;
-    if (this.subscriber.hasFlowControl) this.subscriber.limitWatch.check(read);
+    if (hasFlowControl) limitWatch.check(read);
+    if (ordering === 'key' && recordKey === null) limitWatch.lacksOrder(read);
     const first = this.subscriber.firstDue(read);
     const due = typeof first === 'number' ? first : null;
     const fault = typeof first === 'number' ? undefined : (first ?? undefined);

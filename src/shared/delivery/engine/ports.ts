@@ -2,6 +2,7 @@
 import type { CloudEvent } from '#common/events/cloud-event.js';
 import type { RecordHeader } from '#kafka/client/event-log.js';
 import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
+import type { Ordering } from '#kafka/contracts/flow-settings.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
 import type { LogSubject } from '#shared/subscriptions/domain/log-subject.js';
@@ -15,6 +16,8 @@ import type { FailureShare } from '../core/failure-shares.js';
 export interface DeliveryPolicy extends ConcurrencySettings {
   /** Whether events of one key are delivered one after the other. */
   readonly ordered: boolean;
+  /** Whether a partition counts as one key, for all events or for those without one. Default: no. */
+  readonly ordering?: Ordering;
   /** Attempts that start per second, over all processes; null: no limit. */
   readonly maxPerSecond: number | null;
   readonly schedule: RetrySchedule;
@@ -48,6 +51,9 @@ export interface DeliverableEvent {
 /** An event that was read from a partition. */
 export interface LoggedEvent extends DeliverableEvent {
   readonly offset: number;
+  /** The bytes of its record. An event that a transform has shaped has none. */
+  readonly key?: Buffer | null;
+  readonly value?: Buffer | null;
 }
 
 /** The subscriptions of the delivery kind that this process knows. */

@@ -4,9 +4,16 @@ import { hasUniqueKey, keyFieldsOf } from '#common/events/event-key.js';
 import { messageId } from '#common/events/message-id.js';
 import type { LogRecord, RecordHeader } from '#kafka/client/event-log.js';
 import type { EventSummary } from '#kafka/contracts/delivery-shapes.js';
+import type { Ordering } from '#kafka/contracts/flow-settings.js';
 import type { EventToMatch } from '#shared/subscriptions/domain/subscription-matcher.js';
 import type { KeptRecord } from '../core/checkpoint.js';
-import { type GroupedEvent, orderKeyOf, uniqueOrderKey } from '../core/order-key.js';
+import {
+  type GroupedEvent,
+  isUnique,
+  orderKeyOf,
+  partitionOrderKey,
+  uniqueOrderKey,
+} from '../core/order-key.js';
 import type { Decoder, DeliverableEvent } from './ports.js';
 
 type PositionedRecord = Omit<LogRecord, 'detach'> & Partial<Pick<LogRecord, 'detach'>> & ReadRecord;
@@ -95,6 +102,16 @@ export class ReadEvent implements DeliverableEvent, EventToMatch, KeptRecord {
     const { event } = this;
     const orderKey = orderKeyOf(key, event.tenant)!;
     return hasUniqueKey(event) ? uniqueOrderKey(orderKey, event.type) : orderKey;
+  }
+
+  /** Its order key in a subscription. A unique job always waits only for its duplicates. */
+  orderKeyUnder(ordering: Ordering | undefined): string | null {
+    const { orderKey } = this;
+    const isByPartition =
+      ordering === 'partition'
+        ? !isUnique(orderKey)
+        : ordering === 'key-or-partition' && orderKey === null;
+    return isByPartition ? partitionOrderKey(this.event.tenant) : orderKey;
   }
 
   /** The fields that decide whether the event belongs to a flood. */

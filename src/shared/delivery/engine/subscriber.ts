@@ -188,6 +188,10 @@ export abstract class Subscriber {
     return this.policy.ordered || this.debounce != null;
   }
 
+  get ordering(): DeliveryPolicy['ordering'] {
+    return this.policy.ordering;
+  }
+
   get debounce(): DeliveryPolicy['debounce'] {
     return this.policy.debounce;
   }

@@ -34,11 +34,11 @@ const sizeOf = ({ key, value, headers }: KeptRecord): number =>
   (value?.length ?? 0) +
   headers.reduce((sum, header) => sum + header.name.length + header.value.length, 0);
 
-/** The columns of a row's record; all null: it has none. Headers are [name, base64]. */
+/** The columns of a row's record; all null: it has none. Headers are [name, base64, isNull]. */
 export interface RecordColumns {
   readonly record_key: Buffer | null;
   readonly record_value: Buffer | null;
-  readonly record_headers: readonly (readonly [string, string])[] | null;
+  readonly record_headers: readonly (readonly [string, string, true?])[] | null;
   readonly record_timestamp: string | null;
   /** Null if the row is `done` or missing. */
   readonly summary: EventNames | null;
@@ -91,7 +91,11 @@ function startsOf(records: readonly (KeptRecord | null)[]): number[] {
 }
 
 const headersText = ({ headers }: KeptRecord): string =>
-  JSON.stringify(headers.map(({ name, value }) => [name, value.toString('base64')]));
+  JSON.stringify(
+    headers.map(({ name, value, isNull }) =>
+      isNull ? [name, '', true] : [name, value.toString('base64')],
+    ),
+  );
 
 /** The record of a row; undefined: the row has none. */
 export const recordOf = (row: RecordColumns): KeptRecord | undefined =>
@@ -100,9 +104,10 @@ export const recordOf = (row: RecordColumns): KeptRecord | undefined =>
     : {
         key: row.record_key,
         value: row.record_value,
-        headers: row.record_headers.map(([name, value]) => ({
+        headers: row.record_headers.map(([name, value, isNull]) => ({
           name,
           value: Buffer.from(value, 'base64'),
+          ...(isNull && { isNull }),
         })),
         timestamp: Number(row.record_timestamp),
         names: row.summary ?? undefined,

@@ -181,7 +181,7 @@ const FAILING_ENDPOINTS = `
 const BACKLOGS = `
   SELECT uid, topic, positions, behind, waiting, failed, debounced, deferred, "deadLetters",
     (SELECT level FROM failure_shares WHERE subscription_uid = uid) AS storage,
-    "limitedAt", "onlyLimitedAt", "heldBy", "failingSince", failure, stall,
+    "limitedAt", "onlyLimitedAt", "withoutKeyAt", "heldBy", "failingSince", failure, stall,
     (SELECT rate FROM failure_rates WHERE subscription_uid = uid) AS "failureRate",
     CASE WHEN deferred > 0 OR (waiting > 0 AND limited.uid IS NOT NULL)
       THEN ${LOWEST_PARKED} END AS parked,

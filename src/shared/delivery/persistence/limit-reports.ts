@@ -29,7 +29,8 @@ export const AWAITED_LIMIT = `(
 /** SQL: the `BacklogFacts` about the limits of the subscriptions `$1`. */
 export const LIMIT_FACTS = `
   SELECT subscription_uid AS uid, topic, json_object_agg(partition, limited_at) AS "limitedAt",
-    max(only_limited_at) AS "onlyLimitedAt", min(held_by) FILTER (WHERE ${STILL_HELD}) AS "heldBy"
+    max(only_limited_at) AS "onlyLimitedAt", max(without_key_at) AS "withoutKeyAt",
+    min(held_by) FILTER (WHERE ${STILL_HELD}) AS "heldBy"
   FROM limit_reports WHERE subscription_uid = ANY ($1) GROUP BY 1, 2`;
 
 /** A report is not written while this text stays the same. Empty: it is always written. */

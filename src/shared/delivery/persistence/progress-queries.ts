@@ -20,6 +20,25 @@ export class ProgressQueries {
     return rows.map(({ count }) => count);
   }
 
+  /**
+   * By partition: the lowest offset that has a row and has not ended. And whether a seek waits.
+   * Events that somebody has asked for again do not count, because they may be of any age.
+   */
+  async lowestPending(subscriptionUid: string, topicId: string) {
+    const [found] = await this.dataSource.query<
+      [{ offsets: Readonly<Record<string, number>> | null; isSeeking: boolean }]
+    >(
+      `SELECT json_object_agg(partition, lowest) AS offsets,
+         EXISTS (SELECT FROM seeks WHERE subscription_uid = $1) AS "isSeeking"
+       FROM (SELECT partition, min("offset") AS lowest FROM pending_records
+         WHERE subscription_uid = $1 AND topic_id = $2 AND state NOT IN ('done', 'dead')
+           AND operation_id IS NULL
+         GROUP BY partition) AS pending`,
+      [subscriptionUid, topicId],
+    );
+    return found;
+  }
+
   /** The rows of a webhook that are in three public states. The others are `waiting` or `dead`. */
   async states(subscriptionUid: string) {
     const [counts] = await this.dataSource.query<

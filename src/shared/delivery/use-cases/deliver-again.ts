@@ -224,6 +224,8 @@ export class DeliverAgain {
     const isAllowed = (record: LogRecord): boolean =>
       !subscribedOnly ||
       wasSubscribedAt(requireTopic(subscription, record.topic), logs.get(record.topic)!.id, record);
+    const { settings } = subscription;
+    const ordering = settings && 'ordering' in settings ? settings.ordering : undefined;
     const found: ChosenRecord[] = [];
     let bytes = 0;
     for (const part of chunksOf(events, READ_AT_ONCE)) {
@@ -243,7 +245,7 @@ export class DeliverAgain {
         if (bytes > MAX_BYTES) throw new ChosenEventsTooLarge(index, MAX_BYTES);
         const { name, id } = logs.get(names[index]!)!;
         const at = { topic: name, topicId: id, partition, offset };
-        const orderKey = storedOrderKey(read.orderKey);
+        const orderKey = storedOrderKey(read.orderKeyUnder(ordering));
         const { summary, event } = await asDelivered(this.decoder, subscription, read);
         const matcher = matchingOnly && new SubscriptionMatcher(requireTopic(subscription, name));
         if (matcher && !matcher.matches(id, { ...at, leaderEpoch: record!.leaderEpoch, event }))

@@ -14,7 +14,7 @@ import { errorName } from './alert-text.js';
 import type { BacklogFacts } from './backlog.js';
 import { mostlyFails } from './failure-rate.js';
 import { storageMessages } from './failure-storage.js';
-import { healthySince } from './health.js';
+import { cutOverMessages, healthySince } from './health.js';
 
 /** A new certificate can need the receiver's authority, which takes longer than a new API key. */
 const LONGEST_NOTICE_MS = 30 * 86_400_000;
@@ -273,9 +273,20 @@ const filtersOnHidden = (subscription: SubscriptionState): boolean =>
     return hidden !== undefined && testsHiddenField(subscription.filters.at(-1)?.filter, hidden);
   });
 
+const NO_KEY =
+  'It is ordered by key, but gets events without a key, which have no order. Publish them with a key, or set ordering to key-or-partition.';
+const NO_KEY_MS = 86_400_000;
+
+const lacksKeys = ({ subscription: { kind, settings }, facts, now }: Observation): boolean =>
+  (kind === 'queue' || kind === 'webhook') &&
+  settings?.ordering === 'key' &&
+  now - (facts.withoutKeyAt ?? -Infinity) < NO_KEY_MS;
+
 /** The first cause wins. A kind's own stall needs a person, even if the endpoint comes back. */
 function verdictOf(seen: Observation, last: Assessment, limits: HealthLimits): Verdict {
   const { stall, registryWaitSince, skippedAt, unshapedAt } = seen.facts;
+  if (seen.subscription.reason === 'group-returned')
+    return verdict('stalled', 'group-returned', cutOverMessages['group-returned']);
   if (registryWaitSince && !stall)
     return verdict('stalled', 'registry-unavailable', NO_REGISTRY, registryWaitSince);
   const known = stall
@@ -348,10 +359,13 @@ export function assessHealth(
     lastGap: hasGap ? { at: iso(now), ...news } : lastGap,
     ...(certificateExpiresAt === undefined ? {} : { certificateExpiresAt }),
     ...(seen.facts.storage && { storageWarning: storageMessages[seen.facts.storage] }),
+    ...(lacksKeys(seen) && { orderWarning: NO_KEY }),
   };
   // A stopped subscription neither fails nor recovers, but it does lose events.
   const trouble = state === 'failing' || state === 'stalled' ? state : null;
-  const alarm = subscription.status === 'active' ? trouble : last.alarm;
+  // Nobody has asked for the pause after a group's return, so it is trouble.
+  const isWatched = subscription.status === 'active' || reason === 'group-returned';
+  const alarm = isWatched ? trouble : last.alarm;
   const isWarned = health.losesAt !== null && (last.isWarned || isExpiring(seen));
   const alerts: HealthAlert[] = [];
   const failsOtherwise =

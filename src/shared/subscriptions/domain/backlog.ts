@@ -40,6 +40,8 @@ export interface BacklogFacts {
   readonly limitedAt?: Readonly<Record<string, number | null>> | null;
   /** When events last waited for a limit, and none for the consumer, Unix milliseconds. */
   readonly onlyLimitedAt?: number | null;
+  /** The time of a recent event that lacked the key for a setting, Unix milliseconds. */
+  readonly withoutKeyAt?: number | null;
   /** The message of a condition that has kept all attempts from starting for some seconds. */
   readonly heldBy?: string | null;
   readonly hasReader?: boolean;
@@ -89,6 +91,7 @@ export function sumOfFacts(all: readonly BacklogFacts[]): Omit<BacklogFacts, 'ui
     failed: sum('failed'),
     deadLetters: sum('deadLetters'),
     onlyLimitedAt: Math.max(0, ...all.map(({ onlyLimitedAt }) => onlyLimitedAt ?? 0)) || null,
+    withoutKeyAt: Math.max(0, ...all.map(({ withoutKeyAt }) => withoutKeyAt ?? 0)) || undefined,
     heldBy: all.find(({ heldBy }) => heldBy)?.heldBy,
     failingSince: all[0]?.failingSince,
     failure: all[0]?.failure,

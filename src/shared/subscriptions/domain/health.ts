@@ -1,6 +1,8 @@
 import type { DeliveryHealth, Health } from '#kafka/contracts/health.contracts.js';
 import {
+  cutOverReasons,
   PAUSED_BY_FAILOVER,
+  type CutOverReason,
   type SubscriptionStatus,
 } from '#kafka/contracts/subscriptions.contracts.js';
 
@@ -23,6 +25,16 @@ const pausedByFailover = {
   message:
     'A failover of Postgres has lost its last change, or its deletion. Repeat that, and resume it.',
 } as const;
+
+/** What a queue waits for while it is paused for its `replacesGroup`. */
+export const cutOverMessages: Readonly<Record<CutOverReason, string>> = {
+  'cut-over':
+    'It starts when no member of the consumer group that it replaces subscribes to its topic, and a worker asks for jobs.',
+  'group-returned':
+    'The consumer group that it replaces reads its topic again, and repeats the jobs since its last commit. The queue goes on when that has stopped, and a worker asks for jobs.',
+  'handed-back':
+    'Its topic was handed back to the consumer group. Deploy the former version of the service, or resume the queue.',
+};
 
 /** The fields of a subscription that its health depends on. */
 interface Status {
@@ -53,6 +65,15 @@ export function healthOf(
   if (status === 'disabled' && reason === 'failing') return { ...health, ...failedTooLong, since };
   if (status === 'paused' && reason === PAUSED_BY_FAILOVER)
     return { ...health, ...pausedByFailover, since };
+  const awaited = status === 'paused' && cutOverReasons.find((each) => each === reason);
+  if (awaited)
+    return {
+      ...health,
+      state: 'paused',
+      reason: awaited,
+      message: cutOverMessages[awaited],
+      since,
+    };
   if (status !== 'active') return { ...health, ...haltedHealth[status], since };
   return health.since < since ? { ...health, since } : health;
 }

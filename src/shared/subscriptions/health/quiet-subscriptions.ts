@@ -23,7 +23,7 @@ type Floors = ReadonlyMap<string, FloorReading>;
 
 /** A past failure is none. Otherwise, each list and scrape would in time carry all customers. */
 const hasWarning = (health: DeliveryHealth | undefined): boolean =>
-  Boolean(health?.lastGap ?? health?.losesAt ?? health?.storageWarning);
+  Boolean(health?.lastGap ?? health?.losesAt ?? health?.storageWarning ?? health?.orderWarning);
 
 /**
  * Knows which subscriptions need no reading: the healthy ones that only follow the floors of their

@@ -160,6 +160,42 @@ export class LeasingLane extends Lane {
   }
 
   /**
+   * Takes the deliveries that wait directly behind a taken one, for the same worker. They keep their
+   * places in the key's line, so each that goes back waits for its turn again.
+   * @param mayFollow the first one for which it is false ends the list
+   */
+  takeFollowers(
+    first: QueueDelivery,
+    most: number,
+    mayFollow: (delivery: QueueDelivery) => boolean,
+  ): QueueDelivery[] {
+    const taken: QueueDelivery[] = [];
+    if (!first.keepsOrder || isUnique(first.orderKey) || this.order.firstOf(first) !== first)
+      return taken;
+    for (const each of this.order.followers(first)) {
+      const next = ofQueue(each);
+      if (taken.length === most || next.state !== 'blocked' || !next.keepsOrder) break;
+      if (next.rowState === 'none' && this.rows.full) break;
+      if (!mayFollow(next)) break;
+      this.delays.dismiss(next);
+      this.order.resume(next);
+      taken.push(next);
+    }
+    return taken;
+  }
+
+  /** The delivery whose turn it is in the key of this one. */
+  firstOfKey(delivery: QueueDelivery): QueueDelivery | undefined {
+    const first = this.order.firstOf(delivery);
+    return first && ofQueue(first);
+  }
+
+  /** Whether other deliveries wait behind this one. */
+  hasFollowers(delivery: QueueDelivery): boolean {
+    return this.order.followers(delivery).length > 0;
+  }
+
+  /**
    * Whether the rest of a response should come from another lane, because this one has only retries
    * that keep failing. @param wanted how many more messages the response takes
    */

@@ -53,6 +53,8 @@ export interface LeasedRun {
   readonly mayPrefetch: boolean;
   /** Whether rows have the events, as after a redrive. They then outlive the topic's retention. */
   readonly isKept: boolean;
+  /** The offsets of the events that must run after the one before them in the response. */
+  readonly followers?: ReadonlySet<number>;
 }
 
 type Holder = Pick<Demand, 'worker' | 'failsByExpiry'>;

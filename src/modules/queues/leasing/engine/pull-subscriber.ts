@@ -48,7 +48,7 @@ import {
 import { QueueLanes } from './queue-lanes.js';
 import { CATCH_UP_MS, CHECK_AGAIN_MS, ReadDemand } from './read-demand.js';
 import { Settling, type SettlingServices } from './settling.js';
-import { applyOptions, loadRecords, type Taken } from './taken.js';
+import { applyOptions, grantable, loadRecords, withFollowers, type Taken } from './taken.js';
 import type { TopicEndServices } from './topic-end.js';
 
 /** Services that all subscribers with workers share. */
@@ -70,6 +70,8 @@ const LOAD_AGAIN_MS = 1_000;
 const BURST_MS = 900;
 /** A queue is stalled if it holds messages back for this long, and hands out none meanwhile. */
 const STALLED_AFTER_MS = 3_000;
+/** A worker that waits asks again each second. */
+const WORKER_GONE_MS = 3_000;
 
 /** A subscription whose events workers ask for, in the partitions that this process owns. */
 export class PullSubscriber extends Subscriber {
@@ -99,6 +101,8 @@ export class PullSubscriber extends Subscriber {
   private cap: LeaseCap | undefined;
   /** Since when the queue has held messages back and handed out none, in Unix milliseconds. */
   private heldSince: number | undefined;
+  /** When a worker last asked, in monotonic milliseconds. */
+  private askedAt = -Infinity;
 
   constructor(
     state: SubscriptionState,
@@ -273,6 +277,7 @@ export class PullSubscriber extends Subscriber {
    * @returns none if none came in time, the signal was aborted, or the taken ones are gone
    */
   async receive(demand: Demand, signal?: AbortSignal): Promise<readonly LeasedRun[]> {
+    this.askedAt = this.services.clock.monotonicMs();
     this.reading.expect(demand.maxEvents + (demand.prefetch ?? 0));
     if (!this.reading.hasBegun) await this.reading.begin();
     const until = this.services.clock.monotonicMs() + CATCH_UP_MS;
@@ -288,6 +293,7 @@ export class PullSubscriber extends Subscriber {
 
   /** Waits until a worker could get an event. @returns false if the time ran out first */
   async whenReady(waitMs: number): Promise<boolean> {
+    this.askedAt = this.services.clock.monotonicMs() + waitMs;
     const ready = this.watchers.wait(null, waitMs);
     this.reading.readFor(waitMs);
     return (await ready) ?? false;
@@ -312,7 +318,9 @@ export class PullSubscriber extends Subscriber {
     const queue = { lanes: this.all, budget: this.budget, groups: this.groups };
     const mustWait = this.isFull || this.brake.isOn;
     const counting = countsOf(queue, this.services.records, this.now, mustWait);
-    return withDelayedRows(...(await Promise.all([counting, this.delayed.count()])));
+    const counts = withDelayedRows(...(await Promise.all([counting, this.delayed.count()])));
+    const hasWorker = this.services.clock.monotonicMs() - this.askedAt < WORKER_GONE_MS;
+    return { ...counts, hasWorker };
   }
 
   /** Why a worker would get nothing although messages wait; null: nothing is held back. */
@@ -440,7 +448,7 @@ export class PullSubscriber extends Subscriber {
   }
 
   private take(
-    { maxEvents, maxBytes, prefetch = 0 }: Demand,
+    { maxEvents, maxBytes, prefetch = 0, followers = 0 }: Demand,
     now: number,
     mono: number,
   ): Taken[] | undefined {
@@ -487,7 +495,29 @@ export class PullSubscriber extends Subscriber {
       this.awake.delete(partition);
       this.awake.set(partition, leases);
     }
-    return taken.length > 0 ? taken : undefined;
+    if (taken.length === 0) return undefined;
+    // Other keys go first. Like prefetch, followers leave half of all leases to other workers.
+    const room = Math.min(followers, Math.floor(this.ownPart / 2) - busy - count);
+    const mayAdd = room > 0 && count < most && bytes < maxBytes && !this.brake.isOn;
+    return mayAdd ? this.addFollowers(taken, room, now, mono) : taken;
+  }
+
+  private addFollowers(taken: readonly Taken[], most: number, now: number, mono: number): Taken[] {
+    const mayFollow = (each: QueueDelivery): boolean =>
+      !each.isRetry && (each.due ?? 0) <= now && mayPrefetch(each, this.policy);
+    if (
+      !taken.every(({ deliveries }) => deliveries.every((each) => mayPrefetch(each, this.policy)))
+    )
+      return [...taken];
+    const all = withFollowers(taken, Math.min(most, this.cap?.value ?? most), mayFollow);
+    for (const { leases, followers } of all)
+      for (const delivery of followers!) {
+        delivery.startedAt = mono;
+        leases.owned.dropStaleRecord(delivery, mono, this.policy.maxDeliveries === Infinity);
+        this.taken += 1;
+        leases.taken += 1;
+      }
+    return all;
   }
 
   /** Whether another lane can fill the rest of the response. See `LeasingLane.givesWay`. */
@@ -532,18 +562,21 @@ export class PullSubscriber extends Subscriber {
     const { now } = this;
     const mono = this.services.clock.monotonicMs();
     const isWanted = !signal?.aborted && this.gate.stillAllows(mono, now);
-    const given = taken.flatMap(({ leases, deliveries }) => {
-      const mayGrant = isWanted && leases.owned.mayDeliver;
-      const granted = mayGrant ? deliveries.filter((each) => leases.mayGrant(each)) : [];
-      const refused = new Set(granted.splice(allowed));
+    const given = taken.flatMap((ofLane) => {
+      const { leases, deliveries, followers } = ofLane;
+      const granted =
+        isWanted && leases.owned.mayDeliver ? grantable(ofLane).slice(0, allowed) : [];
+      const kept = new Set(granted.length === deliveries.length ? [] : granted);
       allowed -= granted.length;
       leases.taken -= deliveries.length;
       // Each delivery goes to the front of its lane, so going backwards keeps their order.
-      for (const delivery of deliveries.toReversed()) {
-        if (mayGrant && leases.mayGrant(delivery) && !refused.has(delivery)) continue;
-        leases.lane.putBack(delivery, now, failed.has(leases) ? LOAD_AGAIN_MS : 0);
-      }
-      return leases.grant(granted, now, leaseMs ?? this.policy.leaseMs, holder);
+      for (const delivery of granted.length === deliveries.length ? [] : deliveries.toReversed())
+        if (!kept.has(delivery))
+          leases.lane.putBack(delivery, now, failed.has(leases) ? LOAD_AGAIN_MS : 0);
+      const runs = leases.grant(granted, now, leaseMs ?? this.policy.leaseMs, holder);
+      if (!followers?.size) return runs;
+      const offsets = new Set(Array.from(followers, ({ offset }) => offset));
+      return runs.map((run) => ({ ...run, followers: offsets }));
     });
     this.taken -= count;
     if (given.length > 0 && !this.brake.isOn) this.heldSince = undefined;

@@ -325,6 +325,9 @@ function ackLate(
   if (delivery.isMoving && !isRecalled) return 'not-in-memory';
   if (delivery.state === 'dead-lettering' || leases.deadLettering.has(delivery)) return 'dead';
   if (delivery.lastLease && compare(delivery.lastLease, receipt.lease) > 0) return 'leased-again';
+  // A follower must run again after the job before it, or that one would have the last word.
+  const first = delivery.state === 'blocked' ? lane.firstOfKey(delivery) : undefined;
+  if (first?.lastLease && compare(first.lastLease, receipt.lease) > 0) return 'leased-again';
   return leases.ack(delivery, moment, receipt.result);
 }
 

@@ -7,6 +7,46 @@ import type { LaneLeases } from './lane-leases.js';
 export interface Taken {
   readonly leases: LaneLeases;
   readonly deliveries: readonly QueueDelivery[];
+  /** Those of them that must run after the one before them. */
+  readonly followers?: ReadonlySet<QueueDelivery>;
+}
+
+/**
+ * Adds the deliveries that wait behind the taken ones, and puts each line directly after its first.
+ * Otherwise each job of a key would wait for the saved ack of the last (ADR 331).
+ * @param most how many it may add. The lines share that number.
+ */
+export function withFollowers(
+  taken: readonly Taken[],
+  most: number,
+  mayFollow: (delivery: QueueDelivery) => boolean,
+): Taken[] {
+  const leads = ({ lane }: LaneLeases, each: QueueDelivery): boolean =>
+    lane.hasFollowers(each) && mayFollow(each);
+  let lines = 0;
+  for (const { leases, deliveries } of taken)
+    for (const each of deliveries) if (leads(leases, each)) lines += 1;
+  return taken.map(({ leases, deliveries: firsts }) => {
+    const followers = new Set<QueueDelivery>();
+    const deliveries = firsts.flatMap((first) => {
+      if (!leads(leases, first)) return first;
+      const line = leases.lane.takeFollowers(first, Math.ceil(most / lines), mayFollow);
+      lines -= 1;
+      most -= line.length;
+      for (const each of line) followers.add(each);
+      return [first, ...line];
+    });
+    return { leases, deliveries, followers };
+  });
+}
+
+/** The taken deliveries that can be leased. A follower can only if the one before it can. */
+export function grantable({ leases, deliveries, followers }: Taken): QueueDelivery[] {
+  let mayFollow = false;
+  return deliveries.filter((each) => {
+    mayFollow = leases.mayGrant(each) && (mayFollow || !followers?.has(each));
+    return mayFollow;
+  });
 }
 
 /** Loads missing records until there are enough bytes. @returns the lanes in which that failed */
@@ -36,13 +76,15 @@ export async function loadRecords(
 export function applyOptions(taken: readonly Taken[], places: number): number {
   let count = 0;
   let most = Infinity;
-  for (const { leases, deliveries } of taken) {
+  for (const each of taken) {
+    const { leases, followers } = each;
     const policy = leases.policy();
-    for (const delivery of deliveries) {
-      if (!leases.mayGrant(delivery)) continue;
+    for (const delivery of grantable(each)) {
       delivery.retry ??= retryOptionsOf(leases.owned.eventOf(delivery).event);
       if (delivery.retry && !mayPrefetch(delivery, policy))
         most = Math.min(most, comesAlone(delivery, policy) ? 1 : places);
+      // A follower waits in the worker, even if that has a free place.
+      if (most < Infinity && followers?.has(delivery)) return count;
       if (count >= most) return count;
       count += 1;
     }

@@ -9,6 +9,7 @@ import type {
   LeasedOffsets,
   Settlement,
   SettleResult,
+  QueueCounts,
 } from '#kafka/contracts/lease-shapes.js';
 import type { RequestClient } from '#kafka/transport/client/request-client.js';
 import { InjectRequestClient } from '#kafka/transport/tokens.js';
@@ -112,6 +113,13 @@ export class QueueOwners implements OnModuleDestroy {
   /** The routes to all owners of a queue. */
   of(queueUid: string): QueueRoutes<LocalOwner> {
     return this.directory.of(queueUid);
+  }
+
+  /** The counts of each owner of a queue. @throws OwnerUnavailable */
+  counts(uid: string): Promise<QueueCounts[]> {
+    return this.of(uid).withAll((owner) =>
+      'send' in owner ? owner.send({ name: 'counts' }) : owner.counts(),
+    );
   }
 
   /**

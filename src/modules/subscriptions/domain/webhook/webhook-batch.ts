@@ -1,11 +1,10 @@
 import * as s from '#common/json/schema.js';
-import { flowOf, type FlowSettings } from '#kafka/contracts/flow-settings.js';
+import { flowOf, type FlowSettings, type Ordering } from '#kafka/contracts/flow-settings.js';
 import type { KindAndSettings } from '#kafka/contracts/subscriptions.contracts.js';
 import {
   webhookBatchLimits,
   webhookBatchSchema,
   type WebhookBatch,
-  type WebhookOrdering,
 } from '#kafka/contracts/webhook-settings.js';
 import { WebhookBatchConflict, WebhookBatchInvalid } from './webhook.errors.js';
 
@@ -18,10 +17,10 @@ export type WebhookBatchInput = s.SettingsOf<typeof webhookBatchSchema.propertie
  */
 export function designWebhookBatch(
   input: WebhookBatchInput | null,
-  { ordering, ...flow }: FlowSettings & { readonly ordering: WebhookOrdering },
+  { ordering, ...flow }: FlowSettings & { readonly ordering: Ordering },
 ): WebhookBatch | null {
   if (input === null) return null;
-  if (ordering === 'key') throw new WebhookBatchConflict('ordering: key');
+  if (ordering !== 'none') throw new WebhookBatchConflict(`ordering: ${ordering}`);
   for (const [name, value] of Object.entries(flowOf(flow)))
     if (value) throw new WebhookBatchConflict(name);
   const limits = s.withDefaults(webhookBatchSchema.properties, input);

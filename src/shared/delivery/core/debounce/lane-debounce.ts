@@ -5,6 +5,7 @@ import type { LaneChanges } from '../lane/lane-journal.js';
 import type { Offer } from '../lane/lane-options.js';
 import type { LaneParts } from '../lane/lane-parts.js';
 import type { LaneRule } from '../lane/lane-rules.js';
+import { isPartition } from '../order-key.js';
 import { Bursts, quietAt, type DebounceOptions } from './bursts.js';
 import { supersede } from './supersede.js';
 
@@ -316,7 +317,8 @@ export class LaneDebounce implements LaneRule {
   /** A key's deliveries, last first. Omits held ones: the lane may yet find events before them. */
   private lineOf(orderKey: string | null): Delivery[] {
     const { order } = this.parts;
-    return orderKey === null
+    // Events from the time of an order by partition may still wait. They are no duplicates.
+    return orderKey === null || isPartition(orderKey)
       ? []
       : [...order.lastFirst(orderKey)].filter((each) => !order.held.has(each));
   }

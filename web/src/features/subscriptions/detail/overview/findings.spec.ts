@@ -3,7 +3,7 @@ import type { SubscriptionStats } from '../use-subscription';
 import { findingsOf, heldState } from './findings';
 
 const settings = {
-  webhook: { maxPerSecond: 5 },
+  webhook: { maxPerSecond: 5, ordering: 'none' },
   queue: { concurrency: 10, ordering: 'key' },
   batch: { maxSeconds: 60 },
 };

@@ -148,6 +148,7 @@ function webhookPace(
     webhook.maxPerSecond && `It is limited to ${webhook.maxPerSecond} requests per second.`,
     webhook.concurrency && `It is limited to ${plural(webhook.concurrency, 'request')} at a time.`,
     webhook.ordering === 'key' && 'Events with the same key go one at a time.',
+    webhook.ordering.includes('partition') && 'Events of the same partition wait for each other.',
   ];
   const pace =
     limits.filter(Boolean).join(' ') || 'Throughput depends on how fast the receiver responds.';

@@ -35,8 +35,17 @@ function Line(line: Omit<Finding, 'advice'> & { advice: ReactNode }) {
 /** What Millrace itself has assessed. It is known even if the module that delivers is away. */
 function Assessed({ stats }: { stats?: SubscriptionStats | null }) {
   const { kind, health } = useSubscription();
-  const { state, reason, message, since, losesAt, lastGap, certificateExpiresAt, storageWarning } =
-    health;
+  const {
+    state,
+    reason,
+    message,
+    since,
+    losesAt,
+    lastGap,
+    certificateExpiresAt,
+    storageWarning,
+    orderWarning,
+  } = health;
   // The findings say the same, with more advice.
   const isTold =
     state === 'failing' && !losesAt && stats && 'failingSince' in stats && stats.failingSince;
@@ -69,6 +78,9 @@ function Assessed({ stats }: { stats?: SubscriptionStats | null }) {
           tab={nounsOf(kind).many}
           state="dead"
         />
+      )}
+      {orderWarning && (
+        <Line tone="warn" title="Some events have no order." advice={orderWarning} />
       )}
       {lastGap && (
         <Line

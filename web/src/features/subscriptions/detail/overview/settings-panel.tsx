@@ -7,7 +7,12 @@ import { TenantLink } from '../../../tenants/tenant-access';
 import type { Subscription } from '../../queries';
 import { useSubscription } from '../use-subscription';
 
-const ORDER = { none: 'None', key: 'By key' };
+const ORDER = {
+  none: 'None',
+  key: 'By key',
+  partition: 'By partition',
+  'key-or-partition': 'By key, or else by partition',
+};
 
 const pauses = (seconds: number[]) => seconds.map(formatSeconds).join(', ');
 const perSecond = (limit: number | null) => (limit === null ? 'None' : `${limit} per second`);
@@ -68,6 +73,8 @@ const queueFacts = (queue: Schemas['QueueView']) => ({
   Concurrency: formatCount(queue.concurrency),
   'Rate limit': perSecond(queue.maxPerSecond),
   ...flowFacts(queue),
+  'Replaces the consumer group': queue.replacesGroup,
+  Payload: queue.payload === 'record' && 'The whole Kafka record',
   'Results kept for': queue.resultSeconds && formatSeconds(queue.resultSeconds),
 });
 

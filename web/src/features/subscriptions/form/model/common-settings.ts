@@ -93,4 +93,9 @@ export const RETENTION: Setting = {
 };
 
 /** The choices of `ordering`. */
-export const ORDERINGS = { none: 'Any order', key: 'In order for each key' };
+export const ORDERINGS = {
+  none: 'Any order',
+  key: 'In order for each key',
+  partition: 'In order for each partition',
+  'key-or-partition': 'In order for each key, or else partition',
+};

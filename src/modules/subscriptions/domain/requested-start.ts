@@ -1,0 +1,22 @@
+/** The start of a subscription, which may also name a consumer group. Pure. */
+import { PositionInvalid } from '#common/events/topic.errors.js';
+import { isJsonObject } from '#common/json/json-object.js';
+import type { GroupStart } from '#kafka/contracts/event-shapes.js';
+import { parseStart, type StartPosition } from '#shared/subscriptions/positions/start-position.js';
+
+export type RequestedStart = StartPosition | GroupStart;
+
+const GROUP_ID = /^[ -~]{1,255}$/;
+
+/** Parses a start from unchecked JSON. The default is `latest`. @throws PositionInvalid */
+export function parseRequestedStart(value: unknown): RequestedStart {
+  if (!isJsonObject(value) || !('group' in value)) return parseStart(value);
+  const { group, otherwise, ...unknown } = value;
+  if (typeof group === 'string' && GROUP_ID.test(group) && Object.keys(unknown).length === 0) {
+    if (otherwise === undefined) return { group };
+    if (otherwise === 'earliest' || otherwise === 'latest') return { group, otherwise };
+  }
+  throw new PositionInvalid(
+    'A start at a consumer group has its id in `group`, and may have `otherwise`: "earliest" or "latest".',
+  );
+}

@@ -1,0 +1,97 @@
+import { Inject, Injectable } from '@nestjs/common';
+import type { ConfigType } from '@nestjs/config';
+
+import { kafkaConfig } from '#common/config/kafka.config.js';
+import { PositionInvalid, TopicNotFound } from '#common/events/topic.errors.js';
+import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
+import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
+import type { GroupStart } from '#kafka/contracts/event-shapes.js';
+import type { KindAndSettings } from '#kafka/contracts/subscriptions.contracts.js';
+import type { StateIndex } from '#kafka/transport/state/state-index.js';
+import type { StateTable } from '#kafka/transport/state/state-table.js';
+import { InjectStateTable } from '#kafka/transport/tokens.js';
+import { LogPositions } from '#shared/subscriptions/positions/log-positions.js';
+import type { StartPosition } from '#shared/subscriptions/positions/start-position.js';
+import { groupOf } from '../domain/cut-over.js';
+import type { RequestedStart } from '../domain/requested-start.js';
+
+type Definition = KindAndSettings & { readonly topic?: string; readonly tenant: string | null };
+
+/** Turns the committed offsets of a consumer group into the start of a subscription. */
+@Injectable()
+export class GroupStarts {
+  private readonly topics: StateIndex<TopicState>;
+
+  constructor(
+    @Inject(EVENT_LOG) private readonly log: EventLog,
+    @Inject(kafkaConfig.KEY) private readonly kafka: ConfigType<typeof kafkaConfig>,
+    @InjectStateTable(topicsState) table: StateTable<TopicState>,
+    private readonly positions: LogPositions,
+  ) {
+    this.topics = table.indexBy(({ name }) => name);
+  }
+
+  /**
+   * @returns the start, and whether the subscription must wait for the group that it replaces
+   * @throws PositionInvalid, TopicNotFound, LogGroupForbidden, LogUnavailable
+   */
+  async resolve(
+    definition: Definition,
+    start: RequestedStart,
+  ): Promise<{ readonly start: StartPosition; readonly waits: boolean }> {
+    const group = groupOf(definition);
+    if (group === undefined) {
+      const isOfGroup = typeof start === 'object' && 'group' in start;
+      return { start: isOfGroup ? await this.offsetsOf(definition, start) : start, waits: false };
+    }
+    if (typeof start !== 'string')
+      throw new PositionInvalid(
+        'With `replacesGroup`, `start` is for partitions without a commit: "earliest" or "latest".',
+      );
+    // In this order: a member commits before it leaves.
+    const subscribes = await this.requireReadable(group);
+    const offsets = await this.offsetsOf(definition, { group, otherwise: start });
+    return { start: offsets, waits: subscribes?.(definition.topic!) !== false };
+  }
+
+  /** See `ConsumerGroups.subscriptions`. @throws PositionInvalid for a group of Millrace's own */
+  requireReadable(group: string): ReturnType<EventLog['groups']['subscriptions']> {
+    this.requireForeign(group);
+    return this.log.groups.subscriptions(group);
+  }
+
+  /**
+   * The commits that the log can serve. One beyond the end belongs to a former topic of that name,
+   * and a consumer would ignore it too. @throws TopicNotFound, LogGroupForbidden, LogUnavailable
+   */
+  async commits(group: string, topic: string): Promise<ReadonlyMap<number, number>> {
+    const described = await this.log.admin.describeTopic(topic);
+    if (described === undefined) throw new TopicNotFound(topic);
+    const partitions = described.partitions.map(({ partition }) => partition);
+    const commits = await this.log.groups.commits(group, topic, partitions);
+    const ends = await this.log.admin.offsets(topic, 'highWatermark');
+    return new Map([...commits].filter(([partition, at]) => at <= (ends.get(partition) ?? 0)));
+  }
+
+  private requireForeign(group: string): void {
+    if (group.startsWith(this.kafka.prefix))
+      throw new PositionInvalid(`The group "${group}" is one of Millrace's own.`);
+  }
+
+  private async offsetsOf(
+    { topic, tenant }: Definition,
+    { group, otherwise }: GroupStart,
+  ): Promise<StartPosition> {
+    if (topic === undefined || tenant !== null)
+      throw new PositionInvalid('A start at a consumer group needs one `topic`, and no tenant.');
+    this.requireForeign(group);
+    if ((await this.topics.lookup(topic)) === undefined) throw new TopicNotFound(topic);
+    const { offsets } = await this.positions.fixStart(topic, otherwise ?? 'earliest');
+    const commits = await this.commits(group, topic);
+    if (commits.size === 0 && otherwise === undefined)
+      throw new PositionInvalid(
+        `The group "${group}" has committed nothing in ${topic}. Check its id, to which Nest adds "-server", or set \`otherwise\`.`,
+      );
+    return { offsets: { ...offsets, ...Object.fromEntries(commits) } };
+  }
+}

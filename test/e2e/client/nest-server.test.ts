@@ -1,0 +1,413 @@
+import { RejectMessage, SnoozeMessage } from '@millrace/client';
+import { MillraceContext, MillraceServer, type MillraceServerOptions } from '@millrace/nest/kafka';
+import {
+  Catch,
+  Controller,
+  Inject,
+  Scope,
+  UseFilters,
+  UseGuards,
+  UseInterceptors,
+  type Type,
+} from '@nestjs/common';
+import {
+  CONTEXT,
+  Ctx,
+  EventPattern,
+  KafkaContext,
+  Payload,
+  Transport,
+  type RequestContext,
+} from '@nestjs/microservices';
+import type { Message } from 'kafkajs';
+import { setTimeout as sleep } from 'node:timers/promises';
+import pDefer from 'p-defer';
+import { EMPTY, lastValueFrom, map, mergeMap, NEVER, of, tap, throwError, timer } from 'rxjs';
+
+import { uniqueName } from '../../support/client.js';
+import { eventually } from '../../support/eventually.js';
+import { produce } from '../../support/produce.js';
+import { useMillrace } from '../../support/use-millrace.js';
+import { useServices } from '../support/nest-clients.js';
+
+const millrace = useMillrace();
+
+const STRUCTURED = { specversion: '1.0', id: 'e1', source: '/shop', type: 'paid', tenant: 'acme' };
+const BINARY = { ce_specversion: '1.0', ce_id: 'e2', ce_source: '/shop', ce_type: 'paid' };
+const FORMS: Message[] = [
+  { key: 'k', value: '{"total": 1e2,\n "long": 12345678901234567890}' },
+  { value: '[1]' },
+  { value: '{no JSON' },
+  { value: '42' },
+  { key: '', value: '' },
+  { key: 'deleted', value: null },
+  { key: Buffer.from([0, 255]), value: Buffer.from([0, 0, 0, 0, 7, 2, 97]) },
+  { key: '{"id":1}', value: Buffer.from([255, 254, 0]), timestamp: '1700000000000' },
+  { value: JSON.stringify({ ...STRUCTURED, data: { total: 1 } }) },
+  { value: '{}', headers: { 'content-type': 'application/cloudevents+json' } },
+  { value: '{"total":2}', headers: { ...BINARY, 'content-type': 'text/plain', ce_time: 'no' } },
+  {
+    value: 'x',
+    headers: { Twice: ['a', 'b'], empty: '', json: '{"a":1}', bytes: Buffer.from([0, 1]), ü: 'ü' },
+  },
+  { value: 'x'.repeat(100_000) },
+];
+
+describe('MillraceServer', () => {
+  const services = useServices(millrace);
+  const client = () => millrace().library();
+  const send = (topic: string, ...messages: Message[]) =>
+    produce(millrace().installation.kafka.brokers, topic, messages);
+  const untilLength = (list: readonly unknown[], length: number) =>
+    eventually(
+      () => list.length,
+      (count) => count >= length,
+    );
+
+  async function newTopic(): Promise<string> {
+    const topic = uniqueName('adopted');
+    await services().createTopics(topic);
+    return topic;
+  }
+
+  const optionsOf = (group: string) => ({
+    ...services().optionsOf(group),
+    subscribe: { fromBeginning: true },
+  });
+
+  const onKafka = (controller: Type, more = {}) =>
+    services().start(
+      { controllers: [controller] },
+      { transport: Transport.KAFKA, options: { ...optionsOf(uniqueName('plain')), ...more } },
+    );
+
+  async function onMillrace(controller: Type, own: MillraceServerOptions = {}, more = {}) {
+    const group = uniqueName('replaced');
+    const options = { ...millrace().connection(), adoptTopics: true, ...own };
+    const strategy = new MillraceServer({ ...optionsOf(group), ...more }, options);
+    const service = await services().start({ controllers: [controller] }, { strategy });
+    return { ...service, queueOf: (topic: string) => client().queue(`${group}.${topic}`) };
+  }
+
+  const deadJobs = async (queue: ReturnType<ReturnType<typeof client>['queue']>, count: number) =>
+    (
+      await eventually(
+        () =>
+          client().request('GET', '/v1/subscriptions/{id}/dead-letters', {
+            params: { id: queue.id },
+          }),
+        ({ data }) => data.length === count,
+      )
+    ).data.toSorted((a, b) => a.offset - b.offset);
+
+  it.each([
+    ['its parser', {}],
+    ['keepBinary', { parser: { keepBinary: true } }],
+  ])(
+    "gives a handler what Nest's transport does with %s, also from a dead letter",
+    async (_, more) => {
+      const topic = await newTopic();
+      const got = { kafka: [] as unknown[], first: [] as unknown[], retried: [] as unknown[] };
+      let isMended = false;
+      @Controller()
+      class Handlers {
+        @EventPattern<string>(topic)
+        handle(@Payload() data: unknown, @Ctx() context: KafkaContext): void {
+          // kafkajs adds the facts of the record's batch.
+          const shown = JSON.stringify([data, context.getMessage()], (name, value) =>
+            name === 'batchContext' ? undefined : value,
+          );
+          const list =
+            context instanceof MillraceContext ? (isMended ? 'retried' : 'first') : 'kafka';
+          got[list].push([JSON.parse(shown), context.getTopic(), context.getPartition()]);
+          if (list === 'first') throw new RejectMessage('Not yet.');
+        }
+      }
+      await send(topic, ...FORMS);
+      const [, { queueOf }] = await Promise.all([
+        onKafka(Handlers, more),
+        onMillrace(Handlers, {}, more),
+      ]);
+      await deadJobs(queueOf(topic), FORMS.length);
+      isMended = true;
+      await client().subscriptions.retry(queueOf(topic).id, { state: 'dead' });
+      await Promise.all(Object.values(got).map((list) => untilLength(list, FORMS.length)));
+
+      for (const list of [got.first, got.retried])
+        expect(list).toEqual(expect.arrayContaining(got.kafka));
+    },
+  );
+
+  it('runs guards, interceptors, pipes, request scope, Observables and the deserializer', async () => {
+    const topic = await newTopic();
+    const steps: unknown[] = [];
+    @Controller({ scope: Scope.REQUEST })
+    class Handlers {
+      constructor(@Inject(CONTEXT) private readonly request: RequestContext) {}
+
+      @EventPattern<string>(topic)
+      @UseGuards({ canActivate: () => steps.push('guard') > 0 })
+      @UseInterceptors({
+        intercept: (_, next) => next.handle().pipe(tap(() => steps.push('after'))),
+      })
+      handle(@Payload({ transform: (text: string) => `${text} piped` }) data: string) {
+        return timer(20).pipe(map(() => steps.push(data, this.request.getData())));
+      }
+    }
+    const deserializer = {
+      deserialize: ({ value }: { value: string }) => ({ pattern: topic, data: `read ${value}` }),
+    };
+    const { queueOf } = await onMillrace(Handlers, {}, { deserializer });
+    await send(topic, { value: 'a' });
+    await client().waitUntilEmpty(queueOf(topic).id);
+    expect(steps).toEqual(['guard', 'read a piped', 'read a', 'after']);
+  });
+
+  it("keeps the handler's own error, and obeys its verdict whatever a filter does", async () => {
+    const topic = await newTopic();
+    const attempts: string[] = [];
+    @Catch()
+    class Hiding {
+      catch(error: Error) {
+        if (error.message === 'Ignore it.') return EMPTY;
+        return throwError(() => ({ status: 'error' }));
+      }
+    }
+    @Controller()
+    @UseFilters(Hiding)
+    class Handlers {
+      @EventPattern<string>(topic, { millrace: { queue: { retry: { maxAttempts: 2 } } } })
+      chargeCard(@Payload() what: string, @Ctx() context: MillraceContext): unknown {
+        const isAgain = attempts.includes(`${what} 1`);
+        attempts.push(`${what} ${context.getJob().attempts}`);
+        if (what === 'throw') throw new RangeError('No amount.');
+        if (what === 'stream')
+          return of(1).pipe(mergeMap(() => throwError(() => new Error('Late.'))));
+        if (what === 'reject') throw new RejectMessage('Never.');
+        if (what === 'snooze' && !isAgain) throw new SnoozeMessage(0);
+        if (what === 'ignored') throw new Error('Ignore it.');
+        return what === 'commit' && context.getConsumer().commitOffsets([]);
+      }
+    }
+    const all = ['throw', 'stream', 'reject', 'commit', 'snooze', 'ignored'];
+    await send(topic, ...all.map((value) => ({ key: value, value })));
+    const retry = { backoffSeconds: [] };
+    const queue = (await onMillrace(Handlers, { queue: { retry } })).queueOf(topic);
+
+    const dead = await deadJobs(queue, 4);
+    await client().waitUntilEmpty(queue.id);
+    expect(dead.map(({ error }) => error.message)).toEqual([
+      'RangeError: No amount.',
+      'Late.',
+      'Never.',
+      expect.stringContaining('consumer.commitOffsets cannot work'),
+    ]);
+    const letter = await millrace().must(
+      'GET',
+      `/v1/subscriptions/${queue.id}/dead-letters/${dead[0]!.id}`,
+    );
+    expect(letter).toMatchObject({ debug: { stack: expect.stringContaining('chargeCard') } });
+    expect(attempts.toSorted().join()).toBe(
+      'commit 1,ignored 1,reject 1,snooze 1,snooze 1,stream 1,stream 2,throw 1,throw 2',
+    );
+  });
+
+  it("goes on past a bad record with a key, where Nest's transport stops the partition", async () => {
+    const topic = await newTopic();
+    const seen = { kafka: [] as string[], millrace: [] as string[] };
+    @Controller()
+    class Handlers {
+      @EventPattern<string>(topic)
+      handle(@Payload() value: string, @Ctx() context: KafkaContext): void {
+        seen[context instanceof MillraceContext ? 'millrace' : 'kafka'].push(value);
+        if (value.startsWith('bad')) throw new Error('It is bad.');
+      }
+    }
+    const keys = { bad: 'a', 'behind it': 'a', 'bad too': null, 'no key': null, good: 'b' };
+    await send(topic, ...Object.entries(keys).map(([value, key]) => ({ key, value })));
+    const retry = { backoffSeconds: [3_600] };
+    const [, { queueOf }] = await Promise.all([
+      onKafka(Handlers),
+      onMillrace(Handlers, { queue: { retry } }),
+    ]);
+    await untilLength(seen.kafka, 3);
+    await eventually(
+      () => client().subscriptions.stats(queueOf(topic).id),
+      (stats) => 'retrying' in stats && stats.retrying === 2 && seen.millrace.includes('good'),
+    );
+    expect(new Set(seen.kafka)).toEqual(new Set(['bad']));
+    expect(seen.millrace).toEqual(['bad', 'bad too', 'good']);
+  });
+
+  it('runs one handler at a time over all topics, leaves one on Kafka, and stops gracefully', async () => {
+    const [one, other, wide, left] = await Promise.all([
+      newTopic(),
+      newTopic(),
+      newTopic(),
+      newTopic(),
+    ]);
+    const [ended, together] = [[] as string[], pDefer()];
+    let [running, most, arrived] = [0, 0, 0];
+    let close!: () => Promise<void>;
+    @Controller()
+    class Handlers {
+      @EventPattern([one, other])
+      async shared(@Payload() value: string): Promise<void> {
+        most = Math.max(most, (running += 1));
+        if (value === 'last') void close();
+        await sleep(value === 'last' ? 200 : 10);
+        running -= 1;
+        ended.push(value);
+      }
+
+      @EventPattern<string>(wide, { millrace: { concurrency: 2 } })
+      async wide(): Promise<void> {
+        if ((arrived += 1) === 2) together.resolve();
+        await together.promise;
+      }
+
+      @EventPattern<string>(left, { millrace: false })
+      left(@Ctx() context: KafkaContext): void {
+        ended.push(context.constructor.name);
+      }
+    }
+    const some = Array.from('abcde', (key) => ({ key, value: key }));
+    await Promise.all([one, other, wide].map((topic) => send(topic, ...some)));
+    await send(left, { value: 'x' });
+    const service = await onMillrace(Handlers);
+    close = service.close;
+    await Promise.all([untilLength(ended, 11), together.promise]);
+    expect([most, ended.includes('KafkaContext')]).toEqual([1, true]);
+
+    await send(one, { value: 'last' });
+    await eventually(
+      () => ended.at(-1),
+      (value) => value === 'last',
+    );
+    await close();
+    expect(await client().subscriptions.stats(service.queueOf(one).id)).toMatchObject({
+      backlog: 0,
+    });
+  });
+
+  it("names an emit's cause in headers that change nothing else", async () => {
+    const [topic, next] = await Promise.all([newTopic(), newTopic()]);
+    const kafka = await services().plainClient();
+    const causes: string[] = [];
+    @Controller()
+    class Handlers {
+      @EventPattern<string>(topic)
+      handle(@Ctx() context: MillraceContext): void {
+        causes.push(context.getJob().id);
+        // It does not wait, so Nest serializes after the handler's end.
+        kafka.emit(next, { ...STRUCTURED, data: { total: 1 } });
+      }
+    }
+    await client().topics.put(next, {}, { adopt: true });
+    const queue = await millrace().createQueue(next, { start: 'earliest' });
+    const { queueOf } = await onMillrace(Handlers);
+    await send(topic, { value: '{}' });
+    await untilLength(causes, 1);
+    const peek = (count: number) =>
+      eventually(
+        () =>
+          client().request('GET', '/v1/queues/{id}/peek', {
+            params: { id: queue },
+            query: { limit: 2 },
+          }),
+        ({ messages }) => messages.length === count,
+      );
+    await peek(1);
+    await lastValueFrom(kafka.emit(next, { ...STRUCTURED, data: { total: 1 } }));
+
+    const [inside, outside] = (await peek(2)).messages.map(({ event }) => event);
+    expect(outside).toMatchObject({ id: 'e1', tenant: 'acme', data: { total: 1 } });
+    expect(inside).toEqual({
+      ...outside,
+      correlationid: causes[0],
+      causationid: causes[0],
+      causationsubscription: queueOf(topic).id,
+    });
+    const timeline = await client().timeline(causes[0]!);
+    expect(JSON.stringify(timeline)).toContain(next);
+  });
+
+  it("creates a missing topic with the broker's partitions, and adopts one only if asked", async () => {
+    const [missing, existing] = [uniqueName('topic'), await newTopic()];
+    const controllerOf = (topic: string) => {
+      @Controller()
+      class Handlers {
+        @EventPattern<string>(topic)
+        handle(): void {}
+      }
+      return Handlers;
+    };
+    await onMillrace(controllerOf(missing), { adoptTopics: false });
+    const byBroker = uniqueName('plain');
+    await services().createTopicsOf(-1, [byBroker]);
+    const { topics } = await services().withAdmin((admin) =>
+      admin.fetchTopicMetadata({ topics: [byBroker] }),
+    );
+    expect((await client().topics.get(missing)).partitions).toBe(topics[0]!.partitions.length);
+    await expect(onMillrace(controllerOf(existing), { adoptTopics: false })).rejects.toThrow(
+      /millrace topics adopt .* adoptTopics: true/,
+    );
+  });
+
+  it('takes no record for handled that has missed a handler', async () => {
+    const topic = await newTopic();
+    @Controller()
+    class Handlers {
+      @EventPattern<string>(topic)
+      first(): unknown {
+        return EMPTY;
+      }
+
+      @EventPattern<string>(topic)
+      second(): unknown {
+        return NEVER;
+      }
+    }
+    const deserialize = ({ value }: { value: string }) => ({ pattern: value, data: {} });
+    await send(topic, { value: topic }, { value: 'unknown' });
+    const own = { queue: { retry: { maxAttempts: 1 } } };
+    const { queueOf } = await onMillrace(Handlers, own, { deserializer: { deserialize } });
+    const errors = (await deadJobs(queueOf(topic), 2)).map(({ error }) => error.message);
+    expect(errors.toSorted()).toEqual([
+      expect.stringContaining('EmptyError'),
+      expect.stringContaining('has no handler for its pattern'),
+    ]);
+  });
+
+  it('does not start on a queue that hands out no records', async () => {
+    const [topic, group] = [await millrace().createTopic(), uniqueName('replaced')];
+    @Controller()
+    class Handlers {
+      @EventPattern<string>(topic)
+      handle(): void {}
+    }
+    await client().queue(`${group}.${topic}`, { topic }).ensure();
+    const strategy = new MillraceServer(optionsOf(group), millrace().connection());
+    await expect(services().start({ controllers: [Handlers] }, { strategy })).rejects.toThrow(
+      /cannot start.*payload/,
+    );
+  });
+
+  it('refuses the whole record for a tenant, and with a transform', async () => {
+    const topic = await millrace().createTopic();
+    const queue = { payload: 'record' };
+    const create = (more: object, by = millrace()) =>
+      by.call('POST', '/v1/subscriptions', { json: { topic, kind: 'queue', queue, ...more } });
+    const tenant = millrace().as(
+      await millrace().createKey({ scopes: ['manage'], tenant: 'acme' }),
+    );
+    const transform = { omit: ['secret'] };
+    const id = await millrace().createQueue(topic, { queue });
+    const answers = [
+      await create({}, tenant),
+      await create({ transform }),
+      await millrace().call('PATCH', `/v1/subscriptions/${id}`, { json: { transform } }),
+    ];
+    for (const { body } of answers) expect(body['code']).toBe('SUBSCRIPTIONS.SETTING_FORBIDDEN');
+  });
+});

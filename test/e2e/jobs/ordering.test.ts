@@ -1,0 +1,91 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+
+import { eventually } from '../../support/eventually.js';
+import { Receiver } from '../../support/receiver.js';
+import { useMillrace } from '../../support/use-millrace.js';
+
+const millrace = useMillrace();
+
+/** The key and the tenant of each event. Its data is its index. */
+const EVENTS = [['a'], ['a'], ['b'], [], [], [undefined, 'acme']] as const;
+
+/** The events that go while all earlier ones fail. */
+const FIRSTS = {
+  none: [0, 1, 2, 3, 4, 5],
+  key: [0, 2, 3, 4, 5],
+  'key-or-partition': [0, 2, 3, 5],
+  partition: [0, 5],
+};
+
+describe('ordering', () => {
+  async function publishAll(topic: string): Promise<void> {
+    for (const [index, [key, tenant]] of EVENTS.entries())
+      await millrace().publish(topic, { index }, { key, tenant });
+  }
+
+  it.each(Object.entries(FIRSTS))('%s lets a queue hand out %j', async (ordering, firsts) => {
+    const topic = await millrace().createTopic({ partitions: 1 });
+    const id = await millrace().createQueue(topic, { queue: { ordering } });
+    await publishAll(topic);
+    const { messages } = await millrace().must<{ messages: { offset: number }[] }>(
+      'POST',
+      `/v1/queues/${id}/receive`,
+      { json: { max: 10, waitSeconds: 0 } },
+    );
+    expect(messages.map(({ offset }) => offset).sort()).toEqual(firsts);
+  });
+
+  it.each(['partition', 'key-or-partition'])('%s holds for a webhook', async (ordering) => {
+    const ended: number[] = [];
+    const receiver = await Receiver.listen();
+    receiver.respond(async ({ body }) => {
+      const { index } = JSON.parse(body.toString()).data;
+      // The first one is the slowest, so any other could overtake it.
+      await sleep(50 - 10 * index);
+      ended.push(index);
+      return { status: 200 };
+    });
+    try {
+      const topic = await millrace().createTopic({ partitions: 1 });
+      for (const index of [0, 1, 2, 3])
+        await millrace().publish(
+          topic,
+          { index },
+          ordering === 'partition' ? { key: `${index}` } : {},
+        );
+      await millrace().createWebhook(topic, { url: receiver.url, ordering }, { start: 'earliest' });
+      await eventually(
+        () => ended.length,
+        (count) => count === 4,
+      );
+      expect(ended).toEqual([0, 1, 2, 3]);
+    } finally {
+      await receiver.close();
+    }
+  });
+
+  it('warns in the health if events lack the key, until the setting covers them', async () => {
+    const client = millrace().library();
+    const topic = await millrace().createTopic({ partitions: 1 });
+    const id = await millrace().createQueue(topic, { queue: { ordering: 'key' } });
+    await millrace().publish(topic, {});
+    await millrace().must('POST', `/v1/queues/${id}/receive`, { json: { waitSeconds: 0 } });
+    const warning = async () => (await client.subscriptions.get(id)).health.orderWarning;
+    expect(await eventually(warning, Boolean)).toContain('key-or-partition');
+    await client.subscriptions.update(id, { queue: { ordering: 'key-or-partition' } });
+    await eventually(warning, (text) => text === undefined);
+  });
+
+  it.each([
+    ['key', { ordering: 'partition' }],
+    ['partition', { ordering: 'key-or-partition' }],
+    ['partition', { perKey: { maxPerSecond: 1 } }],
+    ['key-or-partition', { debounce: { seconds: 1 } }],
+  ])('%s refuses the change %j', async (ordering, queue) => {
+    const id = await millrace().createQueue(await millrace().createTopic(), {
+      queue: { ordering },
+    });
+    const { body } = await millrace().call('PATCH', `/v1/subscriptions/${id}`, { json: { queue } });
+    expect(body['code']).toBe('SUBSCRIPTIONS.FLOW_CONTROL_INVALID');
+  });
+});
