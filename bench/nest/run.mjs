@@ -1,0 +1,115 @@
+/** `npm run bench -- nest [rounds]`: `MillraceServer` beside Nest's Kafka transport. See ../README.md. */
+import 'reflect-metadata';
+import { fork } from 'node:child_process';
+import { once } from 'node:events';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { MillraceServer } from '@millrace/nest/kafka';
+import { Controller, Module } from '@nestjs/common';
+import { NestFactory } from '@nestjs/core';
+import { EventPattern, Transport } from '@nestjs/microservices';
+import { Kafka, logLevel, Partitioners } from 'kafkajs';
+import { Platform } from '../webhooks/platform.mjs';
+import { showSpread } from '../webhooks/table.mjs';
+
+const KEYED = { partitions: 6, keys: 5_000, concurrency: 100, records: 100_000 };
+const LOADS = {
+  'keys, 5 ms': { ...KEYED, waitMs: 5 },
+  'keys, no work': { ...KEYED, waitMs: 0 },
+  'no keys, one partition, defaults, 5 ms': { partitions: 1, waitMs: 5, records: 5_000 },
+};
+const [WARM_UP_MS, MEASURE_MS] = [1_000, 4_000];
+
+/** A service in a process of its own. @returns the records that it handles in a second */
+async function serve({ transport, topic, group, brokers, millrace, load }) {
+  const { partitions, concurrency, waitMs, records } = load;
+  let [handled, began, counted] = [0, undefined, undefined];
+  let finish;
+  const rate = new Promise((resolve) => (finish = resolve));
+  class Handlers {
+    async handle() {
+      if (waitMs > 0) await sleep(waitMs);
+      const now = performance.now();
+      handled += 1;
+      began ??= now;
+      if (now - began >= WARM_UP_MS || handled >= records / 5) counted ??= { now, handled };
+      if (handled === records || now - counted?.now >= MEASURE_MS)
+        finish(((handled - counted.handled) * 1000) / (now - counted.now));
+    }
+  }
+  class App {}
+  const { prototype } = Handlers;
+  EventPattern(topic)(prototype, 'handle', Object.getOwnPropertyDescriptor(prototype, 'handle'));
+  Controller()(Handlers);
+  Module({ controllers: [Handlers] })(App);
+  const options = {
+    client: { brokers, logLevel: logLevel.NOTHING },
+    consumer: { groupId: group },
+    subscribe: { fromBeginning: true },
+    // The most that Nest's transport can run at once.
+    run: { partitionsConsumedConcurrently: partitions },
+  };
+  const server =
+    transport === 'nest'
+      ? { transport: Transport.KAFKA, options }
+      : { strategy: new MillraceServer(options, { ...millrace, concurrency, adoptTopics: true }) };
+  await (await NestFactory.createMicroservice(App, { ...server, logger: ['error'] })).listen();
+  return rate;
+}
+
+async function fill(kafka, topic, { partitions, keys, records }) {
+  const [admin, producer] = [
+    kafka.admin(),
+    kafka.producer({ createPartitioner: Partitioners.DefaultPartitioner }),
+  ];
+  await admin.createTopics({ topics: [{ topic, numPartitions: partitions }] });
+  await producer.connect();
+  for (let first = 0; first < records; first += 1_000) {
+    const messages = Array.from({ length: 1_000 }, (_, at) => ({
+      key: keys && `customer-${(first + at) % keys}`,
+      value: JSON.stringify({ order: first + at, note: 'x'.repeat(270) }),
+    }));
+    await producer.send({ topic, messages });
+  }
+  await Promise.all([admin.disconnect(), producer.disconnect()]);
+}
+
+async function measure(platform, run) {
+  const child = fork(import.meta.filename, [JSON.stringify(run)]);
+  const exit = once(child, 'exit');
+  const [rate] = await Promise.race([once(child, 'message'), exit.then(() => [])]);
+  child.kill();
+  await exit;
+  if (rate === undefined) throw new Error(`The service on ${run.transport} has ended early.`);
+  if (run.transport === 'millrace')
+    await platform.call('DELETE', `/v1/subscriptions/${run.group}-server.${run.topic}`);
+  return rate;
+}
+
+async function compare(rounds) {
+  const platform = await Platform.create();
+  try {
+    const { KAFKA_BROKERS, MILLRACE_KAFKA_PORT, MILLRACE_ADMIN_KEY } = platform.environment;
+    const brokers = (KAFKA_BROKERS || `127.0.0.1:${MILLRACE_KAFKA_PORT}`).split(',');
+    const millrace = { url: platform.origin, apiKey: MILLRACE_ADMIN_KEY };
+    const kafka = new Kafka({ brokers, logLevel: logLevel.NOTHING });
+    for (const [name, load] of Object.entries(LOADS)) {
+      const topic = `bench-${Date.now().toString(36)}`;
+      await fill(kafka, topic, load);
+      const rates = { nest: [], millrace: [] };
+      for (let round = 0; round < rounds; round += 1)
+        for (const transport of Object.keys(rates)) {
+          const run = { transport, topic, group: `${transport}-${round}`, brokers, millrace, load };
+          rates[transport].push(await measure(platform, run));
+        }
+      const ratio = showSpread(rates.millrace.map((rate, round) => rate / rates.nest[round]));
+      console.log(
+        `${name}: Nest ${showSpread(rates.nest)}/s, Millrace ${showSpread(rates.millrace)}/s, ratio ${ratio}`,
+      );
+    }
+  } finally {
+    await platform.remove();
+  }
+}
+
+if (process.send) process.send(await serve(JSON.parse(process.argv[2])));
+else await compare(Number(process.argv[2] ?? 3));
