@@ -2,7 +2,7 @@ import { jest } from '@jest/globals';
 
 import { messageId } from '#common/events/message-id.js';
 import { LogOverloaded, LogUnavailable } from '#kafka/client/log.errors.js';
-import type { TopicState } from '#kafka/contracts/catalog.contracts.js';
+import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
 import { IngestApp } from './ingest-app.js';
 import { repeatedCalls } from './repeated-calls.js';
 import { schemaChecks } from './schema-checks.js';
@@ -33,6 +33,9 @@ describe('publishing over REST', () => {
   afterEach(async () => {
     jest.restoreAllMocks();
     await app.log.admin.deleteTopic(topic.name);
+    // Only 50 topics have their own metrics, and a scrape forgets those that the catalog has lost.
+    app.apply(topicsState, topic.uid, null);
+    await app.metrics();
   });
 
   afterAll(async () => {
