@@ -15,6 +15,8 @@ export interface LeaseName {
   readonly ownerEpoch: number;
   /** Rises with each lease of one owner epoch and seek. */
   readonly number: number;
+  /** Each of its events must run after an earlier one of its key, which the same worker has got. */
+  readonly follows?: true | undefined;
 }
 
 /** The value that a worker returns with an ack, or why that cannot be kept. */

@@ -181,7 +181,6 @@ function writeRuns(
       list.fragment(RECEIPT_START);
       writeReceipt(list, event.offset, markOf(event), isKept ? -1 : event.timestamp);
       list.raw(members);
-      if (run.followers?.has(event.offset)) list.ascii('"follows":true,');
       if (deliveryCount > 1)
         list.ascii(`"firstDeliveredAt":"${new Date(firstDeliveredAt[at]!).toISOString()}",`);
       if (!closeMessage(list, queue, event, name.partition, start, maxBytes)) return count;
@@ -195,6 +194,7 @@ function leaseMembers(run: LeasedRun): string {
   const { endsAt, leaseMs, deliveryCount, isLast, progress, alone } = run;
   const until = new Date(endsAt).toISOString();
   let members = `"deliveryCount":${deliveryCount},"leaseExpiresAt":"${until}","leaseSeconds":${leaseMs / 1_000},`;
+  if (run.name.follows) members += '"follows":true,';
   if (isLast) members += '"lastDelivery":true,';
   if (progress !== undefined) members += `"progress":${progress},`;
   return alone ? `${members}"alone":true,` : members;

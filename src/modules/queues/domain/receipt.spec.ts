@@ -22,9 +22,25 @@ function write(queue: string, lease: LeaseName, items: readonly ReceiptItem[]): 
 
 const topicId = fc.stringMatching(/^[\w-]{22}$/);
 const leases: fc.Arbitrary<LeaseName> = fc
-  .tuple(topicId, fc.option(topicId), fc.nat(9_999), fc.nat(), fc.nat(), fc.maxSafeNat())
-  .map(([incarnation, former, partition, seek, ownerEpoch, number]) => {
-    return { incarnation, topicId: former ?? incarnation, partition, seek, ownerEpoch, number };
+  .tuple(
+    topicId,
+    fc.option(topicId),
+    fc.nat(9_999),
+    fc.nat(),
+    fc.nat(),
+    fc.maxSafeNat(),
+    fc.option(fc.constant(true as const), { nil: undefined, freq: 2 }),
+  )
+  .map(([incarnation, former, partition, seek, ownerEpoch, number, follows]) => {
+    return {
+      incarnation,
+      topicId: former ?? incarnation,
+      partition,
+      seek,
+      ownerEpoch,
+      number,
+      follows,
+    };
   });
 const item = fc.record({
   offset: fc.nat(99),

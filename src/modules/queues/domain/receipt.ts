@@ -134,18 +134,23 @@ function runText({ lease, block, leased }: Run): string {
   const topicId = lease.topicId === incarnation ? '' : lease.topicId;
   // Inverted, so that a full block takes one character.
   const numbers = [partition, seek, ownerEpoch, number, block, ~leased];
+  if (lease.follows) numbers.push(1);
   return `${incarnation}~${topicId}~${numbers.map((each) => each.toString(RADIX)).join('~')}~`;
 }
 
 function parseRun(text: string): Run {
   const [incarnation = '', topicId, ...numbers] = text.slice(0, -1).split('~');
-  const [partition = 0, seek = 0, ownerEpoch = 0, number = 0, block = 0, missing = -1] =
+  const [partition = 0, seek = 0, ownerEpoch = 0, number = 0, block = 0, missing = -1, follows] =
     numbers.map((each) => Number.parseInt(each, RADIX));
-  return {
-    lease: { incarnation, topicId: topicId || incarnation, partition, seek, ownerEpoch, number },
-    block,
-    leased: ~missing,
+  const lease = {
+    incarnation,
+    topicId: topicId || incarnation,
+    partition,
+    seek,
+    ownerEpoch,
+    number,
   };
+  return { lease: follows ? { ...lease, follows: true } : lease, block, leased: ~missing };
 }
 
 /** A producer may set any timestamp. */

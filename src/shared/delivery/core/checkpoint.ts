@@ -78,6 +78,8 @@ export interface LeaseId {
   readonly retry?: RetryOptions | undefined;
   /** The worker was told to run nothing beside the event. */
   readonly alone?: true | undefined;
+  /** The worker also got the event before this one in its key, and runs the two in turn. */
+  readonly follows?: true | undefined;
   /** Its expiry is a failed attempt in every queue. */
   readonly failsByExpiry?: true | undefined;
   /** A user has cancelled the event. It ends with this lease. */

@@ -184,10 +184,9 @@ export class LeasingLane extends Lane {
     return taken;
   }
 
-  /** The delivery whose turn it is in the key of this one. */
-  firstOfKey(delivery: QueueDelivery): QueueDelivery | undefined {
-    const first = this.order.firstOf(delivery);
-    return first && ofQueue(first);
+  /** The deliveries that are leased as followers. */
+  get leasedFollowers(): QueueDelivery[] {
+    return this.leases.filter(({ lease }) => lease?.follows === true);
   }
 
   /** Whether other deliveries wait behind this one. */

@@ -1,6 +1,7 @@
 import * as fc from 'fast-check';
 
 import type { Settlement } from '#kafka/contracts/lease-shapes.js';
+import { PARTITION } from '#shared/delivery/core/testing/store-model.js';
 import { cases } from '../../../../../test/support/property-cases.js';
 import { eventsOf, runsOf, type LeasedEvent } from './testing/leased-event.js';
 import { QueueSimulation } from './testing/queue-simulation.js';
@@ -36,12 +37,18 @@ async function receive(maxEvents: number, followers: number): Promise<LeasedEven
   return eventsOf(await simulation.owner.subscriber.receive(demand));
 }
 
-const follows = ({ followers, offset }: LeasedEvent): boolean => followers?.has(offset) === true;
+const follows = ({ name }: LeasedEvent): boolean => name.follows === true;
 const shown = (events: readonly LeasedEvent[]): string =>
   events.map((each) => `${follows(each) ? '+' : ''}${each.offset}`).join(' ');
 
 const settle = (events: readonly LeasedEvent[], settlement: Settlement) =>
   events.length === 0 ? undefined : simulation.owner.subscriber.settle(runsOf(events), settlement);
+
+async function wait(ms: number): Promise<void> {
+  simulation.now += ms;
+  simulation.owner.subscriber.pump();
+  await simulation.owner.save();
+}
 
 describe('a queue whose worker takes followers', () => {
   afterEach(() => simulation.kill());
@@ -76,16 +83,70 @@ describe('a queue whose worker takes followers', () => {
     expect(shown(await receive(2, 9))).toBe('0');
   });
 
-  it('repeats the followers of a job that another worker has got, despite their late acks', async () => {
+  it('counts the acks of followers after an orderly change of owner', async () => {
     await start();
     await publish('aaa');
-    const late = await receive(2, 9);
+    const held = await receive(2, 9);
+    await simulation.owner.engine.onRevoked([PARTITION]);
     await simulation.kill().then(() => simulation.takeOver());
-    const again = await receive(2, 0);
-    expect([shown(late), shown(again)]).toEqual(['0 +1 +2', '0']);
-    await settle(late, { verb: 'ack' });
-    await settle(again, { verb: 'ack' });
-    expect(shown(await receive(2, 9))).toBe('1 +2');
+    expect(await settle(held, { verb: 'ack' })).toEqual(['done', 'done', 'done']);
+  });
+
+  it('lets the last runs of a key keep its order, however late their acks come', async () => {
+    const step = fc.oneof(
+      fc.record({ followers: fc.nat(4) }),
+      fc.record({ ack: fc.nat(3) }),
+      fc.record({ extendLast: fc.nat(3) }),
+      fc.record({ waitMs: fc.constantFrom(1_100, 2_000, 11_000) }),
+      fc.record({ crash: fc.constant(true) }),
+    );
+    const property = fc.asyncProperty(
+      fc.array(step, { maxLength: 16, size: 'max' }),
+      async (steps) => {
+        await start();
+        await publish('aaaa');
+        const [ran, unsent] = [[] as number[], [] as LeasedEvent[][]];
+        const take = async (followers: number): Promise<LeasedEvent[]> => {
+          const line = await receive(2, followers);
+          ran.push(...line.map(({ offset }) => offset));
+          return line;
+        };
+        for (const each of steps)
+          if ('followers' in each) unsent.unshift(await take(each.followers));
+          else if ('ack' in each) await settle(unsent[each.ack] ?? [], { verb: 'ack' });
+          else if ('extendLast' in each)
+            await settle(unsent[each.extendLast]?.slice(-1) ?? [], {
+              verb: 'extend',
+              leaseMs: 30_000,
+            });
+          else if ('waitMs' in each) await wait(each.waitMs);
+          else await simulation.kill().then(() => simulation.takeOver());
+        for (let left = 5; left > 0; left -= 1) {
+          await wait(30_000);
+          await settle(await take(4), { verb: 'ack' });
+        }
+        await simulation.kill();
+        expect(ran.filter((offset, at) => ran.lastIndexOf(offset) === at)).toEqual([0, 1, 2, 3]);
+      },
+    );
+    const [take, takeOne, ackOlder] = [{ followers: 4 }, { followers: 0 }, { ack: 1 }];
+    const examples = [
+      [take, { crash: true }, takeOne, { ack: 0 }, ackOlder],
+      [
+        take,
+        { waitMs: 2_000 },
+        { extendLast: 0 },
+        { waitMs: 11_000 },
+        takeOne,
+        { ack: 0 },
+        ackOlder,
+      ],
+    ] as const;
+    await fc.assert(property, {
+      numRuns: cases(150),
+      examples: examples.map((each) => [[...each]]),
+      includeErrorInReport: true,
+    });
   });
 
   it('runs no job before an earlier one of its key has succeeded, over failures and crashes', async () => {
@@ -123,11 +184,6 @@ describe('a queue whose worker takes followers', () => {
           const failed = line.slice(count, count + 1);
           if (end === 'nack') await settle(failed, { verb: 'nack', delayMs: 2_000 });
           if (end === 'snooze') await settle(failed, { verb: 'release', delayMs: 12_000 });
-        };
-        const wait = async (ms: number): Promise<void> => {
-          simulation.now += ms;
-          simulation.owner.subscriber.pump();
-          await simulation.owner.save();
         };
         for (const each of steps)
           if ('publish' in each) await publish(((keys += each.publish), each.publish));

@@ -53,8 +53,6 @@ export interface LeasedRun {
   readonly mayPrefetch: boolean;
   /** Whether rows have the events, as after a redrive. They then outlive the topic's retention. */
   readonly isKept: boolean;
-  /** The offsets of the events that must run after the one before them in the response. */
-  readonly followers?: ReadonlySet<number>;
 }
 
 type Holder = Pick<Demand, 'worker' | 'failsByExpiry'>;
@@ -158,18 +156,24 @@ export class LaneLeases {
     return delivery.state === 'in-flight' && this.owned.decoding.isLoaded(delivery);
   }
 
-  /** Leases taken deliveries whose records are loaded. The runs keep their order. */
+  /**
+   * Leases taken deliveries whose records are loaded. The runs keep their order.
+   * @param followers those that must run after the one before them
+   */
   grant(
     deliveries: readonly QueueDelivery[],
     now: number,
     leaseMs: number,
     holder: Holder,
+    followers?: ReadonlySet<QueueDelivery>,
   ): LeasedRun[] {
     this.results.leased(deliveries);
     const runs: LeasedRun[] = [];
     for (let from = 0, to = 1; from < deliveries.length; to += 1) {
-      if (to < deliveries.length && fitOneRun(deliveries[from]!, deliveries[to]!)) continue;
-      runs.push(this.grantRun(deliveries.slice(from, to), now, leaseMs, holder));
+      const [first, next] = [deliveries[from]!, deliveries[to]];
+      const follows = followers?.has(first);
+      if (next && fitOneRun(first, next) && followers?.has(next) === follows) continue;
+      runs.push(this.grantRun(deliveries.slice(from, to), now, leaseMs, holder, follows));
       from = to;
     }
     return runs;
@@ -194,7 +198,9 @@ export class LaneLeases {
     const { now } = moment;
     // The clock may have gone back.
     this.ownedSince = Math.min(this.ownedSince, now);
+    let keys: Set<string | null> | undefined;
     for (let ended; (ended = this.lane.takeExpired(now));) {
+      if (this.lane.hasFollowers(ended)) (keys ??= new Set()).add(ended.orderKey);
       ended.noteEnd('expiry');
       // An expiry uses up no attempt if the worker could not settle, for example without an owner.
       const wasOwned = this.owned.mayDeliver && (ended.due ?? now) > this.ownedSince;
@@ -205,6 +211,7 @@ export class LaneLeases {
       else this.release(ended, moment);
       this.owned.deliveryEnded();
     }
+    if (keys) this.releaseFollowers(keys, moment);
   }
 
   /** Reads an event from the log, after the queued loads. @throws like `RecordLoader.load` */
@@ -328,12 +335,15 @@ export class LaneLeases {
     now: number,
     leaseMs: number,
     { worker, failsByExpiry }: Holder,
+    follows?: boolean,
   ): LeasedRun {
     const endsAt = now + leaseMs;
     const { ownerEpoch, topicId: incarnation, name: partitionName } = this.owned.owner;
     const first = deliveries[0]!;
     const { topicId, attempts, rowHasRecord: isKept } = first;
-    const id = { seek: this.lane.position.seek, ownerEpoch, number: nextNumber(this.owned.owner) };
+    const { seek } = this.lane.position;
+    const number = nextNumber(this.owned.owner);
+    const id = { seek, ownerEpoch, number, follows: follows || undefined };
     const policy = this.policy();
     const alone = comesAlone(first, policy);
     const lease = { worker, failsByExpiry, alone: alone || undefined, retry: first.retry, ...id };
@@ -366,6 +376,19 @@ export class LaneLeases {
       delivery.noteEnd('receive');
       void this.fail(delivery, { error: NO_LEASE }, 0, moment);
     }
+  }
+
+  /** An earlier job of these keys will run again, so its followers must run again after it. */
+  private releaseFollowers(keys: ReadonlySet<string | null>, moment: Moment): void {
+    for (const follower of this.lane.leasedFollowers) {
+      if (!keys.has(follower.orderKey)) continue;
+      if (follower.lease!.cancelled) this.endCancelled(follower, moment);
+      else {
+        this.lane.withdraw(follower);
+        this.release(follower, moment);
+      }
+    }
+    this.owned.deliveryEnded();
   }
 
   /** Ends the lease of a worker that has announced its stop, like its own release would (ADR 327). */

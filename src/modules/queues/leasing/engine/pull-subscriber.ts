@@ -248,11 +248,15 @@ export class PullSubscriber extends Subscriber {
     this.endWaits();
   }
 
-  /** Stores the leases of lanes above their part of `maxOutstanding`, for other owners to count. */
+  /**
+   * Stores the leases of lanes above their part of `maxOutstanding`, for other owners to count. It
+   * also stores followers, whose acks count only while their leases are known.
+   */
   override beforeHandOver(): undefined {
-    if (this.busy === 0 || !this.isShared) return;
+    if (this.busy === 0) return;
+    const part = this.isShared ? this.policy.maxOutstanding / this.totalPartitions : Infinity;
     for (const { lane, owned } of this.awake.values()) {
-      if (lane.leases.size <= this.policy.maxOutstanding / this.totalPartitions) continue;
+      if (lane.leases.size <= part && lane.leasedFollowers.length === 0) continue;
       lane.storeLeases();
       owned.progressed();
     }
@@ -573,10 +577,7 @@ export class PullSubscriber extends Subscriber {
       for (const delivery of granted.length === deliveries.length ? [] : deliveries.toReversed())
         if (!kept.has(delivery))
           leases.lane.putBack(delivery, now, failed.has(leases) ? LOAD_AGAIN_MS : 0);
-      const runs = leases.grant(granted, now, leaseMs ?? this.policy.leaseMs, holder);
-      if (!followers?.size) return runs;
-      const offsets = new Set(Array.from(followers, ({ offset }) => offset));
-      return runs.map((run) => ({ ...run, followers: offsets }));
+      return leases.grant(granted, now, leaseMs ?? this.policy.leaseMs, holder, followers);
     });
     this.taken -= count;
     if (given.length > 0 && !this.brake.isOn) this.heldSince = undefined;

@@ -172,6 +172,7 @@ export class Settling {
     if (!leases?.owned.mayDeliver) return 'elsewhere';
     const last = leases.lane.find(receipt)?.lastLease ?? row?.endedLease?.id;
     if (last && compare(last, receipt.lease) > 0) return 'leased-again';
+    if (receipt.lease.follows) return 'ended';
     leases.lane.recallToEnd(receipt, row, leases.moment.mono);
     const verdict = ackLate(leases, receipt, undefined, true);
     leases.owned.deliveryEnded();
@@ -235,7 +236,7 @@ function apply(leases: LaneLeases, receipt: Receipt, moment: Moment): Verdict | 
     return needsEvent(leases, receipt) ? readAndAck(leases, receipt) : ackLate(leases, receipt);
   if (delivery === undefined || delivery.isMoving) return 'not-in-memory';
   const ended = delivery.endedLease;
-  if (!isEndOf(receipt, ended)) return 'ended';
+  if (!isEndOf(receipt, ended) || lease.follows) return 'ended';
   if (!mayChangeLate(delivery, ended, settlement, moment.now)) return 'ended';
   if (settlement.verb === 'extend' && !lane.limits.mayResume(delivery)) return 'ended';
   const isLogged =
@@ -304,6 +305,7 @@ function mayChangeLate(
 
 /**
  * Decides every late ack. It counts unless the message is dead, or another worker has had it since.
+ * A follower's never counts: the job before it may have run again, and must not be the last to run.
  * @param event the message's tenant and key, if `needsEvent` asked for them
  * @param isRecalled whether the caller has recalled the message, while no search runs
  */
@@ -317,6 +319,7 @@ function ackLate(
   const delivery = lane.find(receipt);
   if (delivery === undefined) {
     if (!lane.waitsInLog(receipt, owned.owner.liveOffset, event)) return 'not-in-memory';
+    if (receipt.lease.follows) return 'ended';
     leases.recordAck(lane.settleUnread(receipt.offset, event), moment, receipt.result);
     return 'done';
   }
@@ -325,9 +328,7 @@ function ackLate(
   if (delivery.isMoving && !isRecalled) return 'not-in-memory';
   if (delivery.state === 'dead-lettering' || leases.deadLettering.has(delivery)) return 'dead';
   if (delivery.lastLease && compare(delivery.lastLease, receipt.lease) > 0) return 'leased-again';
-  // A follower must run again after the job before it, or that one would have the last word.
-  const first = delivery.state === 'blocked' ? lane.firstOfKey(delivery) : undefined;
-  if (first?.lastLease && compare(first.lastLease, receipt.lease) > 0) return 'leased-again';
+  if (receipt.lease.follows) return 'ended';
   return leases.ack(delivery, moment, receipt.result);
 }
 
