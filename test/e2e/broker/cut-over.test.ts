@@ -97,8 +97,9 @@ describe('the cut-over from a consumer group', () => {
       id,
       ({ offset }) => {
         ran.push(offset);
-        if (offset === 6) throw new RejectMessage('It is bad.');
-        if (offset === 7) throw new Error('It must wait.');
+        if (offset === 6 || (offset === 5 && !ran.includes(9)))
+          throw new RejectMessage('It is bad.');
+        if (offset === 7 || offset === 5) throw new Error('It must wait.');
       },
       { onError() {} },
     );
@@ -124,6 +125,15 @@ describe('the cut-over from a consumer group', () => {
       await stray.disconnect();
       await untilRan(2, 3, 4, 5, 6, 7, 8, 9);
 
+      // A retried dead letter may be of any age, so the group does not go back to it.
+      const { data: dead } = await eventually(
+        () => client().request('GET', '/v1/subscriptions/{id}/dead-letters', { params: { id } }),
+        ({ data }) => data.length === 2,
+      );
+      const ids = dead.filter(({ offset }) => offset === 5).map((letter) => letter.id);
+      await client().subscriptions.retry(id, { state: 'dead', ids });
+      await untilRan(2, 3, 4, 5, 6, 7, 8, 9, 5);
+
       expect(await client().subscriptions.handBack(id)).toMatchObject({
         offsets: { 0: 7 },
         repeats: 2,
@@ -138,14 +148,14 @@ describe('the cut-over from a consumer group', () => {
       const former = await join(11);
       await untilReason(id, 'cut-over');
       await former.disconnect();
-      await untilRan(2, 3, 4, 5, 6, 7, 8, 9, 11);
+      await untilRan(2, 3, 4, 5, 6, 7, 8, 9, 5, 11);
 
       // So does a resume, after the group has worked during an ordinary pause.
       await client().subscriptions.pause(id);
       await add(3);
       await (await join(14)).disconnect();
       await client().subscriptions.resume(id);
-      await untilRan(2, 3, 4, 5, 6, 7, 8, 9, 11, 14);
+      await untilRan(2, 3, 4, 5, 6, 7, 8, 9, 5, 11, 14);
     } finally {
       await Promise.all([worker.close(), member.disconnect()]);
     }
@@ -180,7 +190,11 @@ describe('the cut-over from a consumer group', () => {
         by.startsWith('old')
           ? { transport: Transport.KAFKA, options }
           : {
-              strategy: new MillraceServer(options, { ...millrace().connection(), concurrency: 8 }),
+              strategy: new MillraceServer(options, {
+                ...millrace().connection(),
+                concurrency: 8,
+                startCheckSeconds: 600,
+              }),
             },
       );
     }

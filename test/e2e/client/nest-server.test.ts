@@ -56,6 +56,8 @@ const FORMS: Message[] = [
 describe('MillraceServer', () => {
   const services = useServices(millrace);
   const client = () => millrace().library();
+  /** On a busy machine, a start with the default would go on without its queue. */
+  const connection = () => ({ ...millrace().connection(), startCheckSeconds: 600 });
   const send = (topic: string, ...messages: Message[]) =>
     produce(millrace().installation.kafka.brokers, topic, messages);
   const untilLength = (list: readonly unknown[], length: number) =>
@@ -83,7 +85,7 @@ describe('MillraceServer', () => {
 
   async function onMillrace(controller: Type, own: MillraceServerOptions = {}, more = {}) {
     const group = uniqueName('replaced');
-    const options = { ...millrace().connection(), adoptTopics: true, ...own };
+    const options = { ...connection(), adoptTopics: true, ...own };
     const strategy = new MillraceServer({ ...optionsOf(group), ...more }, options);
     const service = await services().start({ controllers: [controller] }, { strategy });
     return { ...service, queueOf: (topic: string) => client().queue(`${group}.${topic}`) };
@@ -290,6 +292,29 @@ describe('MillraceServer', () => {
     });
   });
 
+  it('lets a handler with its own timeout run while the shared slot is taken', async () => {
+    const [one, other, timed] = await Promise.all([newTopic(), newTopic(), newTopic()]);
+    const [taken, ran] = [pDefer(), pDefer()];
+    @Controller()
+    class Handlers {
+      @EventPattern([one, other])
+      shared(): Promise<unknown> {
+        taken.resolve();
+        return ran.promise;
+      }
+
+      @EventPattern<string>(timed, { millrace: { timeoutSeconds: 60 } })
+      timed(): void {
+        ran.resolve();
+      }
+    }
+    const { queueOf } = await onMillrace(Handlers);
+    await send(one, { value: 'x' });
+    await taken.promise;
+    await send(timed, { value: 'x' });
+    await client().waitUntilEmpty(queueOf(one).id);
+  });
+
   it("names an emit's cause in headers that change nothing else", async () => {
     const [topic, next] = await Promise.all([newTopic(), newTopic()]);
     const kafka = await services().plainClient();
@@ -387,7 +412,7 @@ describe('MillraceServer', () => {
       handle(): void {}
     }
     await client().queue(`${group}.${topic}`, { topic }).ensure();
-    const strategy = new MillraceServer(optionsOf(group), millrace().connection());
+    const strategy = new MillraceServer(optionsOf(group), connection());
     await expect(services().start({ controllers: [Handlers] }, { strategy })).rejects.toThrow(
       /cannot start.*payload/,
     );

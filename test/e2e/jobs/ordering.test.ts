@@ -35,6 +35,22 @@ describe('ordering', () => {
     expect(messages.map(({ offset }) => offset).sort()).toEqual(firsts);
   });
 
+  it.each([
+    [2, {}],
+    [1, { transform: { omit: ['secret'] } }],
+    [1, { queue: { ordering: 'partition', resultSeconds: 60 } }],
+  ])('gives %i of a line to a worker that takes followers, with %j', async (count, more) => {
+    const topic = await millrace().createTopic({ partitions: 1 });
+    const id = await millrace().createQueue(topic, { queue: { ordering: 'partition' }, ...more });
+    for (const index of [0, 1]) await millrace().publish(topic, { index });
+    const { messages } = await millrace().must<{ messages: unknown[] }>(
+      'POST',
+      `/v1/queues/${id}/receive`,
+      { json: { max: 10, followers: 10, waitSeconds: 0 } },
+    );
+    expect(messages).toHaveLength(count);
+  });
+
   it.each(['partition', 'key-or-partition'])('%s holds for a webhook', async (ordering) => {
     const ended: number[] = [];
     const receiver = await Receiver.listen();
@@ -62,6 +78,29 @@ describe('ordering', () => {
     } finally {
       await receiver.close();
     }
+  });
+
+  it('lets a resent event wait for the job that runs in its partition', async () => {
+    const topic = await millrace().createTopic({ partitions: 1 });
+    const id = await millrace().createQueue(topic, { queue: { ordering: 'partition' } });
+    for (const key of 'ab') await millrace().publish(topic, {}, { key });
+    const receive = (json: object) =>
+      millrace().must<{ messages: { receipt: string; offset: number }[]; reason?: string }>(
+        'POST',
+        `/v1/queues/${id}/receive`,
+        { json: { max: 10, waitSeconds: 0, ...json } },
+      );
+    const [first] = (await receive({})).messages;
+    const [second] = (await receive({ ack: [first!.receipt] })).messages;
+    const events = [{ partition: 0, offset: 0 }];
+    await millrace().must('POST', `/v1/subscriptions/${id}/resend`, { json: { events } });
+    expect(
+      await eventually(
+        () => receive({}),
+        ({ messages, reason }) => messages.length > 0 || reason !== undefined,
+      ),
+    ).toMatchObject({ messages: [], reason: 'key-blocked' });
+    expect((await receive({ ack: [second!.receipt] })).messages).toMatchObject([{ offset: 0 }]);
   });
 
   it('warns in the health if events lack the key, until the setting covers them', async () => {

@@ -17,11 +17,11 @@ import {
 } from '@nestjs/common';
 import { ModulesContainer } from '@nestjs/core';
 import { setMaxListeners } from 'node:events';
-import { setTimeout as sleep } from 'node:timers/promises';
 
 import { explain, misconfigured, stackOf } from '../errors.js';
 import { OPTIONS, type MillraceModuleOptions } from '../options.js';
 import { registeredSettings } from '../queues.js';
+import { DEFAULT_GRACE_SECONDS, DEFAULT_START_CHECK_SECONDS, keepWorking } from './keep-working.js';
 import { isSame, planWorkers, type Method, type Worker } from './plan-workers.js';
 import { errorMarks, workerMarks, type WorkQueue } from './queue-worker.decorator.js';
 import type { Marked } from '../marks.js';
@@ -34,9 +34,6 @@ export interface WorkerFailure {
   readonly queue: string;
   readonly error: unknown;
 }
-
-const MAX_PAUSE_SECONDS = 30;
-const DEFAULT_GRACE_SECONDS = 20;
 
 const titleOf = ({ name, ids }: Pick<Worker, 'name' | 'ids'>): string =>
   `The worker ${name} of "${ids}"`;
@@ -114,7 +111,11 @@ export class QueueWorkers implements OnApplicationBootstrap, OnModuleDestroy {
   async onApplicationBootstrap(): Promise<void> {
     // Nest can call the hook twice for a microservice.
     if (this.running.length > 0) return;
-    const { workers: enabled = true, startCheckSeconds = 5, graceSeconds = 0 } = this.options;
+    const {
+      workers: enabled = true,
+      startCheckSeconds = DEFAULT_START_CHECK_SECONDS,
+      graceSeconds = 0,
+    } = this.options;
     // The text "false" of an environment variable would count as true.
     if (typeof enabled !== 'boolean') throw misconfigured('Set workers to true or false.');
     if (!(startCheckSeconds > 0)) throw misconfigured('Set startCheckSeconds above 0.');
@@ -147,7 +148,6 @@ export class QueueWorkers implements OnApplicationBootstrap, OnModuleDestroy {
     return (this.planned ??= planWorkers(workerMarks.findIn(this.modules)));
   }
 
-  /** An outage of Millrace is no reason to keep the rest of the application down. */
   private async check(worker: Worker, seconds: number): Promise<void> {
     const limit = AbortSignal.timeout(Math.ceil(seconds * 1000));
     try {
@@ -164,26 +164,21 @@ export class QueueWorkers implements OnApplicationBootstrap, OnModuleDestroy {
     }
   }
 
-  /** The client outwaits outages. It ends at a refusal, which an operator may undo. */
-  private async keepWorking(worker: Worker): Promise<void> {
+  private keepWorking(worker: Worker): Promise<void> {
     const { signal } = this.stopping;
-    for (let failures = 0; !signal.aborted; failures += 1) {
+    return keepWorking(titleOf(worker), this.logger, signal, async (hasFailed) => {
       try {
-        if (failures > 0 || !this.prepared.has(worker)) await this.prepare(worker, signal);
+        if (hasFailed || !this.prepared.has(worker)) await this.prepare(worker, signal);
         this.failed.delete(worker);
         this.logger.log(`${titleOf(worker)} has started.`);
         const running = this.work(worker, signal);
         this.started.set(worker, running);
         await running;
       } catch (error) {
-        if (signal.aborted && error === signal.reason) return;
-        this.failed.set(worker, error);
-        this.logger.error(`${titleOf(worker)} is down: ${explain(error)}`, ...stackOf(error));
-        const pauseMs = Math.min(2 ** failures, MAX_PAUSE_SECONDS) * 1000;
-        // It rejects only at the stop, which ends the loop.
-        await sleep(pauseMs, undefined, { signal }).catch(() => {});
+        if (!signal.aborted || error !== signal.reason) this.failed.set(worker, error);
+        throw error;
       }
-    }
+    });
   }
 
   /** It creates a queue only once: one that came back after its deletion would repeat every event. */

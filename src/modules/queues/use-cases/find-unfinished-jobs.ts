@@ -29,7 +29,11 @@ export class FindUnfinishedJobs {
     const { ends, partitions = Infinity } = reading.bounds;
     if (ends === undefined || ends.offsets.size < partitions)
       throw new LogUnavailable(`Kafka does not serve all partitions of ${queue.topic}.`);
-    const { offsets: pending, isSeeking } = await this.rows.lowestPending(uid, ends.topicId);
+    const {
+      offsets: pending,
+      isSeeking,
+      requested,
+    } = await this.rows.lowestPending(uid, ends.topicId);
     const [count] = await this.undelivered.execute([reading], 'operator');
     const offsets: Record<number, number> = {};
     let after = 0;
@@ -44,7 +48,8 @@ export class FindUnfinishedJobs {
       offsets,
       isSeeking,
       running: owners.reduce((sum, { leased }) => sum + leased, 0),
-      ended: Math.max(0, after - count!.undelivered.events),
+      // A job that somebody has asked for again is undelivered, but it has ended before.
+      ended: Math.min(after, Math.max(0, after - count!.undelivered.events + requested)),
       dead: reading.facts.deadLetters ?? 0,
       hasWorker: owners.some(({ hasWorker }) => hasWorker),
     };

@@ -1,5 +1,5 @@
 import { recordTime } from '#common/events/record-time.js';
-import { recordParameters } from './kept-records.js';
+import { recordOf, recordParameters } from './kept-records.js';
 
 describe('a stored record', () => {
   it.each([
@@ -13,5 +13,13 @@ describe('a stored record', () => {
     const written = BigInt(String(stored));
     expect(BigInt.asIntN(64, written)).toBe(written);
     expect(recordTime(Number(written))).toBe(recordTime(timestamp));
+  });
+
+  it('tells a header without a value from an empty one', () => {
+    const empty = { name: 'empty', value: Buffer.alloc(0) };
+    const headers = [empty, { ...empty, name: 'null', isNull: true as const }];
+    const [, [stored]] = recordParameters([{ key: null, value: null, headers, timestamp: 0 }]);
+    const row = { record_key: null, record_value: null, record_timestamp: '0', summary: null };
+    expect(recordOf({ ...row, record_headers: JSON.parse(stored!) })?.headers).toEqual(headers);
   });
 });

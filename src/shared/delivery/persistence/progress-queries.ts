@@ -23,13 +23,16 @@ export class ProgressQueries {
   /**
    * By partition: the lowest offset that has a row and has not ended. And whether a seek waits.
    * Events that somebody has asked for again do not count, because they may be of any age.
+   * `requested` is their number.
    */
   async lowestPending(subscriptionUid: string, topicId: string) {
     const [found] = await this.dataSource.query<
-      [{ offsets: Readonly<Record<string, number>> | null; isSeeking: boolean }]
+      [{ offsets: Readonly<Record<string, number>> | null; isSeeking: boolean; requested: number }]
     >(
       `SELECT json_object_agg(partition, lowest) AS offsets,
-         EXISTS (SELECT FROM seeks WHERE subscription_uid = $1) AS "isSeeking"
+         EXISTS (SELECT FROM seeks WHERE subscription_uid = $1) AS "isSeeking",
+         (SELECT count(*)::int FROM pending_records WHERE subscription_uid = $1
+           AND state NOT IN ('done', 'dead') AND operation_id IS NOT NULL) AS requested
        FROM (SELECT partition, min("offset") AS lowest FROM pending_records
          WHERE subscription_uid = $1 AND topic_id = $2 AND state NOT IN ('done', 'dead')
            AND operation_id IS NULL

@@ -9,6 +9,7 @@ import {
 import { Logger } from '@nestjs/common';
 import { KafkaHeaders, ServerKafka, type KafkaContext } from '@nestjs/microservices';
 
+import { DEFAULT_GRACE_SECONDS, DEFAULT_START_CHECK_SECONDS } from '../../workers/keep-working.js';
 import { requireThat, type NestKafkaOptions } from '../options.js';
 import { linkEmits } from './cause-headers.js';
 import { MillraceContext } from './context.js';
@@ -21,8 +22,6 @@ import { TopicWorker } from './topic-worker.js';
 type Consumer = Parameters<ServerKafka['bindEvents']>[0];
 type Payload = Parameters<ServerKafka['handleMessage']>[0];
 type HeaderValue = Buffer | null;
-
-const DEFAULT_GRACE_SECONDS = 20;
 
 const bytesOf = (base64: string | null): Buffer | null =>
   base64 === null ? null : Buffer.from(base64, 'base64');
@@ -73,7 +72,8 @@ export class MillraceServer extends ServerKafka {
     super(options);
     requireThat(!('transport' in options), 'Pass MillraceServer only the inner "options".');
     checkHandlerOptions(millraceOptions);
-    const { graceSeconds = 0 } = millraceOptions;
+    const { graceSeconds = 0, startCheckSeconds = 1 } = millraceOptions;
+    requireThat(startCheckSeconds > 0, 'Set startCheckSeconds above 0.');
     requireThat(graceSeconds >= 0, 'Set graceSeconds to 0 or more.');
   }
 
@@ -138,7 +138,8 @@ export class MillraceServer extends ServerKafka {
     this.workers = moved.map((each) =>
       this.workerOf(millrace, each, sharing.includes(each) ? slots : undefined),
     );
-    await Promise.all(this.workers.map((worker) => worker.prepare()));
+    const { startCheckSeconds = DEFAULT_START_CHECK_SECONDS } = this.millraceOptions;
+    await Promise.all(this.workers.map((worker) => worker.prepare(startCheckSeconds)));
     for (const { topic, queueId } of moved)
       this.log.log(
         `${topic} comes from the queue "${queueId}", once no member of ${this.groupId} subscribes to it.`,

@@ -42,6 +42,8 @@ export interface MillraceServerOptions
   readonly adoptTopics?: boolean;
   /** How long running handlers may take at a stop. Default: 20. */
   readonly graceSeconds?: number;
+  /** How long the start waits for Millrace to confirm the key and the queues. Default: 5. */
+  readonly startCheckSeconds?: number;
   /** False: `emit` in a handler adds no headers that name its cause. Default: true. */
   readonly correlation?: boolean;
   /** Confirms that a `groupId` which looks random is the same for all instances and starts. */
@@ -50,7 +52,9 @@ export interface MillraceServerOptions
 
 const OF_HANDLER = ['concurrency', 'timeoutSeconds', 'prefetch', 'queue'];
 const OF_SERVER =
-  'url apiKey fetch update adoptTopics graceSeconds correlation stableGroupId'.split(' ');
+  'url apiKey fetch update adoptTopics graceSeconds startCheckSeconds correlation stableGroupId'.split(
+    ' ',
+  );
 const OF_QUEUE: readonly Settable[] = [
   'ordering',
   'retry',

@@ -7,13 +7,9 @@ import {
   type WorkOptions,
 } from '@millrace/client';
 import type { LoggerService } from '@nestjs/common';
-import { setTimeout as sleep } from 'node:timers/promises';
 
-import { explain, stackOf } from '../../errors.js';
-
-/** An outage of Millrace is no reason to keep the rest of the application down for longer. */
-const START_CHECK_MS = 5_000;
-const MAX_PAUSE_SECONDS = 30;
+import { explain } from '../../errors.js';
+import { keepWorking } from '../../workers/keep-working.js';
 
 /** The queue of one topic, and the worker that this process runs on it. */
 export class TopicWorker {
@@ -32,8 +28,8 @@ export class TopicWorker {
   ) {}
 
   /** Creates the queue if it is missing. @throws MillraceError if Millrace refuses, or an option is wrong */
-  async prepare(): Promise<void> {
-    const limit = AbortSignal.timeout(START_CHECK_MS);
+  async prepare(seconds: number): Promise<void> {
+    const limit = AbortSignal.timeout(Math.ceil(seconds * 1000));
     try {
       // A worker that is stopped from the start only checks its options.
       await this.work(AbortSignal.abort());
@@ -51,7 +47,16 @@ export class TopicWorker {
   }
 
   start(): void {
-    this.running ??= this.keepWorking();
+    const { signal } = this.stopping;
+    this.running ??= keepWorking(
+      `The queue "${this.id}"`,
+      this.logger,
+      signal,
+      async (hasFailed) => {
+        if (hasFailed || !this.isPrepared) await this.ensure(signal);
+        await (this.worker = this.work(signal));
+      },
+    );
   }
 
   /** Takes no further job, and resolves when the running ones have ended. Never rejects. */
@@ -78,23 +83,6 @@ export class TopicWorker {
     const request = { params, query: { limit: 1 }, signal };
     await this.millrace.request('GET', '/v1/queues/{id}/peek', request);
     this.isPrepared = true;
-  }
-
-  /** The client outwaits outages. It ends at a refusal, which an operator may undo. */
-  private async keepWorking(): Promise<void> {
-    const { signal } = this.stopping;
-    for (let failures = 0; !signal.aborted; failures += 1) {
-      try {
-        if (failures > 0 || !this.isPrepared) await this.ensure(signal);
-        await (this.worker = this.work(signal));
-      } catch (error) {
-        if (signal.aborted && error === signal.reason) return;
-        this.logger.error(`The queue "${this.id}" is down: ${explain(error)}`, ...stackOf(error));
-        const pauseMs = Math.min(2 ** failures, MAX_PAUSE_SECONDS) * 1000;
-        // It rejects only at the stop, which ends the loop.
-        await sleep(pauseMs, undefined, { signal }).catch(() => {});
-      }
-    }
   }
 
   private work(signal: AbortSignal): RunningWorker {
