@@ -114,9 +114,16 @@ const kafkaProgram = (topic: string, brokers: readonly string[]) => `
     }
 
     @EventPattern('${topic}.paid')
-    ship(@Ctx() context: KafkaContext) {
+    async ship(@Ctx() context: KafkaContext) {
+      const work = (context as MillraceContext).getWorkContext();
       console.log('millrace-causationid' in context.getMessage().headers!);
       finish();
+      await new Promise((resolve) => work.stopping.addEventListener('abort', resolve));
+      console.log('handled');
+    }
+
+    onModuleDestroy() {
+      console.log('destroyed');
     }
   }
 
@@ -136,8 +143,11 @@ const kafkaProgram = (topic: string, brokers: readonly string[]) => `
       finish = resolve;
       kafka.emit('${topic}', { key: 'ada', value: { total: 12 } });
     });
-    await app.close();
     await kafka.close();
+    // Unlike close(), a signal calls the modules' hooks before it closes the server.
+    app.enableShutdownHooks(['SIGUSR2']);
+    process.on('SIGUSR2', () => {});
+    process.kill(process.pid, 'SIGUSR2');
   }
   main();
 `;
@@ -228,7 +238,14 @@ describe('the tarballs of the libraries, installed in an empty folder', () => {
       await run(`${TSC} --skipLibCheck worker.cts service.cts`, cwd);
       expect(await run('node worker.cjs', cwd)).toBe('handled\nclosed\n');
       const lines = (await run('node service.cjs', cwd)).trim().split('\n');
-      expect(lines).toEqual(['12 ada 1', 'The bank is down.', '12 ada 2', 'true']);
+      expect(lines).toEqual([
+        '12 ada 1',
+        'The bank is down.',
+        '12 ada 2',
+        'true',
+        'handled',
+        'destroyed',
+      ]);
     },
     SLOW_MS,
   );

@@ -1,6 +1,6 @@
 /**
  * `npm run client:types` generates this file from the OpenAPI document. Do not edit it.
- * Source: e14a34cf566f4f0f032f485c60ed79331cbb91323705b756b1dc896859da9cbf
+ * Source: 2f2e30bc3ad1403ec81d33d81ed21d28576f3d187ce5e8ab6191ab6b3bfbfa3f
  */
 export interface paths {
     "/livez": {
@@ -17406,6 +17406,8 @@ export interface operations {
                         topic?: string;
                         /** @description A 16-bit checksum of the filter, for the Node client. */
                         filterDigest?: number;
+                        /** @description Why workers get nothing, after a hand-back to a consumer group. */
+                        warning?: string;
                         /** @description Limits for each tenant. They do not apply to events without a tenant. Null: none. */
                         perTenant?: components["schemas"]["GroupLimitView"] | null;
                         /** @description Limits for each key of a tenant. They do not apply to events without a key. Null: none. */

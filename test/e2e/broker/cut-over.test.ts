@@ -1,5 +1,5 @@
 import { RejectMessage } from '@millrace/client';
-import { MillraceServer } from '@millrace/nest/kafka';
+import { MillraceContext, MillraceServer } from '@millrace/nest/kafka';
 import { Controller } from '@nestjs/common';
 import { Ctx, EventPattern, KafkaContext, MessagePattern, Transport } from '@nestjs/microservices';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -120,7 +120,7 @@ describe('the cut-over from a consumer group', () => {
 
       // A member that is back for a moment, behind the queue, makes it repeat nothing.
       const stray = await join(3);
-      await untilReason(id, 'group-returned');
+      expect((await untilReason(id, 'group-returned')).health.state).toBe('stalled');
       await add(6);
       await stray.disconnect();
       await untilRan(2, 3, 4, 5, 6, 7, 8, 9);
@@ -142,6 +142,11 @@ describe('the cut-over from a consumer group', () => {
         deadLetters: [{ offset: 6, error: { message: 'It is bad.' } }],
       });
       expect(await commits()).toEqual([7]);
+      expect(
+        await client().request('GET', '/v1/queues/{id}/peek', { params: { id } }),
+      ).toMatchObject({
+        warning: expect.stringContaining('handed back'),
+      });
 
       // The next cut-over takes the offsets anew.
       await add(2);
@@ -165,7 +170,13 @@ describe('the cut-over from a consumer group', () => {
     const { topic, group, commits } = await setUp(3, 0);
     const requests = uniqueName('requests');
     await services().createTopics(requests, `${requests}.reply`);
-    const handled: { by: string; partition: number; offset: number; line: string }[] = [];
+    const handled: {
+      by: string;
+      isJob: boolean;
+      partition: number;
+      offset: number;
+      line: string;
+    }[] = [];
 
     function start(by: `${'old' | 'new'} ${string}`) {
       @Controller()
@@ -176,7 +187,14 @@ describe('the cut-over from a consumer group', () => {
           const partition = context.getPartition();
           // Uneven times let later records overtake, unless something keeps their order.
           await sleep(Number(offset) % 3 === 0 ? 4 : 0);
-          handled.push({ by, partition, offset: Number(offset), line: `${partition} ${key}` });
+          const isJob = context instanceof MillraceContext;
+          handled.push({
+            by,
+            isJob,
+            partition,
+            offset: Number(offset),
+            line: `${partition} ${key}`,
+          });
         }
 
         @MessagePattern(requests)
@@ -198,8 +216,16 @@ describe('the cut-over from a consumer group', () => {
             },
       );
     }
-    const of = (by: string, from = 0) => handled.slice(from).filter((one) => one.by.startsWith(by));
-    const untilBusy = (by: string, from = handled.length) =>
+    /** A new instance also reads partitions that an old leader gives it. `new` means only its jobs. */
+    const of = (by: 'old' | 'new', from = 0) =>
+      handled.slice(from).filter((one) => (by === 'new' ? one.isJob : one.by.startsWith(by)));
+    const untilEachPartitionMoves = (from = handled.length) =>
+      eventually(
+        () => new Set(handled.slice(from).map(({ partition }) => partition)).size,
+        (count) => count === 3,
+        120,
+      );
+    const untilBusy = (by: 'old' | 'new', from = handled.length) =>
       eventually(
         () => of(by, from).length,
         (count) => count >= 50,
@@ -224,7 +250,8 @@ describe('the cut-over from a consumer group', () => {
       const left = await commits();
       await untilBusy('new', from);
       const ofNew = of('new', from);
-      expect(new Set(ofNew.map(nameOf)).size).toBe(ofNew.length);
+      const ofNewInstances = handled.slice(from).filter(({ by }) => by.startsWith('new'));
+      expect(new Set(ofNewInstances.map(nameOf)).size).toBe(ofNewInstances.length);
       expect(ofNew.filter(({ partition, offset }) => offset < left[partition]!)).toEqual([]);
     }
 
@@ -234,6 +261,8 @@ describe('the cut-over from a consumer group', () => {
       const newA = await start('new a');
       await oldA.close();
       const newB = await start('new b');
+      // The leader is old, and divides the topic among all members.
+      await untilEachPartitionMoves();
       const id = `${group}.${topic}`;
       expect(await client().subscriptions.get(id)).toMatchObject({ reason: 'cut-over' });
       expect(of('new')).toEqual([]);
@@ -245,6 +274,8 @@ describe('the cut-over from a consumer group', () => {
       expect(running).toBe(0);
       const [handedAt, ofQueue] = [handled.length, new Set(of('new').map(nameOf))];
       const oldC = await start('old c');
+      // The leader is new, and does not subscribe to the topic.
+      await untilEachPartitionMoves();
       await Promise.all([newA.close(), newB.close()]);
       await untilBusy('old');
       await untilReason(id, 'cut-over');

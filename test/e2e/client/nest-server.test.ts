@@ -4,12 +4,14 @@ import {
   Catch,
   Controller,
   Inject,
+  Module,
   Scope,
   UseFilters,
   UseGuards,
   UseInterceptors,
   type Type,
 } from '@nestjs/common';
+import { NestFactory } from '@nestjs/core';
 import {
   CONTEXT,
   Ctx,
@@ -19,7 +21,9 @@ import {
   Transport,
   type RequestContext,
 } from '@nestjs/microservices';
+import { FastifyAdapter } from '@nestjs/platform-fastify';
 import type { Message } from 'kafkajs';
+import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import pDefer from 'p-defer';
 import { EMPTY, lastValueFrom, map, mergeMap, NEVER, of, tap, throwError, timer } from 'rxjs';
@@ -241,7 +245,7 @@ describe('MillraceServer', () => {
     expect(seen.millrace).toEqual(['bad', 'bad too', 'good']);
   });
 
-  it('runs one handler at a time over all topics, leaves one on Kafka, and stops gracefully', async () => {
+  it('runs one handler at a time over all topics, and leaves one on Kafka', async () => {
     const [one, other, wide, left] = await Promise.all([
       newTopic(),
       newTopic(),
@@ -250,14 +254,13 @@ describe('MillraceServer', () => {
     ]);
     const [ended, together] = [[] as string[], pDefer()];
     let [running, most, arrived] = [0, 0, 0];
-    let close!: () => Promise<void>;
     @Controller()
     class Handlers {
       @EventPattern([one, other])
       async shared(@Payload() value: string): Promise<void> {
         most = Math.max(most, (running += 1));
-        if (value === 'last') void close();
-        await sleep(value === 'last' ? 200 : 10);
+        // It takes some time, so that another handler could overlap.
+        await sleep(10);
         running -= 1;
         ended.push(value);
       }
@@ -276,19 +279,45 @@ describe('MillraceServer', () => {
     const some = Array.from('abcde', (key) => ({ key, value: key }));
     await Promise.all([one, other, wide].map((topic) => send(topic, ...some)));
     await send(left, { value: 'x' });
-    const service = await onMillrace(Handlers);
-    close = service.close;
+    await onMillrace(Handlers);
     await Promise.all([untilLength(ended, 11), together.promise]);
     expect([most, ended.includes('KafkaContext')]).toEqual([1, true]);
+  });
 
-    await send(one, { value: 'last' });
-    await eventually(
-      () => ended.at(-1),
-      (value) => value === 'last',
-    );
-    await close();
-    expect(await client().subscriptions.stats(service.queueOf(one).id)).toMatchObject({
-      backlog: 0,
+  it("lets its jobs end before a hybrid application's modules close", async () => {
+    const [topic, group] = [await newTopic(), uniqueName('replaced')];
+    const [steps, started] = [[] as string[], pDefer()];
+    @Controller()
+    class Handlers {
+      @EventPattern<string>(topic)
+      async handle(@Ctx() context: MillraceContext): Promise<void> {
+        const stopping = once(context.getWorkContext().stopping, 'abort');
+        started.resolve();
+        await stopping;
+        steps.push('handled');
+      }
+
+      onModuleDestroy(): void {
+        steps.push('destroyed');
+      }
+    }
+    @Module({ controllers: [Handlers] })
+    class App {}
+    await send(topic, { value: 'a' }, { value: 'b' });
+    const app = await NestFactory.create(App, new FastifyAdapter(), { logger: false });
+    const strategy = new MillraceServer(optionsOf(group), { ...connection(), adoptTopics: true });
+    app.connectMicroservice({ strategy });
+    try {
+      await app.init();
+      await app.startAllMicroservices();
+      await started.promise;
+    } finally {
+      await app.close();
+    }
+    expect(steps).toEqual(['handled', 'destroyed']);
+    expect(await client().subscriptions.stats(`${group}.${topic}`)).toMatchObject({
+      backlog: 1,
+      retrying: 0,
     });
   });
 

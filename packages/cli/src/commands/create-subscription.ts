@@ -82,7 +82,7 @@ export function addCreateSubscription(subscriptions: Command, session: () => Ses
     )
     .option(
       '--start <position>',
-      `${POSITION_FORMS}; or group:billing for a consumer group's offsets (default: latest)`,
+      `${POSITION_FORMS}; or group:billing-server for a consumer group's offsets (default: latest)`,
       startOf,
     )
     .addOption(typeOption())

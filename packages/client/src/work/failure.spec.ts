@@ -16,6 +16,13 @@ describe('the reason of a failure', () => {
     expect(settlementFor(error)).toMatchObject({ reason: 'RangeError [REFUSED-429]: No.' });
   });
 
+  it("names the first invalid field of Nest's ValidationPipe", () => {
+    const response = { message: ['total must be a number', 'id must be a string'] };
+    expect(settlementFor(Object.assign(new Error('Bad Request'), { response }))).toMatchObject({
+      reason: 'Bad Request; caused by: total must be a number',
+    });
+  });
+
   it('can have a symbol as its code', () => {
     const error = Object.assign(new Error('No.'), { code: Symbol('BUSY') });
     expect(settlementFor(error)).toMatchObject({ reason: 'Error [Symbol(BUSY)]: No.' });

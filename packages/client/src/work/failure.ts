@@ -18,13 +18,23 @@ interface Thrown extends Partial<Error> {
   readonly [field: string]: unknown;
   readonly code?: string | number;
   readonly status?: number;
+  readonly response?: { message?: unknown };
   readonly $metadata?: { httpStatusCode?: number };
   readonly meta?: { driverAdapterError?: { cause?: { originalMessage?: unknown } } };
 }
 
-/** `fetch` has its cause in `cause`, Prisma in `meta`, `net` in `errors`, and zod in `issues`. */
+/**
+ * `fetch` has its cause in `cause`, Prisma in `meta`, `net` in `errors`, zod in `issues`, and Nest's
+ * `ValidationPipe` in `response`.
+ */
 function causeOf(error: unknown): unknown {
-  const { cause, meta, issues, errors = issues } = (error ?? {}) as Thrown;
+  const {
+    cause,
+    meta,
+    response,
+    issues,
+    errors = issues ?? response?.message,
+  } = (error ?? {}) as Thrown;
   const first: unknown = Array.isArray(errors) ? errors[0] : undefined;
   return cause ?? meta?.driverAdapterError?.cause?.originalMessage ?? first;
 }

@@ -16,6 +16,7 @@ import type {
 import type { LoggedEvent } from '#shared/delivery/engine/ports.js';
 import { attachedEventOf } from '#shared/publishing/attached-events.js';
 import type { LeasedRun } from '../leasing/engine/lane-leases.js';
+import { cutOverMessages } from '#shared/subscriptions/domain/health.js';
 import type { Receipts } from './receipt.js';
 
 /** Bytes of the messages in one response, which leaves space for the rest of 4 MiB. */
@@ -159,7 +160,13 @@ export function peekedList(queue: SubscriptionState, messages: readonly string[]
   list.text(fitting.join(','));
   const filter = queue.filters.at(-1)?.filter;
   const filterDigest = filter ? digestOf(filter) : undefined;
-  return endList(list, { topic: queue.topic, filterDigest, ...workerSettings(queue) }).toString();
+  const warning = queue.reason === 'handed-back' ? cutOverMessages[queue.reason] : undefined;
+  return endList(list, {
+    topic: queue.topic,
+    filterDigest,
+    warning,
+    ...workerSettings(queue),
+  }).toString();
 }
 
 /** @returns how many messages fit */

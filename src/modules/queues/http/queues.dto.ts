@@ -25,6 +25,9 @@ export const seenMessages: ApiResponseOptions = {
     messages: s.array(s.object(envelopeFields)),
     topic: s.optional(s.string()),
     filterDigest: s.optional(s.integer('A 16-bit checksum of the filter, for the Node client.')),
+    warning: s.optional(
+      s.string('Why workers get nothing, after a hand-back to a consumer group.'),
+    ),
     ...flowFields,
     resultSeconds: queueSettingsSchema.properties.resultSeconds,
   }),

@@ -90,7 +90,7 @@ export class GroupStarts {
     const commits = await this.commits(group, topic);
     if (commits.size === 0 && otherwise === undefined)
       throw new PositionInvalid(
-        `The group "${group}" has committed nothing in ${topic}. Check its id, to which Nest adds "-server", or set \`otherwise\`.`,
+        `The group "${group}" has committed nothing in ${topic}. Check its id, to which Nest adds "-server", or choose another start.`,
       );
     return { offsets: { ...offsets, ...Object.fromEntries(commits) } };
   }

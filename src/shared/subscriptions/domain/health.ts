@@ -29,7 +29,7 @@ const pausedByFailover = {
 /** What a queue waits for while it is paused for its `replacesGroup`. */
 export const cutOverMessages: Readonly<Record<CutOverReason, string>> = {
   'cut-over':
-    'It starts when no member of the consumer group that it replaces subscribes to its topic, and a worker asks for jobs.',
+    'It starts when no member of the consumer group that it replaces subscribes to its topic, and a worker asks for jobs. It then skips the events that the group has handled.',
   'group-returned':
     'The consumer group that it replaces reads its topic again, and repeats the jobs since its last commit. The queue goes on when that has stopped, and a worker asks for jobs.',
   'handed-back':
@@ -69,7 +69,8 @@ export function healthOf(
   if (awaited)
     return {
       ...health,
-      state: 'paused',
+      // Nobody has asked for the pause after a group's return.
+      state: awaited === 'group-returned' ? 'stalled' : 'paused',
       reason: awaited,
       message: cutOverMessages[awaited],
       since,

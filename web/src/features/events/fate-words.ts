@@ -48,7 +48,7 @@ const REASONS: Words<NonNullable<SubscriptionFate['reason']>> = {
   paused: 'The subscription is paused.',
   disabled: 'The subscription is disabled.',
   broken: 'The subscription is broken.',
-  ordering: 'An earlier event with the same key has to finish first.',
+  ordering: 'An earlier event of its key or partition has to finish first.',
   cancelling: 'It is cancelled, and ends when its worker stops.',
   removed: 'It was deleted, or moved to a dead-letter topic.',
   superseded: 'A later event with the same key replaced it.',
@@ -68,7 +68,8 @@ const REASONS: Words<NonNullable<SubscriptionFate['reason']>> = {
 };
 
 const WITHOUT_REASON: Partial<Words<SubscriptionFate['state']>> = {
-  skipped: 'A seek or purge moved the subscription past the event.',
+  skipped:
+    'A seek, a purge or the cut-over from a consumer group moved the subscription past the event.',
   expired: 'The event expired before the subscription read it.',
 };
 

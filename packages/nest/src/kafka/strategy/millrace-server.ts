@@ -8,6 +8,7 @@ import {
 } from '@millrace/client';
 import { Logger } from '@nestjs/common';
 import { KafkaHeaders, ServerKafka, type KafkaContext } from '@nestjs/microservices';
+import kafkajs from 'kafkajs';
 
 import { DEFAULT_GRACE_SECONDS, DEFAULT_START_CHECK_SECONDS } from '../../workers/keep-working.js';
 import { requireThat, type NestKafkaOptions } from '../options.js';
@@ -16,7 +17,9 @@ import { MillraceContext } from './context.js';
 import { checkHandlerOptions, type MillraceServerOptions } from './options.js';
 import { throwOwnError, watchErrors } from './own-errors.js';
 import { looksRandom, planQueues, type MovedTopic } from './plan-queues.js';
+import { rollingAssigner } from './rolling-assigner.js';
 import { SharedSlots } from './shared-slots.js';
+import { stopFirst } from './stop-first.js';
 import { TopicWorker } from './topic-worker.js';
 
 type Consumer = Parameters<ServerKafka['bindEvents']>[0];
@@ -57,6 +60,7 @@ function messageOf({ record, offset }: QueueMessage, queue: string): Payload['me
  */
 export class MillraceServer extends ServerKafka {
   private readonly log = new Logger(MillraceServer.name);
+  private readonly movedTopics: Set<string>;
   private workers: TopicWorker[] = [];
   /** Jobs on their way to a handler, by the heartbeat: Nest passes nothing else to the context. */
   private readonly jobs = new WeakMap<object, readonly [QueueMessage, WorkContext]>();
@@ -69,7 +73,16 @@ export class MillraceServer extends ServerKafka {
     options: NestKafkaOptions = {},
     private readonly millraceOptions: MillraceServerOptions = {},
   ) {
-    super(options);
+    const movedTopics = new Set<string>();
+    const assigners = options.consumer?.partitionAssigners ?? [
+      kafkajs.PartitionAssigners.roundRobin,
+    ];
+    // Nest's copy of the types of kafkajs lacks some of their methods.
+    const partitionAssigners = assigners.map(
+      (each) => rollingAssigner(each as never, movedTopics) as never,
+    );
+    super({ ...options, consumer: { ...options.consumer!, partitionAssigners } });
+    this.movedTopics = movedTopics;
     requireThat(!('transport' in options), 'Pass MillraceServer only the inner "options".');
     checkHandlerOptions(millraceOptions);
     const { graceSeconds = 0, startCheckSeconds = 1 } = millraceOptions;
@@ -82,15 +95,8 @@ export class MillraceServer extends ServerKafka {
     try {
       const moved = planQueues(this.groupId, this.messageHandlers, this.options);
       if (moved.length > 0) await this.prepareQueues(moved);
-      const topics = [...this.messageHandlers.keys()].filter(
-        (pattern) => !moved.some(({ topic }) => topic === pattern),
-      );
-      // A member without topics would only take partitions from the former version's members.
-      if (topics.length > 0) {
-        this.log.log(`These stay on Kafka: ${topics.join(', ')}.`);
-        await consumer.subscribe({ ...this.options.subscribe, topics });
-        await consumer.run({ ...this.options.run, eachMessage: this.getMessageHandler() });
-      }
+      for (const { topic } of moved) this.movedTopics.add(topic);
+      await this.consumeOthers(consumer);
     } catch (error) {
       // Open connections would keep a process alive that has failed to start.
       await super.close();
@@ -101,8 +107,7 @@ export class MillraceServer extends ServerKafka {
 
   /** Lets the running handlers finish, and then disconnects from Kafka. */
   override async close(): Promise<void> {
-    const { graceSeconds = DEFAULT_GRACE_SECONDS } = this.millraceOptions;
-    await Promise.all(this.workers.map((worker) => worker.close(graceSeconds)));
+    await this.stopWorkers();
     await super.close();
   }
 
@@ -123,6 +128,36 @@ export class MillraceServer extends ServerKafka {
     }
   }
 
+  /** Nest first tries each pattern as JSON, and the error of that costs a third of a job's time. */
+  protected override getRouteFromPattern(pattern: string): string {
+    return this.movedTopics.has(pattern) ? pattern : super.getRouteFromPattern(pattern);
+  }
+
+  private async stopWorkers(): Promise<void> {
+    const { graceSeconds = DEFAULT_GRACE_SECONDS } = this.millraceOptions;
+    await Promise.all(this.workers.map((worker) => worker.close(graceSeconds)));
+  }
+
+  /** Joins the group if a topic stays on Kafka. See `rollingAssigner` for the moved ones. */
+  private async consumeOthers(consumer: Consumer): Promise<void> {
+    const topics = [...this.messageHandlers.keys()];
+    const others = topics.filter((topic) => !this.movedTopics.has(topic));
+    if (others.length === 0) return;
+    this.log.log(`These stay on Kafka: ${others.join(', ')}.`);
+    const handle = this.getMessageHandler();
+    const eachMessage = async (payload: Payload): Promise<void> => {
+      await handle(payload);
+      const { topic, partition, message } = payload;
+      // kafkajs commits nothing when a rebalance interrupts a batch, and the queue would repeat it.
+      if (this.movedTopics.has(topic))
+        await consumer.commitOffsets([
+          { topic, partition, offset: `${BigInt(message.offset) + 1n}` },
+        ]);
+    };
+    await consumer.subscribe({ ...this.options.subscribe, topics });
+    await consumer.run({ ...this.options.run, eachMessage });
+  }
+
   private async prepareQueues(moved: readonly MovedTopic[]): Promise<void> {
     const { url, apiKey, fetch, correlation = true, stableGroupId } = this.millraceOptions;
     requireThat(
@@ -130,6 +165,7 @@ export class MillraceServer extends ServerKafka {
       `The group "${this.groupId}" looks random, so each start would leave its queues behind. Keep Nest's transport for a broadcast to all instances, or set stableGroupId: true.`,
     );
     watchErrors();
+    stopFirst(this, () => this.stopWorkers());
     if (correlation) linkEmits();
     const millrace = new Millrace({ url, apiKey, fetch, correlation, logger: this.log });
     // The wait for a shared slot would use up a handler's own timeout.

@@ -37,7 +37,7 @@ export class TopicWorker {
     } catch (error) {
       if (error === limit.reason)
         return this.logger.warn(
-          `The queue "${this.id}" waits for Millrace, which does not respond.`,
+          `The queue "${this.id}" waits for Millrace, which has not confirmed it within ${seconds} s.`,
         );
       if (!(error instanceof MillraceError)) throw error;
       const hint = error.code === 'LOG.TOPIC_EXISTS' ? ' Or set adoptTopics: true.' : '';
@@ -81,7 +81,8 @@ export class TopicWorker {
     if (warning) throw new MillraceError('CLIENT.QUEUE_CONFLICT', warning);
     // It needs the same rights as a worker, and leases nothing.
     const request = { params, query: { limit: 1 }, signal };
-    await this.millrace.request('GET', '/v1/queues/{id}/peek', request);
+    const seen = await this.millrace.request('GET', '/v1/queues/{id}/peek', request);
+    if (seen.warning) this.logger.warn(`The queue "${this.id}" is paused. ${seen.warning}`);
     this.isPrepared = true;
   }
 

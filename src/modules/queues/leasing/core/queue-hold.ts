@@ -98,6 +98,6 @@ export function holdOf(facts: QueueFacts): QueueHold | undefined {
     );
   }
   const message =
-    'Each waiting message is behind an earlier one of its key, which is leased, returned or delayed.';
+    'Each waiting message is behind an earlier one of its key or partition, which is leased, returned or delayed.';
   return { reason: 'key-blocked', message, stalls: facts.leased === 0 };
 }

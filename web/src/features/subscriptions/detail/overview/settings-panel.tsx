@@ -89,11 +89,9 @@ const batchFacts = ({ files, ...batch }: Schemas['BatchView']) => ({
 
 function startOf(start: Subscription['start']) {
   if (typeof start === 'string') return start === 'latest' ? 'New events only' : 'The oldest event';
-  return 'time' in start ? (
-    <Time value={start.time} />
-  ) : (
-    <code>{JSON.stringify(start.offsets)}</code>
-  );
+  if ('time' in start) return <Time value={start.time} />;
+  const offsets = Object.entries(start.offsets).map(([partition, at]) => `${partition}:${at}`);
+  return `At the offsets ${offsets.join(', ')}`;
 }
 
 /** The subscription's definition. */
@@ -125,7 +123,7 @@ export function SettingsPanel() {
             more.deadLetterRetentionSeconds && formatSeconds(more.deadLetterRetentionSeconds),
           Decoding: more.raw && 'None: raw bytes',
           'Kafka headers': more.recordHeaders.join(', ') || null,
-          Start: startOf(more.start),
+          Start: queue?.replacesGroup ? "At the group's offsets" : startOf(more.start),
           Created: <Time value={more.createdAt} />,
         }}
       />

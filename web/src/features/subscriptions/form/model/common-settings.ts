@@ -97,5 +97,5 @@ export const ORDERINGS = {
   none: 'Any order',
   key: 'In order for each key',
   partition: 'In order for each partition',
-  'key-or-partition': 'In order for each key, or else partition',
+  'key-or-partition': 'By key, or else by partition',
 };
