@@ -1,4 +1,4 @@
-/** `npm run bench -- nest [rounds]`: `MillraceServer` beside Nest's Kafka transport. See ../README.md. */
+/** `npm run bench -- nest [rounds] [part of a load's name]`: `MillraceServer` beside Nest's Kafka transport. See ../README.md. */
 import 'reflect-metadata';
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
@@ -10,17 +10,29 @@ import { EventPattern, Transport } from '@nestjs/microservices';
 import { Kafka, logLevel, Partitioners } from 'kafkajs';
 import { Platform } from '../webhooks/platform.mjs';
 import { showSpread } from '../webhooks/table.mjs';
+import { FloorServer, serveRecords } from './floor.mjs';
 
-const KEYED = { partitions: 6, keys: 5_000, concurrency: 100, records: 100_000 };
+const KEYED = { partitions: 6, keys: 5_000, concurrency: 100, records: 200_000 };
 const LOADS = {
   'keys, 5 ms': { ...KEYED, waitMs: 5 },
   'keys, no work': { ...KEYED, waitMs: 0 },
+  '50 keys, one partition, defaults, no work': {
+    partitions: 1,
+    keys: 50,
+    waitMs: 0,
+    records: 200_000,
+  },
   'no keys, one partition, defaults, 5 ms': { partitions: 1, waitMs: 5, records: 5_000 },
 };
-const [WARM_UP_MS, MEASURE_MS] = [1_000, 4_000];
+const [WARM_UP_MS, MEASURE_MS] = [5_000, 5_000];
+
+const recordOf = (at, keys) => ({
+  key: keys && `customer-${at % keys}`,
+  value: JSON.stringify({ order: at, note: 'x'.repeat(270) }),
+});
 
 /** A service in a process of its own. @returns the records that it handles in a second */
-async function serve({ transport, topic, group, brokers, millrace, load }) {
+async function serve({ transport, topic, group, brokers, millrace, floorPort, load }) {
   const { partitions, concurrency, waitMs, records } = load;
   let [handled, began, counted] = [0, undefined, undefined];
   let finish;
@@ -31,7 +43,7 @@ async function serve({ transport, topic, group, brokers, millrace, load }) {
       const now = performance.now();
       handled += 1;
       began ??= now;
-      if (now - began >= WARM_UP_MS || handled >= records / 5) counted ??= { now, handled };
+      if (now - began >= WARM_UP_MS || handled >= records / 2) counted ??= { now, handled };
       if (handled === records || now - counted?.now >= MEASURE_MS)
         finish(((handled - counted.handled) * 1000) / (now - counted.now));
     }
@@ -48,10 +60,13 @@ async function serve({ transport, topic, group, brokers, millrace, load }) {
     // The most that Nest's transport can run at once.
     run: { partitionsConsumedConcurrently: partitions },
   };
-  const server =
-    transport === 'nest'
-      ? { transport: Transport.KAFKA, options }
-      : { strategy: new MillraceServer(options, { ...millrace, concurrency, adoptTopics: true }) };
+  const server = {
+    nest: { transport: Transport.KAFKA, options },
+    millrace: {
+      strategy: new MillraceServer(options, { ...millrace, concurrency, adoptTopics: true }),
+    },
+    floor: { strategy: new FloorServer(floorPort, topic, concurrency) },
+  }[transport];
   await (await NestFactory.createMicroservice(App, { ...server, logger: ['error'] })).listen();
   return rate;
 }
@@ -64,10 +79,7 @@ async function fill(kafka, topic, { partitions, keys, records }) {
   await admin.createTopics({ topics: [{ topic, numPartitions: partitions }] });
   await producer.connect();
   for (let first = 0; first < records; first += 1_000) {
-    const messages = Array.from({ length: 1_000 }, (_, at) => ({
-      key: keys && `customer-${(first + at) % keys}`,
-      value: JSON.stringify({ order: first + at, note: 'x'.repeat(270) }),
-    }));
+    const messages = Array.from({ length: 1_000 }, (_, at) => recordOf(first + at, keys));
     await producer.send({ topic, messages });
   }
   await Promise.all([admin.disconnect(), producer.disconnect()]);
@@ -85,7 +97,7 @@ async function measure(platform, run) {
   return rate;
 }
 
-async function compare(rounds) {
+async function compare(rounds, chosen) {
   const platform = await Platform.create();
   try {
     const { KAFKA_BROKERS, MILLRACE_KAFKA_PORT, MILLRACE_ADMIN_KEY } = platform.environment;
@@ -93,18 +105,31 @@ async function compare(rounds) {
     const millrace = { url: platform.origin, apiKey: MILLRACE_ADMIN_KEY };
     const kafka = new Kafka({ brokers, logLevel: logLevel.NOTHING });
     for (const [name, load] of Object.entries(LOADS)) {
+      if (!name.includes(chosen)) continue;
+      const floor = await serveRecords((at) => recordOf(at, load.keys));
+      const floorPort = floor.address().port;
       const topic = `bench-${Date.now().toString(36)}`;
       await fill(kafka, topic, load);
-      const rates = { nest: [], millrace: [] };
+      const rates = { nest: [], millrace: [], floor: [] };
       for (let round = 0; round < rounds; round += 1)
         for (const transport of Object.keys(rates)) {
-          const run = { transport, topic, group: `${transport}-${round}`, brokers, millrace, load };
+          const run = {
+            transport,
+            topic,
+            group: `${transport}-${round}`,
+            brokers,
+            millrace,
+            floorPort,
+            load,
+          };
           rates[transport].push(await measure(platform, run));
         }
-      const ratio = showSpread(rates.millrace.map((rate, round) => rate / rates.nest[round]));
-      console.log(
-        `${name}: Nest ${showSpread(rates.nest)}/s, Millrace ${showSpread(rates.millrace)}/s, ratio ${ratio}`,
-      );
+      floor.close();
+      console.log(name);
+      for (const [transport, own] of Object.entries(rates)) {
+        const ratio = showSpread(own.map((rate, round) => rate / rates.nest[round]));
+        console.log(`  ${transport}: ${showSpread(own)}/s, ${ratio} of Nest's`);
+      }
     }
   } finally {
     await platform.remove();
@@ -112,4 +137,4 @@ async function compare(rounds) {
 }
 
 if (process.send) process.send(await serve(JSON.parse(process.argv[2])));
-else await compare(Number(process.argv[2] ?? 3));
+else await compare(Number(process.argv[2] ?? 3), process.argv[3] ?? '');
