@@ -323,17 +323,18 @@ describe('MillraceServer', () => {
 
   it('lets a handler with its own timeout run while the shared slot is taken', async () => {
     const [one, other, timed] = await Promise.all([newTopic(), newTopic(), newTopic()]);
-    const [taken, ran] = [pDefer(), pDefer()];
+    const [taken, ran, ended] = [pDefer(), pDefer(), [] as string[]];
     @Controller()
     class Handlers {
       @EventPattern([one, other])
       shared(): Promise<unknown> {
         taken.resolve();
-        return ran.promise;
+        return ran.promise.then(() => ended.push('shared'));
       }
 
       @EventPattern<string>(timed, { millrace: { timeoutSeconds: 60 } })
       timed(): void {
+        ended.push('timed');
         ran.resolve();
       }
     }
@@ -342,6 +343,7 @@ describe('MillraceServer', () => {
     await taken.promise;
     await send(timed, { value: 'x' });
     await client().waitUntilEmpty(queueOf(one).id);
+    expect(ended).toEqual(['timed', 'shared']);
   });
 
   it("names an emit's cause in headers that change nothing else", async () => {

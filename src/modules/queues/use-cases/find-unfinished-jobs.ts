@@ -48,7 +48,7 @@ export class FindUnfinishedJobs {
       offsets,
       isSeeking,
       running: owners.reduce((sum, { leased }) => sum + leased, 0),
-      // A job that somebody has asked for again is undelivered, but it has ended before.
+      // A resent job or a retried dead letter is undelivered, but it has ended once.
       ended: Math.min(after, Math.max(0, after - count!.undelivered.events + requested)),
       dead: reading.facts.deadLetters ?? 0,
       hasWorker: owners.some(({ hasWorker }) => hasWorker),

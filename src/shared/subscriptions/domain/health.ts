@@ -69,7 +69,7 @@ export function healthOf(
   if (awaited)
     return {
       ...health,
-      // Nobody has asked for the pause after a group's return.
+      // Nobody has asked for the pause after a group's return, so it needs attention.
       state: awaited === 'group-returned' ? 'stalled' : 'paused',
       reason: awaited,
       message: cutOverMessages[awaited],

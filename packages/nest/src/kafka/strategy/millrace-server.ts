@@ -128,7 +128,7 @@ export class MillraceServer extends ServerKafka {
     }
   }
 
-  /** Nest first tries each pattern as JSON, and the error of that costs a third of a job's time. */
+  /** Nest calls `JSON.parse` on each record's pattern. For a topic's name that throws, which is slow. */
   protected override getRouteFromPattern(pattern: string): string {
     return this.movedTopics.has(pattern) ? pattern : super.getRouteFromPattern(pattern);
   }
@@ -140,22 +140,15 @@ export class MillraceServer extends ServerKafka {
 
   /** Joins the group if a topic stays on Kafka. See `rollingAssigner` for the moved ones. */
   private async consumeOthers(consumer: Consumer): Promise<void> {
-    const topics = [...this.messageHandlers.keys()];
-    const others = topics.filter((topic) => !this.movedTopics.has(topic));
+    const others = [...this.messageHandlers.keys()].filter((topic) => !this.movedTopics.has(topic));
     if (others.length === 0) return;
     this.log.log(`These stay on Kafka: ${others.join(', ')}.`);
-    const handle = this.getMessageHandler();
-    const eachMessage = async (payload: Payload): Promise<void> => {
-      await handle(payload);
-      const { topic, partition, message } = payload;
-      // kafkajs commits nothing when a rebalance interrupts a batch, and the queue would repeat it.
-      if (this.movedTopics.has(topic))
-        await consumer.commitOffsets([
-          { topic, partition, offset: `${BigInt(message.offset) + 1n}` },
-        ]);
-    };
-    await consumer.subscribe({ ...this.options.subscribe, topics });
-    await consumer.run({ ...this.options.run, eachMessage });
+    // A name would make kafkajs create a missing topic or fail, and a pattern does neither.
+    const moved = Array.from(this.movedTopics, (topic) =>
+      RegExp(`^${topic.replaceAll('.', '[.]')}$`),
+    );
+    await consumer.subscribe({ ...this.options.subscribe, topics: [...others, ...moved] });
+    await consumer.run({ ...this.options.run, eachMessage: this.getMessageHandler() });
   }
 
   private async prepareQueues(moved: readonly MovedTopic[]): Promise<void> {

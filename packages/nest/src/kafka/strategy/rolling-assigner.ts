@@ -6,6 +6,7 @@
  * members, which would ignore them. A new member therefore stays ready to read the topic, but does
  * not name it in its subscription. As the leader, it gives the topic to those who do.
  */
+import { isDeepStrictEqual } from 'node:util';
 import kafkajs, { type GroupMember, type PartitionAssigner } from 'kafkajs';
 
 const { MemberAssignment, MemberMetadata } = kafkajs.AssignerProtocol;
@@ -28,8 +29,13 @@ export const rollingAssigner =
       protocol: ({ topics }) => inner.protocol({ topics: kept(topics) }),
       async assign({ members, topics }) {
         const parts = [{ members, topics: kept(topics) }];
-        for (const topic of moved)
-          parts.push({ members: members.filter((one) => subscribes(one, topic)), topics: [topic] });
+        for (const topic of topics.filter((each) => moved.has(each))) {
+          const readers = members.filter((member) => subscribes(member, topic));
+          // Topics of the same readers go together, or each would begin with the first reader.
+          const part = parts.slice(1).find((each) => isDeepStrictEqual(each.members, readers));
+          if (part) part.topics.push(topic);
+          else parts.push({ members: readers, topics: [topic] });
+        }
         const merged = new Map<string, Parameters<typeof MemberAssignment.encode>[0]>();
         for (const part of parts.filter((each) => each.members.length > 0))
           for (const { memberId, memberAssignment } of await inner.assign(part)) {

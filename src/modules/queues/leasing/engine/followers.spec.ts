@@ -92,19 +92,47 @@ describe('a queue whose worker takes followers', () => {
     expect(await settle(held, { verb: 'ack' })).toEqual(['done', 'done', 'done']);
   });
 
+  it('stores no follower without the job before it', async () => {
+    await start();
+    await publish('a');
+    await wait(400);
+    await publish('a');
+    await wait(200);
+    expect(shown(await receive(2, 9))).toBe('0 +1');
+    // Now only the second has been in memory for a second without a late start.
+    await wait(850);
+    await simulation.kill().then(() => simulation.takeOver());
+    await wait(LEASE_MS);
+    await wait(LEASE_MS);
+    expect(shown(await receive(2, 0))).toBe('0');
+  });
+
+  it('lets a running follower keep its lease when a later one expires', async () => {
+    await start();
+    await publish('aaa');
+    const [first, running] = await receive(2, 9);
+    await settle([first!], { verb: 'ack' });
+    await settle([running!], { verb: 'extend', leaseMs: 10 * LEASE_MS });
+    await wait(LEASE_MS);
+    expect(await receive(2, 9)).toEqual([]);
+    expect(await settle([running!], { verb: 'ack' })).toEqual(['done']);
+  });
+
   it('lets the last runs of a key keep its order, however late their acks come', async () => {
     const step = fc.oneof(
       fc.record({ followers: fc.nat(4) }),
       fc.record({ ack: fc.nat(3) }),
       fc.record({ extendLast: fc.nat(3) }),
-      fc.record({ waitMs: fc.constantFrom(1_100, 2_000, 11_000) }),
+      fc.record({ waitMs: fc.constantFrom(200, 850, 1_100, 2_000, 11_000) }),
       fc.record({ crash: fc.constant(true) }),
     );
     const property = fc.asyncProperty(
       fc.array(step, { maxLength: 16, size: 'max' }),
       async (steps) => {
         await start();
-        await publish('aaaa');
+        await publish('aa');
+        await wait(400);
+        await publish('aa');
         const [ran, unsent] = [[] as number[], [] as LeasedEvent[][]];
         const take = async (followers: number): Promise<LeasedEvent[]> => {
           const line = await receive(2, followers);

@@ -198,9 +198,11 @@ export class LaneLeases {
     const { now } = moment;
     // The clock may have gone back.
     this.ownedSince = Math.min(this.ownedSince, now);
-    let keys: Set<string | null> | undefined;
+    let lowest: Map<string | null, number> | undefined;
     for (let ended; (ended = this.lane.takeExpired(now));) {
-      if (this.lane.hasFollowers(ended)) (keys ??= new Set()).add(ended.orderKey);
+      const { orderKey, offset } = ended;
+      if (this.lane.hasFollowers(ended))
+        (lowest ??= new Map()).set(orderKey, Math.min(offset, lowest.get(orderKey) ?? offset));
       ended.noteEnd('expiry');
       // An expiry uses up no attempt if the worker could not settle, for example without an owner.
       const wasOwned = this.owned.mayDeliver && (ended.due ?? now) > this.ownedSince;
@@ -211,7 +213,7 @@ export class LaneLeases {
       else this.release(ended, moment);
       this.owned.deliveryEnded();
     }
-    if (keys) this.releaseFollowers(keys, moment);
+    if (lowest) this.releaseFollowers(lowest, moment);
   }
 
   /** Reads an event from the log, after the queued loads. @throws like `RecordLoader.load` */
@@ -378,10 +380,13 @@ export class LaneLeases {
     }
   }
 
-  /** An earlier job of these keys will run again, so its followers must run again after it. */
-  private releaseFollowers(keys: ReadonlySet<string | null>, moment: Moment): void {
+  /**
+   * A job whose lease has expired will run again, so its followers must run again after it.
+   * @param expired the lowest such offset of each key
+   */
+  private releaseFollowers(expired: ReadonlyMap<string | null, number>, moment: Moment): void {
     for (const follower of this.lane.leasedFollowers) {
-      if (!keys.has(follower.orderKey)) continue;
+      if (follower.offset < (expired.get(follower.orderKey) ?? Infinity)) continue;
       if (follower.lease!.cancelled) this.endCancelled(follower, moment);
       else {
         this.lane.withdraw(follower);

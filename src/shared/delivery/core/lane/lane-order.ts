@@ -261,6 +261,11 @@ export class LaneOrder {
     return this.keys.before(delivery);
   }
 
+  /** Whether a delivery is running although it is not the first of its key. */
+  runsOutOfTurn(delivery: Delivery): boolean {
+    return this.outOfTurn.size > 0 && this.outOfTurn.has(delivery);
+  }
+
   /** The delivery of the same key whose turn it is. */
   firstOf(delivery: Delivery): Delivery {
     return this.keys.firstOf(delivery) ?? delivery;

@@ -31,6 +31,7 @@ export class LaneRows {
 
   /** Stores the delivery with the next checkpoint, in its state at that time. */
   keep(delivery: Delivery): void {
+    if (this.order.runsOutOfTurn(delivery)) this.keepEarlier(delivery);
     this.count(delivery);
     if (delivery.error !== null || delivery.isRetry) this.unpin(delivery);
     this.journal.write(delivery);
@@ -115,6 +116,18 @@ export class LaneRows {
       this.journal.dropWrite(delivery);
       this.uncount(delivery);
     }
+  }
+
+  /** The next owner reads rows before the log, so an earlier delivery without one would go second. */
+  private keepEarlier(delivery: Delivery): void {
+    const earlier: Delivery[] = [];
+    for (
+      let each = this.order.before(delivery);
+      each && !this.has(each);
+      each = this.order.before(each)
+    )
+      if (each.isActive) earlier.push(each);
+    for (const each of earlier.toReversed()) this.keep(each);
   }
 
   /**
