@@ -215,7 +215,7 @@ export const decidedFields = {
       debug,
     },
   ),
-  peek: fields('topic filterDigest resultSeconds', limits, {
+  peek: fields('topic filterDigest resultSeconds warning', limits, {
     messages: fields('messageId', key, position, { event: WHOLE }),
   }),
   job: fields('resultKept resultError version maxAttempts supersededByOffset', delivery, {
