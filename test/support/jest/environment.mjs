@@ -1,7 +1,10 @@
 /** Runs a test file in the worker's own realm instead of a sandbox. See docs/design/tests.md. */
+import 'reflect-metadata';
+import { ByReferenceModuleOpaqueKeyFactory } from '@nestjs/core/injector/opaque-key-factory/by-reference-module-opaque-key-factory.js';
 import { TestEnvironment as Sandbox } from 'jest-environment-node';
 import { ModuleMocker } from 'jest-mock';
 import { AsyncLocalStorage } from 'node:async_hooks';
+import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { formatStack } from './loader.mjs';
 
@@ -21,6 +24,10 @@ AsyncLocalStorage.prototype.run = function runAndRemember(...args) {
   usedStorages.add(this);
   return run.apply(this, args);
 };
+
+// Nest draws a module's id from `Math.random`, which repeats in specs. A shared class keeps its id,
+// so a later file could give the same one to another module, and Nest would take the two for one.
+ByReferenceModuleOpaqueKeyFactory.prototype.generateRandomString = () => randomUUID();
 
 /** Gives each file fresh mocks, and restores what a file may change. */
 class SharedEnvironment {

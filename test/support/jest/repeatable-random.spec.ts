@@ -1,3 +1,4 @@
+import { ByReferenceModuleOpaqueKeyFactory } from '@nestjs/core/injector/opaque-key-factory/by-reference-module-opaque-key-factory.js';
 import * as fc from 'fast-check';
 
 import { cases, SEED } from '../property-cases.js';
@@ -16,6 +17,16 @@ describe('a spec', () => {
   it.each([1, 2])('gets the same Math.random whatever ran before test %i', () => {
     expect(Math.random()).toBe(first);
     expect(Math.random()).not.toBe(first);
+  });
+
+  it('gives no two Nest modules one id, although the numbers repeat', () => {
+    const [factory, ids] = [new ByReferenceModuleOpaqueKeyFactory(), [] as string[]];
+    // Nest takes about 500 ids from one draw of 256 numbers.
+    const draw = () => {
+      for (let count = 0; count < 500; count += 1) ids.push(factory.createForStatic(class {}));
+    };
+    fc.assert(fc.property(fc.nat(), draw), { numRuns: 3 });
+    expect(new Set(ids).size).toBe(ids.length);
   });
 
   it('gets the same Math.random in each case, so that a counterexample can shrink', async () => {
