@@ -15,7 +15,12 @@ import { LogPositions, type FixedStart } from '#shared/subscriptions/positions/l
 import type { StartPosition } from '#shared/subscriptions/positions/start-position.js';
 import { requireWithinRetention } from '../domain/queue-definition.js';
 import { requireNoneAdded } from '../domain/record-headers.js';
-import { PortalEmpty, TopicsInvalid, TransitionRefused } from '../domain/subscription.errors.js';
+import {
+  PortalEmpty,
+  QueueDelayInvalid,
+  TopicsInvalid,
+  TransitionRefused,
+} from '../domain/subscription.errors.js';
 import { appendRevision, changesFilter, type Subscription } from '../domain/subscription.js';
 import {
   differingTopics,
@@ -82,6 +87,7 @@ export class SubscriptionTopics {
     if (topics && typeof start === 'object' && 'offsets' in start)
       throw new TopicsInvalid('Offsets belong to one topic. With `topics`, start at a time.');
     const wanted = await this.lookUp(definition);
+    await this.renewRetention(definition, wanted);
     for (const topic of wanted) this.check(definition, topic);
     const followsPortal = topics === 'portal';
     const starts = await Promise.all(
@@ -107,6 +113,7 @@ export class SubscriptionTopics {
     definition: Definition,
   ): Promise<Selection | undefined> {
     const asked = parseTopics(definition);
+    await this.renewRetention(definition, entriesOf(present), present);
     if (!present.topics && !definition.topics) return undefined;
     if (present.status === 'broken') throw new TransitionRefused('change', 'broken');
     const entries = entriesOf(present);
@@ -171,6 +178,22 @@ export class SubscriptionTopics {
     const topics = this.ofPortal();
     if (topics.length === 0) throw new PortalEmpty();
     return topics;
+  }
+
+  /** Before a delay is refused: another process may just have made a topic's retention longer. */
+  private async renewRetention(
+    definition: Definition,
+    topics: readonly TopicName[],
+    present?: Subscription,
+  ): Promise<void> {
+    try {
+      for (const { topicUid } of topics)
+        requireWithinRetention(definition, this.table.get(topicUid)?.retentionSeconds, present);
+    } catch (error) {
+      if (!(error instanceof QueueDelayInvalid)) throw error;
+      // The check comes again, and then its error counts.
+      await this.table.caughtUp();
+    }
   }
 
   private async require(name: string): Promise<TopicName> {
