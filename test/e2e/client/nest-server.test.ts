@@ -284,6 +284,24 @@ describe('MillraceServer', () => {
     expect([most, ended.includes('KafkaContext')]).toEqual([1, true]);
   });
 
+  it('finishes and acknowledges its running job when a microservice closes', async () => {
+    const [topic, started] = [await newTopic(), pDefer()];
+    @Controller()
+    class Handlers {
+      @EventPattern<string>(topic)
+      async handle(@Ctx() context: MillraceContext): Promise<void> {
+        const stopping = once(context.getWorkContext().stopping, 'abort');
+        started.resolve();
+        await stopping;
+      }
+    }
+    await send(topic, { value: 'last' });
+    const { close, queueOf } = await onMillrace(Handlers);
+    await started.promise;
+    await close();
+    expect(await client().subscriptions.stats(queueOf(topic).id)).toMatchObject({ backlog: 0 });
+  });
+
   it("lets its jobs end before a hybrid application's modules close", async () => {
     const [topic, group] = [await newTopic(), uniqueName('replaced')];
     const [steps, started] = [[] as string[], pDefer()];
