@@ -22,13 +22,13 @@ async function shell(command: string, failure = '') {
 describe('the test runner', () => {
   it('counts a green run, and hides what its tests print', async () => {
     const green = await shell(TWO_FILES);
-    expect(green).toMatchObject({ status: 0, lastLine: '5 passed, 0 failed' });
+    expect(green).toMatchObject({ status: 0, lastLine: '6 passed, 0 failed' });
     expect(green.output).not.toContain('Noise');
   });
 
   it('prints a command that repeats a failed test, with its seed', async () => {
     const red = await shell(`MILLRACE_TEST_SEED=7 ${TWO_FILES}`, 'test');
-    expect(red).toMatchObject({ status: 1, lastLine: '4 passed, 1 failed' });
+    expect(red).toMatchObject({ status: 1, lastLine: '5 passed, 1 failed' });
     expect(red.output).toContain('Noise of a test.');
     const [, command] = /^REPEAT (MILLRACE_TEST_SEED=7 npm test .*)$/m.exec(red.output)!;
     const repeated = await shell(command!, 'test');
