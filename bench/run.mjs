@@ -24,6 +24,7 @@ const benchmarks = {
   console: './console/run.mjs',
   cost: './cost/run.mjs',
   rest: './cost/rest.mjs',
+  groups: './cost/groups.mjs',
   soak: './soak/run.mjs',
   connections: './connections/run.mjs',
   subscriptions: './subscriptions/run.mjs',

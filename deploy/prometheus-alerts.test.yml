@@ -82,6 +82,27 @@ tests:
           - { value: 1, labels: '{alertname="MillraceSubscriptionDisabled",subscription="gone"}' }
           - { value: 1, labels: '{alertname="MillraceWebhookProxyFailing"}' }
 
+  - name: a stuck consumer group raises one alert, also when its state changes
+    interval: 1m
+    input_series:
+      - series: 'millrace_ready{check="kafka"}'
+        values: '1x30'
+      - series: 'millrace_consumer_group_trouble{instance="a",group="shipping",state="stuck"}'
+        values: '1x9 stale'
+      - series: 'millrace_consumer_group_trouble{instance="b",group="shipping",state="expiring"}'
+        values: '_x8 1x20'
+      - series: 'millrace_consumer_group_trouble{group="reports",state="falling-behind"}'
+        values: '1x30'
+      - series: 'millrace_consumer_group_sample_age_seconds'
+        values: '0+60x30'
+    promql_expr_test:
+      - eval_time: 12m
+        expr: count by (alertname, group) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - { value: 1, labels: '{alertname="MillraceConsumerGroupStopped",group="shipping"}' }
+          - { value: 1, labels: '{alertname="MillraceConsumerGroupFallingBehind",group="reports"}' }
+          - { value: 1, labels: '{alertname="MillraceConsumerGroupsOutdated"}' }
+
   - name: a restart of the only process ends no alert, and a repair does
     interval: 1m
     input_series:

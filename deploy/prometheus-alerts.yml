@@ -155,6 +155,45 @@ groups:
             Its metrics show old figures, so new trouble raises no alert. Usually Kafka or Postgres
             is away or overloaded. Search the log for "Checking the health": it names the cause.
 
+  - name: millrace-consumer-groups
+    rules:
+      - alert: MillraceConsumerGroupStopped
+        expr: |
+          max by (namespace, job, group, topic)
+            (millrace_consumer_group_trouble{state!="falling-behind"})
+        for: 1m
+        keep_firing_for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: 'The consumer group {{ $labels.group }} is stuck, gone or losing events in {{ $labels.topic }}.'
+          description: >-
+            GET /v1/activity/groups?topic={{ $labels.topic }} says which, and names the event at which
+            it has stopped. Repair or start its service. Mute a group that nobody needs.
+
+      - alert: MillraceConsumerGroupFallingBehind
+        expr: |
+          max by (namespace, job, group, topic)
+            (millrace_consumer_group_trouble{state="falling-behind"})
+        for: 5m
+        keep_firing_for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The consumer group {{ $labels.group }} is falling behind in {{ $labels.topic }}.'
+          description: >-
+            It commits more slowly than events arrive. Add members, up to the number of partitions, or
+            make its handler faster.
+
+      - alert: MillraceConsumerGroupsOutdated
+        expr: millrace_consumer_group_sample_age_seconds > 120
+        for: 1m
+        keep_firing_for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} cannot sample the consumer groups.'
+          description: >-
+            A stuck group raises no alert meanwhile. Usually Kafka or Postgres is away. Search the log
+            for "ConsumerGroups": it names the cause.
+
   - name: millrace-servers
     rules:
       - alert: MillraceDown

@@ -1,9 +1,9 @@
 import { Module, type DynamicModule, type Type } from '@nestjs/common';
 import { CommonModule } from '#common/common.module.js';
 import { ConfigurationModule } from '#common/config/configuration.module.js';
-import { isDevMode } from '#common/config/dev-mode.js';
 import type { AppSettings } from '#common/config/settings.js';
 import { tracingConfig } from '#common/config/tracing.config.js';
+import { isDevMode } from '#common/config/variables.js';
 import { showModules } from '#common/metrics/show-modules.js';
 import { LogModule } from '#kafka/client/log.module.js';
 import type { ModuleName } from '#kafka/contracts/module-names.js';

@@ -23,6 +23,7 @@ const picturesOf = ({ partition, offset }, portal) => [
   { name: 'event', path: `/console/topics/github/events/${partition}/${offset}`, height: 900 },
   { name: 'subscriptions', path: '/console/subscriptions?sort=-delivered' },
   { name: 'dead-letters', path: '/console/subscriptions/issue-tracker/deliveries?state=dead' },
+  { name: 'map', path: '/console/map' },
   { name: 'cluster', path: '/console/cluster' },
   {
     name: 'phone',

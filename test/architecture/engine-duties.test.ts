@@ -39,7 +39,7 @@ const IN_SLEEP: Record<string, Partial<Record<'guarded' | 'rebuilt' | 'dropped',
   PullSubscriber: {
     guarded: 'all awake polls watchers taken brake reading settling cancellations',
     rebuilt: 'attemptTimeoutMs waitsUntil gate policy cap',
-    dropped: 'passedOver unhandled heldSince askedAt duplicates',
+    dropped: 'passedOver unhandled heldSince askedAt workers duplicates',
   },
   OwnedLane: {
     guarded: 'lane inFlight isHeld budget floodReader missedEvents closed',

@@ -75,7 +75,9 @@ describe("a queue's jobs", () => {
     await expectText(page, 'There are no webhooks yet.');
     await page.getByRole('navigation', { name: 'Main' }).getByText('Queues').click();
     const queue = rowsOf(page, 'Queues').getByRole('link', { name: worker.id });
-    await queue.waitFor();
+    const row = rowsOf(page, 'Queues').filter({ hasText: worker.id });
+    for (const [state, count] of Object.entries({ Waiting: '272', Running: '1', Retrying: '1' }))
+      await expectText(row.locator(`[data-label=${state}]`), new RegExp(`^${count}$`));
     await expectGoodLooks(page, 'queues');
     await queue.click();
     for (const figure of [
@@ -84,6 +86,8 @@ describe("a queue's jobs", () => {
       /^Delayed1$/,
       /^Running1$/,
       /^Retrying1$/,
+      /^Workers(Busy|1)/,
+      'Up to its workers',
     ])
       await expectText(page, figure);
     await openTab(page, 'Jobs');

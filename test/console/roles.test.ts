@@ -41,6 +41,7 @@ const AREAS: Record<string, (shop: Shop) => View[]> = {
     [`/topics/${topic}/settings`, 'Partitions'],
     [`/topics/${topic}/events/0/0?match=filtered`, 'rejects the event'],
     [`/topics/${topic}/events/0/3`, PRIVATE],
+    ['/map', 'Rates cover'],
     ['/timelines?id=saga&tenant=acme', PRIVATE],
   ],
   'a queue': ({ queue }) => [

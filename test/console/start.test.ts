@@ -1,6 +1,7 @@
 import type { Page } from 'playwright-core';
 
 import type { Overview } from '#modules/activity/use-cases/counters/get-overview.js';
+import { QueueWorker } from '../e2e/support/queue-worker.js';
 import { uniqueName } from '../support/client.js';
 import { eventually } from '../support/eventually.js';
 import { expire } from '../support/expire.js';
@@ -139,6 +140,21 @@ describe('the overview', () => {
     } finally {
       await receiver.close();
     }
+  });
+
+  it("names a failing queue's commonest error, and says that it has no worker", async () => {
+    const { millrace } = harness;
+    const topic = await millrace.createTopic({ partitions: 1 });
+    const worker = new QueueWorker(millrace, await millrace.createQueue(topic));
+    await publishAll(millrace, topic, githubEvents('push').slice(0, 6));
+    const failure = { reason: 'The card reader is offline', delaySeconds: 600 };
+    await worker.settle('nack', await worker.lease(5), failure);
+    const page = await harness.open('/', {
+      key: await millrace.createKey({ scopes, topics: [topic] }),
+    });
+    await expectText(panel(page, 'Needs attention'), `Jobs fail with “${failure.reason}”.`);
+    await link(page, worker.id).click();
+    await expectText(page, 'None is connected');
   });
 
   it('says which part is missing, and plots an hour when it is back', async () => {

@@ -45,7 +45,7 @@ describe('topics', () => {
     await press(page, 'Create the topic');
     await expectText(page, `/v1/topics/${topic}/events?type=`);
     const queue = await harness.millrace.createQueue(topic);
-    await link(page, 'Subscriptions').click();
+    await link(page, 'Subscriptions and groups').click();
     await link(page, queue).waitFor();
     await link(page, 'Activity').click();
     await page.getByRole('region', { name: 'Activity' }).waitFor();

@@ -40,7 +40,7 @@ const NEEDS = {
 };
 
 const below = (folders) => (path) => new RegExp(`^${folders}`).test(path);
-const isKafkaClient = below('test/clients/[^/]+$');
+const isKafkaClient = below('test/(clients/[^/]+$|kafka/librdkafka)');
 const isSignIn = below('test/kafka/sign-in/');
 /** The e2e tests in folders share an installation, which follows the layout and broker of the pass. */
 const isFeature = (path) => isInGate(path) && below('test/e2e/[^/]+/')(path);
@@ -177,7 +177,7 @@ const parts = {
     const isClientsTest = (path) => suiteOf(path) === 'clients';
     if (!selected.files.some(isClientsTest)) return;
     const { binding, missing } = await findClients();
-    const canRun = (path) => !missing.some((tests) => below(`test/clients/${tests}`)(path));
+    const canRun = (path) => !missing.some((tests) => below(`test/(clients|kafka)/${tests}`)(path));
     const env = { MILLRACE_CLIENTS_LIBRDKAFKA: binding };
     await runOnApacheKafka({
       name: 'Foreign clients, and signing in',

@@ -333,6 +333,11 @@ export const routes: Readonly<Record<string, Route>> = {
   'GET /v1/activity/series': { scope: manage, orRead: true, limit: 'list' },
   'GET /v1/activity/subscriptions': { scope: manage, limit: 'list' },
   'GET /v1/activity/topics': { scope: manage, orRead: true, limit: 'list' },
+  // Their limits: see test/modules/activity/groups.test.ts and the e2e test of the map.
+  'GET /v1/activity/groups': { scope: manage, orRead: true, limit: 'list' },
+  'POST /v1/activity/groups/{group}/mute': { scope: manage, limit: 'installation' },
+  'POST /v1/activity/groups/{group}/unmute': { scope: manage, limit: 'installation' },
+  'GET /v1/activity/map': { scope: manage, limit: 'list' },
   // Its limits: see test/modules/activity/audit-log.ts.
   'GET /v1/activity/audit': { scope: manage, limit: 'list' },
   // Its limits: see test/modules/activity/attempts.test.ts.

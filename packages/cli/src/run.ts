@@ -12,6 +12,8 @@ import { addDoctor } from './commands/doctor.js';
 import { addEncryption } from './commands/encryption.js';
 import { addExport } from './commands/export.js';
 import { addFind } from './commands/find.js';
+import { addGroups } from './commands/groups.js';
+import { addMap } from './commands/map.js';
 import { addJobs } from './commands/jobs.js';
 import { addKeys } from './commands/keys.js';
 import { addListen } from './commands/listen.js';
@@ -48,6 +50,8 @@ const commands = [
   addApply,
   addJobs,
   addTimeline,
+  addGroups,
+  addMap,
   addDeliveries,
   addDeadLetters,
   addSeek,

@@ -1,6 +1,6 @@
 /**
  * `npm run client:types` generates this file from the OpenAPI document. Do not edit it.
- * Source: 2f2e30bc3ad1403ec81d33d81ed21d28576f3d187ce5e8ab6191ab6b3bfbfa3f
+ * Source: 386dbb3793381c24f4f93be82791c4901453b36a92980e4933bcbb67e96458e5
  */
 export interface paths {
     "/livez": {
@@ -1864,7 +1864,7 @@ export interface paths {
         };
         /**
          * Show what flows, fails and lags
-         * @description Adds up the last 15 minutes, and lists the subscriptions that need attention, with the reason. It covers only what the key may see.
+         * @description Adds up the last 15 minutes, and lists the subscriptions and consumer groups that need attention, with the reason. It covers only what the key may see.
          */
         get: operations["CountersController_overview"];
         put?: never;
@@ -1904,7 +1904,7 @@ export interface paths {
         };
         /**
          * List an event's deliveries
-         * @description Lists the topic's subscriptions, matching ones first: why each matches or does not, its attempts, the event's present state, and what comes next.
+         * @description Lists the topic's subscriptions, matching ones first: why each matches or does not, its attempts, the event's present state, and what comes next. `groups` says how far the topic's consumer groups are.
          */
         get: operations["EventDeliveriesController_deliveries"];
         put?: never;
@@ -2035,6 +2035,66 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/activity/groups": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List consumer groups with their lag and state
+         * @description Returns a row for each group and each registered topic that the key may see. A tenant's key, or one that is limited to subscriptions, sees none.
+         */
+        get: operations["GroupsController_list"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/activity/groups/{group}/mute": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Mute a consumer group
+         * @description The group keeps its state, but raises no alarm in any topic until you unmute it. It needs a key without limits. Percent-encode the id.
+         */
+        post: operations["GroupsController_mute"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/activity/groups/{group}/unmute": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Unmute a consumer group
+         * @description Trouble that has begun during the mute raises its notification now.
+         */
+        post: operations["GroupsController_unmute"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/activity/subscriptions": {
         parameters: {
             query?: never;
@@ -2067,6 +2127,26 @@ export interface paths {
          * @description Returns the topics that the key may see, with their size, their subscriptions and the events of the last hour. `sort` orders the whole list; unknown figures count as lowest.
          */
         get: operations["ListsController_topics"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/activity/map": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Get the map of the system
+         * @description Returns the topics that the key may see, with their publishers and readers, rates and states. The key must have no tenant, and no limit on subscriptions.
+         */
+        get: operations["MapController_get"];
         put?: never;
         post?: never;
         delete?: never;
@@ -3953,6 +4033,8 @@ export interface components {
                 /** @description Why the worker cannot send the value. */
                 error?: string;
             }[];
+            /** @description How far the work is, as up to 1 KiB of JSON. After an `ack`, the queue keeps it for `resultSeconds`. */
+            progress?: unknown;
         };
         NackBody: {
             receipts: string[];
@@ -3962,7 +4044,7 @@ export interface components {
             reason?: string;
             /** @description For `nack` and `reject`: the error's stack trace. Attempts and dead letters show its first 4000 characters to the operator. */
             stack?: string;
-            /** @description For all but `ack`: how far the work is, as up to 1 KiB of JSON. */
+            /** @description How far the work is, as up to 1 KiB of JSON. After an `ack`, the queue keeps it for `resultSeconds`. */
             progress?: unknown;
             /** @description Instead of `reason`: one for each receipt. */
             reasons?: string[];
@@ -3973,7 +4055,7 @@ export interface components {
             receipts: string[];
             /** @description How long the messages wait, within 7 days and their retention. For `nack`, the default is their backoff. For `release`, it is a snooze, and a longer one makes dead letters. */
             delaySeconds?: number;
-            /** @description For all but `ack`: how far the work is, as up to 1 KiB of JSON. */
+            /** @description How far the work is, as up to 1 KiB of JSON. After an `ack`, the queue keeps it for `resultSeconds`. */
             progress?: unknown;
             /** @description For `nack`, `reject` and `unhandledSeconds`: why the messages failed. Attempts, jobs and dead letters show it. */
             reason?: string;
@@ -3984,7 +4066,7 @@ export interface components {
             receipts: string[];
             /** @description For `extend`: how long the leases last from now on. Default: the queue's setting. */
             leaseSeconds?: number;
-            /** @description For all but `ack`: how far the work is, as up to 1 KiB of JSON. */
+            /** @description How far the work is, as up to 1 KiB of JSON. After an `ack`, the queue keeps it for `resultSeconds`. */
             progress?: unknown;
             /** @description For `extend`: the worker is stopping. If these leases run out, the messages return at once, and lose neither a lease nor an attempt. */
             stopping?: boolean;
@@ -3995,7 +4077,7 @@ export interface components {
             reason?: string;
             /** @description For `nack` and `reject`: the error's stack trace. Attempts and dead letters show its first 4000 characters to the operator. */
             stack?: string;
-            /** @description For all but `ack`: how far the work is, as up to 1 KiB of JSON. */
+            /** @description How far the work is, as up to 1 KiB of JSON. After an `ack`, the queue keeps it for `resultSeconds`. */
             progress?: unknown;
             /** @description Instead of `reason`: one for each receipt. */
             reasons?: string[];
@@ -5451,7 +5533,7 @@ export interface components {
             /** Format: date-time */
             at: string;
             /** @enum {string} */
-            action: "key.created" | "key.revoked" | "sign-in.started" | "sign-in.ended" | "tenant.created" | "tenant.changed" | "tenant.deleted" | "tenant.released" | "portal-link.created" | "portal-link.used" | "encryption-key.rotated" | "encryption-key.retired" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "schema.deleted" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "dead-letters.deleted" | "dead-letters.expired" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "message.cancelled" | "secret.read" | "secret.rotated" | "payloads.read" | "schedule.created" | "schedule.changed" | "schedule.deleted" | "schedule.paused" | "schedule.resumed" | "source.created" | "source.changed" | "source.deleted" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted" | "scheduled-event.retried" | "scheduled-event.deleted" | "scheduled-events.expired" | "database.failed-over" | "change.lost";
+            action: "key.created" | "key.revoked" | "sign-in.started" | "sign-in.ended" | "tenant.created" | "tenant.changed" | "tenant.deleted" | "tenant.released" | "portal-link.created" | "portal-link.used" | "encryption-key.rotated" | "encryption-key.retired" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "schema.deleted" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "dead-letters.deleted" | "dead-letters.expired" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "message.cancelled" | "secret.read" | "secret.rotated" | "payloads.read" | "schedule.created" | "schedule.changed" | "schedule.deleted" | "schedule.paused" | "schedule.resumed" | "source.created" | "source.changed" | "source.deleted" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted" | "scheduled-event.retried" | "scheduled-event.deleted" | "scheduled-events.expired" | "group.muted" | "group.unmuted" | "database.failed-over" | "change.lost";
             /** @description Null for a tenant's key, if the operator has acted. */
             actor: {
                 /** @description `admin` for the installation's admin key; `(portal)` for a customer. */
@@ -5463,11 +5545,11 @@ export interface components {
             } | null;
             subject: {
                 /** @enum {string} */
-                type: "key" | "person" | "topic" | "subscription" | "source" | "job" | "encryption-key" | "scheduled-event" | "schedule" | "tenant" | "database";
+                type: "key" | "person" | "topic" | "subscription" | "source" | "job" | "encryption-key" | "scheduled-event" | "schedule" | "tenant" | "group" | "database";
                 uid: string;
                 /** @description For a topic or a person, the name. For an encryption key, its fingerprint. */
                 id: string;
-                /** @description Null for a key or a tenant. */
+                /** @description Null for a key, a tenant or a consumer group. */
                 topic: string | null;
                 tenant: string | null;
             };
@@ -5548,6 +5630,40 @@ export interface components {
             completedSince: string;
             /** @description The counts that are not exact. `waiting` is estimated in a large backlog. */
             approximate: ("waiting" | "completed")[];
+        };
+        ConsumerGroupView: {
+            id: string;
+            topic: string;
+            /** @enum {string} */
+            owner: "other" | "millrace";
+            /** @enum {string} */
+            state: "replaced" | "inactive" | "healthy" | "falling-behind" | "no-members" | "stuck" | "expiring";
+            /** @description What the state means for this group. */
+            message: string | null;
+            /**
+             * Format: date-time
+             * @description When the state began, as far as Millrace has seen.
+             */
+            since: string;
+            muted: boolean;
+            /** @description Those with a partition of this topic. Null: unknown. */
+            members: number | null;
+            /** @description Offsets after its commits. Null: it has committed nothing. */
+            lag: number | null;
+            /** @description The age of the oldest event that waits for it. */
+            lagSeconds: number | null;
+            /** @enum {string} */
+            lagTrend: "growing" | "steady" | "shrinking";
+            /**
+             * Format: date-time
+             * @description With `expiring`: when retention may delete a waiting event.
+             */
+            losesAt: string | null;
+            /** @description The first waiting event of each partition whose commit has stopped, longest wait first. The culprit can be a later event of the same batch. */
+            stoppedAt: {
+                partition: number;
+                offset: number;
+            }[];
         };
         AttemptView: {
             /**
@@ -5717,6 +5833,14 @@ export interface components {
             request: components["schemas"]["RebuiltRequestView"] | null;
             /** @description Oldest first. */
             attempts: components["schemas"]["PortalAttemptFactsView"][];
+        };
+        ConsumerGroupPageView: {
+            data: components["schemas"]["ConsumerGroupView"][];
+            nextCursor: string | null;
+            /** @description The length of the whole list. */
+            total: number;
+            /** @description Sentences on what may be missing, and why. */
+            omissions: string[];
         };
         SubscriptionFiguresView: {
             uid: string;
@@ -5969,7 +6093,7 @@ export interface components {
              * @enum {string|null}
              */
             reason: "breaker" | "backlog" | "no-reader" | "destination" | "perTenant.concurrency" | "perTenant.maxPerSecond" | "perKey.concurrency" | "perKey.maxPerSecond" | "paused" | "disabled" | "broken" | "ordering" | "cancelling" | "removed" | "superseded" | "not-matched" | "unreadable" | "not-recorded" | "unavailable" | null;
-            /** @description The newest progress of an unfinished or dead job. */
+            /** @description Its newest progress. A completed job keeps it for the queue's `resultSeconds`. */
             progress?: unknown;
             /** @description The handler's value, for the queue's `resultSeconds`. */
             result?: unknown;
@@ -6019,7 +6143,7 @@ export interface components {
              * @enum {string|null}
              */
             reason: "breaker" | "backlog" | "no-reader" | "destination" | "perTenant.concurrency" | "perTenant.maxPerSecond" | "perKey.concurrency" | "perKey.maxPerSecond" | "paused" | "disabled" | "broken" | "ordering" | "cancelling" | "removed" | "superseded" | "not-matched" | "unreadable" | "not-recorded" | "unavailable" | null;
-            /** @description The newest progress of an unfinished or dead job. */
+            /** @description Its newest progress. A completed job keeps it for the queue's `resultSeconds`. */
             progress?: unknown;
             /** @description The handler's value, for the queue's `resultSeconds`. */
             result?: unknown;
@@ -11364,6 +11488,8 @@ export interface operations {
                         oldestAgeSeconds: number;
                         /** @description With `outcomeTopic`: outcomes that it does not have yet. */
                         unsentOutcomes?: number;
+                        /** @description Workers that have asked for jobs in the last ten seconds, by their names. One without a free slot does not ask. */
+                        workers?: number;
                         /** @description Events that wait for `perTenant` or `perKey`. They are among the waiting ones. */
                         limited?: number;
                         /** @description The 20 tenants and keys with the most such events, as of about a second ago. */
@@ -14098,7 +14224,7 @@ export interface operations {
                 limit?: number;
                 /** @description `nextCursor` of the previous page. */
                 cursor?: string;
-                action?: "key.created" | "key.revoked" | "sign-in.started" | "sign-in.ended" | "tenant.created" | "tenant.changed" | "tenant.deleted" | "tenant.released" | "portal-link.created" | "portal-link.used" | "encryption-key.rotated" | "encryption-key.retired" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "schema.deleted" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "dead-letters.deleted" | "dead-letters.expired" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "message.cancelled" | "secret.read" | "secret.rotated" | "payloads.read" | "schedule.created" | "schedule.changed" | "schedule.deleted" | "schedule.paused" | "schedule.resumed" | "source.created" | "source.changed" | "source.deleted" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted" | "scheduled-event.retried" | "scheduled-event.deleted" | "scheduled-events.expired" | "database.failed-over" | "change.lost";
+                action?: "key.created" | "key.revoked" | "sign-in.started" | "sign-in.ended" | "tenant.created" | "tenant.changed" | "tenant.deleted" | "tenant.released" | "portal-link.created" | "portal-link.used" | "encryption-key.rotated" | "encryption-key.retired" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "schema.deleted" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "dead-letters.deleted" | "dead-letters.expired" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "message.cancelled" | "secret.read" | "secret.rotated" | "payloads.read" | "schedule.created" | "schedule.changed" | "schedule.deleted" | "schedule.paused" | "schedule.resumed" | "source.created" | "source.changed" | "source.deleted" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted" | "scheduled-event.retried" | "scheduled-event.deleted" | "scheduled-events.expired" | "group.muted" | "group.unmuted" | "database.failed-over" | "change.lost";
                 /** @description Only what this key has done. */
                 keyId?: string;
                 /** @description Only what the person with this name has done. */
@@ -14280,6 +14406,7 @@ export interface operations {
                      *       "since": "2026-03-01T12:00:00.000Z",
                      *       "topics": 1,
                      *       "subscriptions": 1,
+                     *       "groups": 0,
                      *       "published": 120,
                      *       "delivered": 95,
                      *       "failed": 5,
@@ -14338,6 +14465,10 @@ export interface operations {
                      *           }
                      *         ]
                      *       },
+                     *       "unhealthyGroups": {
+                     *         "total": 0,
+                     *         "data": []
+                     *       },
                      *       "withGaps": {
                      *         "total": 0,
                      *         "data": []
@@ -14359,6 +14490,8 @@ export interface operations {
                         topics: number;
                         /** @description Subscriptions that the key sees. */
                         subscriptions: number;
+                        /** @description Other programs' consumer groups that the key sees. */
+                        groups: number;
                         /** @description Events that were stored. */
                         published: number;
                         /** @description Events that were delivered, once for each subscription. */
@@ -14421,6 +14554,12 @@ export interface operations {
                                 /** @description Retries, and the events that wait behind them. */
                                 waiting: number;
                             }[];
+                        };
+                        /** @description The consumer groups that need attention and are not muted, worst first. */
+                        unhealthyGroups: {
+                            /** @description The length of the whole list. */
+                            total: number;
+                            data: components["schemas"]["ConsumerGroupView"][];
                         };
                         /** @description The subscriptions that have lost events in the last 7 days, latest first. */
                         withGaps: {
@@ -14607,6 +14746,12 @@ export interface operations {
                      *         "filtered": 0,
                      *         "otherTenant": 0
                      *       },
+                     *       "groups": [
+                     *         {
+                     *           "id": "shipping-server",
+                     *           "state": "passed"
+                     *         }
+                     *       ],
                      *       "data": [
                      *         {
                      *           "subscription": {
@@ -14703,6 +14848,17 @@ export interface operations {
                             filtered: number;
                             otherTenant: number;
                         };
+                        /** @description The topic's consumer groups, by their commits of a few seconds ago. Empty with `subscription`. */
+                        groups: {
+                            id: string;
+                            /**
+                             * @description `passed`: it has committed a later offset, which does not prove that it has handled the event. `stopped`: this is the first event after a commit that has stopped. `unknown`: it has no commit in the partition.
+                             * @enum {string}
+                             */
+                            state: "stopped" | "not-reached" | "unknown" | "passed";
+                            /** @description With `not-reached`: it is stopped at this earlier event. */
+                            stoppedAtOffset?: number;
+                        }[];
                         data: {
                             subscription: {
                                 id: string;
@@ -14781,7 +14937,7 @@ export interface operations {
                              */
                             isOnlyWatched?: true;
                             error?: components["schemas"]["AttemptFaultView"];
-                            /** @description An unfinished or dead job's newest progress. It and `result` need the scope `consume` or `browse`. */
+                            /** @description A job's newest progress. It and `result` need the scope `consume` or `browse`. */
                             progress?: unknown;
                             /** @description The result of a completed job, for the queue's `resultSeconds`. */
                             result?: unknown;
@@ -14948,7 +15104,7 @@ export interface operations {
                                  */
                                 isOnlyWatched?: true;
                                 error?: components["schemas"]["AttemptFaultView"];
-                                /** @description An unfinished or dead job's newest progress. It and `result` need the scope `consume` or `browse`. */
+                                /** @description A job's newest progress. It and `result` need the scope `consume` or `browse`. */
                                 progress?: unknown;
                                 /** @description The result of a completed job, for the queue's `resultSeconds`. */
                                 result?: unknown;
@@ -15434,6 +15590,135 @@ export interface operations {
             };
         };
     };
+    GroupsController_list: {
+        parameters: {
+            query?: {
+                limit?: number;
+                /** @description `nextCursor` of the previous page. */
+                cursor?: string;
+                order?: "asc" | "desc";
+                sort?: "id" | "state" | "lag";
+                /** @description A part of the group's id, in any case. */
+                q?: string;
+                /** @description Only the groups of this topic. */
+                topic?: string;
+                /** @description Only the groups in this state. */
+                state?: "replaced" | "inactive" | "healthy" | "falling-behind" | "no-members" | "stuck" | "expiring";
+                /** @description `millrace` lists Millrace's own. */
+                owner?: "other" | "millrace";
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "data": [
+                     *         {
+                     *           "id": "shipping-server",
+                     *           "topic": "orders",
+                     *           "owner": "other",
+                     *           "state": "stuck",
+                     *           "message": "Events wait, and it has stopped committing in partition 0. A handler may keep failing on one event.",
+                     *           "since": "2026-03-02T09:30:00.000Z",
+                     *           "muted": false,
+                     *           "members": 1,
+                     *           "lag": 20,
+                     *           "lagSeconds": 310,
+                     *           "lagTrend": "growing",
+                     *           "losesAt": null,
+                     *           "stoppedAt": [
+                     *             {
+                     *               "partition": 0,
+                     *               "offset": 41
+                     *             }
+                     *           ]
+                     *         }
+                     *       ],
+                     *       "nextCursor": null,
+                     *       "total": 1,
+                     *       "omissions": []
+                     *     }
+                     */
+                    "application/json": components["schemas"]["ConsumerGroupPageView"];
+                };
+            };
+            /** @description An error; docs/reference/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GroupsController_mute: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example shipping-server */
+                group: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description An error; docs/reference/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GroupsController_unmute: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example shipping-server */
+                group: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description An error; docs/reference/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     ListsController_subscriptions: {
         parameters: {
             query?: {
@@ -15619,6 +15904,109 @@ export interface operations {
             };
         };
     };
+    MapController_get: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "since": "2026-03-02T09:30:00.000Z",
+                     *       "nodes": [
+                     *         {
+                     *           "id": "queue:payments",
+                     *           "kind": "queue",
+                     *           "name": "payments",
+                     *           "state": "healthy",
+                     *           "count": 1,
+                     *           "forTenants": false,
+                     *           "message": null,
+                     *           "perSecond": 2.5
+                     *         },
+                     *         {
+                     *           "id": "topic:orders",
+                     *           "kind": "topic",
+                     *           "name": "orders",
+                     *           "state": null,
+                     *           "count": 1,
+                     *           "forTenants": false,
+                     *           "message": null,
+                     *           "perSecond": 2.5
+                     *         }
+                     *       ],
+                     *       "edges": [
+                     *         {
+                     *           "from": "topic:orders",
+                     *           "to": "queue:payments",
+                     *           "perSecond": 2.5,
+                     *           "learntFrom": "definition"
+                     *         }
+                     *       ],
+                     *       "omissions": []
+                     *     }
+                     */
+                    "application/json": {
+                        /**
+                         * Format: date-time
+                         * @description The rates of topics and subscriptions count from this time.
+                         */
+                        since: string;
+                        nodes: {
+                            /** @description Unique on this map. */
+                            id: string;
+                            /** @enum {string} */
+                            kind: "source" | "schedule" | "topic" | "stream" | "queue" | "webhook" | "batch" | "group";
+                            /** @description Its name or id. Null: the box stands for `count` of its kind. */
+                            name: string | null;
+                            count: number;
+                            /** @description Whether the box stands for those of tenants. */
+                            forTenants: boolean;
+                            /**
+                             * @description The worst in the box. Null: a topic, or unknown.
+                             * @enum {string|null}
+                             */
+                            state: "replaced" | "inactive" | "healthy" | "paused" | "behind" | "falling-behind" | "disabled" | "failing" | "no-members" | "stalled" | "stuck" | "expiring" | null;
+                            /** @description Why it is in that state. */
+                            message: string | null;
+                            /** @description Events per second, on average. Null: unknown. */
+                            perSecond: number | null;
+                        }[];
+                        edges: {
+                            from: string;
+                            to: string;
+                            /** @description Events per second, on average. Null: unknown. */
+                            perSecond: number | null;
+                            /**
+                             * @description `kafka`: a group's commits or partitions. `events`: recent events name this subscription in `causationsubscription`. That is their publisher's claim, and the rate is an estimate.
+                             * @enum {string}
+                             */
+                            learntFrom: "definition" | "kafka" | "events";
+                        }[];
+                        /** @description Sentences on what may be missing, and why. */
+                        omissions: string[];
+                    };
+                };
+            };
+            /** @description An error; docs/reference/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     TimelinesController_get: {
         parameters: {
             query?: {
@@ -15791,6 +16179,18 @@ export interface operations {
                             }[];
                             /** @description The event's own list of deliveries has them. */
                             moreDeliveries: number;
+                            /** @description Up to ten consumer groups, stopped ones first. They count neither for `state` nor for `ended`. */
+                            groups: {
+                                id: string;
+                                /**
+                                 * @description `passed`: it has committed a later offset, which does not prove that it has handled the event. `stopped`: this is the first event after a commit that has stopped. `unknown`: it has no commit in the partition.
+                                 * @enum {string}
+                                 */
+                                state: "stopped" | "not-reached" | "unknown" | "passed";
+                                /** @description With `not-reached`: it is stopped at this earlier event. */
+                                stoppedAtOffset?: number;
+                            }[];
+                            moreGroups: number;
                             /** @description The view omits so many events between this one and the next. */
                             foldedAfter: number;
                         }[];
@@ -17458,6 +17858,7 @@ export interface operations {
                      *         "isExact": true
                      *       },
                      *       "oldestAgeSeconds": 4,
+                     *       "workers": 1,
                      *       "waiting": 9,
                      *       "running": 3,
                      *       "dead": 0,
@@ -17476,6 +17877,8 @@ export interface operations {
                         oldestAgeSeconds: number;
                         /** @description With `outcomeTopic`: outcomes that it does not have yet. */
                         unsentOutcomes?: number;
+                        /** @description Workers that have asked for jobs in the last ten seconds, by their names. One without a free slot does not ask. */
+                        workers?: number;
                         /** @description Events that wait for `perTenant` or `perKey`. They are among the waiting ones. */
                         limited?: number;
                         /** @description The 20 tenants and keys with the most such events, as of about a second ago. */

@@ -76,6 +76,11 @@ const runtime = {
     about:
       'The topic that gets [notifications](../operations/health.md), once you have created it.',
   },
+  MILLRACE_GROUP_STUCK_SECONDS: {
+    default: 300,
+    about:
+      'A [consumer group](../kafka/consumer-groups.md) is stuck if events wait this long without a commit. Under `millrace dev`, the default is 30.',
+  },
 } as const satisfies Section;
 
 const keys = {

@@ -2,15 +2,11 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { RequestedSettings } from './settings.js';
 import { SettingInvalid, StartRefused } from './start-refused.js';
-import { Variables, type Environment } from './variables.js';
 
 const LOOPBACK = /^(localhost|127(\.\d+){3}|::1)$/;
 
 /** The token of a provider that is `true`. It exists only under `millrace dev`. */
 export const DEV_MODE = Symbol('DEV_MODE');
-
-/** Whether `millrace dev` has started this process. */
-export const isDevMode = (env: Environment): boolean => new Variables(env).flag('MILLRACE_DEV');
 
 /** @throws SettingInvalid if other machines could reach the host that this variable names */
 function requireLoopback(variable: string, host: string | undefined): void {

@@ -2,7 +2,7 @@ import { attemptsConfig } from './attempts.config.js';
 import { auditConfig } from './audit.config.js';
 import { requestedDatabase } from './database.config.js';
 import { declared } from './declared-variables.js';
-import { isDevMode, requireDevSettings } from './dev-mode.js';
+import { requireDevSettings } from './dev-mode.js';
 import { filesConfig } from './files.config.js';
 import { httpConfig, httpWarnings } from './http.config.js';
 import { requestedKafka } from './kafka.config.js';
@@ -16,7 +16,7 @@ import { signInConfig } from './sign-in.config.js';
 import { SettingInvalid } from './start-refused.js';
 import { storageConfig } from './storage.config.js';
 import { tracingConfig } from './tracing.config.js';
-import { Variables, type Environment } from './variables.js';
+import { isDevMode, Variables, type Environment } from './variables.js';
 import { webhooksConfig } from './webhooks.config.js';
 
 /** The client and the command line read these, often in the shell that starts Millrace. */

@@ -1,12 +1,14 @@
 import { registerAs } from '@nestjs/config';
 import { declared } from './declared-variables.js';
 import { SettingInvalid } from './start-refused.js';
-import { Variables, type Environment } from './variables.js';
+import { isDevMode, Variables, type Environment } from './variables.js';
 
-/** Where notifications go. */
+/** Where notifications go, and when a consumer group raises one. */
 export interface NotificationSettings {
   /** A topic of the catalog. It gets notifications once it exists. */
   readonly topic: string;
+  /** How long events may wait for a consumer group's commit. */
+  readonly groupStuckSeconds: number;
 }
 
 function loadNotificationsTopic(variables: Variables): string {
@@ -19,13 +21,23 @@ function loadNotificationsTopic(variables: Variables): string {
   );
 }
 
-/** The namespace `notifications`: `MILLRACE_NOTIFICATIONS_TOPIC`. */
+/** A developer who has just sent a bad record will not wait five minutes for the console. */
+const DEV_STUCK_SECONDS = 30;
+
+/** The namespace `notifications`: `MILLRACE_NOTIFICATIONS_TOPIC` and `MILLRACE_GROUP_STUCK_SECONDS`. */
 export const notificationsConfig = registerAs(
   'notifications',
   (
     env: Environment = process.env,
     overrides: Partial<NotificationSettings> = {},
   ): NotificationSettings => {
-    return { topic: loadNotificationsTopic(new Variables(env)), ...overrides };
+    const variables = new Variables(env);
+    return {
+      topic: loadNotificationsTopic(variables),
+      groupStuckSeconds:
+        variables.integer('MILLRACE_GROUP_STUCK_SECONDS', 1) ??
+        (isDevMode(env) ? DEV_STUCK_SECONDS : declared.MILLRACE_GROUP_STUCK_SECONDS.default),
+      ...overrides,
+    };
   },
 );

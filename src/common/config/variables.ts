@@ -94,3 +94,6 @@ export class Variables {
     throw new SettingInvalid(name, `must be CIDR blocks like 10.0.0.0/8, not "${wrong}"`);
   }
 }
+
+/** Whether `millrace dev` has started this process. */
+export const isDevMode = (env: Environment): boolean => new Variables(env).flag('MILLRACE_DEV');

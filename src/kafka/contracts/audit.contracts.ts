@@ -24,6 +24,7 @@ export const auditActions = [
   ...(['source.created', 'source.changed', 'source.deleted'] as const),
   ...(['job.created', 'job.retried', 'job.cancelled', 'job.deleted'] as const),
   ...(['scheduled-event.retried', 'scheduled-event.deleted', 'scheduled-events.expired'] as const),
+  ...(['group.muted', 'group.unmuted'] as const),
   ...(['database.failed-over', 'change.lost'] as const),
 ] as const;
 export type AuditAction = (typeof auditActions)[number];
@@ -57,11 +58,12 @@ const subject = s.object({
     'scheduled-event',
     'schedule',
     'tenant',
+    'group',
     'database',
   ]),
   uid: s.string(),
   id: s.string('For a topic or a person, the name. For an encryption key, its fingerprint.'),
-  topic: s.nullable(s.string(), 'Null for a key or a tenant.'),
+  topic: s.nullable(s.string(), 'Null for a key, a tenant or a consumer group.'),
   tenant: s.nullable(s.string()),
 });
 export type AuditSubject = s.Infer<typeof subject>;

@@ -14,6 +14,7 @@ import * as encryption from './encryption.contracts.js';
 import * as health from './health.contracts.js';
 import * as incidents from './incidents.contracts.js';
 import * as ingest from './ingest.contracts.js';
+import * as publishers from './publishers.contracts.js';
 import * as queues from './queues.contracts.js';
 import * as scheduler from './scheduler.contracts.js';
 import * as sources from './sources.contracts.js';
@@ -38,6 +39,7 @@ export const allContracts: readonly Contract[] = [
   health,
   incidents,
   ingest,
+  publishers,
   queues,
   scheduler,
   sources,

@@ -86,6 +86,8 @@ export interface QueueCounts extends MessageCounts {
   readonly oldestAt: number | null;
   /** Whether a worker has asked this owner in the last seconds. */
   readonly hasWorker?: boolean;
+  /** The names of the workers that have asked this owner lately. One without a name is `''`. */
+  readonly workers?: readonly string[];
 }
 
 /** Names a list of a queue's jobs. */
@@ -160,7 +162,7 @@ export interface Demand {
  * subscription says). `reject`: it becomes a dead letter.
  */
 export type Settlement =
-  | { readonly verb: 'ack' }
+  | { readonly verb: 'ack'; readonly progress?: string }
   | {
       readonly verb: 'release';
       /** Set for a snooze: the event returns after this time. */

@@ -42,6 +42,11 @@ export const queueStatsFields = {
     'How long the oldest unfinished message has been due; 0 if none is due.',
   ),
   unsentOutcomes: s.optional(s.integer('With `outcomeTopic`: outcomes that it does not have yet.')),
+  workers: s.optional(
+    s.integer(
+      'Workers that have asked for jobs in the last ten seconds, by their names. One without a free slot does not ask.',
+    ),
+  ),
   ...limitStatsFields,
 };
 export type QueueStats = s.ObjectOf<typeof queueStatsFields>;
@@ -71,6 +76,7 @@ export const queueStatsExample: Counted<QueueStats> = {
   undelivered: { events: 12, isExact: true },
   deadLetters: 0,
   oldestAgeSeconds: 4,
+  workers: 1,
 };
 
 export const countMessages = defineQuery({
@@ -254,7 +260,9 @@ export const receiveMessages = defineCommand<ReceiveRequest & { readonly id: str
 export const settleFields = {
   receipts: s.array(s.string(), { minItems: 1, maxItems: queueLimits.messages.maximum }),
   progress: s.optional(
-    s.anyValue('For all but `ack`: how far the work is, as up to 1 KiB of JSON.'),
+    s.anyValue(
+      'How far the work is, as up to 1 KiB of JSON. After an `ack`, the queue keeps it for `resultSeconds`.',
+    ),
   ),
   result: s.optional(
     s.anyValue(

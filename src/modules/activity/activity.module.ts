@@ -9,6 +9,7 @@ import { OpaqueIds } from '#shared/auth/portal/opaque-ids.js';
 import { tenantDeletionHandlers } from '#shared/auth/tenant-fence/kafka/tenant-deletion.handlers.js';
 import { CreateTenantFence1798588800004 } from '#shared/auth/tenant-fence/persistence/migrations/1798588800004-create-tenant-fence.js';
 import { SchemaRegistryModule } from '#shared/schema-registry/schema-registry.module.js';
+import { EventSampler } from '#shared/subscriptions/health/event-sampler.js';
 import { statusNoteHandlers } from '#shared/subscriptions/kafka/status-note.handlers.js';
 import { statusWaiterFor } from '#shared/subscriptions/waits/status-waiter.js';
 import { AttemptLog } from './domain/attempts/attempt.js';
@@ -18,6 +19,8 @@ import { ConsoleModule } from './http/console/console.module.js';
 import { CountersController } from './http/counters.controller.js';
 import { EventDeliveriesController } from './http/event-deliveries.controller.js';
 import { WebhookDeliveriesController } from './http/webhook-deliveries.controller.js';
+import { GroupsController } from './http/groups.controller.js';
+import { MapController } from './http/map.controller.js';
 import { ListsController } from './http/lists.controller.js';
 import { PortalDeliveriesController } from './http/portal.controller.js';
 import { TimelinesController } from './http/timelines.controller.js';
@@ -34,11 +37,13 @@ import { AuditEntity } from './persistence/audit.entity.js';
 import { AuditStore } from './persistence/audit.store.js';
 import { BlockStore } from './persistence/block.store.js';
 import { CounterStore } from './persistence/counter.store.js';
+import { GroupStore } from './persistence/group.store.js';
 import { IncidentStore } from './persistence/incident.store.js';
 import { LastDeliveryStore } from './persistence/last-delivery.store.js';
 import { CreateActivity1798588800016 } from './persistence/migrations/1798588800016-create-activity.js';
 import { CreateBlockFilters1798588800058 } from './persistence/migrations/1798588800058-create-block-filters.js';
 import { AddAuditPerson1798588800171 } from './persistence/migrations/1798588800171-add-audit-person.js';
+import { CreateConsumerGroups1798588800180 } from './persistence/migrations/1798588800180-create-consumer-groups.js';
 import { PeriodStore } from './persistence/period.store.js';
 import { ReportListeners } from './persistence/report-listeners.js';
 import { ReportStore } from './persistence/report.store.js';
@@ -46,10 +51,12 @@ import { SampleStore } from './persistence/sample.store.js';
 import { TenantActivityStore } from './persistence/tenant-activity.store.js';
 import { BlockFilters } from './reading/block-filters.js';
 import { DeliveryModules } from './reading/delivery-modules.js';
+import { GroupReadings } from './reading/group-readings.js';
 import { NamesInTopics } from './reading/names-in-topics.js';
 import { ReadableTopics } from './reading/readable-topics.js';
 import { StoredEvents } from './reading/stored-events.js';
 import { VisibleSubscriptions } from './reading/visible-subscriptions.js';
+import { TopicPublishers } from './reading/topic-publishers.js';
 import { TopicSizes } from './reading/topic-sizes.js';
 import { AwaitMessages } from './use-cases/await-messages.js';
 import { ExpireAttempts } from './use-cases/attempts/expire-attempts.js';
@@ -83,6 +90,11 @@ import { GetFate } from './use-cases/fate/get-fate.js';
 import { ListEvents } from './use-cases/fate/list-events.js';
 import { OpenWaits } from './use-cases/fate/open-waits.js';
 import { SearchEvents } from './use-cases/fate/search-events.js';
+import { DrawMap } from './use-cases/draw-map.js';
+import { GroupMetrics } from './use-cases/groups/group-metrics.js';
+import { MuteGroup } from './use-cases/groups/mute-group.js';
+import { SampleGroups } from './use-cases/groups/sample-groups.js';
+import { ShowGroups } from './use-cases/groups/show-groups.js';
 import { AnnounceFailover } from './use-cases/notifications/announce-failover.js';
 import { SendNotifications } from './use-cases/notifications/send-notifications.js';
 import { CheckDeliveries } from './use-cases/timeline/check-deliveries.js';
@@ -90,7 +102,7 @@ import { GatherChain } from './use-cases/timeline/gather-chain.js';
 import { GetTimeline } from './use-cases/timeline/get-timeline.js';
 import { SurveyChains } from './use-cases/timeline/survey-chains.js';
 
-/** Shows what happened: attempts, an event's fate, counters, notifications and the audit log. */
+/** Shows what happened: attempts, an event's fate, counters, consumer groups, the map, notifications and the audit log. */
 @Module({
   imports: [
     ConsoleModule,
@@ -103,6 +115,7 @@ import { SurveyChains } from './use-cases/timeline/survey-chains.js';
         CreateTenantFence1798588800004,
         CreateBlockFilters1798588800058,
         AddAuditPerson1798588800171,
+        CreateConsumerGroups1798588800180,
       ],
     }),
     SchemaRegistryModule,
@@ -118,7 +131,9 @@ import { SurveyChains } from './use-cases/timeline/survey-chains.js';
     EventDeliveriesController,
     PortalDeliveriesController,
     IncidentsHandlers,
+    GroupsController,
     ListsController,
+    MapController,
     EncryptionHandlers,
     TenantActivityHandlers,
     TimelinesController,
@@ -186,6 +201,17 @@ import { SurveyChains } from './use-cases/timeline/survey-chains.js';
     GetFate,
     ReadableTopics,
     StoredEvents,
+    // Consumer groups
+    EventSampler,
+    GroupMetrics,
+    GroupReadings,
+    GroupStore,
+    MuteGroup,
+    SampleGroups,
+    ShowGroups,
+    // Map
+    DrawMap,
+    TopicPublishers,
     // Notifications
     IncidentStore,
     AnnounceFailover,

@@ -19,6 +19,7 @@ import { sourceStateOf } from './domain/source.js';
 import { InboundHttpRoute } from './http/inbound.controller.js';
 import { SourcesController } from './http/sources.controller.js';
 import { EncryptionHandlers } from './kafka/encryption.handlers.js';
+import { PublishersHandlers } from './kafka/publishers.handlers.js';
 import { RateHandlers } from './kafka/rate.handlers.js';
 import { ActivityStore } from './persistence/activity.store.js';
 import { CreateSources1798588800018 } from './persistence/migrations/1798588800018-create-sources.js';
@@ -50,6 +51,7 @@ import { ReencryptSources } from './use-cases/reencrypt-sources.js';
   controllers: [
     SourcesController,
     EncryptionHandlers,
+    PublishersHandlers,
     RateHandlers,
     tenantDeletionHandlers(clearSources, ManageSources),
   ],

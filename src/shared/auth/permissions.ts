@@ -95,6 +95,15 @@ export const seesTenant = (principal: Principal, tenant: string | null): boolean
 /** Whether a key may see counts of offsets, such as lag: they include all tenants' events (ADR 185). */
 export const seesTopicFigures = ({ tenant }: Principal): boolean => tenant === null;
 
+/**
+ * Whether a key may see the consumer groups of the topics that it sees. A group reads the events of
+ * all tenants, and is none of a key's subscriptions.
+ */
+export const seesGroups = (principal: Principal): boolean =>
+  principal.tenant === null &&
+  principal.subscriptions === null &&
+  hasAnyScope(principal, 'manage', 'inspect', 'read');
+
 /** Removes stacks and the names of workers, unless the caller has one of the operator's keys. */
 export const withVisibleDebugInfo = <Shown extends { readonly debug?: unknown }>(
   { tenant, grant }: Principal,

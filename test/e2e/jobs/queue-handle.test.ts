@@ -142,6 +142,24 @@ describe("a queue's handle", () => {
     expect(await queue.result(id)).toEqual(['awaited', 1, 'stopped']);
   });
 
+  it('keeps the last progress of a completed job, and counts its workers', async () => {
+    const queue = client.queue(name);
+    const [awaited, unsent] = [
+      await queue.add('import', 'awaited'),
+      await queue.add('import', 'unsent'),
+    ];
+    const stats = () => client.request('GET', '/v1/queues/{id}/stats', { params: { id: name } });
+    expect(await stats()).toMatchObject({ workers: 0 });
+    work(queue, async ({ data }, { progress }) => {
+      await progress(50);
+      if (data === 'unsent') void progress(100);
+    });
+    await Promise.all([queue.result(awaited.id), queue.result(unsent.id)]);
+    expect(await queue.get(awaited.id)).toMatchObject({ state: 'completed', progress: 50 });
+    expect(await queue.get(unsent.id)).toMatchObject({ state: 'completed', progress: 100 });
+    await eventually(stats, (counts) => counts.workers === 1);
+  });
+
   it('goes on with a job whose handler has outlived the stop of its worker', async () => {
     const retry = { maxAttempts: 1, backoffSeconds: [600] };
     const queue = client.queue(name, { leaseSeconds: 3, retry });

@@ -21,7 +21,7 @@ export function subscribe(
     uid: newUid(),
     id: uniqueName('sub'),
     kind: 'stream',
-    settings: null,
+    settings: more.kind === 'queue' ? {} : null,
     topic: name,
     topicUid,
     kafkaTopicId,

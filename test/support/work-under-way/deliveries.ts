@@ -6,6 +6,7 @@ import type { FailureGroup } from '#kafka/contracts/delivery-shapes.js';
 import { BatchJob } from '../batch-job.js';
 import { eventually } from '../eventually.js';
 import { rowsOf } from '../file-rows.js';
+import { foreignKafka, stuckConsumer } from '../kafka-groups.js';
 import { produce } from '../produce.js';
 import { Receiver, verifySignature } from '../receiver.js';
 import { untilMatches } from '../until-passes.js';
@@ -75,18 +76,19 @@ const outcomes: Part<string> = {
   },
 };
 
-/** A completed job has its result, with its attempts and times. */
-const results: Part<{ id: string; startedAt: string; finishedAt: string }> = {
+/** A completed job has its result, with its attempts, its times and its last progress. */
+const results: Part<{ id: string; startedAt: string; finishedAt: string; progress?: number }> = {
   async leave(site) {
     await site.subscribe('keeping', 'queue', { queue: { resultSeconds: LEASE_SECONDS } });
     await untilMatches(() => site.call('GET', 'queues/keeping/stats'), { running: 0 });
     const [job] = await site.receive('keeping', 1);
-    await site.call('POST', 'queues/keeping/ack', { receipts: [job!.receipt], result: 7 });
+    const end = { result: 7, progress: 100 };
+    await site.call('POST', 'queues/keeping/ack', { receipts: [job!.receipt], ...end });
     const { id, startedAt, finishedAt } = await site.call<
       Record<'id' | 'startedAt' | 'finishedAt', string>
     >('GET', `queues/keeping/jobs/${job!.messageId}`);
     expect(Date.parse(finishedAt)).toBeGreaterThanOrEqual(Date.parse(startedAt));
-    return { id, startedAt, finishedAt };
+    return { id, startedAt, finishedAt, progress: end.progress };
   },
   check: (site, _orders, job, isFresh) =>
     untilMatches(() => site.call('GET', `queues/keeping/jobs/${job.id}`), {
@@ -320,6 +322,23 @@ const job: Part<{ lease: string | null; result: string[] }> = {
   },
 };
 
+/** Commits for another program's group, and waits until Millrace lists it with this `muted`. */
+async function commitAs(site: Site, id: string, muted: boolean): Promise<void> {
+  const kafka = foreignKafka([site.address.kafka]);
+  await (await stuckConsumer(kafka, id, 'orders', [0, 0, 0])).disconnect();
+  await untilMatches(() => site.call('GET', `activity/groups?q=${id}`), { data: [{ id, muted }] });
+}
+
+/** A consumer group is watched and muted. Kafka may have expired its commits by the check. */
+const mutedGroup: Part<string> = {
+  async leave(site) {
+    await commitAs(site, 'retired-service', false);
+    await site.call('POST', 'activity/groups/retired-service/mute');
+    return 'retired-service';
+  },
+  check: (site, _orders, id) => commitAs(site, id, true),
+};
+
 export const deliveries = {
   streams,
   queue,
@@ -332,4 +351,5 @@ export const deliveries = {
   deadLetter,
   files,
   job,
+  mutedGroup,
 };

@@ -6,6 +6,7 @@ import { jobRoutes } from '../features/batch-jobs/routes';
 import { clusterRoutes } from '../features/cluster/routes';
 import { eventRoutes } from '../features/events/routes';
 import { keyRoutes } from '../features/keys/routes';
+import { mapRoutes } from '../features/map/routes';
 import { scheduleRoutes } from '../features/schedules/routes';
 import { sessionRoutes } from '../features/session/routes';
 import { sourceRoutes } from '../features/sources/routes';
@@ -23,6 +24,7 @@ const routeTree = rootRoute.addChildren([
   ...sessionRoutes,
   appRoute.addChildren([
     ...startRoutes,
+    ...mapRoutes,
     ...topicRoutes,
     ...eventRoutes,
     ...subscriptionListRoutes,

@@ -1,7 +1,7 @@
 import { Link } from '@tanstack/react-router';
 import type { ComponentProps } from 'react';
 
-interface Props extends Pick<ComponentProps<'a'>, 'children' | 'target' | 'title'> {
+interface Props extends Pick<ComponentProps<'a'>, 'children' | 'className' | 'target' | 'title'> {
   position: { topic: string; partition: number; offset: number };
   subscription?: string;
 }

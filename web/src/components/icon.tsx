@@ -2,6 +2,7 @@ const PATHS = {
   pulse: 'M3 12h4l3-7 4 14 3-7h4',
   waves: 'M3 6q3-3 6 0t6 0 6 0M3 12q3-3 6 0t6 0 6 0M3 18q3-3 6 0t6 0 6 0',
   branches: 'M3 12h18M7 12c6 0 3-7 9-7h5M7 12c6 0 3 7 9 7h5',
+  map: 'M3 9h5v6H3zM16 3h5v6h-5zM16 15h5v6h-5zM8 12h4M16 6h-4v12h4',
   search: 'M4 11a7 7 0 1 0 14 0 7 7 0 1 0-14 0M16 16l5 5',
   clock: 'M3 12a9 9 0 1 0 18 0 9 9 0 1 0-18 0M12 7v5l3 2',
   inbound: 'M3 12h12M11 8l4 4-4 4M14 4h6v16h-6',

@@ -4,6 +4,7 @@ import type { Command } from 'commander';
 import { Failure } from '../failure.js';
 import type { Session } from '../session.js';
 import { counted, examples, printable, stateText } from '../text.js';
+import { groupLineText } from './groups.js';
 
 const MAX_INDENT = 20;
 
@@ -32,6 +33,9 @@ function linesOf(event: TimelineEvent, start: number): string[] {
       return `- ${subscription.id}: ${stateText(rest)}${error ? `, last error: ${error.message} ${rest.answer ?? ''}` : ''}`.trimEnd();
     }),
     event.moreDeliveries > 0 && `- ${counted(event.moreDeliveries, 'more subscription')}`,
+    // A server of 0.3.0 knows no groups.
+    ...(event.groups ?? []).map((line) => `- group ${line.id} ${groupLineText(line)}`),
+    event.moreGroups > 0 && `- ${counted(event.moreGroups, 'more group')}`,
     event.foldedAfter > 0 && `... ${counted(event.foldedAfter, 'more event')} (--view all)`,
   ];
   const indent = '  '.repeat(1 + Math.min(depth, MAX_INDENT));

@@ -59,6 +59,8 @@ export class Lease {
   #progress: unknown;
   /** The newest valid progress. The extension that carries it may still be unsent. */
   #lastProgress: unknown;
+  /** The progress of the newest extension that has succeeded. */
+  #storedProgress: unknown;
   #hasDroppedProgress = false;
   #isNewestDropped = false;
   /** Resolves when the newest extension has its answer, or the lease ends. */
@@ -138,10 +140,16 @@ export class Lease {
     return this.#state === 'running' && !this.#isNewestDropped;
   }
 
-  /** The progress to save with a failure; undefined: the handler has reported none. */
+  /** The progress to save with the job's end; undefined: the handler has reported none. */
   finalProgress(): unknown {
     this.#takeProgress();
     return this.#lastProgress;
+  }
+
+  /** The same, but undefined if Millrace has it already. Acks without progress share a request. */
+  unstoredProgress(): unknown {
+    const progress = this.finalProgress();
+    return progress === this.#storedProgress ? undefined : progress;
   }
 
   /** Stops extending. */
@@ -186,6 +194,7 @@ export class Lease {
       isOpen: true,
       resolve: (sentAt, { cancelled }) => {
         if (stopping) this.#announcesStop = false;
+        if (progress !== undefined) this.#storedProgress = progress;
         this.#since = sentAt;
         this.#endsAt = sentAt + this.#lengthMs;
         this.#holder.onChange(this);

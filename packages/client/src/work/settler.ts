@@ -12,7 +12,7 @@ const MAX_RESULTS_LENGTH = 250_000;
 
 /** A route for receipts, with the other fields of its body. */
 export type Settlement =
-  | { verb: 'ack' }
+  | { verb: 'ack'; progress?: unknown }
   | { verb: 'release'; reason?: undefined; delaySeconds?: number; progress?: unknown }
   | { verb: 'nack'; reason: string; stack?: string; delaySeconds?: number; progress?: unknown }
   | { verb: 'release'; reason: string; unhandledSeconds: number; progress?: unknown }

@@ -76,6 +76,7 @@ function start(ready: string[], handler: WorkHandler, options: WorkOptions = {},
     }
     requests.push([verb, max, ack ?? receipts].filter(Boolean).join(' '));
     if (verb !== 'receive') bodies.push(body);
+    if (verb === 'ack' && 'progress' in body) return respond(problem(400), 400);
     if (body.delaySeconds > 604_800) return respond(problem(400), 400);
     if (statuses.has(verb)) return respond(problem(statuses.get(verb)!), statuses.get(verb));
     if (verb === 'receive') {
@@ -95,7 +96,8 @@ function start(ready: string[], handler: WorkHandler, options: WorkOptions = {},
       const alone = ready[0]?.endsWith('!');
       const given = ready.splice(0, alone ? 1 : max);
       const messages = given.map((receipt) => ({ receipt, key: receipt[0], leaseSeconds, alone }));
-      return respond({ messages, results });
+      const maxResultBytes = statuses.get('maxResultBytes');
+      return respond({ messages, results, maxResultBytes });
     }
     const results = resultsOf(verb, receipts);
     const first = results.every((result) => result.problem) ? results[0]!.problem : undefined;
@@ -612,6 +614,32 @@ describe('a worker', () => {
     await drain();
     expect(seen).toEqual([true, true, true]);
     expect(bodies.flatMap(({ progress }) => progress ?? [])).toEqual([2, 3]);
+  });
+
+  it('repeats an ack with its result alone if an older server refuses its progress', async () => {
+    const ready: string[] = [];
+    const { drain, statuses, bodies, errors } = start(ready, (_, { progress }) => {
+      void progress(100);
+      return 'done';
+    });
+    statuses.set('maxResultBytes', 1_000);
+    ready.push('a');
+    await pass(3);
+    await drain();
+    const ack = { receipts: ['a'], results: [{ value: 'done' }] };
+    expect([bodies, errors]).toEqual([[{ ...ack, progress: 100 }, ack], []]);
+  });
+
+  it('leaves progress that is stored out of the ack', async () => {
+    const ready: string[] = [];
+    const { drain, statuses, bodies } = start(ready, async (_, { progress }) => {
+      await progress({ page: 9 });
+    });
+    statuses.set('maxResultBytes', 1_000);
+    ready.push('a');
+    await pass(3);
+    await drain();
+    expect(bodies.flatMap(({ progress }) => progress ?? [])).toEqual([{ page: 9 }]);
   });
 
   it('sends awaited progress at once, and says whether it is stored', async () => {

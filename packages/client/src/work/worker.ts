@@ -37,6 +37,10 @@ function timedOut(seconds: number): MillraceError {
   );
 }
 
+/** The acks of one key share one route, so that none is saved before an earlier one. */
+const keepsOrder = <Data>({ next, message }: Job<Data>): boolean =>
+  next !== undefined || Boolean(message.follows);
+
 /** One call of `Millrace.work`. */
 export class Worker<Data> {
   readonly #connection: Connection;
@@ -418,8 +422,12 @@ export class Worker<Data> {
     // After the end of a lease, only an ack can still count.
     if (isLost && settlement.verb !== 'ack') return this.#remove(job);
     if (this.#isStopping) this.#limitSaving(job);
-    if (startedAt !== undefined && settlement.verb !== 'ack')
-      settlement.progress = lease.finalProgress();
+    if (startedAt !== undefined) {
+      if (settlement.verb !== 'ack') settlement.progress = lease.finalProgress();
+      // Only a queue that keeps results keeps the progress of a completed job.
+      else if (job.maxResultBytes && !keepsOrder(job))
+        settlement.progress = lease.unstoredProgress();
+    }
     this.#settle(job, settlement, entry);
     if (next && this.#isOpen(next) && this.#hasHandler(next)) {
       this.#places -= 1;
@@ -447,9 +455,13 @@ export class Worker<Data> {
         this.#remove(job);
       },
       reject: (error) => {
-        this.#notify(error, message);
         const status = (error as MillraceError | undefined)?.status;
-        if (status === 400 && 'progress' in settlement) {
+        const isRefused = [400, 403, 413].includes(status!);
+        // A server of 0.3.0 takes no progress with an ack, and a proxy can refuse any body.
+        if (isRefused && settlement.verb === 'ack' && settlement.progress !== undefined)
+          return this.#settle(job, { verb: 'ack' }, entry);
+        this.#notify(error, message);
+        if (status === 400 && settlement.verb !== 'ack' && 'progress' in settlement) {
           const { verb, reason, progress } = settlement as Failure;
           // Millrace refuses this delay, or a proxy the body. The lease must not just expire.
           if (progress === undefined)
@@ -457,7 +469,7 @@ export class Worker<Data> {
           else this.#settle(job, { ...settlement, progress: undefined });
         }
         // A proxy refuses the body. The ack goes on with the reason, then alone.
-        else if (entry && [400, 403, 413].includes(status!))
+        else if (entry && isRefused)
           this.#settle(
             job,
             settlement,
@@ -466,9 +478,8 @@ export class Worker<Data> {
         else this.#remove(job);
       },
     };
-    // The acks of one key share one route, so that none is saved before an earlier one.
-    const keepsOrder = job.next !== undefined || message.follows;
-    if (settlement.verb === 'ack' && !entry && !keepsOrder) receiver.ack(job.result);
+    const isPlain = !entry && settlement.progress === undefined && !keepsOrder(job);
+    if (settlement.verb === 'ack' && isPlain) receiver.ack(job.result);
     else {
       receiver.settler.send(settlement, job.result);
       if (settlement.verb !== 'release') job.freePlace ??= this.#priorities?.reserve(receiver);

@@ -338,6 +338,8 @@ export interface components {
                     readonly oldestAgeSeconds: number;
                     /** @description With `outcomeTopic`: outcomes that it does not have yet. */
                     readonly unsentOutcomes?: number;
+                    /** @description Workers that have asked for jobs in the last ten seconds, by their names. One without a free slot does not ask. */
+                    readonly workers?: number;
                     /** @description Events that wait for `perTenant` or `perKey`. They are among the waiting ones. */
                     readonly limited?: number;
                     /** @description The 20 tenants and keys with the most such events, as of about a second ago. */
@@ -533,7 +535,7 @@ export interface components {
                     /** @enum {string} */
                     readonly verb: "ack" | "nack" | "release" | "extend" | "reject";
                     readonly receipts: readonly string[];
-                    /** @description For all but `ack`: how far the work is, as up to 1 KiB of JSON. */
+                    /** @description How far the work is, as up to 1 KiB of JSON. After an `ack`, the queue keeps it for `resultSeconds`. */
                     readonly progress?: unknown;
                     /** @description For `ack` with one receipt: up to 64 KiB of JSON, which the queue keeps for `resultSeconds`. */
                     readonly result?: unknown;
@@ -2485,7 +2487,7 @@ export interface components {
                 /** Format: date-time */
                 readonly at: string;
                 /** @enum {string} */
-                readonly action: "key.created" | "key.revoked" | "sign-in.started" | "sign-in.ended" | "tenant.created" | "tenant.changed" | "tenant.deleted" | "tenant.released" | "portal-link.created" | "portal-link.used" | "encryption-key.rotated" | "encryption-key.retired" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "schema.deleted" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "dead-letters.deleted" | "dead-letters.expired" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "message.cancelled" | "secret.read" | "secret.rotated" | "payloads.read" | "schedule.created" | "schedule.changed" | "schedule.deleted" | "schedule.paused" | "schedule.resumed" | "source.created" | "source.changed" | "source.deleted" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted" | "scheduled-event.retried" | "scheduled-event.deleted" | "scheduled-events.expired" | "database.failed-over" | "change.lost";
+                readonly action: "key.created" | "key.revoked" | "sign-in.started" | "sign-in.ended" | "tenant.created" | "tenant.changed" | "tenant.deleted" | "tenant.released" | "portal-link.created" | "portal-link.used" | "encryption-key.rotated" | "encryption-key.retired" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "schema.deleted" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "dead-letters.deleted" | "dead-letters.expired" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "message.cancelled" | "secret.read" | "secret.rotated" | "payloads.read" | "schedule.created" | "schedule.changed" | "schedule.deleted" | "schedule.paused" | "schedule.resumed" | "source.created" | "source.changed" | "source.deleted" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted" | "scheduled-event.retried" | "scheduled-event.deleted" | "scheduled-events.expired" | "group.muted" | "group.unmuted" | "database.failed-over" | "change.lost";
                 readonly actor: {
                     /** @description `admin` for the installation's admin key; `(portal)` for a customer. */
                     readonly keyId: string;
@@ -2496,11 +2498,11 @@ export interface components {
                 };
                 readonly subject: {
                     /** @enum {string} */
-                    readonly type: "key" | "person" | "topic" | "subscription" | "source" | "job" | "encryption-key" | "scheduled-event" | "schedule" | "tenant" | "database";
+                    readonly type: "key" | "person" | "topic" | "subscription" | "source" | "job" | "encryption-key" | "scheduled-event" | "schedule" | "tenant" | "group" | "database";
                     readonly uid: string;
                     /** @description For a topic or a person, the name. For an encryption key, its fingerprint. */
                     readonly id: string;
-                    /** @description Null for a key or a tenant. */
+                    /** @description Null for a key, a tenant or a consumer group. */
                     readonly topic: string | null;
                     readonly tenant: string | null;
                 };

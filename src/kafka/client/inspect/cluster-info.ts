@@ -113,12 +113,16 @@ export interface MemberInfo {
   readonly host: string;
   /** Null if its assignment is not in the format of consumers. */
   readonly assigned: readonly TopicPartition[] | null;
+  /** The topics that it asks for. Empty: unknown. */
+  readonly subscribed: readonly string[];
 }
 
 /** How far a group is in a partition. Null stands for facts that Kafka did not return. */
 export interface Commit extends TopicPartition {
   /** For a share group its start offset: all records before it are done. */
   readonly offset: number | null;
+  /** It has committed "the earliest" in place of an offset, as kafkajs does when its offset has expired. */
+  readonly isReset?: true;
   /** Only for a share group. Records after its start offset may be done too, so Kafka counts. */
   readonly lag?: number | null;
 }
@@ -139,6 +143,15 @@ export interface GroupsInfo extends Observed {
   readonly groups: readonly GroupInfo[];
   /** The high watermarks of their partitions, by `partitionName`. */
   readonly ends: ReadonlyMap<string, number>;
+}
+
+/** A group as Kafka lists it. */
+export type ListedGroup = Omit<GroupInfo, 'members' | 'commits'>;
+
+/** The list of all groups, and the members and commits of those that a caller has chosen. */
+export interface ChosenGroups extends Observed {
+  readonly listed: readonly ListedGroup[];
+  readonly groups: readonly GroupInfo[];
 }
 
 /** Identifies a partition in a map. */

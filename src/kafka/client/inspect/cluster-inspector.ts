@@ -1,5 +1,6 @@
 import { ErrorCode } from '@millrace/kafka-protocol/error-codes.js';
 import type { Decoded } from '@millrace/kafka-protocol/grammar/field.js';
+import { ZERO_UUID } from '@millrace/kafka-protocol/grammar/types.js';
 import { describeLogDirsApi } from '@millrace/kafka-protocol/messages/describe-log-dirs.js';
 import {
   describeQuorumApi,
@@ -14,13 +15,15 @@ import { BrokerLine, RESPONSE_TIMEOUT_MS } from './broker-line.js';
 import {
   ifKnown,
   partitionName,
+  type ChosenGroups,
   type Disk,
   type DiskInfo,
   type GroupsInfo,
   type Layout,
+  type ListedGroup,
   type QuorumInfo,
 } from './cluster-info.js';
-import { readGroups } from './read-groups.js';
+import { describeGroups, listGroups, OFFSETS_TOPIC, readGroups } from './read-groups.js';
 import { readLayout, type Metadata } from './read-layout.js';
 import { readPermissions, type Permission, type PermissionCheck } from './read-permissions.js';
 import { anyOf, runningOf, Survey } from './survey.js';
@@ -85,8 +88,7 @@ async function readDisks(survey: Survey, { brokers }: Layout): Promise<DiskInfo>
 
 /** Enough to get past two brokers that do not respond. */
 const METADATA_TIMEOUT_MS = 8_000;
-const ALL_TOPICS = {
-  topics: null,
+const METADATA = {
   allowAutoTopicCreation: false,
   includeClusterAuthorizedOperations: false,
   includeTopicAuthorizedOperations: false,
@@ -109,7 +111,7 @@ export class ClusterInspector {
   /** Brokers and topics. @throws LogUnavailable if no broker responds */
   layout(): Promise<Layout> {
     return this.run('ask', async (survey) =>
-      readLayout(survey, await this.metadata(), (broker) => this.line.probe(broker)),
+      readLayout(survey, await this.metadata(null), (broker) => this.line.probe(broker)),
     );
   }
 
@@ -126,6 +128,24 @@ export class ClusterInspector {
   /** Groups with their members and offsets. */
   groups(layout: Layout): Promise<GroupsInfo> {
     return this.run('group', (survey) => readGroups(survey, layout));
+  }
+
+  /**
+   * Lists all groups, and reads the members and commits of some. It needs no layout, so its cost
+   * does not grow with the number of topics.
+   * @throws LogUnavailable if no broker responds
+   */
+  someGroups(
+    choose: (listed: readonly ListedGroup[]) => readonly ListedGroup[],
+  ): Promise<ChosenGroups> {
+    return this.run('ask', async (survey) => {
+      const metadata = await this.metadata([OFFSETS_TOPIC]);
+      const brokers = metadata.brokers.map(({ nodeId }) => nodeId);
+      await Promise.all(brokers.map((broker) => this.line.probe(broker)));
+      const isOffline = metadata.topics[0]?.partitions.some(({ leaderId }) => leaderId < 0);
+      const listed = await listGroups(survey, brokers, isOffline ?? false);
+      return { listed, groups: await describeGroups(survey, choose(listed)), ...survey.observed };
+    });
   }
 
   /** Those of these permissions that Millrace's user lacks. @throws LogUnavailable */
@@ -145,10 +165,12 @@ export class ClusterInspector {
     return unlessAborted(read(new Survey(this.line, purpose)), signal);
   }
 
-  private async metadata(): Promise<Metadata> {
+  /** @param names of the topics to describe; null: all */
+  private async metadata(names: readonly string[] | null): Promise<Metadata> {
+    const topics = names && names.map((name) => ({ name, topicId: ZERO_UUID }));
     const metadata = await within(
       METADATA_TIMEOUT_MS,
-      this.cluster.send([metadataApi, 12], ALL_TOPICS, RESPONSE_TIMEOUT_MS),
+      this.cluster.send([metadataApi, 12], { ...METADATA, topics }, RESPONSE_TIMEOUT_MS),
       () => new LogUnavailable('No Kafka broker responded in time.'),
     );
     if (metadata.brokers.length === 0)

@@ -7,6 +7,7 @@ type Entry = readonly [group: string, commits: readonly Commit[]];
 
 const COMMITS = { part: 'lag', api: offsetFetchApi, versions: '8' } as const;
 const SHARES = { part: 'lag', api: describeShareGroupOffsetsApi, versions: '0-1' } as const;
+const EARLIEST = -2;
 const NO_LAG = 'Kafka returned no lag for a share group. Versions before 4.2 never do.';
 
 /** Asks a coordinator how far its groups are. A share group (KIP-932) has its own API. */
@@ -32,8 +33,11 @@ async function readCommitted(survey: Survey, broker: number, ids: string[]): Pro
       groupId,
       topics.flatMap(({ name: topic, partitions }) =>
         partitions
-          .filter((one) => survey.accepts('lag', one) && one.committedOffset >= 0)
-          .map((one) => ({ topic, partition: one.partitionIndex, offset: one.committedOffset })),
+          .filter((one) => survey.accepts('lag', one))
+          .flatMap(({ partitionIndex: partition, committedOffset: offset }): Commit[] => {
+            if (offset === EARLIEST) return [{ topic, partition, offset: null, isReset: true }];
+            return offset < 0 ? [] : [{ topic, partition, offset }];
+          }),
       ),
     ]);
 }

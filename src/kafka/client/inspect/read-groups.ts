@@ -4,7 +4,13 @@ import { listGroupsApi } from '@millrace/kafka-protocol/messages/list-groups.js'
 import { listOffsetsApi } from '@millrace/kafka-protocol/messages/list-offsets.js';
 import { groupBy } from '#common/collections/group-by.js';
 import type { TopicPartition } from '../event-log.js';
-import { partitionName, type GroupInfo, type GroupsInfo, type Layout } from './cluster-info.js';
+import {
+  partitionName,
+  type GroupInfo,
+  type GroupsInfo,
+  type Layout,
+  type ListedGroup,
+} from './cluster-info.js';
 import { readCommits } from './read-commits.js';
 import { readMembers } from './read-members.js';
 import { runningOf, type Survey } from './survey.js';
@@ -50,16 +56,14 @@ async function endsAt(survey: Survey, leader: number, led: readonly TopicPartiti
 const LIST = { part: 'groups', api: listGroupsApi, versions: '4-5' } as const;
 const MAX_GROUPS_PER_BROKER = 5_000;
 /** The leader of each of its partitions coordinates a share of the groups. */
-const OFFSETS_TOPIC = '__consumer_offsets';
+export const OFFSETS_TOPIC = '__consumer_offsets';
 
 /** Reads all groups. The number of requests depends only on the number of brokers. */
 export async function readGroups(survey: Survey, layout: Layout): Promise<GroupsInfo> {
   const offsets = layout.topics.find(({ name }) => name === OFFSETS_TOPIC);
-  if (offsets?.partitions.some(({ leader }) => leader === null))
-    survey.omit('groups', 'unavailable', `A partition of ${OFFSETS_TOPIC} has no leader.`);
-  const found = await Promise.all(runningOf(layout.brokers).map((id) => groupsOf(survey, id)));
-  // While a group moves, two brokers may list it.
-  const groups = [...new Map(found.flat().map((group) => [group.id, group])).values()];
+  const isOffline = offsets?.partitions.some(({ leader }) => leader === null) ?? false;
+  const listed = await listGroups(survey, runningOf(layout.brokers), isOffline);
+  const groups = await describeGroups(survey, listed);
   const partitions = groups.flatMap(({ commits, members }) => [
     ...(commits ?? []),
     ...(members ?? []).flatMap(({ assigned }) => assigned ?? []),
@@ -69,21 +73,43 @@ export async function readGroups(survey: Survey, layout: Layout): Promise<Groups
   return { groups, ends, ...survey.observed };
 }
 
-async function groupsOf(survey: Survey, coordinator: number): Promise<GroupInfo[]> {
-  const groups = await list(survey, coordinator);
-  const [members, commits] = await Promise.all([
-    readMembers(survey, coordinator, groups),
-    readCommits(survey, coordinator, groups),
-  ]);
-  return groups.map((group) => ({
-    ...group,
-    coordinator,
-    members: members.get(group.id) ?? null,
-    commits: commits.get(group.id) ?? null,
-  }));
+/**
+ * Lists the groups of these brokers.
+ * @param isOffline whether a partition of `OFFSETS_TOPIC` has no leader, so that nobody lists its groups
+ */
+export async function listGroups(
+  survey: Survey,
+  brokers: readonly number[],
+  isOffline: boolean,
+): Promise<ListedGroup[]> {
+  if (isOffline)
+    survey.omit('groups', 'unavailable', `A partition of ${OFFSETS_TOPIC} has no leader.`);
+  const found = await Promise.all(brokers.map((broker) => list(survey, broker)));
+  // While a group moves, two brokers may list it.
+  return [...new Map(found.flat().map((group) => [group.id, group])).values()];
 }
 
-async function list(survey: Survey, broker: number) {
+/** Adds members and commits to listed groups, with a few requests to each coordinator. */
+export async function describeGroups(
+  survey: Survey,
+  listed: readonly ListedGroup[],
+): Promise<GroupInfo[]> {
+  const byCoordinator = groupBy(listed, ({ coordinator }) => coordinator);
+  const reads = [...byCoordinator].map(async ([coordinator, groups]) => {
+    const [members, commits] = await Promise.all([
+      readMembers(survey, coordinator, groups),
+      readCommits(survey, coordinator, groups),
+    ]);
+    return groups.map((group) => ({
+      ...group,
+      members: members.get(group.id) ?? null,
+      commits: commits.get(group.id) ?? null,
+    }));
+  });
+  return (await Promise.all(reads)).flat();
+}
+
+async function list(survey: Survey, broker: number): Promise<ListedGroup[]> {
   const answer = await survey.ask(broker, LIST, { statesFilter: [], typesFilter: [] });
   if (answer === undefined || !survey.accepts('groups', answer)) return [];
   if (answer.groups.length > MAX_GROUPS_PER_BROKER)
@@ -96,5 +122,6 @@ async function list(survey: Survey, broker: number) {
       type: groupType.toLowerCase() || 'classic',
       protocol: protocolType,
       state: groupState,
+      coordinator: broker,
     }));
 }

@@ -4,7 +4,7 @@ import { consumerGroupDescribeApi } from '@millrace/kafka-protocol/messages/cons
 import { describeGroupsApi } from '@millrace/kafka-protocol/messages/describe-groups.js';
 import { shareGroupDescribeApi } from '@millrace/kafka-protocol/messages/share-group-describe.js';
 import { groupBy } from '#common/collections/group-by.js';
-import { decodeAssignment } from '../group/member-metadata.js';
+import { decodeAssignment, decodeSubscription } from '../group/member-metadata.js';
 import { LogUnavailable } from '../log.errors.js';
 import type { GroupInfo, MemberInfo } from './cluster-info.js';
 import type { Survey } from './survey.js';
@@ -54,6 +54,7 @@ async function readClassic(survey: Survey, broker: number, groups: string[]): Pr
         clientId: member.clientId,
         host: hostOf(member),
         assigned: protocolType === CONSUMER_PROTOCOL ? assigned(member.memberAssignment) : null,
+        subscribed: decodeSubscription(member.memberMetadata).topics,
       })),
     ]);
 }
@@ -72,6 +73,8 @@ function entriesOf(survey: Survey, answer: Described | undefined): Entry[] {
         assigned: member.assignment.topicPartitions.flatMap(({ topicName: topic, partitions }) =>
           partitions.map((partition) => ({ topic, partition })),
         ),
+        // A member can subscribe by a pattern, and the broker leaves none of its topics unassigned.
+        subscribed: member.assignment.topicPartitions.map(({ topicName }) => topicName),
       })),
     ]);
 }

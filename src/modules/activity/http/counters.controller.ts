@@ -83,11 +83,12 @@ export class CountersController {
   @Explain({
     summary: 'Show what flows, fails and lags',
     description:
-      'Adds up the last 15 minutes, and lists the subscriptions that need attention, with the reason. It covers only what the key may see.',
+      'Adds up the last 15 minutes, and lists the subscriptions and consumer groups that need attention, with the reason. It covers only what the key may see.',
     response: {
       since: at,
       topics: 1,
       subscriptions: 1,
+      groups: 0,
       ...flow,
       undelivered: billing.undelivered,
       lag: 20,
@@ -95,6 +96,7 @@ export class CountersController {
       flows: { total: 1, data: [{ topic: 'orders', ...flow }] },
       health: { healthy: 0, behind: 0, failing: 1, stalled: 0, paused: 0, disabled: 0 },
       unhealthy: { total: 1, data: [billing] },
+      unhealthyGroups: { total: 0, data: [] },
       withGaps: { total: 0, data: [] },
       withDeadLetters: { total: 0, data: [] },
       unavailable: [],

@@ -6,6 +6,7 @@ import { stateCountFields } from '#kafka/contracts/state-counts.js';
 import { subscriptionKinds } from '#kafka/contracts/subscriptions.contracts.js';
 import { LISTED } from '../domain/counters/attention.js';
 import { KEPT_MINUTES } from '../domain/counters/minutes.js';
+import { groupSchema } from '../domain/groups/group-view.js';
 import type { Overview } from '../use-cases/counters/get-overview.js';
 import type { Point } from '../use-cases/counters/get-series.js';
 
@@ -55,6 +56,7 @@ export const overviewSchema: s.Schema<Overview> = s.object({
   since: s.time('Events and attempts count from this time.'),
   topics: s.integer('Topics that the key sees.'),
   subscriptions: s.integer('Subscriptions that the key sees.'),
+  groups: s.integer("Other programs' consumer groups that the key sees."),
   ...flow,
   ...backlog,
   flows: top(s.object({ topic: s.string(), ...flow }), 'The busiest topics.'),
@@ -72,6 +74,10 @@ export const overviewSchema: s.Schema<Overview> = s.object({
   unhealthy: top(
     concern,
     'Stalled, failing, disabled, behind and paused subscriptions, in this order.',
+  ),
+  unhealthyGroups: top(
+    groupSchema,
+    'The consumer groups that need attention and are not muted, worst first.',
   ),
   withGaps: top(
     concern,

@@ -77,7 +77,7 @@ export class EventDeliveriesController {
   @Explain({
     summary: "List an event's deliveries",
     description:
-      "Lists the topic's subscriptions, matching ones first: why each matches or does not, its attempts, the event's present state, and what comes next.",
+      "Lists the topic's subscriptions, matching ones first: why each matches or does not, its attempts, the event's present state, and what comes next. `groups` says how far the topic's consumer groups are.",
     response: {
       messageId: sample.messageId,
       key: sample.event.partitionkey,
@@ -91,6 +91,7 @@ export class EventDeliveriesController {
         filtered: 0,
         otherTenant: 0,
       },
+      groups: [{ id: 'shipping-server', state: 'passed' }],
       ...sample.page({
         subscription: { id: 'mail', kind: 'webhook', tenant: null, status: 'active' },
         match: {

@@ -23,6 +23,7 @@ import {
   shownState,
   type SubscriptionFate,
 } from '../domain/fate/subscription-fate.js';
+import { groupLineSchema } from '../domain/groups/group-view.js';
 import * as s from '#common/json/schema.js';
 
 const MAX_TEXT = 16 * 1024;
@@ -84,9 +85,7 @@ export const outcomeFields = {
   isOnlyWatched: s.optional(s.confirmed('Only watchers read this stream, so it commits nothing.')),
   error: s.optional(attemptFaultSchema),
   progress: s.optional(
-    s.anyValue(
-      "An unfinished or dead job's newest progress. It and `result` need the scope `consume` or `browse`.",
-    ),
+    s.anyValue("A job's newest progress. It and `result` need the scope `consume` or `browse`."),
   ),
   result: s.optional(s.anyValue("The result of a completed job, for the queue's `resultSeconds`.")),
   resultKept: s.boolean('True without `result`: the handler returned no value.'),
@@ -136,6 +135,10 @@ export const eventDeliveriesSchema = s.object({
       otherTenant: s.integer(),
     },
     "All of the topic's subscriptions that the key may see, whatever the query selects.",
+  ),
+  groups: s.array(
+    groupLineSchema,
+    "The topic's consumer groups, by their commits of a few seconds ago. Empty with `subscription`.",
   ),
   data: s.array(outcomeSchema),
   nextCursor: s.nullable(s.string(), 'Null: this is the last page.'),

@@ -3,6 +3,7 @@ import { PageQuery } from '#common/http/page-query.js';
 import * as s from '#common/json/schema.js';
 import { positionFields } from '#kafka/contracts/delivery-shapes.js';
 import { attemptSchema } from '../domain/attempts/attempt.js';
+import { groupLineSchema } from '../domain/groups/group-view.js';
 import { timelineStates } from '../domain/timeline/event-state.js';
 import { outcomeFields } from './event-deliveries.dto.js';
 
@@ -40,6 +41,11 @@ const event = s.object({
   reminder: s.optional(s.object({ scheduledAt: s.time(), error: s.nullable(s.string()) })),
   deliveries: s.array(delivery, 'Up to ten, failed ones first.'),
   moreDeliveries: s.integer("The event's own list of deliveries has them."),
+  groups: s.array(
+    groupLineSchema,
+    'Up to ten consumer groups, stopped ones first. They count neither for `state` nor for `ended`.',
+  ),
+  moreGroups: s.integer(),
   foldedAfter: s.integer('The view omits so many events between this one and the next.'),
 });
 

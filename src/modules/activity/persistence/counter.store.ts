@@ -100,6 +100,19 @@ export class CounterStore {
     return new Map(rows.map(({ subject, failed }) => [subject, failed]));
   }
 
+  /** The sums of all topics and subscriptions that have had events, and the first minute with any. */
+  async busy(fromMinute: number): Promise<{
+    readonly flows: ReadonlyMap<string, Flow>;
+    readonly firstMinute: number | undefined;
+  }> {
+    const rows = await this.dataSource.query<(Flow & { subject: string; first: number })[]>(
+      `SELECT subject, min(min(minute)) OVER () AS first, ${FLOW} FROM counters
+       WHERE tenant = '' AND minute >= $1 GROUP BY subject`,
+      [fromMinute],
+    );
+    return { flows: new Map(rows.map((row) => [row.subject, row])), firstMinute: rows[0]?.first };
+  }
+
   /** Deletes earlier minutes, in parts so that no statement reaches its time limit. */
   async prune(beforeMinute: number): Promise<void> {
     await this.dataSource.query(expendable(`DELETE FROM lag_samples WHERE minute < $1`), [

@@ -71,5 +71,11 @@ export function summaryOf(group: GroupInfo, positions: readonly GroupPartition[]
 /** The members of a group, sorted by id; null if they are unknown. */
 export const membersOf = ({ members }: GroupInfo) =>
   members
-    ?.map(({ assigned, ...member }) => ({ ...member, partitionCount: assigned?.length ?? null }))
+    ?.map(({ id, instanceId, clientId, host, assigned }) => ({
+      id,
+      instanceId,
+      clientId,
+      host,
+      partitionCount: assigned?.length ?? null,
+    }))
     .sort((a, b) => a.id.localeCompare(b.id)) ?? null;

@@ -29,7 +29,9 @@ const nameFields = {
 
 const progressFields = {
   ...stateFields,
-  progress: s.optional(s.anyValue('The newest progress of an unfinished or dead job.')),
+  progress: s.optional(
+    s.anyValue("Its newest progress. A completed job keeps it for the queue's `resultSeconds`."),
+  ),
   result: s.optional(s.anyValue("The handler's value, for the queue's `resultSeconds`.")),
   resultKept: s.boolean('True without a `result`: the handler has returned no value.'),
   version: s.optional(s.string('Not in lists. Send it as `after` to wait for a change.')),

@@ -166,7 +166,7 @@ export function settlementOf({
     return { verb, reason: reason ?? 'The worker rejected the message.', ...report };
   if (verb === 'release')
     return { verb, delayMs: millisecondsOf(delaySeconds) ?? undefined, progress: report.progress };
-  return { verb };
+  return report.progress === undefined ? { verb } : { verb, progress: report.progress };
 }
 
 /**

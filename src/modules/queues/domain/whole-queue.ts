@@ -4,7 +4,10 @@ import type { Hold, QueueCounts } from '#kafka/contracts/lease-shapes.js';
 /** The counts of the whole queue. */
 export function sumCounts(parts: readonly QueueCounts[]): QueueCounts {
   const sum = (
-    name: Exclude<keyof QueueCounts, 'stopped' | 'unreadFrom' | 'oldestAt' | 'hasWorker'>,
+    name: Exclude<
+      keyof QueueCounts,
+      'stopped' | 'unreadFrom' | 'oldestAt' | 'hasWorker' | 'workers'
+    >,
   ) => parts.reduce((total, part) => total + (part[name] ?? 0), 0);
   const times = parts.flatMap(({ oldestAt }) => oldestAt ?? []);
   return {
@@ -19,6 +22,12 @@ export function sumCounts(parts: readonly QueueCounts[]): QueueCounts {
     unreadFrom: Object.fromEntries(parts.flatMap(({ unreadFrom }) => Object.entries(unreadFrom))),
     oldestAt: times.length === 0 ? null : Math.min(...times),
   };
+}
+
+/** How many workers have asked for jobs lately. An owner of 0.3.0 only says whether there is one. */
+export function countWorkers(parts: readonly QueueCounts[]): number {
+  const names = new Set(parts.flatMap(({ workers = [] }) => workers));
+  return Math.max(names.size, Number(parts.some(({ hasWorker }) => hasWorker)));
 }
 
 /** A stall goes before other reasons. */

@@ -55,7 +55,7 @@ const failure = {
 export class ReceiveBody extends bulkBodyOf(receiveFields) {}
 
 /** Body of POST /v1/queues/{id}/ack. */
-export class AckBody extends bulkBodyOf({ receipts, result, results }) {}
+export class AckBody extends bulkBodyOf({ receipts, result, results, progress }) {}
 
 /** Body of POST /v1/queues/{id}/release. */
 export class ReceiptsBody extends bulkBodyOf({

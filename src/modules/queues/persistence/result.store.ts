@@ -6,7 +6,8 @@ import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.
 import { removeResults, RESULTS_AT_ONCE } from '#shared/delivery/persistence/results.js';
 import { RESULT_ROW_BYTES } from '../domain/results.js';
 
-const BYTES = `${RESULT_ROW_BYTES} + coalesce(octet_length(value), octet_length(error), 0)`;
+const BYTES = `${RESULT_ROW_BYTES} + coalesce(octet_length(value), octet_length(error), 0)
+  + coalesce(octet_length(progress), 0)`;
 
 /** Whose space a result uses: that of its event's tenant, or else that of its queue. */
 export interface ResultHolder {

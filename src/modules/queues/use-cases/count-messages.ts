@@ -5,7 +5,7 @@ import type { QueueStats } from '#kafka/contracts/queues.contracts.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { ProgressQueries } from '#shared/delivery/persistence/progress-queries.js';
 import { lagFrom, type Progress } from '#shared/subscriptions/domain/progress.js';
-import { sumCounts } from '../domain/whole-queue.js';
+import { countWorkers, sumCounts } from '../domain/whole-queue.js';
 import { QueueOwners } from '../leasing/owners/queue-owners.js';
 import { OutcomeStore } from '../persistence/outcome.store.js';
 
@@ -28,9 +28,8 @@ export class CountMessages {
     { partitions }: Progress,
     ownEventsOnly = false,
   ): Promise<QueueStats> {
-    const { unreadFrom, oldestAt, available, stopped, ...counts } = sumCounts(
-      partitions.length === 0 ? [] : await this.owners.counts(queue.uid),
-    );
+    const parts = partitions.length === 0 ? [] : await this.owners.counts(queue.uid);
+    const { unreadFrom, oldestAt, available, stopped, ...counts } = sumCounts(parts);
     const { deadLetters } = await this.rows.pending(queue.uid);
     let unread = 0;
     let obtainable = available;
@@ -44,6 +43,7 @@ export class CountMessages {
     const hasOutcomes = queue.kind === 'queue' && queue.settings.outcomeTopic != null;
     const unsentOutcomes = hasOutcomes ? await this.outcomes.count(queue.uid) : undefined;
     const oldestAgeSeconds = Math.floor(ageMs / 1_000);
-    return { ...counts, unread, backlog, deadLetters, oldestAgeSeconds, unsentOutcomes };
+    const workers = countWorkers(parts);
+    return { ...counts, unread, backlog, deadLetters, oldestAgeSeconds, unsentOutcomes, workers };
   }
 }

@@ -8,6 +8,7 @@ import { EntityIdPipe } from '#common/http/entity-id.js';
 import { validationPipe } from '#common/http/validation-pipe.js';
 import { Quotas } from '#common/quota/quotas.js';
 import type { ReplyOf, RequestOf } from '#kafka/contracts/contract.js';
+import { listSchedulePublishers } from '#kafka/contracts/publishers.contracts.js';
 import {
   cancelScheduledEvent,
   listReminders,
@@ -30,6 +31,7 @@ import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { ScheduledEventNotFound } from '../domain/scheduler.errors.js';
 import { definitionOf, ScheduleBody, scheduleText } from '../http/schedule.dto.js';
 import { scheduledEventView } from '../http/scheduled-event.dto.js';
+import { ScheduleStore } from '../persistence/schedule.store.js';
 import { ChangeScheduledEvent } from '../use-cases/change-scheduled-event.js';
 import { FindScheduledEvents } from '../use-cases/find-scheduled-events.js';
 import { PutSchedule } from '../use-cases/put-schedule.js';
@@ -47,6 +49,7 @@ export class SchedulerHandlers {
     private readonly putting: PutSchedule,
     private readonly quotas: Quotas,
     private readonly finding: FindScheduledEvents,
+    private readonly schedules: ScheduleStore,
     core: TransportCore,
   ) {
     this.earlierScheduling = new CommandBarrier(core, scheduleEvents);
@@ -60,6 +63,11 @@ export class SchedulerHandlers {
   @HandlesRequest(listReminders)
   reminders(@Payload() request: RequestOf<typeof listReminders>): Promise<object> {
     return this.finding.ofChain(request);
+  }
+
+  @HandlesRequest(listSchedulePublishers)
+  async publishers(): Promise<ReplyOf<typeof listSchedulePublishers>> {
+    return { publishers: await this.schedules.publishers() };
   }
 
   @RequireScope('publish')

@@ -35,7 +35,7 @@ const LAST_RUN = `scheduled_events s LEFT JOIN unpublished_events e USING (seq)
   WHERE s.message_id = last_message_id`;
 
 /** The sweep spares the row of a last run, so only a cancellation removes it. */
-const RUN_STATUS = `CASE WHEN ${IS_TAKEN} THEN 'failed' ELSE coalesce((
+export const RUN_STATUS = `CASE WHEN ${IS_TAKEN} THEN 'failed' ELSE coalesce((
   SELECT CASE WHEN e.seq IS NULL THEN 'published' WHEN e.waiting THEN 'waiting' ELSE 'failed' END
   FROM ${LAST_RUN}), 'cancelled') END`;
 const RUN_ERROR = `CASE WHEN ${IS_TAKEN} THEN '${JSON.stringify(RUN_ID_TAKEN)}'

@@ -7,11 +7,16 @@ import { lockKey, takeLock } from '#common/database/advisory-lock.js';
 import { queryEntities } from '#common/database/entities.js';
 import { expendable } from '#common/database/failover/writes.js';
 import { mayHaveRows } from '#common/database/row-probe.js';
+import {
+  MAX_PUBLISHERS,
+  MAX_SINGLE_PUBLISHERS,
+  type Publisher,
+} from '#kafka/contracts/publishers.contracts.js';
 import type { DueListChange } from '../domain/round.js';
 import { FAILED_RUNS_KEPT, type Schedule, type ScheduleName } from '../domain/schedule.js';
 import { lockDueLists, updateDueLists } from './due-lists.js';
 import { KnownTopics } from './known-topics.js';
-import { InspectedSchedule, ScheduleEntity } from './schedule.entity.js';
+import { InspectedSchedule, RUN_STATUS, ScheduleEntity } from './schedule.entity.js';
 
 /** Selects schedules. Null allows all. */
 export interface ScheduleFilter {
@@ -41,6 +46,20 @@ const SAVE_PROGRESS = `
   FROM json_to_recordset($1) AS p(uid uuid, "nextRunAt" timestamptz, "lastRunAt" timestamptz,
     "lastSkipped" jsonb, "messageId" text)
   WHERE c.uid = p.uid`;
+
+/** The rate of a cron expression is that of its present interval. */
+const PUBLISHERS = `
+  SELECT name AS id, topic, "forTenants", count(*)::int,
+    CASE WHEN bool_or(has_failed) THEN 'failing'
+      WHEN count(next_run_at) = 0 THEN 'paused' ELSE 'healthy' END AS state,
+    sum(1 / nullif(seconds, 0))::float8 AS "perSecond"
+  FROM (SELECT topic, next_run_at, tenant <> '' AS "forTenants",
+      CASE WHEN tenant = '' AND count(*) OVER (PARTITION BY topic, tenant) <= $1 THEN id END AS name,
+      ${RUN_STATUS} = 'failed' AS has_failed,
+      CASE WHEN next_run_at IS NOT NULL THEN
+        coalesce(every_seconds, abs(extract(epoch FROM next_run_at - last_run_at)))::float8 END AS seconds
+    FROM schedules) AS named
+  GROUP BY name, topic, "forTenants" ORDER BY topic, name LIMIT $2`;
 
 const lock = { mode: 'pessimistic_write' } as const;
 const REPLAN_ROWS = 500;
@@ -102,6 +121,11 @@ export class ScheduleStore {
     if (filter.tenant !== null) query.andWhere({ tenant: filter.tenant });
     if (filter.topics !== null) query.andWhere({ topic: In(filter.topics) });
     return query.orderBy('c.id').addOrderBy('c.tenant').limit(limit).getMany();
+  }
+
+  /** The schedules as the map shows them: tenants' schedules of a topic are one entry. */
+  publishers(): Promise<readonly Publisher[]> {
+    return this.dataSource.query(PUBLISHERS, [MAX_SINGLE_PUBLISHERS, MAX_PUBLISHERS]);
   }
 
   /** Locks a schedule. Until the commit, no other request changes or adds one of this tenant's. */

@@ -5,6 +5,11 @@ import { DataSource, type EntityManager } from 'typeorm';
 import { lockKey, takeLock } from '#common/database/advisory-lock.js';
 import { allRows } from '#common/database/all-rows.js';
 import { markSoleKey } from '#common/database/key-mark.js';
+import {
+  MAX_PUBLISHERS,
+  MAX_SINGLE_PUBLISHERS,
+  type Publisher,
+} from '#kafka/contracts/publishers.contracts.js';
 import { sourcesState } from '#kafka/contracts/sources.contracts.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
 import { sourceStateOf, type Source } from '../domain/source.js';
@@ -39,6 +44,19 @@ export class SourceStore {
     if (rest.topic !== undefined) query.andWhere('source.topic = :topic');
     if (rest.amongTopics !== null) query.andWhere('source.topic = ANY(:amongTopics)');
     return query.setParameters(rest).orderBy('source.id').limit(rest.limit).getMany();
+  }
+
+  /** The sources as the map shows them: tenants' sources of a topic are one entry. */
+  publishers(): Promise<readonly Publisher[]> {
+    return this.dataSource.query(
+      `SELECT name AS id, topic, "forTenants", count(*)::int, NULL AS "perSecond",
+         CASE WHEN bool_or(activity->>'state' = 'failing') THEN 'failing' ELSE 'healthy' END AS state
+       FROM (SELECT topic, activity, tenant IS NOT NULL AS "forTenants", CASE WHEN tenant IS NULL
+           AND count(*) OVER (PARTITION BY topic, tenant) <= $1 THEN id END AS name
+         FROM sources) AS named
+       GROUP BY name, topic, "forTenants" ORDER BY topic, name LIMIT $2`,
+      [MAX_SINGLE_PUBLISHERS, MAX_PUBLISHERS],
+    );
   }
 
   all(): AsyncIterable<Source> {

@@ -66,7 +66,7 @@ const webhook = fields('url ordering timeoutSeconds payload traceHeaders maxInFl
 
 const backlog = fields(
   `unread waiting waitingInOrder running delayed retrying dead backlog oldestAgeSeconds limited
-   unsentOutcomes lastWithoutTenantAt lastWithoutKeyAt isEmpty isCaughtUp`,
+   unsentOutcomes lastWithoutTenantAt lastWithoutKeyAt isEmpty isCaughtUp workers`,
   {
     undelivered,
     undecodable: fields('events skipped lastAt'),
@@ -79,6 +79,12 @@ const figures = fields('id name kind topic currentTopics tenant failed deadLette
   undelivered,
 });
 const troubled = fields('total', { data: fields('lag waiting', figures) });
+
+const consumerGroup = fields(
+  'id topic owner state message since muted members lag lagSeconds lagTrend losesAt',
+  { stoppedAt: position },
+);
+const groupLine = fields('id state stoppedAtOffset');
 
 const attempt = fields(
   'subscription at type eventId messageId status trigger number durationMs responseStatus file',
@@ -166,11 +172,17 @@ export const decidedFields = {
     'uid target backlog delivered errorRate trend lastDeliveredAt',
     figures,
   ),
-  overview: fields('since topics subscriptions lag deadLetters unavailable', flow, {
+  consumerGroup,
+  map: fields('since omissions', {
+    nodes: fields('id kind name count forTenants state message perSecond'),
+    edges: fields('from to perSecond learntFrom'),
+  }),
+  overview: fields('since topics subscriptions groups lag deadLetters unavailable', flow, {
     undelivered,
     health: states,
     flows: fields('total', { data: fields('topic', flow) }),
     unhealthy: troubled,
+    unhealthyGroups: fields('total', { data: consumerGroup }),
     withGaps: troubled,
     withDeadLetters: troubled,
   }),
@@ -225,6 +237,7 @@ export const decidedFields = {
   }),
   deliveriesOfEvent: fields('messageId storedAt attemptsCompleteSince nextCursor', key, {
     totals: fields('subscriptions matched unknown beforeStart filtered otherTenant'),
+    groups: groupLine,
     data: fields(
       `hasEarlierAttempts isOnlyWatched resultKept resultError hasDeadLetter waitsForOffset
        supersededByOffset`,
@@ -234,8 +247,9 @@ export const decidedFields = {
   }),
   timelineEvent: fields(
     `messageId causationId depth topic tenant eventId source type publishedBy state reason at copies
-     excerpt moreDeliveries foldedAfter`,
+     excerpt moreDeliveries moreGroups foldedAfter`,
     {
+      groups: groupLine,
       position,
       reminder: fields('scheduledAt error'),
       deliveries: fields('failed answer', outcome),
@@ -272,6 +286,7 @@ export const besideItems: Partial<Record<ResponseName, Fields>> = {
   foundEvent: { searched: fields('from to backTo topics skippedTopics') },
   topicFigures: fields('total since'),
   subscriptionFigures: fields('total since unavailable'),
+  consumerGroup: fields('total omissions'),
   attempt: fields('completeSince'),
   delivery: fields('isPartial'),
   timelineEvent: fields(

@@ -170,6 +170,8 @@ export interface PendingWrite extends PendingFields {
 
 /** Replaces an event's stored result. Without `json` and `error`, its ack had no value. */
 export interface ResultWrite extends PendingName, AckResult, StoredRun {
+  /** JSON: the job's last progress. */
+  readonly progress?: string | undefined;
   /** How long the result is kept. */
   readonly seconds: number;
 }

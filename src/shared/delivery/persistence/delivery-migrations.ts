@@ -21,6 +21,7 @@ import { StoreTimesWithResults1798588800100 } from './migrations/1798588800100-s
 import { MarkSlowRequests1798588800110 } from './migrations/1798588800110-mark-slow-requests.js';
 import { IndexDeadLettersByMessage1798588800120 } from './migrations/1798588800120-index-dead-letters-by-message.js';
 import { StoreCancellationTimes1798588800150 } from './migrations/1798588800150-store-cancellation-times.js';
+import { KeepProgressWithResults1798588800181 } from './migrations/1798588800181-keep-progress-with-results.js';
 
 /** The migrations of the engine's tables. */
 export const deliveryMigrations = [
@@ -45,4 +46,5 @@ export const deliveryMigrations = [
   MarkSlowRequests1798588800110,
   IndexDeadLettersByMessage1798588800120,
   StoreCancellationTimes1798588800150,
+  KeepProgressWithResults1798588800181,
 ];

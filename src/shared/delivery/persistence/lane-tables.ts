@@ -84,7 +84,7 @@ const PENDING = `(
     AND ${columnWithoutSeek('e.topic_id')} = asked.topic_id) AS pending`;
 
 const RESULT = `(
-  SELECT json_build_object('json', r.value, 'error', r.error, 'failed', r.failed,
+  SELECT json_build_object('json', r.value, 'error', r.error, 'failed', r.failed, 'progress', r.progress,
     'attempts', r.attempts, 'startedAt', r.started_ms, 'finishedAt', r.finished_ms)
   FROM results r
   WHERE r.subscription_uid = asked.uid AND r.topic_id = asked.topic_id

@@ -14,24 +14,24 @@ const KEY_FIELDS = ['subscriptionUid', 'topicId', 'partition', 'offset'] as cons
 /** An event's tenant can be too long for an index. A registered one has up to 256 characters. */
 const TENANT = `left(tenant, 300)`;
 
-const VALUES = `value, error, attempts, started_ms, finished_ms`;
+const VALUES = `value, error, attempts, started_ms, finished_ms, progress`;
 const FIELDS = `${KEY}, tenant, ${VALUES}, seconds`;
 const ARRAYS = `$1::uuid[], $2::text[], $3::int[], $4::bigint[], $5::text[], $6::text[], $7::text[],
-  $8::int[], $9::bigint[], $10::bigint[], $11::int[]`;
+  $8::int[], $9::bigint[], $10::bigint[], $11::text[], $12::int[]`;
 
-/** $12: whether the values are last errors. Such a value never replaces the result of a success. */
+/** $13: whether the values are last errors. Such a value never replaces the result of a success. */
 const upsert = (rows: string, condition = 'true'): string => `
   INSERT INTO results (${KEY}, tenant, ${VALUES}, failed, expires_at)
-  SELECT ${KEY}, ${TENANT}, ${VALUES}, $12::boolean, now() + make_interval(secs => seconds)
+  SELECT ${KEY}, ${TENANT}, ${VALUES}, $13::boolean, now() + make_interval(secs => seconds)
   FROM ${rows} WHERE ${condition} AND ${OF_KNOWN_SUBSCRIPTION}
   ON CONFLICT (${KEY}) DO UPDATE
-  SET tenant = excluded.tenant, value = excluded.value, error = excluded.error, failed = $12,
+  SET tenant = excluded.tenant, value = excluded.value, error = excluded.error, failed = $13,
     attempts = excluded.attempts, started_ms = excluded.started_ms, finished_ms = excluded.finished_ms,
-    stored_at = excluded.stored_at, expires_at = excluded.expires_at
-  WHERE results.failed OR NOT $12`;
+    progress = excluded.progress, stored_at = excluded.stored_at, expires_at = excluded.expires_at
+  WHERE results.failed OR NOT $13`;
 
 const ADD = upsert(`unnest(${ARRAYS}) AS w (${FIELDS})`);
-const ADD_OWNED = upsert(`unnest(${ARRAYS}, $13::text[]) AS w (${FIELDS}, topic)`, IS_OWNED);
+const ADD_OWNED = upsert(`unnest(${ARRAYS}, $14::text[]) AS w (${FIELDS}, topic)`, IS_OWNED);
 
 type PartitionResult = ResultWrite & { readonly partition: number };
 
@@ -47,6 +47,7 @@ const arraysOf = (rows: readonly PartitionResult[]): unknown[] =>
     'attempts',
     'startedAt',
     'finishedAt',
+    'progress',
     'seconds',
   );
 

@@ -56,6 +56,7 @@ export interface LaneStatusRow extends StatusRow {
       json: string | null;
       error: string | null;
       failed: boolean;
+      progress?: string | null;
     } & StoredRun
   > | null;
   /** The limit that the event waited for at the owner's last report. */
@@ -128,7 +129,8 @@ function storedStatus(question: LaneQuestion, row: LaneStatusRow): DeliveryStatu
   if (status.state !== 'delivered' || !row.result || row.result.failed) return status;
   const { json, error: resultError } = row.result;
   const kept = resultError === null ? ({ resultKept: true } as const) : { resultError };
-  return { ...status, result: parsed(json), ...kept, ...runOf(row.result) };
+  const progress = parsed(row.result.progress);
+  return { ...status, progress, result: parsed(json), ...kept, ...runOf(row.result) };
 }
 
 const runOf = ({ attempts, startedAt, finishedAt }: StoredRun) => ({

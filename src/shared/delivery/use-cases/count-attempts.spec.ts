@@ -53,6 +53,7 @@ describe('the rate of failures', () => {
     ['one in twenty succeeds', times(15, ...'FFFFFFFFFFFFFFFFFFF.'), 10],
     ['one process has only successes', times(150, 'FFFFFFFFF', '..'), 10],
     ['five events fail, and no more come', ['FFFFF', ...times(60, '')], 10],
+    ['three of four events keep failing', ['FFF.', ...times(9, 'rrr'), ...times(60, '')], 10],
     ['events are rare', times(4, ...[...'FFFF.'].flatMap((each) => [each, ...times(59, '')])), 300],
     ['the share then falls to 60 %', [...times(20, 'F'), ...times(99, 'FFF..')], 10],
   ])('raises one alarm if %s', async (_, seconds, second) => {

@@ -24,8 +24,11 @@ export function titleOf(subscription: SubscriptionState): string {
 }
 
 /** An error without the text of a receiver or a worker. */
-export const errorName = (error: HealthReport['error']): string | undefined =>
-  error?.status === undefined ? error?.code : `HTTP ${error.status}`;
+export function errorName(error: HealthReport['error']): string | undefined {
+  if (error?.status !== undefined) return `HTTP ${error.status}`;
+  // This code stands for whatever a handler has thrown, so by itself it tells nobody anything.
+  return error?.code === 'QUEUES.RETURNED' ? 'an error in its handler' : error?.code;
+}
 
 /** The rest of the sentence, for the log and for notifications. It quotes no receiver. */
 export function alertText(

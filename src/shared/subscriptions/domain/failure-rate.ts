@@ -3,6 +3,8 @@ import type { HealthReport } from '#kafka/contracts/health.contracts.js';
 
 /** A round needs this many events that have failed for the first time, or this many successes. */
 const ENOUGH = 5;
+/** A quiet queue may not have five jobs. Then two that have failed this often together are enough. */
+const ENOUGH_FAILURES = 10;
 
 /** Some attempts of one subscription. */
 export interface Attempts {
@@ -36,12 +38,14 @@ export const noAttempts = (): Attempts => ({
   isMixed: false,
 });
 
+const isLargeEnough = ({ succeeded, failed, failedFirst }: FailureRate): boolean =>
+  Math.max(failedFirst, succeeded) >= ENOUGH || (failedFirst >= 2 && failed >= ENOUGH_FAILURES);
+
 /** Ends the round if it is long and large enough. @returns undefined if most attempts succeed */
 function judged(rate: FailureRate, now: number, roundMs: number): FailureRate | undefined {
   const { succeeded, failed, failedFirst, isFailing, roundSince } = rate;
   // The clock may have gone back.
-  if (Math.abs(now - roundSince) < roundMs || Math.max(failedFirst, succeeded) < ENOUGH)
-    return rate;
+  if (Math.abs(now - roundSince) < roundMs || !isLargeEnough(rate)) return rate;
   // The retries of a few bad events can outnumber all other attempts.
   const isWidespread = 2 * failedFirst >= succeeded;
   // An alarm ends at a lower share than it begins, so that it does not flap.
@@ -71,8 +75,8 @@ export function withAttempts(
 }
 
 /** Whether `mostlyFails` can be true without further attempts. */
-export const mayFail = ({ isFailing, failedFirst, succeeded }: FailureRate): boolean =>
-  isFailing || (Math.max(failedFirst, succeeded) >= ENOUGH && 2 * failedFirst >= succeeded);
+export const mayFail = (rate: FailureRate): boolean =>
+  rate.isFailing || (isLargeEnough(rate) && 2 * rate.failedFirst >= rate.succeeded);
 
 /** Whether most attempts fail at present. */
 export function mostlyFails(rate: FailureRate, now: number, roundMs: number): boolean {

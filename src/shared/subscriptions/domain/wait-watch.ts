@@ -11,6 +11,8 @@ const A_CENTURY_MS = 100 * 365 * 86_400_000;
 export interface Sample {
   /** The time of the first one, in Unix milliseconds; null: the range has no event. */
   readonly at: number | null;
+  /** The offset of the first one. A transaction's marker or compaction can leave a hole before it. */
+  readonly offset?: number;
   /** Their average size. */
   readonly bytes: number;
 }
@@ -54,7 +56,11 @@ export interface Standing extends Place {
 type Times = Partial<Record<'oldestAt' | 'unmovedSince' | 'losesAt' | 'expiringAt', number>>;
 
 /** The time of a place's first event, and when retention removes it; undefined: there is none. */
-function lifeOf({ sample, range }: Place, retention: Retention | undefined, now: number) {
+export function lifeOf(
+  { sample, range }: Place,
+  retention: Retention | undefined,
+  now: number,
+): { readonly at: number; readonly losesAt: number } | undefined {
   if (sample === undefined || sample.at === null) return undefined;
   const at = Math.min(sample.at, now);
   // The backlog is assumed to grow as fast as it has grown since its oldest event.

@@ -167,7 +167,8 @@ export class EventSampler {
         next = isEnough ? undefined : await peekUntil(scan, timeUp);
       }
       // Kafka's -1 stands for a record without a time.
-      return { at: first.timestamp < 0 ? Date.now() : first.timestamp, bytes: bytes / count };
+      const at = first.timestamp < 0 ? Date.now() : first.timestamp;
+      return { at, offset: first.offset, bytes: bytes / count };
     } finally {
       await scan.close();
     }

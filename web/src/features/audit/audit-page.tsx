@@ -71,6 +71,8 @@ const ACTIONS: Record<Entry['action'], string> = {
   'scheduled-event.retried': 'Retried or moved a scheduled event',
   'scheduled-event.deleted': 'Deleted a scheduled event',
   'scheduled-events.expired': 'Deleted expired scheduled events',
+  'group.muted': 'Muted a consumer group',
+  'group.unmuted': 'Unmuted a consumer group',
   'database.failed-over': 'Postgres failed over',
   'change.lost': 'Postgres lost a change',
 };

@@ -3,9 +3,13 @@ import type { ReactNode } from 'react';
 import { Name } from '../../components';
 import { useParam, useSetParams } from '../../hooks/use-param';
 
+/** A plain Kafka record has no id, so Millrace makes one of its topic's id, partition, epoch and offset. */
+const POSITION_ID = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}-(\d+)--?\d+-(\d+)$/;
+
 /** An event in a list: its type and its id. Only an expired event may lack them. */
 export function EventName({ type, id }: { type: string | null; id?: string | null }) {
-  return <Name title={type ?? 'Expired event'} detail={id && <span className="mono">{id}</span>} />;
+  const detail = id && <span className="mono">{id.replace(POSITION_ID, '$1:$2')}</span>;
+  return <Name title={type ?? 'Expired event'} detail={detail} />;
 }
 
 /** A link that opens a side panel: it adds a search parameter to the page's URL. */

@@ -3,7 +3,7 @@ import { Id, Notice, PageHeader, Panel } from '../../components';
 import { useSession } from '../session/session';
 import { EventDetails, StoredPayload, RepeatsLink, titleOf, useStoredEvent } from './event-content';
 import { TimelineButton } from './event-panel';
-import { FatePanel } from './fate-panel';
+import { FatePanel, StoppedGroups } from './fate-panel';
 import './events.css';
 
 const route = getRouteApi('/app/topics/$topic/events/$partition/$offset');
@@ -11,7 +11,7 @@ const route = getRouteApi('/app/topics/$topic/events/$partition/$offset');
 /** One event: its payload, its fate and its attributes. */
 export function EventPage() {
   const { topic, partition, offset } = route.useParams();
-  const { can, readsTopic } = useSession();
+  const { can, readsTopic, seesGroups } = useSession();
   const position = { topic, partition: Number(partition), offset: Number(offset) };
   const { stored, show } = useStoredEvent(position);
   return (
@@ -37,6 +37,7 @@ export function EventPage() {
           )
         }
       />
+      {readsTopic(topic) && seesGroups && <StoppedGroups position={position} />}
       {readsTopic(topic) ? (
         <div className="event-parts">
           <Panel title="Payload">

@@ -3,6 +3,7 @@ import { Link } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
 import { hasStatus } from '../../api/client';
 import { Chip, Id, Loaded, Name, Section, SidePanel } from '../../components';
+import { GroupLines } from '../groups/group-lines';
 import { HiddenContents } from '../session/needs-scope';
 import { useSession } from '../session/session';
 import { SubscriptionTitle } from '../subscriptions/title';
@@ -78,6 +79,7 @@ export function Deliveries({ position, subscription }: Pick<Props, 'position' | 
                   <Outcome key={row.subscription.id} row={row} />
                 ))}
               </ul>
+              <GroupLines lines={fate.groups} position={position} />
               <p className="muted small">
                 {summaryOf(fate)} {fate.nextCursor && 'The event’s page lists them all.'}
               </p>

@@ -5,6 +5,7 @@ import { Button, Empty, ListChanged, Loaded, Pager, Panel, SearchField } from '.
 import { useDebounced } from '../../hooks/use-debounced';
 import { useParam, useSetParams } from '../../hooks/use-param';
 import { formatCount } from '../../lib/format';
+import { GroupLines, StoppedNotice } from '../groups/group-lines';
 import { HiddenContents } from '../session/needs-scope';
 import { FateRow } from './fate-row';
 import { isMatch, summaryOf } from './fate-words';
@@ -96,6 +97,12 @@ function NotMatched({ position, totals }: { position: EventPosition; totals: Fat
   });
 }
 
+/** The consumer groups that are stopped at an event. `FatePanel` reports a request that fails. */
+export function StoppedGroups({ position }: { position: EventPosition }) {
+  const { data } = useQuery(fateQuery(position, {}));
+  return <StoppedNotice lines={data?.groups ?? []} position={position} />;
+}
+
 /** What became of an event in each subscription. Those that do not want it are folded away. */
 export function FatePanel({ position }: { position: EventPosition }) {
   const [cursor] = useParam('cursor');
@@ -131,6 +138,7 @@ export function FatePanel({ position }: { position: EventPosition }) {
           )
         }
       </Loaded>
+      <GroupLines lines={fate.data?.groups ?? []} position={position} />
       <HiddenContents />
       {/* Millrace lists the matches first. */}
       <Pager nextCursor={fate.data?.data.every(isMatch) ? fate.data.nextCursor : null} />

@@ -81,12 +81,16 @@ export const meaningOf = ({ state, reason }: Pick<SubscriptionFate, 'state' | 'r
 export const isMatch = ({ match: { result } }: SubscriptionFate): boolean =>
   result === 'matched' || result === 'unknown';
 
-/** How many subscriptions the event matched. */
-export function summaryOf({ messageId, totals: { subscriptions, matched } }: Fate): string {
+/** How many subscriptions the event matched, and how many consumer groups its topic has. */
+export function summaryOf({ messageId, groups, totals: { subscriptions, matched } }: Fate): string {
   if (messageId === null)
     return 'The topic has no readable event at this offset, so its matches are unknown.';
-  if (subscriptions === 0) return 'Matched nothing: your key sees no subscription of this topic.';
   const all = plural(subscriptions, 'subscription');
+  if (groups.length > 0) {
+    const read = `The topic has ${plural(groups.length, 'consumer group')}.`;
+    return subscriptions === 0 ? read : `Matched ${formatCount(matched)} of ${all}. ${read}`;
+  }
+  if (subscriptions === 0) return 'Matched nothing: your key sees no subscription of this topic.';
   return matched === 0
     ? `Matched nothing: 0 of ${all}.`
     : `Matched ${formatCount(matched)} of ${all}.`;

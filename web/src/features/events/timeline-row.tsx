@@ -1,6 +1,7 @@
 import { Link, useSearch } from '@tanstack/react-router';
 import { Chip, EventLink, Time } from '../../components';
 import { formatSeconds, formatTime, plural } from '../../lib/format';
+import { GroupLines } from '../groups/group-lines';
 import { PanelLink, placeText } from './event-name';
 import { meaningOf, STATES, STEPS } from './fate-words';
 import type { Timeline } from './queries';
@@ -119,6 +120,12 @@ export function TimelineRow({
           {position && event.moreDeliveries > 0 && (
             <EventLink position={{ topic, ...position }}>
               {plural(event.moreDeliveries, 'more subscription')}
+            </EventLink>
+          )}
+          {position && <GroupLines lines={event.groups} position={{ topic, ...position }} />}
+          {position && event.moreGroups > 0 && (
+            <EventLink position={{ topic, ...position }}>
+              {plural(event.moreGroups, 'more consumer group')}
             </EventLink>
           )}
           {foldedAfter > 0 && (

@@ -7,7 +7,7 @@ export interface Page {
   to: LinkProps['to'] & string;
   label: string;
   icon: IconName;
-  needs?: Ability | 'tenants';
+  needs?: Ability | 'tenants' | 'groups';
 }
 
 /** The main pages in groups, for the navigation and the search. */
@@ -15,6 +15,7 @@ const PAGE_GROUPS: readonly { title?: string; pages: readonly Page[] }[] = [
   {
     pages: [
       { to: '/', label: 'Overview', icon: 'pulse' },
+      { to: '/map', label: 'Map', icon: 'map', needs: 'groups' },
       { to: '/events', label: 'Events', icon: 'search' },
       { to: '/timelines', label: 'Timelines', icon: 'list', needs: 'inspect' },
       { to: '/topics', label: 'Topics', icon: 'waves' },
@@ -43,8 +44,10 @@ const PAGE_GROUPS: readonly { title?: string; pages: readonly Page[] }[] = [
 ];
 
 /** The groups with the pages that a key may open. */
-export const pageGroupsFor = ({ can, readsTenants }: Abilities): typeof PAGE_GROUPS =>
-  PAGE_GROUPS.map(({ title, pages }) => ({
-    title,
-    pages: pages.filter(({ needs }) => (needs === 'tenants' ? readsTenants : !needs || can(needs))),
-  })).filter(({ pages }) => pages.length > 0);
+export const pageGroupsFor = ({ can, readsTenants, seesGroups }: Abilities): typeof PAGE_GROUPS => {
+  const mayOpen = ({ needs }: Page) =>
+    needs === 'tenants' ? readsTenants : needs === 'groups' ? seesGroups : !needs || can(needs);
+  return PAGE_GROUPS.map(({ title, pages }) => ({ title, pages: pages.filter(mayOpen) })).filter(
+    ({ pages }) => pages.length > 0,
+  );
+};

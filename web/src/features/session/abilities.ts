@@ -35,6 +35,8 @@ export function abilitiesOf({ scopes, tenant, topics, subscriptions }: Session) 
   return {
     can,
     readsTopic: (name: string) => topics?.includes(name) ?? true,
+    /** A consumer group, like the map, covers all tenants and is none of a key's subscriptions. */
+    seesGroups: can('inspect') && tenant === null && !subscriptions,
     /** A tenant spans all topics, so it is open only to itself and to a key without limits. */
     readsTenants: can('inspect') && (tenant !== null || (!topics && !subscriptions)),
   };

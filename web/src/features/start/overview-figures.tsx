@@ -85,7 +85,7 @@ export function OverviewFigures({ overview }: { overview: Overview }) {
             'unhealthy',
             undelivered.isExact && !partial,
           )}
-          hint="Now"
+          hint={overview.groups > 0 ? 'Now, without consumer groups' : 'Now'}
           {...unknownIfZero(undelivered.events)}
         />
         <Stat

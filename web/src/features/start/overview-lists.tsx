@@ -1,6 +1,9 @@
+import { useQuery } from '@tanstack/react-query';
 import { Link } from '@tanstack/react-router';
-import { Chip, Name, Time, type Column } from '../../components';
+import { api } from '../../api/client';
+import { Chip, EventLink, Name, Time, type Column } from '../../components';
 import { formatCount, formatRelative } from '../../lib/format';
+import { GroupChip, GroupLink, type Group } from '../groups/group';
 import { useSession } from '../session/session';
 import { HEALTH, lossText } from '../subscriptions/health';
 import { nounsOf } from '../subscriptions/kinds';
@@ -50,35 +53,99 @@ function reasonOf({ message, losesAt }: Concern['health']): string {
   return `${message ?? ''} May lose events ${when}.`;
 }
 
-const healthColumns: Column<Concern>[] = [
-  subscription(),
+/** Each request counts all failures of a queue. */
+const FAILURES_REFRESH_MS = 30_000;
+
+/** A handler's error can quote a payload, so health lacks it, and only some keys may ask for it. */
+function Reason({ id, kind, health }: Concern) {
+  const isOfHandler =
+    kind === 'queue' && (health.reason === 'workers' || health.reason === 'retrying');
+  const enabled = useSession().can('readOutcomes') && isOfHandler;
+  const { data } = useQuery({
+    queryKey: ['activity', 'commonest failure', id],
+    queryFn: ({ signal }) =>
+      api('GET', '/v1/subscriptions/{id}/failure-groups', {
+        params: { id },
+        query: { limit: 1 },
+        signal,
+      }),
+    enabled,
+    refetchInterval: FAILURES_REFRESH_MS,
+  });
+  const error = enabled ? data?.data[0]?.example?.error.message : undefined;
+  const text = error
+    ? reasonOf({ ...health, message: `Jobs fail with “${error}”.` })
+    : reasonOf(health);
+  return (
+    <span className="muted" title={text}>
+      {text}
+    </span>
+  );
+}
+
+function GroupReason({ topic, message, stoppedAt: [stopped] }: Group) {
+  return (
+    <span className="muted" title={message ?? undefined}>
+      {stopped && (
+        <>
+          <EventLink position={{ topic, ...stopped }}>
+            Stopped at event {stopped.partition}:{stopped.offset}
+          </EventLink>
+          .{' '}
+        </>
+      )}
+      {message}
+    </span>
+  );
+}
+
+/** A subscription, or a consumer group in one topic. */
+type Reader = Concern | Group;
+
+const isGroup = (reader: Reader): reader is Group => 'lagTrend' in reader;
+
+const healthColumns: Column<Reader>[] = [
+  {
+    header: 'Subscription or group',
+    cell: (row) =>
+      isGroup(row) ? (
+        <Name
+          title={<GroupLink id={row.id} topic={row.topic} />}
+          detail={`group of ${row.topic}`}
+        />
+      ) : (
+        subscription().cell(row)
+      ),
+  },
   {
     header: 'Health',
-    cell: ({ health: { state, losesAt } }) => (
-      <>
-        <Chip tone={HEALTH[state].tone}>{HEALTH[state].label}</Chip>{' '}
-        {losesAt && Date.parse(losesAt) - Date.now() < URGENT_MS && <Chip tone="bad">At risk</Chip>}
-      </>
-    ),
+    cell: (row) => {
+      if (isGroup(row)) return <GroupChip {...row} />;
+      const { state, losesAt } = row.health;
+      return (
+        <>
+          <Chip tone={HEALTH[state].tone}>{HEALTH[state].label}</Chip>{' '}
+          {losesAt && Date.parse(losesAt) - Date.now() < URGENT_MS && (
+            <Chip tone="bad">At risk</Chip>
+          )}
+        </>
+      );
+    },
   },
   {
     header: 'Reason',
     wide: true,
-    cell: ({ health }) => (
-      <span className="muted" title={reasonOf(health)}>
-        {reasonOf(health)}
-      </span>
-    ),
+    cell: (row) => (isGroup(row) ? <GroupReason {...row} /> : <Reason {...row} />),
   },
   {
     header: 'Since',
     secondary: true,
-    cell: ({ health }) => <Time value={health.since} relative />,
+    cell: (row) => <Time value={(isGroup(row) ? row : row.health).since} relative />,
   },
   {
     header: 'Undelivered',
     numeric: true,
-    cell: ({ undelivered }) => formatUndelivered(undelivered),
+    cell: (row) => (isGroup(row) ? count(row.lag ?? 0) : formatUndelivered(row.undelivered)),
   },
 ];
 
@@ -119,15 +186,19 @@ const idOf = ({ id }: Concern) => id;
 
 /** Everything that somebody must act on. */
 export function Trouble({ overview }: { overview: Overview }) {
-  const { unhealthy, withGaps, withDeadLetters, unavailable } = overview;
+  const { unhealthy, unhealthyGroups: groups, withGaps, withDeadLetters, unavailable } = overview;
+  const readers = {
+    total: groups.total + unhealthy.total,
+    data: [...groups.data, ...unhealthy.data],
+  };
   return (
     <>
       <TopList
         id="unhealthy"
         title="Needs attention"
-        list={unhealthy}
+        list={readers}
         columns={healthColumns}
-        rowKey={idOf}
+        rowKey={(row) => (isGroup(row) ? `${row.topic} ${row.id}` : row.id)}
         empty={unavailable.length > 0 ? 'None found, but some data is unavailable.' : undefined}
       />
       <TopList id="gaps" title="Lost events" list={withGaps} columns={gapColumns} rowKey={idOf} />

@@ -23,7 +23,9 @@ function Panels() {
         {(overview) => <OverviewFigures overview={overview} />}
       </Loaded>
       {data && <Trouble overview={data} />}
-      {manages && data && data.subscriptions <= 1 && <FirstSteps overview={data} />}
+      {manages && data && data.subscriptions <= 1 && data.groups === 0 && (
+        <FirstSteps overview={data} />
+      )}
       <ActivityPlots rangeAbove />
       {data && <BusiestTopics flows={data.flows} />}
     </>

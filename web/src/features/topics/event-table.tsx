@@ -26,7 +26,13 @@ const COLUMNS: Column<EventRow>[] = [
 export function EventTable(props: { rows: readonly EventRow[]; empty: ReactNode }) {
   const [opened] = useParam('event');
   const browses = useSession().can('browse');
-  const columns = COLUMNS.filter(({ header }) => header !== 'Payload' || browses);
+  // An empty column would only take room from the payload.
+  const isShown: Record<string, boolean> = {
+    Tenant: props.rows.some(({ tenant }) => tenant),
+    Key: props.rows.some(({ key }) => key),
+    Payload: browses,
+  };
+  const columns = COLUMNS.filter(({ header }) => isShown[header] ?? true);
   return (
     <div className="event-table">
       <Table label="Events" columns={columns} rowKey={placeText} selectedKey={opened} {...props} />

@@ -47,7 +47,17 @@ export const topicRoutes = [
     createRoute({
       getParentRoute,
       path: 'subscriptions',
-      validateSearch: textParams('q', 'tenant', 'kind', 'health', 'sort', 'cursor'),
+      validateSearch: textParams(
+        'q',
+        'tenant',
+        'kind',
+        'health',
+        'sort',
+        'cursor',
+        'group',
+        'groups',
+        'owner',
+      ),
       component: lazyRouteComponent(() => import('./subscriptions-view'), 'SubscriptionsView'),
     }),
     createRoute({

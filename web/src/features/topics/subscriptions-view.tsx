@@ -1,7 +1,16 @@
+import { TopicGroups } from '../groups/topic-groups';
+import { useSession } from '../session/session';
 import { SubscriptionList } from '../subscriptions/list/subscription-list';
 import { useTopicName } from './queries';
 
-/** The topic's subscriptions with their figures. */
+/** Who reads the topic: its consumer groups and its subscriptions, with their figures. */
 export function SubscriptionsView() {
-  return <SubscriptionList topic={useTopicName()} />;
+  const topic = useTopicName();
+  const { seesGroups } = useSession();
+  return (
+    <>
+      <SubscriptionList topic={topic} />
+      {seesGroups && <TopicGroups topic={topic} />}
+    </>
+  );
 }

@@ -50,6 +50,7 @@ function Views({ topic, path }: { topic: string; path?: string }) {
             activeOptions={{ exact: true, includeSearch: false }}
           >
             {label}
+            {label === 'Subscriptions' && session.seesGroups && ' and groups'}
           </Link>
         ))}
       </Tabs>

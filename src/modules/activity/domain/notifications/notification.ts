@@ -15,6 +15,7 @@ import type {
 } from '#kafka/contracts/subscriptions.contracts.js';
 import { alertText, titleOf } from '#shared/subscriptions/domain/alert-text.js';
 import { healthOf } from '#shared/subscriptions/domain/health.js';
+import { isPlainId, sentenceOf, type GroupIncident } from '../groups/watched-group.js';
 
 /** A change of a subscription that people should hear of. Subscription, type and time identify it. */
 export type SubscriptionIncident = { readonly subscriptionUid: string; readonly at: string } & (
@@ -38,7 +39,12 @@ export interface FailoverIncident {
 }
 
 /** Something that people should hear of. */
-export type Incident = SubscriptionIncident | KeyIncident | FailoverIncident | ReportedIncident;
+export type Incident =
+  | SubscriptionIncident
+  | KeyIncident
+  | FailoverIncident
+  | GroupIncident
+  | ReportedIncident;
 
 const EXPIRED = 'are older than MILLRACE_FAILURES_SECONDS. Millrace deletes';
 const UUID_DIGITS = 32;
@@ -173,6 +179,14 @@ export function failoverNotificationOf(incident: FailoverIncident): CloudEvent {
   const { since, until } = incident;
   const data = { text: describeFailover(incident), since, until, tenant: null };
   return eventOf(incident, 'millrace.database.failed-over', 'postgres', data);
+}
+
+/** The CloudEvent about a consumer group. */
+export function groupNotificationOf(incident: GroupIncident): CloudEvent {
+  const { type, uid, group, trouble } = incident;
+  const { message: _, ...details } = trouble ?? {};
+  const data = { text: sentenceOf(incident), group, ...details, tenant: null };
+  return eventOf(incident, `millrace.${type}`, isPlainId(group) ? group : uid, data);
 }
 
 /** The CloudEvent about scheduled events, a schedule, a source or a topic. */

@@ -7,8 +7,11 @@ import type { Principal } from '#shared/auth/principal.js';
 import { attentionOf, topOf, type Attention, type Top } from '../../domain/counters/attention.js';
 import { addFlows, NO_FLOW, type Flow } from '../../domain/counters/counts.js';
 import { minuteOf, OVERVIEW_MINUTES, startOf } from '../../domain/counters/minutes.js';
+import { isTrouble } from '../../domain/groups/group-progress.js';
+import { weightOf, type GroupView } from '../../domain/groups/group-view.js';
 import { CounterStore } from '../../persistence/counter.store.js';
 import { countOf, membersOf } from '../../reading/visible-subscriptions.js';
+import { ShowGroups } from '../groups/show-groups.js';
 import { SampleTopics } from './sample-topics.js';
 import { SelectCounters, type Visible } from './select-counters.js';
 import { notableIn, SurveyBacklogs } from './survey-backlogs.js';
@@ -20,6 +23,8 @@ export interface Overview extends Flow, Attention {
   readonly since: string;
   readonly topics: number;
   readonly subscriptions: number;
+  readonly groups: number;
+  readonly unhealthyGroups: Top<GroupView>;
   readonly flows: Top<TopicFlow>;
   readonly unavailable: readonly (SubscriptionKind | 'kafka')[];
 }
@@ -33,6 +38,7 @@ export class GetOverview {
     private readonly sampleTopics: SampleTopics,
     private readonly survey: SurveyBacklogs,
     private readonly counters: CounterStore,
+    private readonly groups: ShowGroups,
   ) {}
 
   /** @throws DatabaseUnavailable */
@@ -42,10 +48,11 @@ export class GetOverview {
     const now = this.clock.now().getTime();
     const from = minuteOf(now) - OVERVIEW_MINUTES + 1;
     const sampling = this.sampleTopics.reading.recent();
-    const [sampledAt, flows, failures, { backlogs, unavailable }] = await Promise.all([
+    const [sampledAt, flows, failures, groups, { backlogs, unavailable }] = await Promise.all([
       sampling,
       sampling.then(() => this.flowsOf(visible, from)),
       this.counters.failures(from),
+      this.groups.all(principal).then(({ rows }) => rows.map(({ view }) => view)),
       this.survey.execute(
         subscriptions.map(({ first }) => first),
         'recent',
@@ -62,6 +69,10 @@ export class GetOverview {
       since: startOf(from),
       topics: topics.length,
       subscriptions: countOf(subscriptions),
+      groups: new Set(groups.map(({ id }) => id)).size,
+      unhealthyGroups: topOf(groups, (group) =>
+        isTrouble(group.state) && !group.muted ? weightOf(group) : 0,
+      ),
       ...flows.reduce<Flow>(addFlows, NO_FLOW),
       flows: topOf(flows, ({ published, delivered, failed }) => published + delivered + failed),
       ...attention,

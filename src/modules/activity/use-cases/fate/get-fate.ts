@@ -39,16 +39,19 @@ import {
   subscriptionFate,
   type SubscriptionFate,
 } from '../../domain/fate/subscription-fate.js';
+import type { GroupLine } from '../../domain/groups/group-view.js';
 import { DeliveryModules } from '../../reading/delivery-modules.js';
 import { ReadableTopics } from '../../reading/readable-topics.js';
 import { StoredEvents, type StoredEvent } from '../../reading/stored-events.js';
 import { countOf, membersOf, VisibleSubscriptions } from '../../reading/visible-subscriptions.js';
+import { ShowGroups } from '../groups/show-groups.js';
 
 /** What became of an event in a page of its topic's subscriptions. */
 export interface Fate extends Omit<MatchPage, 'data'>, KeyFields {
   readonly messageId: string | null;
   readonly storedAt: string | null;
   readonly attemptsCompleteSince: string | null;
+  readonly groups: readonly GroupLine[];
   readonly data: readonly SubscriptionFate[];
 }
 
@@ -98,6 +101,7 @@ export class GetFate {
     private readonly modules: DeliveryModules,
     private readonly attempts: AttemptLog,
     private readonly decoder: RecordDecoder,
+    private readonly groups: ShowGroups,
   ) {}
 
   /**
@@ -118,12 +122,16 @@ export class GetFate {
     const page = matchPage(subscriptions, stored, query, total);
     const { event, record } = stored;
     const showsKey = hasAnyScope(principal, 'consume', 'inspect');
-    const data = await this.fatesOf(principal, page.data, stored);
+    const [data, linesOf] = await Promise.all([
+      this.fatesOf(principal, page.data, stored),
+      query.subscription === undefined ? this.groups.lines(principal) : undefined,
+    ]);
     return {
       messageId: event && messageId(topic, event),
       ...(event && showsKey ? keyFieldsOf(event) : { key: null }),
       storedAt: (record && recordTime(record.timestamp)) ?? null,
       attemptsCompleteSince: completeSince?.toISOString() ?? null,
+      groups: linesOf?.(stored.position) ?? [],
       ...page,
       ...(hasScope(principal, 'inspect')
         ? { data: inspected(principal, data) }

@@ -17,6 +17,7 @@ import { InjectStateTable } from '#kafka/transport/tokens.js';
 import { TransportUnavailable } from '#kafka/transport/transport.errors.js';
 import {
   failoverNotificationOf,
+  groupNotificationOf,
   keyNotificationOf,
   notificationOf,
   reportedNotificationOf,
@@ -73,6 +74,7 @@ export class SendNotifications {
     const events = incidents.flatMap((incident) => {
       if (incident.type === 'key-expiring') return [keyNotificationOf(incident)];
       if (incident.type === 'database.failed-over') return [failoverNotificationOf(incident)];
+      if ('group' in incident) return [groupNotificationOf(incident)];
       if (!('subscriptionUid' in incident)) return [reportedNotificationOf(incident)];
       const subscription = this.subscriptions.get(incident.subscriptionUid);
       // A notification about the topic's own subscription would fail there, and raise the next.

@@ -12,6 +12,7 @@ import { AttemptStore } from '../../persistence/attempt.store.js';
 import { DeliveryModules } from '../../reading/delivery-modules.js';
 import type { StoredEvent } from '../../reading/stored-events.js';
 import { VisibleSubscriptions } from '../../reading/visible-subscriptions.js';
+import { ShowGroups } from '../groups/show-groups.js';
 import {
   CheckDeliveries,
   deliveryOf,
@@ -21,7 +22,7 @@ import {
 } from './check-deliveries.js';
 import { SurveyChains, type Survey } from './survey-chains.js';
 
-const SHOWN = { attempts: 3, tenants: 100 };
+const SHOWN = { attempts: 3, groups: 10, tenants: 100 };
 
 /** Selects a page of a timeline. `TimelineQuery` describes the fields. */
 export interface TimelineRequest {
@@ -81,6 +82,7 @@ export class GetTimeline {
     private readonly modules: DeliveryModules,
     private readonly attempts: AttemptStore,
     private readonly visible: VisibleSubscriptions,
+    private readonly groups: ShowGroups,
   ) {}
 
   /** @throws TenantForbidden, SubscriptionNotFound, and like `GetFate.execute` */
@@ -124,7 +126,10 @@ export class GetTimeline {
     const contents = new Map<Entry, ReturnType<typeof contentOf>>();
     for await (const { entry, stored } of this.deliveries.read(inquiry.principal, entries))
       contents.set(entry, contentOf(stored, survey.checks.get(entry)!));
-    const stepFor = await this.steps(inquiry, [...contents.values()]);
+    const [stepFor, linesOf] = await Promise.all([
+      this.steps(inquiry, [...contents.values()]),
+      this.groups.lines(inquiry.principal),
+    ]);
     return entries.flatMap((entry, index) => {
       const [at, content] = [page[index]!, contents.get(entry)];
       const names = content ?? entry.reminder;
@@ -135,6 +140,7 @@ export class GetTimeline {
       const { reminder } = copies.at(-1)!;
       const deliveries =
         content?.deliveries.map((each) => stepFor(each, survey.checks.get(entry)!)) ?? [];
+      const groups = content ? linesOf(content) : [];
       return {
         messageId,
         causationId,
@@ -153,6 +159,8 @@ export class GetTimeline {
         reminder: reminder && { scheduledAt: reminder.scheduledAt, error: reminder.error },
         deliveries,
         moreDeliveries: (survey.checks.get(entry)?.total ?? 0) - deliveries.length,
+        groups: groups.slice(0, SHOWN.groups),
+        moreGroups: Math.max(0, groups.length - SHOWN.groups),
         foldedAfter: (page[index + 1] ?? survey.nodes.length) - at - 1,
       };
     });

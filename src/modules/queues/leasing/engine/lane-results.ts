@@ -73,7 +73,10 @@ export class LaneResults {
     if (hasOutcomes) this.lane.storeSuccess(delivery, result);
     if (seconds == null) return;
     // A row without a value has nothing of its event, so an unknown tenant is not worth a read.
-    const tenant = result ? result.tenant : (this.owned.tenant ?? delivery.tenant);
+    const known = delivery.progress === undefined ? undefined : this.tenantInMemory(delivery);
+    const tenant = result ? result.tenant : (known ?? this.owned.tenant ?? delivery.tenant);
+    // Deleting a tenant must find the progress of its jobs.
+    const keepsProgress = known !== undefined || result?.tenant !== undefined;
     const isGone = Boolean(tenant && isDeleted?.(tenant));
     // The attempt of a late ack was already counted as a failure.
     const attempts = (delivery.endedLease ?? delivery).attempts + 1;
@@ -85,6 +88,7 @@ export class LaneResults {
       tenant: isGone ? undefined : tenant && tenant.replaceAll('\0', '\uFFFD'),
       json: isGone ? undefined : result?.json,
       error: isGone ? TENANT_GONE : result?.error,
+      progress: keepsProgress && !isGone ? delivery.progress : undefined,
       attempts,
       startedAt: delivery.startOf(attempts),
       finishedAt: now,
@@ -92,12 +96,19 @@ export class LaneResults {
     });
   }
 
+  /** @returns undefined if only a read can tell */
+  private tenantInMemory(delivery: Delivery | undefined): string | null | undefined {
+    const { owned } = this;
+    if (owned.tenant !== null) return owned.tenant;
+    if (delivery?.record) return owned.eventOf(delivery).event.tenant ?? null;
+    return delivery?.unloaded ? (delivery.tenant ?? null) : undefined;
+  }
+
   private async tenantAt(position: Pick<Delivery, 'topicId' | 'offset'>): Promise<string | null> {
     const { owned, records } = this;
     const delivery = this.lane.find(position);
-    if (owned.tenant !== null) return owned.tenant;
-    if (delivery?.record) return owned.eventOf(delivery).event.tenant ?? null;
-    if (delivery?.unloaded) return delivery.tenant ?? null;
+    const known = this.tenantInMemory(delivery);
+    if (known !== undefined) return known;
     const record = await (delivery
       ? records.read(owned, delivery)
       : records.fromLog(owned, position));

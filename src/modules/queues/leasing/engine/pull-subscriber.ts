@@ -72,6 +72,9 @@ const BURST_MS = 900;
 const STALLED_AFTER_MS = 3_000;
 /** A worker that waits asks again each second. */
 const WORKER_GONE_MS = 3_000;
+/** The stats count a worker for longer, because a busy one asks only when a job has ended. */
+const WORKER_COUNTED_MS = 10_000;
+const MAX_COUNTED_WORKERS = 1_000;
 
 /** A subscription whose events workers ask for, in the partitions that this process owns. */
 export class PullSubscriber extends Subscriber {
@@ -103,6 +106,8 @@ export class PullSubscriber extends Subscriber {
   private heldSince: number | undefined;
   /** When a worker last asked, in monotonic milliseconds. */
   private askedAt = -Infinity;
+  /** The same by the worker's name. */
+  private readonly workers = new Map<string, number>();
 
   constructor(
     state: SubscriptionState,
@@ -282,6 +287,8 @@ export class PullSubscriber extends Subscriber {
    */
   async receive(demand: Demand, signal?: AbortSignal): Promise<readonly LeasedRun[]> {
     this.askedAt = this.services.clock.monotonicMs();
+    if (this.workers.size >= MAX_COUNTED_WORKERS) this.workers.clear();
+    this.workers.set(demand.worker ?? '', this.askedAt);
     this.reading.expect(demand.maxEvents + (demand.prefetch ?? 0));
     if (!this.reading.hasBegun) await this.reading.begin();
     const until = this.services.clock.monotonicMs() + CATCH_UP_MS;
@@ -323,8 +330,11 @@ export class PullSubscriber extends Subscriber {
     const mustWait = this.isFull || this.brake.isOn;
     const counting = countsOf(queue, this.services.records, this.now, mustWait);
     const counts = withDelayedRows(...(await Promise.all([counting, this.delayed.count()])));
-    const hasWorker = this.services.clock.monotonicMs() - this.askedAt < WORKER_GONE_MS;
-    return { ...counts, hasWorker };
+    const now = this.services.clock.monotonicMs();
+    for (const [name, at] of this.workers)
+      if (now - at >= WORKER_COUNTED_MS) this.workers.delete(name);
+    const hasWorker = now - this.askedAt < WORKER_GONE_MS;
+    return { ...counts, hasWorker, workers: [...this.workers.keys()] };
   }
 
   /** Why a worker would get nothing although messages wait; null: nothing is held back. */

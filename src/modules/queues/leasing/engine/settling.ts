@@ -228,8 +228,10 @@ function apply(leases: LaneLeases, receipt: Receipt, moment: Moment): Verdict | 
   const { lease, settlement } = receipt;
   const delivery = lane.find(receipt);
   if (delivery?.lease && compare(delivery.lease, lease) === 0) {
-    if (settlement.verb === 'ack') return leases.ack(delivery, moment, receipt.result);
-    return change(leases, delivery, delivery.lease, settlement, moment);
+    if (settlement.verb !== 'ack')
+      return change(leases, delivery, delivery.lease, settlement, moment);
+    delivery.progress = settlement.progress ?? delivery.progress;
+    return leases.ack(delivery, moment, receipt.result);
   }
   // From here on the receipt is late: its lease has ended, or this owner never knew it.
   if (settlement.verb === 'ack')

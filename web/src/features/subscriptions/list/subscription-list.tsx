@@ -1,10 +1,11 @@
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { Link, useSearch } from '@tanstack/react-router';
-import { api, type RequestOptions } from '../../../api/client';
+import { api, type RequestOptions, type Schemas } from '../../../api/client';
 import { Button, ChoiceField, Empty, Loaded, Pager, SearchField } from '../../../components';
 import { useDebounced } from '../../../hooks/use-debounced';
 import { useSetParams } from '../../../hooks/use-param';
 import { plural } from '../../../lib/format';
+import { useSession } from '../../session/session';
 import { HEALTH } from '../health';
 import { KINDS } from '../kinds';
 import { useRights } from '../use-rights';
@@ -16,6 +17,12 @@ type ListQuery = RequestOptions<'GET', '/v1/activity/subscriptions'>['query'];
 
 const REFRESH_MS = 5_000;
 const TYPING_MS = 120;
+
+/** A queue with 90 % errors that is not failing looks like a mistake without this. */
+const RETRIES_NOTE =
+  ' Errors counts attempts, so the retries of a few bad events can make it high. Failing means that most events fail now.';
+const hasManyRetries = ({ errorRate, health }: Schemas['SubscriptionFiguresView']) =>
+  (errorRate ?? 0) > 0.5 && health?.state !== 'failing';
 
 const labelsOf = (choices: Record<string, { label: string }>) =>
   Object.fromEntries(Object.entries(choices).map(([value, { label }]) => [value, label]));
@@ -35,6 +42,7 @@ function useConditions() {
 
 function NoSubscriptions({ scope, conditions }: { scope: Scope; conditions: object }) {
   const setParams = useSetParams();
+  const { seesGroups } = useSession();
   const noun = scope.kind ?? 'subscription';
   const cleared = Object.fromEntries(Object.keys(conditions).map((name) => [name, undefined]));
   if (Object.values(conditions).some(Boolean))
@@ -45,6 +53,8 @@ function NoSubscriptions({ scope, conditions }: { scope: Scope; conditions: obje
         action={<Button onClick={() => setParams(cleared)}>Clear the filters</Button>}
       />
     );
+  // The example would push the topic's consumer groups off the screen.
+  if (scope.topic && seesGroups) return <Empty title="There are no subscriptions yet." />;
   return (
     <Empty icon="branches" title={`There are no ${noun}s yet.`} code={exampleCode(scope)}>
       {scope.kind
@@ -108,6 +118,7 @@ export function SubscriptionList(scope: Scope) {
         <span className="muted small">
           {list.data?.total ? `${plural(list.data.total, scope.kind ?? 'subscription')}. ` : null}
           {list.data?.total ? 'Completed and Errors cover the last hour.' : null}
+          {list.data?.data.some(hasManyRetries) && RETRIES_NOTE}
         </span>
         <Pager nextCursor={list.data?.nextCursor} />
       </div>

@@ -1,10 +1,13 @@
+import { useQuery } from '@tanstack/react-query';
 import { Link } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
-import type { Schemas } from '../../../api/client';
+import { api, type Schemas } from '../../../api/client';
 import { Icon, ListChanged, Name, Sparkline, Table, Time, type Column } from '../../../components';
 import { useSteadyRows } from '../../../hooks/use-steady-rows';
 import { formatCompact, formatCount, formatShare } from '../../../lib/format';
+import { STATES } from '../../events/fate-words';
 import { TenantLink } from '../../tenants/tenant-access';
+import { countText } from '../detail/totals';
 import { DeadLetters, HealthChip, RecentLoss } from '../health';
 import { KINDS } from '../kinds';
 import { toneOfErrors } from '../shares';
@@ -137,6 +140,36 @@ const FIGURES: Column<Row>[] = [
   },
 ];
 
+const COUNTS_REFRESH_MS = 10_000;
+
+/** Only a queue's owners can count its jobs, so this asks just for the queues that have some. */
+function JobCount({ row, state }: { row: Row; state: 'waiting' | 'running' | 'retrying' }) {
+  const enabled = row.undelivered !== null && !isNone(row.undelivered);
+  const { data, error } = useQuery({
+    queryKey: ['delivery', row.uid, 'stats'],
+    queryFn: ({ signal }) =>
+      api('GET', '/v1/subscriptions/{id}/stats', { params: { id: row.id }, signal }),
+    enabled,
+    refetchInterval: COUNTS_REFRESH_MS,
+  });
+  if (!enabled) return NOTHING;
+  if (error || !data) return <span title={error?.message}>{error ? '?' : '…'}</span>;
+  return 'dead' in data && data[state] > 0 ? countText(data, state) : NOTHING;
+}
+
+const JOB_COUNTS = (['waiting', 'running', 'retrying'] as const).map((state): Column<Row> => ({
+  header: STATES[state][0],
+  // Nearly all of a large backlog waits.
+  sort: state === 'waiting' ? 'backlog' : undefined,
+  numeric: true,
+  cell: (row) => <JobCount row={row} state={state} />,
+}));
+
+/** In the list of queues, the states replace their sum. */
+const QUEUE_FIGURES = FIGURES.flatMap((column) =>
+  column.sort === 'backlog' ? JOB_COUNTS : column,
+);
+
 const uidOf = ({ uid }: Row) => uid;
 
 /** One page of subscriptions. Their figures stay current, and the rows stay in place. */
@@ -150,7 +183,8 @@ export function SubscriptionTable(props: {
   const { rows, ...changes } = useSteadyRows(latest, uidOf, view);
   const hasTenants = !scope.tenant && rows.some(({ tenant }) => tenant);
   const name = scope.kind ? { ...NAME, header: KINDS[scope.kind].label } : NAME;
-  const columns = [name, HEALTH, !scope.topic && TOPIC, hasTenants && TENANT, ...FIGURES];
+  const figures = scope.kind === 'queue' ? QUEUE_FIGURES : FIGURES;
+  const columns = [name, HEALTH, !scope.topic && TOPIC, hasTenants && TENANT, ...figures];
   return (
     <>
       <Table

@@ -62,9 +62,11 @@ function useActions(change: (verb: 'pause' | 'resume') => void): Action[] {
     resume,
     kind === 'webhook' && TEST,
     kind === 'batch' && status === 'active' && FLUSH,
-    REPLAY,
+    // A replay runs finished jobs again, so it must not be the first thing that a queue offers.
+    kind === 'queue' && pause,
+    kind !== 'queue' && REPLAY,
     { label: 'Edit', icon: 'edit', onAction: edit },
-    pause,
+    kind === 'queue' ? REPLAY : pause,
     kind === 'queue' && can('purge') && PURGE,
     DELETE,
   ];

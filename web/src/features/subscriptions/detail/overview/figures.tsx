@@ -65,6 +65,24 @@ function States({ stats }: { stats: Extract<SubscriptionStats, { dead: number }>
   ));
 }
 
+/** A worker without a free slot asks for nothing, so running jobs are a sign of life too. */
+function Workers({
+  workers = 0,
+  running,
+  waiting,
+}: Extract<SubscriptionStats, { backlog: number }>) {
+  if (workers > 0) return <Stat label="Workers" value={formatCount(workers)} hint="Connected" />;
+  if (running > 0) return <Stat label="Workers" value="Busy" hint="None asks for more" />;
+  return (
+    <Stat
+      label="Workers"
+      value="0"
+      hint="None is connected"
+      tone={waiting > 0 ? 'bad' : undefined}
+    />
+  );
+}
+
 function OfKind({ stats }: { stats: SubscriptionStats }) {
   if ('dead' in stats) return <States stats={stats} />;
   if ('readers' in stats) return <Stat label="Readers" value={formatCount(stats.readers)} />;
@@ -77,6 +95,7 @@ export function Figures() {
   const { data: stats } = useStats();
   return (
     <Stats>
+      {stats && 'backlog' in stats && <Workers {...stats} />}
       <Completed />
       {stats && (
         <Stat

@@ -14,6 +14,9 @@ const ORDER = {
   'key-or-partition': 'By key, or else by partition',
 };
 
+/** It only protects Millrace's memory. Nobody has chosen it as a limit. */
+const DEFAULT_CONCURRENCY = 20_000;
+
 const pauses = (seconds: number[]) => seconds.map(formatSeconds).join(', ');
 const perSecond = (limit: number | null) => (limit === null ? 'None' : `${limit} per second`);
 const limits = ({ maxEvents, maxBytes, maxSeconds }: Schemas['WebhookBatchView']) =>
@@ -70,7 +73,10 @@ const queueFacts = (queue: Schemas['QueueView']) => ({
   'Outcome topic': queue.outcomeTopic,
   Order: ORDER[queue.ordering],
   Delay: queue.delaySeconds > 0 && formatSeconds(queue.delaySeconds),
-  Concurrency: formatCount(queue.concurrency),
+  Concurrency:
+    queue.concurrency === DEFAULT_CONCURRENCY
+      ? 'Up to its workers'
+      : formatCount(queue.concurrency),
   'Rate limit': perSecond(queue.maxPerSecond),
   ...flowFacts(queue),
   'Replaces the consumer group': queue.replacesGroup,

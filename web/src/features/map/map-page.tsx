@@ -1,0 +1,208 @@
+import { useQuery } from '@tanstack/react-query';
+import { getRouteApi, Link } from '@tanstack/react-router';
+import { useCallback, useState } from 'react';
+import { api } from '../../api/client';
+import {
+  Button,
+  Chip,
+  Empty,
+  Loaded,
+  Name,
+  Notice,
+  PageHeader,
+  SearchField,
+  Table,
+  type Column,
+} from '../../components';
+import { useDebounced } from '../../hooks/use-debounced';
+import { useSetParams } from '../../hooks/use-param';
+import { NeedsScope } from '../session/needs-scope';
+import { useSession } from '../session/session';
+import {
+  EVIDENCE,
+  formatRate,
+  isTroubled,
+  KIND_NAMES,
+  pageOf,
+  stateOf,
+  titleOf,
+  type MapEdge,
+  type MapNode,
+  type SystemMap,
+} from './boxes';
+import { Drawing } from './drawing';
+import { around, keyOf, type Parts } from './graph';
+import './map.css';
+
+const route = getRouteApi('/app/map');
+
+const REFRESH_MS = 5_000;
+/** A layout of more boxes and arrows takes seconds, and nobody could read it. */
+const MAX_DRAWN = 600;
+const MAX_SHORTCUTS = 8;
+
+type MapParts = Parts<MapNode, MapEdge>;
+
+/** The same as the picture, for screen readers and for large systems. A box without arrows has a row too. */
+function Arrows({ parts: { nodes, edges }, map }: { parts: MapParts; map: SystemMap }) {
+  const byId = new Map(nodes.map((node) => [node.id, node]));
+  const cell = (id: string) => {
+    const node = byId.get(id);
+    if (node === undefined) return <span className="muted">Nobody</span>;
+    const state = stateOf(node);
+    return (
+      <>
+        <Name
+          title={<Link {...pageOf(node, map)}>{titleOf(node)}</Link>}
+          detail={KIND_NAMES[node.kind]}
+        />{' '}
+        {state && (
+          <Chip tone={state.tone} title={node.message ?? undefined}>
+            {state.label}
+          </Chip>
+        )}
+      </>
+    );
+  };
+  const connected = new Set(edges.flatMap(({ from, to }) => [from, to]));
+  const alone = nodes.filter(({ id }) => !connected.has(id));
+  const rows: (Omit<MapEdge, 'learntFrom'> & Partial<MapEdge>)[] = [
+    ...edges,
+    ...alone.map(({ id, perSecond }) => ({ from: id, to: '', perSecond })),
+  ];
+  const columns: Column<(typeof rows)[number]>[] = [
+    { header: 'From', cell: ({ from }) => cell(from) },
+    { header: 'To', cell: ({ to }) => cell(to) },
+    {
+      header: 'Rate',
+      numeric: true,
+      cell: ({ perSecond }) => (perSecond ? formatRate(perSecond) : '–'),
+    },
+    { header: 'Learnt from', cell: ({ learntFrom }) => (learntFrom ? EVIDENCE[learntFrom] : '–') },
+  ];
+  return <Table label="Arrows of the map" columns={columns} rows={rows} rowKey={keyOf} />;
+}
+
+function Picture({ parts, map }: { parts: MapParts; map: SystemMap }) {
+  const [room, setRoom] = useState(Infinity);
+  const measure = useCallback((frame: HTMLElement | null) => {
+    const observer = new ResizeObserver(([entry]) => setRoom(entry!.contentRect.width));
+    observer.observe(frame!);
+    return () => observer.disconnect();
+  }, []);
+  return (
+    <>
+      <div className="panel map" ref={measure}>
+        <Drawing parts={parts} map={map} room={room} />
+      </div>
+      <p className="muted small">
+        Rates cover the last minutes. A large map scrolls in both directions. A dashed arrow is
+        learnt from recent events that name a handler as their publisher. A plain Kafka producer
+        names nobody, so it has no arrow.
+      </p>
+    </>
+  );
+}
+
+/** On a large map, the trouble may be out of sight. */
+function Shortcuts({ nodes }: SystemMap) {
+  const troubled = nodes.filter(isTroubled);
+  if (troubled.length === 0) return null;
+  return (
+    <nav className="row small map-shortcuts" aria-label="Needs attention">
+      <span className="muted">Needs attention:</span>
+      {troubled.slice(0, MAX_SHORTCUTS).map((node) => (
+        <Link
+          key={node.id}
+          to="/map"
+          search={{ around: node.id }}
+          title={node.message ?? undefined}
+        >
+          <Chip tone={stateOf(node)!.tone}>
+            {stateOf(node)!.label}: {titleOf(node)}
+          </Chip>
+        </Link>
+      ))}
+      {troubled.length > MAX_SHORTCUTS && `and ${troubled.length - MAX_SHORTCUTS} more`}
+    </nav>
+  );
+}
+
+function MapView({ map }: { map: SystemMap }) {
+  const { q, around: centre, view } = route.useSearch();
+  const text = useDebounced(q?.trim().toLowerCase());
+  const setParams = useSetParams();
+  const focused = text ? undefined : map.nodes.find(({ id }) => id === centre);
+  const parts = text
+    ? around(map, (node) => titleOf(node).toLowerCase().includes(text))
+    : focused
+      ? around(map, (node) => node === focused)
+      : map;
+  const isTooLarge = parts.nodes.length + parts.edges.length > MAX_DRAWN;
+  if (map.nodes.length === 0)
+    return (
+      <Empty icon="map" title="There are no topics yet.">
+        The map draws itself from your topics, subscriptions and consumer groups.
+      </Empty>
+    );
+  return (
+    <>
+      <search className="toolbar">
+        <SearchField label="Search the map" />
+        {focused && (
+          <Button icon="close" onClick={() => setParams({ around: undefined })}>
+            Neighbours of {titleOf(focused)}
+          </Button>
+        )}
+        <Button onClick={() => setParams({ view: view ? undefined : 'table' })}>
+          {view ? 'Show as a picture' : 'Show as a table'}
+        </Button>
+      </search>
+      {map.omissions.length > 0 && <Notice tone="warn">{map.omissions.join(' ')}</Notice>}
+      <Shortcuts {...map} />
+      {focused?.message && <p>{focused.message}</p>}
+      {isTooLarge && !view && (
+        <Notice>This is too much for a picture. Search for a part of it.</Notice>
+      )}
+      {parts.nodes.length === 0 ? (
+        <Empty icon="search" title="Nothing on the map has this name." />
+      ) : view || isTooLarge ? (
+        <Arrows parts={parts} map={map} />
+      ) : (
+        <Picture parts={parts} map={map} />
+      )}
+    </>
+  );
+}
+
+function LoadedMap() {
+  const query = useQuery({
+    queryKey: ['activity', 'map'],
+    queryFn: ({ signal }) => api('GET', '/v1/activity/map', { signal }),
+    refetchInterval: REFRESH_MS,
+  });
+  return (
+    <Loaded query={query} what="the map">
+      {(map) => <MapView map={map} />}
+    </Loaded>
+  );
+}
+
+/** Who publishes to which topic, and who reads it. */
+export function MapPage() {
+  const { seesGroups } = useSession();
+  return (
+    <>
+      <PageHeader title="Map" description="Who publishes to which topic, and who reads it." />
+      <NeedsScope to="inspect">
+        {seesGroups ? (
+          <LoadedMap />
+        ) : (
+          <Empty title="This key is not allowed to see the map.">
+            The map needs a key without a tenant, and without a limit on subscriptions.
+          </Empty>
+        )}
+      </NeedsScope>
+    </>
+  );
+}
