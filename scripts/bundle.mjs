@@ -107,7 +107,7 @@ const ENTRY = `
   export const start = async () => (await import('./dist/main.js')).started;
   export const backup = () => import('./dist/platform/backup/commands.js');
   export const load = async () => {
-    const { moduleNames } = await import('./dist/kafka/contracts/module-names.js');
+    const { moduleNames } = await import('./dist/model/module-names.js');
     await import('kafkajs');
     const { AppModule } = await import('./dist/app.module.js');
     await Promise.all([import('./dist/platform/application.js'), AppModule.compose({ modules: moduleNames })]);

@@ -6,15 +6,15 @@ import { tracingConfig } from '#common/config/tracing.config.js';
 import { isDevMode } from '#common/config/variables.js';
 import { showModules } from '#common/metrics/show-modules.js';
 import { LogModule } from '#kafka/client/log.module.js';
-import type { ModuleName } from '#kafka/contracts/module-names.js';
 import { StateTablesModule } from '#kafka/transport/state/state-tables.module.js';
+import type { ModuleName } from '#model/module-names.js';
+import { DocumentsModule } from '#platform/api-docs/documents.controller.js';
 import { DiskWatch } from '#platform/disk-watch.js';
 import { FailoverReport } from '#platform/failover-report.js';
 import { KeyGauge } from '#platform/key-gauge.js';
-import { AdoptionModule } from '#shared/publishing/adoption/adoption.module.js';
-import { DocumentsModule } from '#platform/api-docs/documents.controller.js';
-import { ReportsModule } from '#shared/telemetry/attempt-log/reports.module.js';
 import { AuthModule } from '#shared/auth/auth.module.js';
+import { AdoptionModule } from '#shared/publishing/adoption/adoption.module.js';
+import { ReportsModule } from '#shared/telemetry/attempt-log/reports.module.js';
 
 /** Loads the code of a domain module only in processes that run it. */
 const domainModules: Readonly<Record<ModuleName, () => Promise<Type>>> = {

@@ -1,6 +1,6 @@
 /** Fills the attempt log with SQL, in the rows that `activity` writes for webhooks. */
 import { randomUUID } from 'node:crypto';
-import { messageId } from '../../dist/common/events/message-id.js';
+import { messageId } from '../../dist/model/events/message-id.js';
 import { packRanges } from '../../dist/shared/telemetry/attempt-log/attempt-ranges.js';
 import { connect } from '../support/embedded-database.mjs';
 

@@ -6,7 +6,7 @@ import { keepSecret } from '#common/config/key-files.js';
 import { StartRefused } from '#common/config/start-refused.js';
 import { FORMAT } from '#common/database/format-mark.js';
 import { describeDatabase, type Session } from '#common/database/session.js';
-import { moduleNames } from '#kafka/contracts/module-names.js';
+import { moduleNames } from '#model/module-names.js';
 
 /** The content of the file `format` in a data directory with embedded servers. */
 export const DIRECTORY_FORMAT = '4';

@@ -1,5 +1,5 @@
 import { loadSettings } from '#common/config/load-settings.js';
-import { moduleNames } from '#kafka/contracts/module-names.js';
+import { moduleNames } from '#model/module-names.js';
 import { greeting } from './greeting.js';
 
 const info = (env: Record<string, string>) => ({

@@ -4,7 +4,7 @@ import { loadSettings } from '#common/config/load-settings.js';
 import type { RequestedSettings } from '#common/config/settings.js';
 import { StartRefused } from '#common/config/start-refused.js';
 import { messageOf } from '#common/errors/message-of.js';
-import { moduleNames } from '#kafka/contracts/module-names.js';
+import { moduleNames } from '#model/module-names.js';
 import { ApplicationLogger } from './application-logger.js';
 import { checkDatabase } from './database/prepare-database.js';
 import { drainOnSignals, endOnUncaughtErrors } from './shutdown-signals.js';

@@ -3,16 +3,12 @@ import { resolve } from 'node:path';
 
 import { ENTITY_ID } from '#common/entities/ids.js';
 import * as s from '#common/json/schema.js';
-import {
-  compatibilityModes,
-  TOPIC_NAME,
-  topicInputSchema,
-} from '#kafka/contracts/catalog.contracts.js';
 import { commandDefinitionSchema } from '#kafka/contracts/subscription-command-shapes.js';
-import { tenantLimitsSchema } from '#kafka/contracts/tenants.contracts.js';
+import { tenantLimitsSchema } from '#model/access/tenant-state.js';
+import { scheduleFields } from '#model/publishing/scheduler-shapes.js';
+import { compatibilityModes, TOPIC_NAME, topicInputSchema } from '#model/topics/topic-state.js';
 import { TENANT_ID } from '#modules/access/domain/tenant.js';
 import { documentationFields } from '#modules/catalog/http/schema.dto.js';
-import { scheduleFields } from '#kafka/contracts/scheduler-shapes.js';
 import { sourceSchema } from '#modules/sources/http/source.dto.js';
 import { definedPartOf } from '../../packages/cli/src/apply/definitions.js';
 

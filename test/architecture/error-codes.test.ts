@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
-import { formerCodes } from '#kafka/contracts/former-codes.js';
+import { formerCodes } from '#kafka/transport/wire/former-codes.js';
 import {
   codesIn,
   documentedCodes,

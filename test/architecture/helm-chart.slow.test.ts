@@ -6,7 +6,7 @@ import { parse, parseAllDocuments } from 'yaml';
 
 import { loadSettings } from '#common/config/load-settings.js';
 import { FORMAT } from '#common/database/format-mark.js';
-import { moduleNames } from '#kafka/contracts/module-names.js';
+import { moduleNames } from '#model/module-names.js';
 import { readPages } from '../docs/support/blocks.js';
 import { environmentWith, hasPython, npmPackages } from '../kafka/cached-tools.mjs';
 import { readProjectFacts } from './support/packaging/project-facts.js';

@@ -4,8 +4,8 @@ import { isDeepStrictEqual } from 'node:util';
 
 import * as s from '#common/json/schema.js';
 import { commandErrors } from '#kafka/contracts/contract.js';
-import { formerCodes } from '#kafka/contracts/former-codes.js';
 import { domainEvents, publicCommands } from '#kafka/contracts/index.js';
+import { formerCodes } from '#kafka/transport/wire/former-codes.js';
 import { asyncApiDocument } from '#platform/api-docs/asyncapi-document.js';
 import { headerSchemas } from '#platform/api-docs/asyncapi-headers.js';
 import {

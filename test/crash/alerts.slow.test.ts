@@ -1,6 +1,6 @@
 import { jest } from '@jest/globals';
 
-import { moduleNames } from '#kafka/contracts/module-names.js';
+import { moduleNames } from '#model/module-names.js';
 import { urlOf } from '#platform/application.js';
 import { healthLimits } from '#shared/subscriptions/domain/assess-health.js';
 import { QueueWorker } from '../e2e/support/queue-worker.js';

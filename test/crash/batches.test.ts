@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
 
-import { fileFormats } from '#kafka/contracts/batch-settings.js';
+import { fileFormats } from '#model/subscriptions/batch-settings.js';
 import { hasPython, motoAndDuckDb } from '../kafka/cached-tools.mjs';
 import { uniqueName } from '../support/client.js';
 import { eventually } from '../support/eventually.js';

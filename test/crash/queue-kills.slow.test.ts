@@ -1,4 +1,4 @@
-import { moduleNames } from '#kafka/contracts/module-names.js';
+import { moduleNames } from '#model/module-names.js';
 import { freshDatabase, type TestDatabase } from '../support/fresh-database.js';
 import { withFloods } from './support/floods.js';
 import { RealMillrace } from './support/real-millrace.js';

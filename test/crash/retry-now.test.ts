@@ -1,4 +1,4 @@
-import type { OperationState } from '#kafka/contracts/delivery-shapes.js';
+import type { OperationState } from '#model/deliveries/delivery-shapes.js';
 import { eventually } from '../support/eventually.js';
 import type { Disturbance } from './checker/check-webhook.js';
 import { Audience, type Character } from './support/audience.js';

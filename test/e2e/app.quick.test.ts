@@ -7,8 +7,8 @@ import { Test } from '@nestjs/testing';
 
 import { configureHttp } from '#common/http/configure-http.js';
 import { httpAdapter } from '#common/http/http-adapter.js';
-import { moduleNames } from '#kafka/contracts/module-names.js';
 import { connectTransports, startTransports } from '#kafka/transport/connect-transports.js';
+import { moduleNames } from '#model/module-names.js';
 import { stopApp } from '#platform/application.js';
 import { AppModule } from '../../src/app.module.js';
 import { uniqueName } from '../support/client.js';

@@ -1,4 +1,4 @@
-import type { Health } from '#kafka/contracts/health.contracts.js';
+import type { Health } from '#model/subscriptions/health.js';
 import { MillraceClient, uniqueName } from '../support/client.js';
 import { eventually } from '../support/eventually.js';
 import { startInstallation, type Installation } from '../support/installation.js';

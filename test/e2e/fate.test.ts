@@ -1,7 +1,7 @@
 import { Client } from 'pg';
 
 import type { AuditEntry } from '#kafka/contracts/audit.contracts.js';
-import type { ModuleName } from '#kafka/contracts/module-names.js';
+import type { ModuleName } from '#model/module-names.js';
 import { MillraceClient, uniqueName } from '../support/client.js';
 import { eventually } from '../support/eventually.js';
 import { expire } from '../support/expire.js';

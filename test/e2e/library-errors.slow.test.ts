@@ -6,7 +6,7 @@ import { promisify } from 'node:util';
 
 import { groupBy } from '#common/collections/group-by.js';
 import type { Page } from '#common/collections/paging.js';
-import type { FailureGroup } from '#kafka/contracts/delivery-shapes.js';
+import type { FailureGroup } from '#model/deliveries/delivery-shapes.js';
 import { npmPackages } from '../kafka/cached-tools.mjs';
 import { downloadEnvironment } from '../support/certificates.mjs';
 import { freshDatabase, type TestDatabase } from '../support/fresh-database.js';

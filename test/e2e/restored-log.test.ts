@@ -3,7 +3,7 @@ import { startBroker, type RunningBroker } from 'millrace-broker';
 
 import { withSession } from '#common/database/session.js';
 import { FRESH_MS } from '#kafka/client/read/chunk-cache.js';
-import { subscriptionKinds } from '#kafka/contracts/subscriptions.contracts.js';
+import { subscriptionKinds } from '#model/subscriptions/subscription-state.js';
 import { readMarks } from '#platform/database/stored-marks.js';
 import { MillraceClient, uniqueName } from '../support/client.js';
 import { createKafkaTopic } from '../support/create-kafka-topic.js';

@@ -1,4 +1,4 @@
-import type { Scope } from '#kafka/contracts/access.contracts.js';
+import type { Scope } from '#model/access/key-state.js';
 import { ROLE_SCOPES } from '#shared/auth/roles.js';
 import { commands, routes, sqsActions } from '../support/access-table.js';
 import { ForeignProgram } from '../support/foreign-program.js';

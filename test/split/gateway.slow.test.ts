@@ -1,6 +1,6 @@
 import { withSession } from '#common/database/session.js';
 import { problemOf } from '#common/http/problem.js';
-import { moduleNames } from '#kafka/contracts/module-names.js';
+import { moduleNames } from '#model/module-names.js';
 import { modulesWithSchema } from '#platform/database/pool-sizes.js';
 import { ModuleAway } from '#platform/gateway/forward.js';
 import { startGateway, type Gateway } from '#platform/gateway/gateway.js';

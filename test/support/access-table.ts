@@ -1,4 +1,4 @@
-import type { Scope } from '#kafka/contracts/access.contracts.js';
+import type { Scope } from '#model/access/key-state.js';
 import type { Action } from '#modules/sqs/domain/requests.js';
 import type { CallOptions } from './client.js';
 

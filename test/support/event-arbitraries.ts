@@ -1,9 +1,9 @@
-/** fast-check arbitraries of events; for the specs of src/common/events and of what carries events. */
+/** fast-check arbitraries of events; for the specs of src/model/events and of what carries events. */
 import * as fc from 'fast-check';
-import { isAttributeName } from '#common/events/attribute-rules.js';
-import { isPlainText } from '#common/events/attribute-values.js';
-import { plainEvent, isKnownAttribute, type CloudEvent } from '#common/events/cloud-event.js';
-import { EventData } from '#common/events/event-data.js';
+import { isAttributeName } from '#model/events/attribute-rules.js';
+import { isPlainText } from '#model/events/attribute-values.js';
+import { plainEvent, isKnownAttribute, type CloudEvent } from '#model/events/cloud-event.js';
+import { EventData } from '#model/events/event-data.js';
 
 const text = fc.string({ minLength: 1, maxLength: 20, unit: 'binary' }).filter(isPlainText);
 const source = fc.constantFrom(

@@ -1,9 +1,10 @@
 import { setImmediate as turn } from 'node:timers/promises';
 
-import { toRecord } from '#common/events/codec/to-record.js';
-import type { LogRecord, LogSlice, PartitionReader } from '#kafka/client/event-log.js';
+import type { LogSlice, PartitionReader } from '#kafka/client/event-log.js';
 import { LogOffsetOutOfRange, LogUnreadable } from '#kafka/client/log.errors.js';
 import { recordAt } from '#kafka/client/testing/log-record.js';
+import { toRecord } from '#model/events/codec/to-record.js';
+import type { LogRecord } from '#model/log/log-record.js';
 
 export type Type = 'a' | 'b';
 export type Partition = 0 | 1;

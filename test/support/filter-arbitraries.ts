@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 
-import type { CloudEvent } from '#common/events/cloud-event.js';
-import { parseJsonEvent } from '#common/events/codec/json-format.js';
+import type { CloudEvent } from '#model/events/cloud-event.js';
+import { parseJsonEvent } from '#model/events/codec/json-format.js';
 
 type Expression = Readonly<Record<string, unknown>>;
 

@@ -1,10 +1,10 @@
 /** Records as programs other than Millrace write them; for the specs of what reads them. */
-import type { CloudEvent } from '#common/events/cloud-event.js';
+import type { CloudEvent } from '#model/events/cloud-event.js';
 import {
   fromRecord,
   type KafkaHeader,
   type ReadRecord,
-} from '#common/events/codec/kafka-binding.js';
+} from '#model/events/codec/kafka-binding.js';
 
 /** Where the records lie. */
 export const place = {

@@ -3,7 +3,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-import { moduleNames, type ModuleName } from '#kafka/contracts/module-names.js';
+import { moduleNames, type ModuleName } from '#model/module-names.js';
 import type { Upstream } from '#platform/gateway/upstreams.js';
 import { eventually } from './eventually.js';
 import { freshDatabase, newDatabaseName, privateDatabase } from './fresh-database.js';

@@ -3,13 +3,13 @@
  * `JSON.parse` and then looks for the bytes of each payload.
  */
 import { isJsonObject, type JsonObject } from '#common/json/json-object.js';
-import type { CloudEvent } from '#common/events/cloud-event.js';
-import { contentClassOf } from '#common/events/content-type.js';
-import { EventBuilder } from '#common/events/event-builder.js';
-import { EventData } from '#common/events/event-data.js';
-import { BatchEmpty, DataInvalid, mapBatch, NotAnEvent } from '#common/events/event.errors.js';
-import { parseJsonBytes } from '#common/events/codec/json-body.js';
-import { elementStarts, memberRange } from '#common/events/codec/json-scan.js';
+import type { CloudEvent } from '#model/events/cloud-event.js';
+import { parseJsonBytes } from '#model/events/codec/json-body.js';
+import { elementStarts, memberRange } from '#model/events/codec/json-scan.js';
+import { contentClassOf } from '#model/events/content-type.js';
+import { EventBuilder } from '#model/events/event-builder.js';
+import { EventData } from '#model/events/event-data.js';
+import { BatchEmpty, DataInvalid, mapBatch, NotAnEvent } from '#model/events/event.errors.js';
 
 /** Returns the bytes of the event's `data` as sent. */
 type DataBytes = () => Buffer;

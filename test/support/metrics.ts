@@ -1,5 +1,5 @@
 import { requestsByKind } from '#kafka/contracts/requests-by-kind.js';
-import type { SubscriptionKind } from '#kafka/contracts/subscriptions.contracts.js';
+import type { SubscriptionKind } from '#model/subscriptions/subscription-state.js';
 import type { Installation, StartedInstallation } from './installation.js';
 
 /** The value of the first series with this name and at least these labels; undefined: none has them. */

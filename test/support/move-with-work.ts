@@ -5,7 +5,7 @@ import { promisify } from 'node:util';
 
 import { startBroker } from 'millrace-broker';
 import { KafkaEventLog } from '#kafka/client/kafka-event-log.js';
-import { moduleNames } from '#kafka/contracts/module-names.js';
+import { moduleNames } from '#model/module-names.js';
 import { withDataDir } from '../crash/millrace-process.js';
 import { eventually } from './eventually.js';
 import { newDatabaseName, privateDatabase } from './fresh-database.js';

@@ -4,7 +4,7 @@
  */
 import { readFileSync } from 'node:fs';
 
-import type { ReadRecord } from '#common/events/codec/kafka-binding.js';
+import type { ReadRecord } from '#model/events/codec/kafka-binding.js';
 import { headerOf } from './foreign-record.js';
 import type { RegistryReply, RegistryStandIn } from './registry-stand-in.js';
 

@@ -1,10 +1,10 @@
 /** The plain way to make a row of a file. The writers of rows must agree with it. */
 import { isUtf8 } from 'node:buffer';
 
-import { contentTypeOf } from '#common/events/cloud-event.js';
-import { messageId } from '#common/events/message-id.js';
-import { headersNamed } from '#common/events/record-headers.js';
-import { recordTime } from '#common/events/record-time.js';
+import { contentTypeOf } from '#model/events/cloud-event.js';
+import { messageId } from '#model/events/message-id.js';
+import { headersNamed } from '#model/events/record-headers.js';
+import { recordTime } from '#model/events/record-time.js';
 import type { FileEvent } from '#modules/batches/domain/ports.js';
 
 /** JSON needs up to six characters for a byte of text, and the length of a string is limited. */

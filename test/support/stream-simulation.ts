@@ -1,13 +1,10 @@
 /** Plays everything around one stream reader: log, leases, commits, filters and gaps. */
 import { setImmediate as turn } from 'node:timers/promises';
 
-import { fromRecord, type ReadRecord } from '#common/events/codec/kafka-binding.js';
-import type { EventPosition } from '#common/events/event-envelope.js';
 import type { EventLog, LogSlice, PartitionReadOptions } from '#kafka/client/event-log.js';
-import type {
-  FilterRevision,
-  SubscriptionState,
-} from '#kafka/contracts/subscriptions.contracts.js';
+import { fromRecord, type ReadRecord } from '#model/events/codec/kafka-binding.js';
+import type { EventPosition } from '#model/events/event-envelope.js';
+import type { FilterRevision, SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { decodeCursor, encodeCursor } from '#modules/streams/domain/cursor.js';
 import { commitOfSkipped } from '#modules/streams/domain/skipped.js';
 import type { GapStore, MetGap } from '#modules/streams/persistence/gap.store.js';
@@ -18,8 +15,8 @@ import type { Decoder } from '#modules/streams/reading/record-events.js';
 import { startAtCursor, type StartingPoint } from '#modules/streams/reading/starting-point.js';
 import { defaultStreamLimits } from '#modules/streams/reading/stream-limits.js';
 import type { TopicWatch } from '#modules/streams/reading/topic-watch.js';
-import type { MatchedPosition } from '#shared/subscriptions/domain/subscription-matcher.js';
 import { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
+import type { MatchedPosition } from '#shared/subscriptions/domain/subscription-matcher.js';
 import {
   FakePartition,
   SLICE_RECORDS,

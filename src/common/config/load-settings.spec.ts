@@ -1,4 +1,4 @@
-import { moduleNames } from '#kafka/contracts/module-names.js';
+import { moduleNames } from '#model/module-names.js';
 import { loadSettings } from './load-settings.js';
 import { SettingInvalid } from './start-refused.js';
 

@@ -1,4 +1,5 @@
-import type { EventLog, LogRecord, PartitionReader } from './event-log.js';
+import type { LogRecord } from '#model/log/log-record.js';
+import type { EventLog, PartitionReader } from './event-log.js';
 import { LogOffsetOutOfRange, LogUnreadable } from './log.errors.js';
 
 const SLICE_BYTES = 256 * 1024;

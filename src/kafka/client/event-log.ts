@@ -6,15 +6,13 @@
  * itself. Readers need no consumer group: a group only assigns partitions and stores offsets.
  */
 
+import type {
+  LogRecord,
+  RecordHeader,
+  TopicOffsets,
+  TopicPartition,
+} from '#model/log/log-record.js';
 import type { LogError } from './log.errors.js';
-
-/** A record header. Names may repeat, and their order is kept. */
-export interface RecordHeader {
-  readonly name: string;
-  readonly value: Buffer;
-  /** Set if the producer has sent null. `value` is then empty. */
-  readonly isNull?: true;
-}
 
 /** A record to publish. */
 export interface OutgoingRecord {
@@ -31,28 +29,6 @@ export interface OutgoingRecord {
 export interface StoredAt {
   readonly partition: number;
   readonly offset: number;
-}
-
-/** A record of the log. Each access to `key`, `value` or `headers` decodes it again. */
-export interface LogRecord {
-  readonly topic: string;
-  /** Kafka's id of the topic. */
-  readonly topicId: string;
-  readonly partition: number;
-  readonly offset: number;
-  readonly timestamp: number;
-  /** Epoch of the leader that accepted the record; -1: unknown. */
-  readonly leaderEpoch: number;
-  readonly key: Buffer | null;
-  readonly value: Buffer | null;
-  readonly headers: readonly RecordHeader[];
-  /** Approximate size of key, value and headers. */
-  readonly bytes: number;
-  /**
-   * Copies the record out of Kafka's response, which otherwise stays in memory as a whole. Call it
-   * if you keep the record for longer than its neighbours.
-   */
-  detach(): void;
 }
 
 /** Publishes records in batches. Records that arrive during a request go into the next one. */
@@ -166,12 +142,6 @@ export interface ChangeOptions {
   readonly validateOnly?: boolean;
 }
 
-/** An offset for each partition of one incarnation of a topic. */
-export interface TopicOffsets {
-  readonly topicId: string;
-  readonly offsets: ReadonlyMap<number, number>;
-}
-
 /** The end of a leader epoch. */
 export interface EpochEnd {
   readonly leaderEpoch: number;
@@ -247,12 +217,6 @@ export interface LogAdmin {
   epochEnd(topic: string, partition: number, leaderEpoch: number): Promise<EpochEnd | undefined>;
   /** The offset that a consumer group has committed; undefined: none. */
   committedOffset(groupId: string, partition: TopicPartition): Promise<number | undefined>;
-}
-
-/** A partition of a topic. */
-export interface TopicPartition {
-  readonly topic: string;
-  readonly partition: number;
 }
 
 /** An offset to commit. */

@@ -1,7 +1,8 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
+import type { LogRecord } from '#model/log/log-record.js';
 import { BoundedScan, peekUntil } from './bounded-scan.js';
-import type { EventLog, LogRecord, TopicDescription } from './event-log.js';
+import type { EventLog, TopicDescription } from './event-log.js';
 import { without, type OffsetRange } from './offset-ranges.js';
 
 /** Most searches are for recent records. Each step back reads twice as many offsets. */

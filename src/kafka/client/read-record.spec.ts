@@ -1,4 +1,5 @@
-import type { EventLog, LogRecord, LogSlice } from './event-log.js';
+import type { LogRecord } from '#model/log/log-record.js';
+import type { EventLog, LogSlice } from './event-log.js';
 import { readRecord } from './read-record.js';
 import { recordAt } from './testing/log-record.js';
 

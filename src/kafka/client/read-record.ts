@@ -1,4 +1,5 @@
-import type { EventLog, LogRecord } from './event-log.js';
+import type { LogRecord } from '#model/log/log-record.js';
+import type { EventLog } from './event-log.js';
 import { LogOffsetOutOfRange, LogTopicGone, LogUnavailable } from './log.errors.js';
 import type { PartitionAddress } from './protocol/partition-address.js';
 

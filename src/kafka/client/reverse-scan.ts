@@ -1,5 +1,6 @@
+import type { LogRecord } from '#model/log/log-record.js';
 import { BoundedScan, type UnreadablePart } from './bounded-scan.js';
-import type { EventLog, LogRecord } from './event-log.js';
+import type { EventLog } from './event-log.js';
 import type { OffsetRange } from './offset-ranges.js';
 
 const FIRST_WINDOW = 16;

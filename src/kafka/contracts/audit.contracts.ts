@@ -1,7 +1,7 @@
 import * as s from '#common/json/schema.js';
-import { roles, scopes } from './access.contracts.js';
+import { roles, scopes } from '#model/access/key-state.js';
+import * as sample from '#model/samples.js';
 import { defineEvent, defineRequest } from './contract.js';
-import * as sample from './samples.js';
 
 /** What the audit log records. docs/reference/audit-log.md explains each action. */
 export const auditActions = [

@@ -1,25 +1,9 @@
 import * as s from '#common/json/schema.js';
+import { deadLettersAddedSchema, type Backlog } from '#model/deliveries/backlog.js';
+import type { ModuleName } from '#model/module-names.js';
+import * as sample from '#model/samples.js';
 import { defineEvent, defineRequest } from './contract.js';
-import type { Undelivered } from './delivery-shapes.js';
-import type { DeliveryHealth } from './health.contracts.js';
-import type { ModuleName } from './module-names.js';
 import { anyList } from './request-schemas.js';
-import * as sample from './samples.js';
-
-/** The events that a subscription has not finished. */
-export interface Backlog {
-  readonly uid: string;
-  readonly undelivered: Undelivered;
-  /** Events of the topic (matching or not) from its floors or cursors to the end. */
-  readonly lag: number;
-  /** The undelivered events in each of its topics, in their order, as its gauge counts them. */
-  readonly byTopic: readonly number[];
-  /** Retries, and the events that wait behind them. */
-  readonly waiting: number;
-  readonly deadLetters: number;
-  /** Null: there was never anything to report. */
-  readonly health: DeliveryHealth | null;
-}
 
 /** Asks for the subscriptions after a uid; null: from the first. */
 export interface BacklogRequest {
@@ -42,14 +26,6 @@ export const backlogRequest = (owner: ModuleName) =>
     schema: s.object({ after: s.nullable(s.string()) }),
     replySchema: s.object({ backlogs: anyList, next: s.nullable(s.string()) }),
   });
-
-/** The dead letters that a subscription got since the last such event. */
-const deadLettersAddedSchema = s.object({
-  subscriptionUid: s.string(),
-  count: s.integer(),
-  at: s.time('When the last one was stored.'),
-});
-export type DeadLettersAdded = s.Infer<typeof deadLettersAddedSchema>;
 
 const deadLettersAdded = (owner: ModuleName) =>
   defineEvent({

@@ -1,4 +1,11 @@
 import * as s from '#common/json/schema.js';
+import {
+  healthFields,
+  offlineFields,
+  progressSchema,
+  type OperationState,
+} from '#model/deliveries/delivery-shapes.js';
+import * as sample from '#model/samples.js';
 import { defineEvent, defineRequest } from './contract.js';
 import {
   kindRequests,
@@ -7,14 +14,7 @@ import {
   type OperationRequest,
   type PageRequest,
 } from './delivery-requests.js';
-import {
-  healthFields,
-  offlineFields,
-  progressSchema,
-  type OperationState,
-} from './delivery-shapes.js';
 import { anyList } from './request-schemas.js';
-import * as sample from './samples.js';
 
 /** A file that is complete and will never change. */
 export const writtenFileFields = {

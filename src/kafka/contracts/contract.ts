@@ -1,5 +1,5 @@
 import * as s from '#common/json/schema.js';
-import type { ModuleName } from './module-names.js';
+import type { ModuleName } from '#model/module-names.js';
 
 /** A JSON Schema (the subset of draft 2020-12 that ajv compiles). /asyncapi.json shows it too. */
 export type JsonSchema = Readonly<Record<string, unknown>>;

@@ -1,13 +1,6 @@
 import * as s from '#common/json/schema.js';
-import { auditEntrySchema } from './audit.contracts.js';
-import { backlogRequest } from './backlog.contracts.js';
-import { defineRequest, type JsonSchema } from './contract.js';
 import {
   groupIdSchema,
-  healthFields,
-  offlineFields,
-  pendingCountsSchema,
-  progressSchema,
   topicField,
   undeliveredSchema,
   type ConfirmedRedrive,
@@ -20,15 +13,17 @@ import {
   type OperationState,
   type RedriveCount,
   type SeekReply,
-  type Undelivered,
   type WaitingEvent,
-} from './delivery-shapes.js';
-import { deliveryStatusRequest, statusListRequest } from './delivery-status.js';
-import { limitStatsFields } from './limit-stats.js';
-import type { ModuleName } from './module-names.js';
+} from '#model/deliveries/delivery-shapes.js';
+import type { Counted } from '#model/deliveries/delivery-stats.js';
+import type { ModuleName } from '#model/module-names.js';
+import { leaderEpochsSchema } from '#model/subscriptions/subscription-state.js';
+import { auditEntrySchema } from './audit.contracts.js';
+import { backlogRequest } from './backlog.contracts.js';
+import { defineRequest, type JsonSchema } from './contract.js';
 import { aboutSubscription, anyList, naturalNumber } from './request-schemas.js';
+import { deliveryStatusRequest, statusListRequest } from './status-requests.js';
 import { statusWaitsRequest } from './status-waits.js';
-import { leaderEpochsSchema } from './subscriptions.contracts.js';
 
 /** A request about one subscription. */
 export interface AboutSubscription {
@@ -50,9 +45,6 @@ const undecodableSchema = s.object(
   'Records that their schema could not decode. Repeats count again. Absent if there are none.',
 );
 export type Undecodable = s.Infer<typeof undecodableSchema>;
-
-/** A kind's stats with the count that the kit adds. */
-export type Counted<Stats> = Stats & { readonly undelivered: Undelivered };
 
 /** The stats of a kind as callers get them. A tenant gets `isCaughtUp` in place of positions. */
 export const shownStats = (fields: s.Fields, notes?: s.Notes): s.Schema<object> =>
@@ -163,24 +155,6 @@ const seekRequest = s.closed({
   dryRun: s.boolean('Whether to return the positions without moving anything.'),
 });
 export type SeekRequest = s.Infer<typeof seekRequest>;
-
-/** A subscription's progress, and the number of its pending records. */
-export const deliveryStatsFields = {
-  ...limitStatsFields,
-  partitions: s.array(progressSchema),
-  pending: pendingCountsSchema,
-  running: s.integer('Deliveries whose request has been in flight for over a second.'),
-  retrying: s.integer('Those that have failed, and wait for their next attempt.'),
-  delayed: s.integer('Those that wait for the end of a debounce.'),
-  maxPending: s.integer('Limit of pending records per process. Further events stay in the log.'),
-  ...healthFields,
-  nextAttemptAt: s.nullable(
-    s.time(),
-    'The next retry, or the next probe of an open breaker. Null: none is planned, or the webhook is not active.',
-  ),
-  ...offlineFields,
-};
-export type DeliveryStats = s.ObjectOf<typeof deliveryStatsFields>;
 
 /** A page of recorded gaps. */
 export interface GapPage {

@@ -1,6 +1,6 @@
 import * as s from '#common/json/schema.js';
+import type { ModuleName } from '#model/module-names.js';
 import { defineRequest } from './contract.js';
-import type { ModuleName } from './module-names.js';
 
 const reencryptionRequest = s.closed({
   reencrypt: s.boolean('False: only count. True: work for a few seconds, then count.'),

@@ -1,25 +1,9 @@
 import * as s from '#common/json/schema.js';
-import { MAX_DEDUPLICATION_SECONDS } from './catalog.contracts.js';
+import { entrySchema, publishedEventSchema } from '#model/publishing/published-event.js';
+import * as sample from '#model/samples.js';
 import { defineCommand, defineRequest } from './contract.js';
-import { urlText } from './request-schemas.js';
-import * as sample from './samples.js';
 import { rateNote } from './rate-note.js';
-
-/** An event in CloudEvents' JSON format. */
-export type JsonCloudEvent = Readonly<Record<string, unknown>>;
-
-/** Where an event was stored. */
-export const publishedEventSchema = s.object({
-  id: s.string("The event's CloudEvents id."),
-  messageId: s.string('Every delivery has this id. An event that is published again keeps it.'),
-  topic: s.string(),
-  partition: s.integer(),
-  offset: s.integer(),
-  duplicate: s.optional(
-    s.boolean('Set if the event was dropped as a repeat. The other fields describe the first one.'),
-  ),
-});
-export type PublishedEvent = s.Infer<typeof publishedEventSchema>;
+import { urlText } from './request-schemas.js';
 
 const topic = urlText("The topic's name.");
 
@@ -82,31 +66,6 @@ export const publishEvents = defineCommand({
     reply: { events: [{ id: sample.event.id, ...sample.position }] },
   },
 });
-
-/** An event in a module's request. The payloads of all its events are the request's attachment. */
-const attachedEventSchema = s.object({
-  attributes: s.anyObject('CloudEvents attributes, with the extensions.'),
-  dataBytes: s.optional(s.integer({ minimum: 0, description: 'Missing: the event has no data.' })),
-});
-export type AttachedEvent = s.Infer<typeof attachedEventSchema>;
-
-const principal = s.object({ keyUid: s.string(), tenant: s.nullable(s.string()) });
-
-const entrySchema = s.object({
-  topicUid: s.optional(s.string('Set: a later topic of the same name does not get the event.')),
-  principal,
-  event: attachedEventSchema,
-  fitsSchema: s.optional(
-    s.confirmed("The sender has checked the data against the topic's schema."),
-  ),
-  deduplication: s.object({
-    key: s.string({ minLength: 1 }),
-    // Longer than a request's time limit, so that a replayed request stores nothing.
-    windowSeconds: s.integer({ minimum: 60, maximum: MAX_DEDUPLICATION_SECONDS }),
-    exclusive: s.optional(s.confirmed('The key names only an event that was stored with it.')),
-  }),
-});
-export type StoreEntry = s.Infer<typeof entrySchema>;
 
 const storedEntrySchema = s.object({
   partition: s.integer(),

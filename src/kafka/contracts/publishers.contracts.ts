@@ -1,6 +1,6 @@
 import * as s from '#common/json/schema.js';
+import type { ModuleName } from '#model/module-names.js';
 import { defineRequest } from './contract.js';
-import type { ModuleName } from './module-names.js';
 
 /** The most publishers in a reply. */
 export const MAX_PUBLISHERS = 1_000;

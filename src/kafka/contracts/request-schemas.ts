@@ -1,4 +1,4 @@
-/** Schemas that requests and commands share. These are no contracts. */
+/** Schemas that requests and commands share. */
 import * as s from '#common/json/schema.js';
 
 /** The schema of a request about one subscription, with further fields. */

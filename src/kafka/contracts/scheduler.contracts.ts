@@ -1,9 +1,10 @@
 import * as s from '#common/json/schema.js';
+import { reminder } from '#model/publishing/reminder.js';
+import * as shapes from '#model/publishing/scheduler-shapes.js';
+import * as sample from '#model/samples.js';
 import { defineChange, defineCommand, defineRequest } from './contract.js';
 import { eventErrors } from './ingest.contracts.js';
 import { dryRun, emptyReply, ifMatch, urlText } from './request-schemas.js';
-import * as sample from './samples.js';
-import * as shapes from './scheduler-shapes.js';
 
 const topic = urlText("The topic's name.");
 const tenant = (maxLength: number) =>
@@ -141,33 +142,13 @@ export const locateScheduledEvents = defineRequest<
   schema: locateRequest,
   replySchema: locateReply,
 });
-
-const text = s.nullable(s.string());
 const place = s.object({ tenant: s.string(), seq: s.integer() });
 const chainRequest = s.closed({
   id: s.string('A correlation id, or the message id of a scheduled event.'),
   tenant: s.nullable(s.string(), 'Null: any tenant. Empty: events without one.'),
   after: s.optional(place),
 });
-const reminder = s.object({
-  messageId: s.string(),
-  topic: s.string(),
-  tenant: text,
-  eventId: s.string('It, `source` and `type` are cut if they are long.'),
-  source: s.string(),
-  type: s.string(),
-  correlationId: s.optional(s.string('Only for the waiting event that `id` names.')),
-  causationId: text,
-  publishedBy: text,
-  status: s.choice(shapes.scheduledEventStatuses),
-  scheduledAt: s.time(),
-  publishAt: s.time(),
-  error: text,
-});
 const chainReply = s.object({ events: s.array(reminder), next: s.optional(place) });
-
-/** A scheduled event of a chain. A published one no longer names its cause. */
-export type Reminder = s.Infer<typeof reminder>;
 
 /** Finds the scheduled events of a timeline. */
 export const listReminders = defineRequest<

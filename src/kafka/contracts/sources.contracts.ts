@@ -1,23 +1,6 @@
-import * as s from '#common/json/schema.js';
+import { sourceStateSchema } from '#model/publishing/source-state.js';
 import { defineRequest, defineState } from './contract.js';
 import { rateNote } from './rate-note.js';
-
-/** The settings with which a process receives the requests of a source. */
-const sourceStateSchema = s.object({
-  uid: s.string(),
-  id: s.string(),
-  topic: s.string(),
-  tenant: s.nullable(s.string()),
-  provider: s.string(),
-  options: s.anyObject('How to verify and read a request.'),
-  encryptedSecrets: s.array(s.string()),
-  budget: s.object({
-    maxBodyBytes: s.integer(),
-    timeoutSeconds: s.integer(),
-    maxRequestsPerSecond: s.integer(),
-  }),
-});
-export type SourceState = s.Infer<typeof sourceStateSchema>;
 
 /** It is signed, because a record gives the right to publish without an API key. */
 export const sourcesState = defineState({

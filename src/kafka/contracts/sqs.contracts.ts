@@ -1,19 +1,5 @@
-import * as s from '#common/json/schema.js';
+import { queueMetadataSchema } from '#model/subscriptions/sqs-metadata.js';
 import { defineState } from './contract.js';
-
-/** The facts about an SQS queue that neither its subscription nor its topic has. */
-const queueMetadataSchema = s.object({
-  uid: s.string(),
-  id: s.string("The subscription's id."),
-  name: s.string('The name in SQS.'),
-  subscriptionUid: s.nullable(s.string(), 'Null: CreateQueue has not finished.'),
-  topicUid: s.nullable(s.string(), 'The topic that CreateQueue has made, if any.'),
-  attributes: s.record(s.string()),
-  tags: s.record(s.string()),
-  purges: s.integer('Of a FIFO queue. Each makes it forget its deduplication ids.'),
-  modifiedAt: s.time(),
-});
-export type QueueMetadata = s.Infer<typeof queueMetadataSchema>;
 
 /** It is signed, because a record decides whether DeleteQueue deletes a topic. */
 export const sqsQueuesState = defineState({

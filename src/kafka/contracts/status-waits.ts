@@ -1,8 +1,8 @@
 /** The broadcasts with which a process waits for delivery statuses (ADR 273). Nobody replies. */
 import * as s from '#common/json/schema.js';
+import type { ModuleName } from '#model/module-names.js';
 import { defineRequest } from './contract.js';
-import { follows, statusAddressFields } from './delivery-status.js';
-import type { ModuleName } from './module-names.js';
+import { follows, statusAddressFields } from './status-requests.js';
 
 /** A process repeats each of its waits within this time. */
 export const RENEW_WITHIN_SECONDS = 30;

@@ -1,9 +1,9 @@
 import * as s from '#common/json/schema.js';
+import { offlineFields, progressSchema } from '#model/deliveries/delivery-shapes.js';
+import * as sample from '#model/samples.js';
 import { defineCommand } from './contract.js';
 import { kindRequests } from './delivery-requests.js';
-import { offlineFields, progressSchema } from './delivery-shapes.js';
 import { subscriptionErrors, urlText } from './request-schemas.js';
-import * as sample from './samples.js';
 
 /** A stream subscription's progress in one partition. */
 const streamPartition = s.object({

@@ -1,10 +1,10 @@
 /**
  * Subscriptions in version 1 of the commands, which must keep the settings' names of 0.2.0. A
  * command takes both names. A reply has only the former, so a program can change it and send it
- * back (ADR 314). These are no contracts.
+ * back (ADR 314).
  */
 import * as s from '#common/json/schema.js';
-import { formerQueueFields, queueSettingsSchema } from './queue-settings.js';
+import { formerQueueFields, queueSettingsSchema } from '#model/subscriptions/queue-settings.js';
 import {
   definitionSchema,
   group,
@@ -13,12 +13,12 @@ import {
   subscriptionExample,
   subscriptionSchema,
   webhookRequestFields,
-} from './subscription-shapes.js';
+} from '#model/subscriptions/subscription-shapes.js';
 import {
   formerWebhookFields,
   webhookDefinitionSchema,
   webhookRetryInputFields,
-} from './webhook-settings.js';
+} from '#model/subscriptions/webhook-settings.js';
 
 const former = <Value>(schema: s.Schema<Value>, successor: string) =>
   s.optional(s.nullable(schema, { deprecated: true, description: `Use ${successor}.` }));

@@ -1,4 +1,12 @@
 import * as s from '#common/json/schema.js';
+import * as sample from '#model/samples.js';
+import {
+  definitionExample,
+  MAX_NAME,
+  searchChoices,
+  searchTexts,
+} from '#model/subscriptions/subscription-shapes.js';
+import type { SubscriptionStatus } from '#model/subscriptions/subscription-state.js';
 import { defineChange, defineQuery } from './contract.js';
 import {
   dryRun,
@@ -8,15 +16,12 @@ import {
   subscriptionErrors,
   urlText,
 } from './request-schemas.js';
-import * as sample from './samples.js';
 import {
   commandDefinitionSchema,
   commandPatchSchema,
   replyExample,
   subscriptionReplySchema,
 } from './subscription-command-shapes.js';
-import { definitionExample, MAX_NAME, searchChoices, searchTexts } from './subscription-shapes.js';
-import type { SubscriptionStatus } from './subscriptions.contracts.js';
 
 const base = { owner: 'subscriptions', scopes: ['manage'] } as const;
 const id = urlText("The subscription's id.");

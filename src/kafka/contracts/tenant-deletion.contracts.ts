@@ -1,7 +1,7 @@
 import * as s from '#common/json/schema.js';
+import { moduleNames, type ModuleName } from '#model/module-names.js';
 import { auditActorSchema } from './audit.contracts.js';
 import { defineRequest } from './contract.js';
-import { moduleNames, type ModuleName } from './module-names.js';
 
 const clearRequest = s.closed({
   uid: s.string('Of the tenant. Nothing is deleted unless its state is `deleting` now.'),
@@ -40,3 +40,14 @@ export const clearSchemaFaults = {
   carriesEvents: true as const,
 };
 export const clearActivity = clearing('activity', 'counters');
+
+/** A request for each module that stores something of a tenant. */
+export const clearRequests = [
+  clearSubscriptions,
+  clearSources,
+  clearScheduler,
+  clearJobs,
+  clearResults,
+  clearSchemaFaults,
+  clearActivity,
+] as const;

@@ -1,32 +1,7 @@
 import * as s from '#common/json/schema.js';
+import { subscriptionTallySchema, tenantStateSchema } from '#model/access/tenant-state.js';
 import { defineRequest, defineState } from './contract.js';
-import { healthStates, type HealthState } from './health.contracts.js';
-
-/** A tenant that is `deleting` or `deleted` keeps its id until the operator releases it. */
-export const tenantStatuses = ['active', 'deleting', 'deleted'] as const;
-export type TenantStatus = (typeof tenantStatuses)[number];
-
-/** The limits of a tenant. Null: no limit. */
-export const tenantLimitsSchema = s.object({
-  endpoints: s.nullable(
-    s.integer({ minimum: 0, maximum: 1_000_000 }),
-    'The most webhook subscriptions that the tenant can have. null: no limit.',
-  ),
-  eventsPerSecond: s.nullable(
-    s.integer({ minimum: 1, maximum: 1_000_000 }),
-    "How many of the tenant's events all processes together accept. null: no limit.",
-  ),
-});
-export type TenantLimits = s.Infer<typeof tenantLimitsSchema>;
-
-/** The state of a tenant, which every process knows. Its name and metadata stay with `access`. */
-export const tenantStateSchema = s.object({
-  uid: s.string(),
-  id: s.string('The value of `tenant` in its events, keys and subscriptions.'),
-  status: s.choice(tenantStatuses),
-  limits: tenantLimitsSchema,
-});
-export type TenantState = s.Infer<typeof tenantStateSchema>;
+import { naturalNumber } from './request-schemas.js';
 
 /** The registered tenants. One that is only named in an event or a key has no record. */
 export const tenantsState = defineState({
@@ -38,21 +13,6 @@ export const tenantsState = defineState({
 
 /** A list of tenants waits no longer for another module. */
 const FACTS_WITHIN_MS = 2_000;
-
-const count = s.integer({ minimum: 0 });
-
-/** The subscriptions of a tenant, counted. */
-export const subscriptionTallySchema = s.object({
-  endpoints: s.annotated(count, 'Its webhook subscriptions.'),
-  subscriptions: s.object(
-    Object.fromEntries(healthStates.map((state) => [state, count])) as Record<
-      HealthState,
-      typeof count
-    >,
-    'Its subscriptions of all kinds, by their health.',
-  ),
-});
-export type SubscriptionTally = s.Infer<typeof subscriptionTallySchema>;
 
 /** `access` sends it once for a page of tenants. */
 export const tallySubscriptions = defineRequest({
@@ -85,8 +45,11 @@ export const getTenantActivity = defineRequest({
 
 const tenantTroubleSchema = s.object({
   id: s.string(),
-  urgency: s.annotated(count, 'The higher, the sooner somebody must act. 0: nothing is wrong.'),
-  deadLetters: s.nullable(count, 'Of all its subscriptions. null: unknown.'),
+  urgency: s.annotated(
+    naturalNumber,
+    'The higher, the sooner somebody must act. 0: nothing is wrong.',
+  ),
+  deadLetters: s.nullable(naturalNumber, 'Of all its subscriptions. null: unknown.'),
 });
 export type TenantTrouble = s.Infer<typeof tenantTroubleSchema>;
 

@@ -1,6 +1,6 @@
 import * as s from '#common/json/schema.js';
+import * as sample from '#model/samples.js';
 import { defineEvent } from './contract.js';
-import * as sample from './samples.js';
 
 const endpointDisabledSchema = s.object({
   subscriptionUid: s.string(),

@@ -1,12 +1,9 @@
 import * as s from '#common/json/schema.js';
+import { testDeliverySchema, topicField } from '#model/deliveries/delivery-shapes.js';
+import { deliveryStatsFields, type DeliveryStats } from '#model/deliveries/delivery-stats.js';
+import { rebuiltRequestSchema } from '#model/deliveries/rebuilt-request.js';
 import { defineRequest } from './contract.js';
-import {
-  deliveryRequests,
-  deliveryStatsFields,
-  kindRequests,
-  type DeliveryStats,
-} from './delivery-requests.js';
-import { testDeliverySchema, topicField } from './delivery-shapes.js';
+import { deliveryRequests, kindRequests } from './delivery-requests.js';
 import { aboutSubscription, naturalNumber } from './request-schemas.js';
 
 /** The requests about webhook subscriptions. */
@@ -36,24 +33,6 @@ export const testWebhook = defineRequest({
   // A customer's endpoint may hang. The quota `webhook_requests` limits tests, and is fair to tenants.
   concurrency: 1_000,
 });
-
-/** The request that carries an event to a webhook. Millrace does not keep those that it has sent. */
-export const rebuiltRequestSchema = s.named('RebuiltRequestView', {
-  rebuilt: s.confirmed(
-    "It is rebuilt from the webhook's present settings, so an earlier attempt may have sent another one.",
-  ),
-  method: s.choice(['POST']),
-  url: s.string(),
-  headers: s.array(
-    s.object({ name: s.string(), value: s.string() }),
-    'A value is `[hidden]` if it may be secret, or if it differs between attempts.',
-  ),
-  body: s.string('Of a webhook with batches: a batch with only this event.'),
-  bodyEncoding: s.choice(['utf8', 'base64']),
-  bodyBytes: s.integer('The size of the whole body.'),
-  bodyTruncated: s.boolean('Whether `body` has only its first 64 KiB.'),
-});
-export type RebuiltRequest = s.Infer<typeof rebuiltRequestSchema>;
 
 const attemptedEvent = aboutSubscription({
   topic: topicField,

@@ -3,7 +3,7 @@ import type { DataSource } from 'typeorm';
 import type { TaskRunner } from '#common/async/task-runner.js';
 import type { FailoverWatch } from '#common/database/failover/failover-watch.js';
 import type { HealthState } from '#common/health/health-registry.js';
-import type { ModuleName } from '#kafka/contracts/module-names.js';
+import type { ModuleName } from '#model/module-names.js';
 import { RequestClient } from './client/request-client.js';
 import { DeadLetterLog } from './dead-letters/dead-letter-log.js';
 import { DeadLetterWriter } from './dead-letters/dead-letter-writer.js';

@@ -1,7 +1,7 @@
 import { Inject } from '@nestjs/common';
 
 import type { StateContract } from '#kafka/contracts/contract.js';
-import type { ModuleName } from '#kafka/contracts/module-names.js';
+import type { ModuleName } from '#model/module-names.js';
 
 /**
  * Nest's transport id of a module's server. Handlers name it, so that each server registers only

@@ -1,7 +1,7 @@
 import { Injectable, type OnApplicationShutdown } from '@nestjs/common';
 import { TaskRunner } from '#common/async/task-runner.js';
 import { mayHaveRows } from '#common/database/row-probe.js';
-import type { ModuleName } from '#kafka/contracts/module-names.js';
+import type { ModuleName } from '#model/module-names.js';
 import type { ModuleTransport } from './module-transport.js';
 
 /** For the rows that another or a killed process has left. */

@@ -4,7 +4,7 @@ import type { DataSource } from 'typeorm';
 import { TaskRunner } from '#common/async/task-runner.js';
 import { FailoverWatch } from '#common/database/failover/failover-watch.js';
 import { HealthRegistry } from '#common/health/health-registry.js';
-import type { ModuleName } from '#kafka/contracts/module-names.js';
+import type { ModuleName } from '#model/module-names.js';
 import { ModuleTransport } from './module-transport.js';
 import { StateTables } from './state/state-tables.js';
 import { moduleTransportOf, requestClientOf, unitOfWorkOf } from './tokens.js';

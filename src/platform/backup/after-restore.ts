@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { raiseEpochsIn } from '#common/database/failover/heartbeat-table.js';
 import { epochAt } from '#common/database/failover/heartbeat.js';
 import { withSession, DATA_FORMAT, type Session } from '#common/database/session.js';
-import { moduleNames } from '#kafka/contracts/module-names.js';
+import { moduleNames } from '#model/module-names.js';
 import type { PlatformLog } from '../supervised-process.js';
 
 /** This file is in a restored data directory until its first start. */

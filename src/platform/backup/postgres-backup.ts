@@ -9,7 +9,7 @@ import {
 } from '#common/database/session.js';
 import { errorCode } from '#common/errors/error-code.js';
 import { messageOf } from '#common/errors/message-of.js';
-import { moduleNames } from '#kafka/contracts/module-names.js';
+import { moduleNames } from '#model/module-names.js';
 import { CLUSTER_USER } from '../postgres/initialise-cluster.js';
 import { entryOf } from './archive.js';
 import { BackupFailed } from './backup.errors.js';

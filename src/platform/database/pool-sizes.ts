@@ -1,6 +1,6 @@
 import { MIN_DATABASE_CONNECTIONS, type PoolPlan } from '#common/config/database.config.js';
 import { StartRefused } from '#common/config/start-refused.js';
-import { moduleNames, type ModuleName } from '#kafka/contracts/module-names.js';
+import { moduleNames, type ModuleName } from '#model/module-names.js';
 
 /** The modules that store nothing. */
 const WITHOUT_SCHEMA: readonly ModuleName[] = ['cluster'];

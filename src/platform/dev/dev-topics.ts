@@ -8,11 +8,12 @@ import { kafkaConfig } from '#common/config/kafka.config.js';
 import { keysConfig } from '#common/config/keys.config.js';
 import { messageOf } from '#common/errors/message-of.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
-import { TOPIC_NAME, topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
-import { isOfferedName } from '#kafka/contracts/topic-name-rules.js';
+import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import { isOfferedName } from '#model/topics/topic-name-rules.js';
+import { TOPIC_NAME, type TopicState } from '#model/topics/topic-state.js';
 import type { TopicCreator } from '#shared/publishing/topic-creator.js';
 import { urlOfAddress } from '../listening.js';
 

@@ -4,8 +4,9 @@ import type { FastifyReply } from 'fastify';
 
 import { ROUTE_ACCESS, type RouteAccess } from '#common/http/route-access.js';
 import { CallTracer } from '#common/tracing/call-tracer.js';
-import type { NarrowScope, Scope } from '#kafka/contracts/access.contracts.js';
+import type { NarrowScope } from '#kafka/contracts/access.contracts.js';
 import { requireInTime } from '#kafka/transport/transport.errors.js';
+import type { Scope } from '#model/access/key-state.js';
 import { principalOfCall, rememberPrincipal } from './current-principal.decorator.js';
 import { KeyUses } from './key-uses.js';
 import { KeyVerifier } from './key-verifier.js';

@@ -1,8 +1,9 @@
 import { TaskRunner } from '#common/async/task-runner.js';
 import type { Clock } from '#common/time/clock.js';
-import type { KeyState, KeyUse } from '#kafka/contracts/access.contracts.js';
+import type { KeyUse } from '#kafka/contracts/access.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import type { TransportCore } from '#kafka/transport/transport-core.js';
+import type { KeyState } from '#model/access/key-state.js';
 import { KeyUses } from './key-uses.js';
 
 /** What a process sends at its end, after these uses: a key's uid and the second of its use. */

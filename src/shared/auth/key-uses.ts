@@ -2,16 +2,12 @@ import { Inject, Injectable } from '@nestjs/common';
 
 import { TaskRunner } from '#common/async/task-runner.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
-import {
-  keysState,
-  noteKeyUses,
-  type KeyState,
-  type KeyUse,
-} from '#kafka/contracts/access.contracts.js';
+import { keysState, noteKeyUses, type KeyUse } from '#kafka/contracts/access.contracts.js';
 import { sendItems } from '#kafka/transport/client/request-client.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
 import { TransportCore } from '#kafka/transport/transport-core.js';
+import type { KeyState } from '#model/access/key-state.js';
 import { ADMIN } from './principal.js';
 
 /** A process notes a key at most this often, however many requests it makes. */

@@ -1,7 +1,7 @@
 import type { KeySettings } from '#common/config/keys.config.js';
 import type { Clock } from '#common/time/clock.js';
-import type { KeyState } from '#kafka/contracts/access.contracts.js';
 import { StateTable } from '#kafka/transport/state/state-table.js';
+import type { KeyState } from '#model/access/key-state.js';
 import { hashOf, newApiKey } from './api-key.js';
 import { KeyExpired, KeyInvalid, KeyMissing, TooManyUnknownKeys } from './auth.errors.js';
 import { KeyVerifier, PendingLookups } from './key-verifier.js';

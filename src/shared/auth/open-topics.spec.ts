@@ -1,6 +1,6 @@
-import type { KeyState } from '#kafka/contracts/access.contracts.js';
-import type { TopicState } from '#kafka/contracts/catalog.contracts.js';
 import { StateTable } from '#kafka/transport/state/state-table.js';
+import type { KeyState } from '#model/access/key-state.js';
+import type { TopicState } from '#model/topics/topic-state.js';
 import { OpenTopics } from './open-topics.js';
 import { requirePublishing, requireTopic } from './permissions.js';
 import { principalOf } from './principal.js';

@@ -1,9 +1,10 @@
 import { Injectable } from '@nestjs/common';
 
-import { TOPIC_NAME, topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
+import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import { TOPIC_NAME, type TopicState } from '#model/topics/topic-state.js';
 import type { Principal } from './principal.js';
 
 /**

@@ -1,4 +1,4 @@
-import type { KeyState, Scope } from '#kafka/contracts/access.contracts.js';
+import type { KeyState, Scope } from '#model/access/key-state.js';
 import {
   ScopeMissing,
   SubscriptionForbidden,

@@ -1,5 +1,5 @@
-import type { Scope } from '#kafka/contracts/access.contracts.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { Scope } from '#model/access/key-state.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import {
   IdForbidden,
   KeyLimited,

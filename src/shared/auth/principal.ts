@@ -1,4 +1,4 @@
-import { scopes, type KeyState, type Scope } from '#kafka/contracts/access.contracts.js';
+import { scopes, type KeyState, type Scope } from '#model/access/key-state.js';
 import type { Role } from './roles.js';
 
 /** The stream or message that a read token gives access to, and its expiry. */

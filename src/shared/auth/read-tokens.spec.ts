@@ -1,7 +1,7 @@
 import type { KeySettings } from '#common/config/keys.config.js';
 import { newUid } from '#common/entities/ids.js';
-import type { KeyState } from '#kafka/contracts/access.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
+import type { KeyState } from '#model/access/key-state.js';
 import { newApiKey } from './api-key.js';
 import { TokenInvalid } from './auth.errors.js';
 import { ReadTokens } from './read-tokens.js';

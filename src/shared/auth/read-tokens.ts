@@ -3,9 +3,10 @@ import type { ConfigType } from '@nestjs/config';
 
 import { keysConfig } from '#common/config/keys.config.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
-import { keysState, type KeyState } from '#kafka/contracts/access.contracts.js';
+import { keysState } from '#kafka/contracts/access.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import type { KeyState } from '#model/access/key-state.js';
 import { TokenInvalid } from './auth.errors.js';
 import type { Principal, ReadGrant } from './principal.js';
 import { SignedTokens } from './signed-tokens.js';

@@ -1,7 +1,8 @@
 import { applyDecorators, SetMetadata, UseGuards } from '@nestjs/common';
 
 import { DeclareScope } from '#common/http/route-access.js';
-import type { NarrowScope, Scope } from '#kafka/contracts/access.contracts.js';
+import type { NarrowScope } from '#kafka/contracts/access.contracts.js';
+import type { Scope } from '#model/access/key-state.js';
 import { AuthGuard, TAKES_READ_TOKEN } from './auth.guard.js';
 
 export { PublicRoute } from '#common/http/route-access.js';

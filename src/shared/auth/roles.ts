@@ -1,4 +1,4 @@
-import type { Scope } from '#kafka/contracts/access.contracts.js';
+import type { Scope } from '#model/access/key-state.js';
 
 /** The scopes of a person who signs in, by role. Each role may do all that those before it may. */
 export const ROLE_SCOPES = {

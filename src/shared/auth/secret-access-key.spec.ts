@@ -1,5 +1,5 @@
 import { Cipher } from '#common/encryption/cipher.js';
-import type { KeyState } from '#kafka/contracts/access.contracts.js';
+import type { KeyState } from '#model/access/key-state.js';
 import { secretAccessKeyOf } from './secret-access-key.js';
 
 describe("a key's secret for SQS", () => {

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 
 import type { Cipher } from '#common/encryption/cipher.js';
-import type { KeyState } from '#kafka/contracts/access.contracts.js';
+import type { KeyState } from '#model/access/key-state.js';
 
 /** A new secret with 256 random bits. In hex, it needs no escaping in a URL such as Celery's. */
 export const newSecretAccessKey = (): string => randomBytes(32).toString('hex');

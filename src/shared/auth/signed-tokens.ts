@@ -3,9 +3,9 @@ import { createHmac, timingSafeEqual } from 'node:crypto';
 import type { KeySettings } from '#common/config/keys.config.js';
 import { keyRingOf } from '#common/encryption/key-ring.js';
 import type { Clock } from '#common/time/clock.js';
-import type { KeyState } from '#kafka/contracts/access.contracts.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
+import type { KeyState } from '#model/access/key-state.js';
 import { hashOf } from './api-key.js';
 import { ADMIN, principalOf, type Principal } from './principal.js';
 

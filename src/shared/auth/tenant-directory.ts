@@ -1,9 +1,10 @@
 import { Injectable } from '@nestjs/common';
 
-import { tenantsState, type TenantState } from '#kafka/contracts/tenants.contracts.js';
+import { tenantsState } from '#kafka/contracts/tenants.contracts.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import { idKey, type StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import type { TenantState } from '#model/access/tenant-state.js';
 
 /** The registered tenants, in memory. A tenant without a record works, and has no limits. */
 @Injectable()

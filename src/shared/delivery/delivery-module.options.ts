@@ -1,9 +1,9 @@
 import type { Type } from '@nestjs/common';
-import type { DeadLettersAdded } from '#kafka/contracts/backlog.contracts.js';
 import type { EventContract } from '#kafka/contracts/contract.js';
 import type { DeliveryRequests, KindRequests } from '#kafka/contracts/delivery-requests.js';
-import type { ChosenEvent } from '#kafka/contracts/delivery-shapes.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { DeadLettersAdded } from '#model/deliveries/backlog.js';
+import type { ChosenEvent } from '#model/deliveries/delivery-shapes.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import type { Progress } from '#shared/subscriptions/domain/progress.js';
 import type { KindOptions } from '#shared/subscriptions/subscription-kit.module.js';
 import type { DeliveryLimits, DeliveryEngine } from './engine/delivery-engine.js';

@@ -4,16 +4,10 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import { findRecord } from '#kafka/client/read-record.js';
-import type { OperationState } from '#kafka/contracts/delivery-shapes.js';
-import type {
-  DeliveryStatus,
-  StatusAddress,
-  EventPosition,
-} from '#kafka/contracts/delivery-status.js';
-import {
-  flowSettingsOf,
-  type SubscriptionState,
-} from '#kafka/contracts/subscriptions.contracts.js';
+import type { StatusAddress } from '#kafka/contracts/status-requests.js';
+import type { OperationState } from '#model/deliveries/delivery-shapes.js';
+import type { DeliveryStatus, EventPosition } from '#model/deliveries/delivery-status.js';
+import { flowSettingsOf, type SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { oneOwnerKey, oneOwnerStats } from '#shared/subscriptions/domain/one-owner.js';
 import type { Progress } from '#shared/subscriptions/domain/progress.js';
 import type { KindAdapter, Seek } from '#shared/subscriptions/kind-adapter.js';

@@ -1,12 +1,12 @@
-import { attributeFault } from '#common/events/attribute-rules.js';
+import { attributeFault } from '#model/events/attribute-rules.js';
 import {
   knownAttributes,
   type CloudEvent,
   type ExtensionValue,
-} from '#common/events/cloud-event.js';
-import { EventBuilder } from '#common/events/event-builder.js';
-import { EventData } from '#common/events/event-data.js';
-import type { AttachedEvent } from '#kafka/contracts/ingest.contracts.js';
+} from '#model/events/cloud-event.js';
+import { EventBuilder } from '#model/events/event-builder.js';
+import { EventData } from '#model/events/event-data.js';
+import type { AttachedEvent } from '#model/publishing/published-event.js';
 
 /** An event without its payload, which travels in the request's attachment. */
 export function attachedEventOf(event: CloudEvent): AttachedEvent {

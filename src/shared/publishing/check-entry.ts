@@ -1,10 +1,10 @@
 /** The sending module and `ingest` check an entry of `storeEvents` with this same code. */
 import type { MillraceError } from '#common/errors/millrace-error.js';
-import type { CloudEvent } from '#common/events/cloud-event.js';
-import { EventError } from '#common/events/event.errors.js';
-import { TopicNotFound } from '#common/events/topic.errors.js';
-import type { TopicState } from '#kafka/contracts/catalog.contracts.js';
-import type { StoreEntry } from '#kafka/contracts/ingest.contracts.js';
+import type { CloudEvent } from '#model/events/cloud-event.js';
+import { EventError } from '#model/events/event.errors.js';
+import { TopicNotFound } from '#model/events/topic.errors.js';
+import type { StoreEntry } from '#model/publishing/published-event.js';
+import type { TopicState } from '#model/topics/topic-state.js';
 import { ADMIN, type Principal } from '#shared/auth/principal.js';
 import { eventOf } from './attached-events.js';
 import {

@@ -1,5 +1,5 @@
-import type { SchemaState } from '#kafka/contracts/catalog.contracts.js';
 import { StateTable } from '#kafka/transport/state/state-table.js';
+import type { SchemaState } from '#model/topics/topic-state.js';
 import { CompiledSchemas } from './compiled-schemas.js';
 
 const schemaOf = (type: string, required: string): SchemaState => ({

@@ -1,11 +1,12 @@
 import { Injectable, type OnModuleDestroy } from '@nestjs/common';
 
 import { boundedMap } from '#common/collections/bounded-map.js';
-import { compileSchema, type SchemaValidator } from '#common/events/schema/compile-schema.js';
-import { schemasState, type SchemaState } from '#kafka/contracts/catalog.contracts.js';
+import { schemasState } from '#kafka/contracts/catalog.contracts.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import { compileSchema, type SchemaValidator } from '#model/events/schema/compile-schema.js';
+import type { SchemaState } from '#model/topics/topic-state.js';
 import { SchemaUnusable } from './domain/admission.errors.js';
 
 /** Size of the cache, which drops the least recently used schema. */

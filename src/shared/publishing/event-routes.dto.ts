@@ -1,7 +1,7 @@
 /** The parts of OpenAPI that all routes of `EventRoutes` have. */
 import * as s from '#common/json/schema.js';
 import { problemSchema } from '#common/openapi/problem-schema.js';
-import * as sample from '#kafka/contracts/samples.js';
+import * as sample from '#model/samples.js';
 
 const query = (name: string, description: string) => ({
   name,

@@ -2,11 +2,10 @@ import { Injectable } from '@nestjs/common';
 import { HttpAdapterHost } from '@nestjs/core';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 
-import type { Query } from '#common/events/codec/http-binding.js';
 import { useRawBodies } from '#common/http/body-parsers.js';
 import { sendProblem } from '#common/http/problem.js';
 import { OpenApiRegistry, type OpenApiOperation } from '#common/openapi/openapi-registry.js';
-import { AdoptionOffers } from './adoption/adoption-offers.js';
+import type { Query } from '#model/events/codec/http-binding.js';
 import { principalOfCall, rememberPrincipal } from '#shared/auth/current-principal.decorator.js';
 import { KeyUses } from '#shared/auth/key-uses.js';
 import { KeyVerifier } from '#shared/auth/key-verifier.js';
@@ -14,6 +13,7 @@ import { OpenTopics } from '#shared/auth/open-topics.js';
 import { mayPublishTo, requirePublishing, requireScope } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequestVerifier } from '#shared/auth/request-verifier.js';
+import { AdoptionOffers } from './adoption/adoption-offers.js';
 
 /** Maximum size of a body with events. */
 export const MAX_BODY_BYTES = 16 * 1024 * 1024;

@@ -2,9 +2,9 @@
 import { hash } from 'node:crypto';
 
 import { errorClass } from '#common/errors/millrace-error.js';
-import { contentTypeOf, type CloudEvent } from '#common/events/cloud-event.js';
-import { isContextExtension, isTraceExtension } from '#common/events/correlation.js';
-import { eventErrorClass } from '#common/events/event.errors.js';
+import { contentTypeOf, type CloudEvent } from '#model/events/cloud-event.js';
+import { isContextExtension, isTraceExtension } from '#model/events/correlation.js';
+import { eventErrorClass } from '#model/events/event.errors.js';
 
 /** For how long a key is remembered. */
 export const IDEMPOTENCY_SECONDS = 24 * 60 * 60;

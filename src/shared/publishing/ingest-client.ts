@@ -1,14 +1,16 @@
 import type { Provider } from '@nestjs/common';
 
-import type { CloudEvent } from '#common/events/cloud-event.js';
-import { partitionByOf } from '#common/events/codec/to-record.js';
 import { partitionFor } from '#kafka/client/publish/batcher.js';
-import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
-import type { StoredEntry, StoreEntry } from '#kafka/contracts/ingest.contracts.js';
-import type { ModuleName } from '#kafka/contracts/module-names.js';
+import { topicsState } from '#kafka/contracts/catalog.contracts.js';
+import type { StoredEntry } from '#kafka/contracts/ingest.contracts.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { requestClientOf, stateTableOf } from '#kafka/transport/tokens.js';
+import type { CloudEvent } from '#model/events/cloud-event.js';
+import { partitionByOf } from '#model/events/codec/to-record.js';
+import type { ModuleName } from '#model/module-names.js';
+import type { StoreEntry } from '#model/publishing/published-event.js';
+import type { TopicState } from '#model/topics/topic-state.js';
 import { requirePublishing } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { TenantDirectory } from '#shared/auth/tenant-directory.js';

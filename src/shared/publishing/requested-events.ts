@@ -3,17 +3,17 @@ import { Logger } from '@nestjs/common';
 
 import { newUid } from '#common/entities/ids.js';
 import { errorClass, MillraceError } from '#common/errors/millrace-error.js';
-import type { CloudEvent } from '#common/events/cloud-event.js';
+import { problemOf } from '#common/http/problem.js';
+import type { JsonMember } from '#common/json/json-members.js';
+import type { CloudEvent } from '#model/events/cloud-event.js';
 import {
   parseHttpEvents,
   type HttpEventRequest,
   type Query,
   type ReceivedEvents,
-} from '#common/events/codec/http-binding.js';
-import { eventOf, type EventReader } from '#common/events/codec/json-format.js';
-import { EventError, ParameterUnknown } from '#common/events/event.errors.js';
-import { problemOf } from '#common/http/problem.js';
-import type { JsonMember } from '#common/json/json-members.js';
+} from '#model/events/codec/http-binding.js';
+import { eventOf, type EventReader } from '#model/events/codec/json-format.js';
+import { EventError, ParameterUnknown } from '#model/events/event.errors.js';
 import { requireBatchSize } from './domain/accept-event.js';
 import { clientCallOf, isCallMember, type ClientCall } from './domain/client-call.js';
 import { IdempotencyKeyInvalid, idempotencyOf, type Idempotency } from './idempotency-key.js';

@@ -1,9 +1,6 @@
 import { jest } from '@jest/globals';
 import { setImmediate as endOfTurn } from 'node:timers/promises';
 
-import type { PlainEvent } from '#common/events/cloud-event.js';
-import { EventData } from '#common/events/event-data.js';
-import { TopicNotFound } from '#common/events/topic.errors.js';
 import { LogUnavailable } from '#kafka/client/log.errors.js';
 import type { StoredEntry } from '#kafka/contracts/ingest.contracts.js';
 import {
@@ -11,6 +8,9 @@ import {
   RemoteError,
   RequestTimedOut,
 } from '#kafka/transport/transport.errors.js';
+import type { PlainEvent } from '#model/events/cloud-event.js';
+import { EventData } from '#model/events/event-data.js';
+import { TopicNotFound } from '#model/events/topic.errors.js';
 import { attachedEventOf } from './attached-events.js';
 import { isFinal } from './is-final.js';
 import { StoreQueue } from './store-queue.js';

@@ -1,14 +1,14 @@
 import { setImmediate as endOfTurn } from 'node:timers/promises';
 
-import type { CloudEvent } from '#common/events/cloud-event.js';
-import { keyBytesOf } from '#common/events/event-key.js';
 import {
   MAX_STORE_ENTRIES,
   storeEvents,
   type StoredEntry,
-  type StoreEntry,
 } from '#kafka/contracts/ingest.contracts.js';
 import { RequestTimedOut } from '#kafka/transport/transport.errors.js';
+import type { CloudEvent } from '#model/events/cloud-event.js';
+import { keyBytesOf } from '#model/events/event-key.js';
+import type { StoreEntry } from '#model/publishing/published-event.js';
 import { isFinal, isRateLimited } from './is-final.js';
 
 /** Only a single event makes a request larger. A larger one would delay the requests behind it. */

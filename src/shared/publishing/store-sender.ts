@@ -1,14 +1,10 @@
 import { groupBy } from '#common/collections/group-by.js';
 import { newUid } from '#common/entities/ids.js';
-import { schemaCheckingOf, type TopicState } from '#kafka/contracts/catalog.contracts.js';
-import {
-  storeEvents,
-  takeRate,
-  type StoredEntry,
-  type StoreEntry,
-} from '#kafka/contracts/ingest.contracts.js';
+import { storeEvents, takeRate, type StoredEntry } from '#kafka/contracts/ingest.contracts.js';
 import type { RequestClient } from '#kafka/transport/client/request-client.js';
 import { RemoteError, type ErrorOnWire } from '#kafka/transport/transport.errors.js';
+import type { StoreEntry } from '#model/publishing/published-event.js';
+import { schemaCheckingOf, type TopicState } from '#model/topics/topic-state.js';
 import type { TenantDirectory } from '#shared/auth/tenant-directory.js';
 import { attachmentOf, checkingEventOf } from './attached-events.js';
 import { entryChecker, principalOf, topicOfEntries } from './check-entry.js';

@@ -1,23 +1,19 @@
 import { Inject, Injectable } from '@nestjs/common';
 
 import { within } from '#common/async/wait.js';
-import type { CloudEvent } from '#common/events/cloud-event.js';
-import { TopicNotFound } from '#common/events/topic.errors.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
-import {
-  ignoresHeaders,
-  schemaCheckingOf,
-  topicsState,
-  type TopicState,
-} from '#kafka/contracts/catalog.contracts.js';
+import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { StateTables } from '#kafka/transport/state/state-tables.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
 import { TransportUnavailable } from '#kafka/transport/transport.errors.js';
+import type { CloudEvent } from '#model/events/cloud-event.js';
+import { TopicNotFound } from '#model/events/topic.errors.js';
+import { ignoresHeaders, schemaCheckingOf, type TopicState } from '#model/topics/topic-state.js';
 import { TenantDirectory } from '#shared/auth/tenant-directory.js';
-import type { Admission } from './domain/accept-event.js';
 import { CompiledSchemas } from './compiled-schemas.js';
+import type { Admission } from './domain/accept-event.js';
 
 const COMPLETE_WITHIN_MS = 5_000;
 

@@ -1,21 +1,21 @@
 /** Reads a record as an event whose key and data are JSON. */
-import { ByteRange } from '#common/events/byte-range.js';
-import type { CloudEvent } from '#common/events/cloud-event.js';
+import { ByteRange } from '#model/events/byte-range.js';
+import type { CloudEvent } from '#model/events/cloud-event.js';
 import {
   EventView,
   indexOf,
   type StoredAttributes,
   type StoredExtensions,
-} from '#common/events/codec/event-view.js';
-import { fromRecord, type ReadRecord } from '#common/events/codec/kafka-binding.js';
-import { resemblesEvent } from '#common/events/codec/kafka-value.js';
-import { valueRange } from '#common/events/codec/record-bytes.js';
-import { withRecordKey } from '#common/events/codec/record-key.js';
-import { EventData } from '#common/events/event-data.js';
-import { isTombstone } from '#common/events/event-key.js';
-import { DECODE_ERROR, RecordDoesNotFit } from '#common/events/registry/decoding.errors.js';
-import { schemaUrn } from '#common/events/registry/encoding.js';
-import { frameOf, type Frame } from '#common/events/registry/frame.js';
+} from '#model/events/codec/event-view.js';
+import { fromRecord, type ReadRecord } from '#model/events/codec/kafka-binding.js';
+import { resemblesEvent } from '#model/events/codec/kafka-value.js';
+import { valueRange } from '#model/events/codec/record-bytes.js';
+import { withRecordKey } from '#model/events/codec/record-key.js';
+import { EventData } from '#model/events/event-data.js';
+import { isTombstone } from '#model/events/event-key.js';
+import { DECODE_ERROR, RecordDoesNotFit } from '#model/events/registry/decoding.errors.js';
+import { schemaUrn } from '#model/events/registry/encoding.js';
+import { frameOf, type Frame } from '#model/events/registry/frame.js';
 import type { Schema } from './schema-cache.js';
 
 /** The values of `millracedecodeerror`. */

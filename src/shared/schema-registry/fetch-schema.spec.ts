@@ -1,5 +1,5 @@
 import type { RegistryConnectionSettings } from '#common/config/registry.config.js';
-import type { SchemaId } from '#common/events/registry/frame.js';
+import type { SchemaId } from '#model/events/registry/frame.js';
 import { localCertificate, localKey } from '../../../test/support/certificate.js';
 import { RegistryStandIn, type RegistryReply } from '../../../test/support/registry-stand-in.js';
 import { fetchSchema, MAX_REFERENCES } from './fetch-schema.js';

@@ -1,7 +1,7 @@
 /** Reads a schema with its references: by Confluent's API, and global ids by Apicurio's (v2). */
-import type { SchemaId } from '#common/events/registry/frame.js';
-import type { RegisteredSchema } from '#common/events/registry/registered-schema.js';
 import { isJsonObject, type JsonObject } from '#common/json/json-object.js';
+import type { SchemaId } from '#model/events/registry/frame.js';
+import type { RegisteredSchema } from '#model/events/registry/registered-schema.js';
 import { jsonOf, MAX_RESPONSE_BYTES, type RegistryConnection } from './registry-connection.js';
 import { RegistryUnavailable } from './registry.errors.js';
 

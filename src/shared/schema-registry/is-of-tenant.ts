@@ -1,4 +1,4 @@
-import { fromRecord, type ReadRecord } from '#common/events/codec/kafka-binding.js';
+import { fromRecord, type ReadRecord } from '#model/events/codec/kafka-binding.js';
 
 /**
  * Whether a tenant's reader may see a record. Decoding never changes that. A reader asks this before

@@ -1,6 +1,6 @@
 import { TaskRunner } from '#common/async/task-runner.js';
-import type { TopicState } from '#kafka/contracts/catalog.contracts.js';
 import { StateTable } from '#kafka/transport/state/state-table.js';
+import type { TopicState } from '#model/topics/topic-state.js';
 import { place } from '../../../test/support/foreign-record.js';
 import {
   exactly,

@@ -1,9 +1,9 @@
 import { TaskRunner } from '#common/async/task-runner.js';
-import { fromRecord, type ReadRecord } from '#common/events/codec/kafka-binding.js';
-import { keyFieldsOf } from '#common/events/event-key.js';
-import { messageId } from '#common/events/message-id.js';
-import type { TopicState } from '#kafka/contracts/catalog.contracts.js';
 import { StateTable } from '#kafka/transport/state/state-table.js';
+import { fromRecord, type ReadRecord } from '#model/events/codec/kafka-binding.js';
+import { keyFieldsOf } from '#model/events/event-key.js';
+import { messageId } from '#model/events/message-id.js';
+import type { TopicState } from '#model/topics/topic-state.js';
 import { headerOf, place } from '../../../test/support/foreign-record.js';
 import { framed, RegistryStandIn } from '../../../test/support/registry-stand-in.js';
 import { RecordDecoder } from './record-decoder.js';

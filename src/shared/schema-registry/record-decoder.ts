@@ -1,11 +1,11 @@
-import type { CloudEvent } from '#common/events/cloud-event.js';
-import { indexOf, storedAt } from '#common/events/codec/event-view.js';
-import { fromRecord, type ReadRecord } from '#common/events/codec/kafka-binding.js';
-import { frameOf, type SchemaId } from '#common/events/registry/frame.js';
-import { isOpaque } from '#common/events/registry/opaque.js';
-import { usesRegistry, type TopicState } from '#kafka/contracts/catalog.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
-import { CustomerViews } from '#common/events/transform/customer-views.js';
+import type { CloudEvent } from '#model/events/cloud-event.js';
+import { indexOf, storedAt } from '#model/events/codec/event-view.js';
+import { fromRecord, type ReadRecord } from '#model/events/codec/kafka-binding.js';
+import { frameOf, type SchemaId } from '#model/events/registry/frame.js';
+import { isOpaque } from '#model/events/registry/opaque.js';
+import { CustomerViews } from '#model/events/transform/customer-views.js';
+import { usesRegistry, type TopicState } from '#model/topics/topic-state.js';
 import { decodedEvent, type DecodeError, type RecordSchemas } from './decoded-event.js';
 import { keyOf, type Schema, type SchemaCache } from './schema-cache.js';
 

@@ -3,10 +3,10 @@ import { LRUCache } from 'lru-cache';
 import { Semaphore } from '#common/async/semaphore.js';
 import { sleep, unlessAborted } from '#common/async/wait.js';
 import { boundedMap } from '#common/collections/bounded-map.js';
-import type { ReadRecord } from '#common/events/codec/kafka-binding.js';
-import type { SchemaId } from '#common/events/registry/frame.js';
-import type { Decode } from '#common/events/registry/registered-schema.js';
 import { Allowance } from '#common/quota/allowance.js';
+import type { ReadRecord } from '#model/events/codec/kafka-binding.js';
+import type { SchemaId } from '#model/events/registry/frame.js';
+import type { Decode } from '#model/events/registry/registered-schema.js';
 import type { NoSchema } from './fetch-schema.js';
 import { RegistryUnavailable } from './registry.errors.js';
 

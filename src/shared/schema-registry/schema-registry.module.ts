@@ -9,15 +9,12 @@ import {
   type Sample,
 } from '#common/metrics/metrics-registry.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
-import {
-  ignoresHeaders,
-  topicsState,
-  type TopicState,
-} from '#kafka/contracts/catalog.contracts.js';
+import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { StateTables } from '#kafka/transport/state/state-tables.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import { ignoresHeaders, type TopicState } from '#model/topics/topic-state.js';
 import { decodeErrors } from './decoded-event.js';
 import { RecordDecoder } from './record-decoder.js';
 import { SchemaCache } from './schema-cache.js';

@@ -3,11 +3,11 @@ import type { ConfigType } from '@nestjs/config';
 
 import { TaskRunner } from '#common/async/task-runner.js';
 import { registryConfig } from '#common/config/registry.config.js';
-import { SchemaUnusable } from '#common/events/registry/decoding.errors.js';
-import type { SchemaId } from '#common/events/registry/frame.js';
-import { compileRegistered } from '#common/events/registry/registered-schema.js';
 import { Allowance } from '#common/quota/allowance.js';
-import { schemaUrn } from '#common/events/registry/encoding.js';
+import { SchemaUnusable } from '#model/events/registry/decoding.errors.js';
+import { schemaUrn } from '#model/events/registry/encoding.js';
+import type { SchemaId } from '#model/events/registry/frame.js';
+import { compileRegistered } from '#model/events/registry/registered-schema.js';
 import { fetchSchema } from './fetch-schema.js';
 import { RegistryConnection } from './registry-connection.js';
 import { RegistryUnavailable } from './registry.errors.js';

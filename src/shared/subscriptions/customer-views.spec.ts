@@ -1,10 +1,10 @@
-import { EventData } from '#common/events/event-data.js';
-import { requireCustomerTransform, withoutHidden } from '#common/events/transform/hidden-fields.js';
-import { TransformInvalid } from '#common/events/transform/transform.errors.js';
-import type { TopicState } from '#kafka/contracts/catalog.contracts.js';
 import { StateTable } from '#kafka/transport/state/state-table.js';
+import { EventData } from '#model/events/event-data.js';
+import { CustomerViews } from '#model/events/transform/customer-views.js';
+import { requireCustomerTransform, withoutHidden } from '#model/events/transform/hidden-fields.js';
+import { TransformInvalid } from '#model/events/transform/transform.errors.js';
+import type { TopicState } from '#model/topics/topic-state.js';
 import { subscriptionState } from './testing/subscription-state.js';
-import { CustomerViews } from '#common/events/transform/customer-views.js';
 
 const data = EventData.json({ id: 1, cost: 2 });
 const event = {

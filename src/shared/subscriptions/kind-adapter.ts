@@ -2,13 +2,10 @@ import type { EntityManager } from 'typeorm';
 
 import type { InTransaction } from '#common/database/in-transaction.js';
 import type { SeekRequest } from '#kafka/contracts/delivery-requests.js';
-import type { OperationState } from '#kafka/contracts/delivery-shapes.js';
-import type {
-  DeliveryStatus,
-  EventPosition,
-  StatusAddress,
-} from '#kafka/contracts/delivery-status.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { StatusAddress } from '#kafka/contracts/status-requests.js';
+import type { OperationState } from '#model/deliveries/delivery-shapes.js';
+import type { DeliveryStatus, EventPosition } from '#model/deliveries/delivery-status.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import type { BacklogFacts } from './domain/backlog.js';
 import type { StatusRow } from './domain/delivery-status.js';
 import type { Progress } from './domain/progress.js';

@@ -1,5 +1,5 @@
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { StateTable } from '#kafka/transport/state/state-table.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { ADMIN } from '#shared/auth/principal.js';
 import { SubscriptionDirectory } from './subscription-directory.js';
 import { SubscriptionNotFound } from './subscription.errors.js';

@@ -1,17 +1,18 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import { CustomerViews } from '#common/events/transform/customer-views.js';
-import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
-import { readTopics } from '#kafka/contracts/subscription-topics.js';
-import {
-  subscriptionsState,
-  type SubscriptionKind,
-  type SubscriptionOf,
-  type SubscriptionState,
-} from '#kafka/contracts/subscriptions.contracts.js';
+import { topicsState } from '#kafka/contracts/catalog.contracts.js';
+import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import { idKey, type StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import { CustomerViews } from '#model/events/transform/customer-views.js';
+import type {
+  SubscriptionKind,
+  SubscriptionOf,
+  SubscriptionState,
+} from '#model/subscriptions/subscription-state.js';
+import { readTopics } from '#model/subscriptions/subscription-topics.js';
+import type { TopicState } from '#model/topics/topic-state.js';
 import { requireSubscription, seesSubscription } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { SubscriptionNotFound } from './subscription.errors.js';

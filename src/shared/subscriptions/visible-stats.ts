@@ -1,4 +1,4 @@
-import type { LimitStats } from '#kafka/contracts/limit-stats.js';
+import type { LimitStats } from '#model/deliveries/limit-stats.js';
 import { hasAnyScope, isUnlimited } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 

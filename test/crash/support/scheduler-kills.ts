@@ -1,4 +1,4 @@
-import { messageId } from '#common/events/message-id.js';
+import { messageId } from '#model/events/message-id.js';
 import { runId } from '#modules/scheduler/domain/run-event.js';
 import type { ScheduleView } from '#modules/scheduler/http/schedule.dto.js';
 import { eventually } from '../../support/eventually.js';

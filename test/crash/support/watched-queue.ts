@@ -1,5 +1,5 @@
-import type { QueueSettings } from '#kafka/contracts/queue-settings.js';
-import type { StateCounts } from '#kafka/contracts/state-counts.js';
+import type { StateCounts } from '#model/deliveries/state-counts.js';
+import type { QueueSettings } from '#model/subscriptions/queue-settings.js';
 import { ConcurrencyChecker } from '../checker/check-concurrency.js';
 import {
   checkQueue,

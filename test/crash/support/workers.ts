@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 
-import type { QueueSettings } from '#kafka/contracts/queue-settings.js';
+import type { QueueSettings } from '#model/subscriptions/queue-settings.js';
 import { eventually } from '../../support/eventually.js';
 import { nameOf, type Message } from '../checker/check-queue.js';
 import { failsNow, MIXED_PAUSES } from './failures.js';

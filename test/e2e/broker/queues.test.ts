@@ -1,4 +1,4 @@
-import type { DeadLetterSummary } from '#kafka/contracts/delivery-shapes.js';
+import type { DeadLetterSummary } from '#model/deliveries/delivery-shapes.js';
 import { uniqueName } from '../../support/client.js';
 import { eventually } from '../../support/eventually.js';
 import { reachesFate } from '../../support/fate.js';

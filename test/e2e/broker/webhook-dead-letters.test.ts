@@ -1,4 +1,4 @@
-import type { TestDelivery } from '#kafka/contracts/delivery-shapes.js';
+import type { TestDelivery } from '#model/deliveries/delivery-shapes.js';
 import { eventually } from '../../support/eventually.js';
 import { labels, type LabelScript } from '../../support/labelled-receiver.js';
 import { verifySignature } from '../../support/receiver.js';

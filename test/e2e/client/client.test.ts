@@ -11,7 +11,7 @@ import { once } from 'node:events';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
-import type { DeadLetterSummary } from '#kafka/contracts/delivery-shapes.js';
+import type { DeadLetterSummary } from '#model/deliveries/delivery-shapes.js';
 import { eventually } from '../../support/eventually.js';
 import { useMillrace } from '../../support/use-millrace.js';
 import { backgroundLoops } from '../support/background.js';

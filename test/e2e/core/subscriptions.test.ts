@@ -1,8 +1,8 @@
 import { Kafka, logLevel } from 'kafkajs';
 import { randomUUID } from 'node:crypto';
 
-import type { SeekPositions } from '#kafka/contracts/delivery-shapes.js';
-import { subscriptionKinds } from '#kafka/contracts/subscriptions.contracts.js';
+import type { SeekPositions } from '#model/deliveries/delivery-shapes.js';
+import { subscriptionKinds } from '#model/subscriptions/subscription-state.js';
 import type { MillraceClient } from '../../support/client.js';
 import { eventually } from '../../support/eventually.js';
 import { labels } from '../../support/labelled-receiver.js';

@@ -1,4 +1,4 @@
-import type { LimitStats } from '#kafka/contracts/limit-stats.js';
+import type { LimitStats } from '#model/deliveries/limit-stats.js';
 import { uniqueName } from '../../support/client.js';
 import { eventually } from '../../support/eventually.js';
 import { useMillrace } from '../../support/use-millrace.js';

@@ -1,8 +1,8 @@
-import type { Health } from '#kafka/contracts/health.contracts.js';
+import type { Health } from '#model/subscriptions/health.js';
 import {
   subscriptionKinds,
   type SubscriptionKind,
-} from '#kafka/contracts/subscriptions.contracts.js';
+} from '#model/subscriptions/subscription-state.js';
 import type { Attempt } from '#modules/activity/domain/attempts/attempt.js';
 import type { Overview } from '#modules/activity/use-cases/counters/get-overview.js';
 import { waitForAttempts } from '../../support/attempts.js';

@@ -1,5 +1,5 @@
 import type { Page } from '#common/collections/paging.js';
-import { subscriptionKinds } from '#kafka/contracts/subscriptions.contracts.js';
+import { subscriptionKinds } from '#model/subscriptions/subscription-state.js';
 import { BatchJob } from '../../support/batch-job.js';
 import { uniqueName } from '../../support/client.js';
 import { eventually } from '../../support/eventually.js';

@@ -1,7 +1,7 @@
 /** Webhooks and queues of a topic whose records need the schema registry. */
 import type { Message } from 'kafkajs';
 
-import type { Health } from '#kafka/contracts/health.contracts.js';
+import type { Health } from '#model/subscriptions/health.js';
 import { eventually } from '../../support/eventually.js';
 import { notificationsAbout, notificationsTopicOf } from '../../support/notifications.js';
 import { produce } from '../../support/produce.js';

@@ -1,5 +1,5 @@
 import type { Page } from '#common/collections/paging.js';
-import type { FailureGroup } from '#kafka/contracts/delivery-shapes.js';
+import type { FailureGroup } from '#model/deliveries/delivery-shapes.js';
 import { labels } from '../../support/labelled-receiver.js';
 import { untilMatches } from '../../support/until-passes.js';
 import { useMillrace } from '../../support/use-millrace.js';

@@ -1,6 +1,6 @@
 import type { Published, Queue, Webhook } from '@millrace/client';
 
-import { publicStates, type PublicState } from '#kafka/contracts/public-state.js';
+import { publicStates, type PublicState } from '#model/deliveries/public-state.js';
 import { jsonLines, startCommand } from '../../support/command-line.js';
 import { expire } from '../../support/expire.js';
 import { fateOf, waitOnce } from '../../support/fate.js';

@@ -15,7 +15,7 @@ import {
   definitionSchema,
   patchSchema,
   type SubscriptionView,
-} from '#kafka/contracts/subscription-shapes.js';
+} from '#model/subscriptions/subscription-shapes.js';
 import { withSchedule } from '#modules/subscriptions/domain/webhook/stored-names.js';
 import { uniqueName, type MillraceClient } from '../../support/client.js';
 import type { ForeignProgram } from '../../support/foreign-program.js';

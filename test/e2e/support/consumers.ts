@@ -1,5 +1,5 @@
 /** A consumer for each kind of subscription, behind one interface. Events have labels as data. */
-import type { SubscriptionKind } from '#kafka/contracts/subscriptions.contracts.js';
+import type { SubscriptionKind } from '#model/subscriptions/subscription-state.js';
 import type { MillraceClient } from '../../support/client.js';
 import { eventually } from '../../support/eventually.js';
 import { labelsIn } from '../../support/file-rows.js';

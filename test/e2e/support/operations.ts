@@ -1,4 +1,4 @@
-import type { OperationState } from '#kafka/contracts/delivery-shapes.js';
+import type { OperationState } from '#model/deliveries/delivery-shapes.js';
 import type { Answer, MillraceClient } from '../../support/client.js';
 import { eventually } from '../../support/eventually.js';
 

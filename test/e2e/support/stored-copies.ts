@@ -1,6 +1,6 @@
 import { withSession } from '#common/database/session.js';
 import { KafkaEventLog } from '#kafka/client/kafka-event-log.js';
-import { moduleNames } from '#kafka/contracts/module-names.js';
+import { moduleNames } from '#model/module-names.js';
 import type { Installation } from '../../support/installation.js';
 import { notificationsTopicOf } from '../../support/notifications.js';
 

@@ -6,8 +6,8 @@ import type {
   DeliveryProgress,
   EndpointHealth,
   OperationState,
-} from '#kafka/contracts/delivery-shapes.js';
-import type { StateCounts } from '#kafka/contracts/state-counts.js';
+} from '#model/deliveries/delivery-shapes.js';
+import type { StateCounts } from '#model/deliveries/state-counts.js';
 import type { DeliveryRecord } from '#modules/activity/domain/attempts/delivery-record.js';
 import type { MillraceClient, Published } from '../../support/client.js';
 import { eventually } from '../../support/eventually.js';

@@ -1,4 +1,4 @@
-import type { ModuleName } from '#kafka/contracts/module-names.js';
+import type { ModuleName } from '#model/module-names.js';
 import type { MillraceClient } from '../../support/client.js';
 import { ModuleApp, startModules, testBed, type TestBed } from '../../support/module-app.js';
 

@@ -3,7 +3,7 @@ import { jest } from '@jest/globals';
 import { systemClock } from '#common/time/clock.js';
 import { keysState } from '#kafka/contracts/access.contracts.js';
 import type { AuditEntry } from '#kafka/contracts/audit.contracts.js';
-import type { ModuleName } from '#kafka/contracts/module-names.js';
+import type { ModuleName } from '#model/module-names.js';
 import type { PersonView } from '#modules/access/http/sign-in.dto.js';
 import { EndSignIns } from '#modules/access/use-cases/end-sign-ins.js';
 import { uniqueName } from '../../support/client.js';

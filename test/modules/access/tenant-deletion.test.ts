@@ -4,15 +4,15 @@ import { getDataSourceToken } from '@nestjs/typeorm';
 import pDefer from 'p-defer';
 import type { DataSource } from 'typeorm';
 
-import type { ModuleName } from '#kafka/contracts/module-names.js';
 import { clearScheduler } from '#kafka/contracts/tenant-deletion.contracts.js';
 import { tenantsState } from '#kafka/contracts/tenants.contracts.js';
 import type { RequestClient } from '#kafka/transport/client/request-client.js';
 import { requestClientOf } from '#kafka/transport/tokens.js';
+import type { ModuleName } from '#model/module-names.js';
 import type { TenantDeletionView } from '#modules/access/http/tenant-deletion.dto.js';
 import { TenantDeletionStore } from '#modules/access/persistence/tenant-deletion.store.js';
-import { ScheduleStore } from '#modules/scheduler/persistence/schedule.store.js';
 import { SurveyRotation } from '#modules/access/use-cases/survey-rotation.js';
+import { ScheduleStore } from '#modules/scheduler/persistence/schedule.store.js';
 import { TenantDirectory } from '#shared/auth/tenant-directory.js';
 import { uniqueName } from '../../support/client.js';
 import { eventually } from '../../support/eventually.js';

@@ -3,15 +3,13 @@ import type { DataSource } from 'typeorm';
 
 import type { AppSettings } from '#common/config/settings.js';
 import { newUid } from '#common/entities/ids.js';
+import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
 import type {
   ActivityReport,
   AttemptFacts,
   AttemptGroup,
-} from '#kafka/contracts/activity.contracts.js';
-import {
-  subscriptionsState,
-  type SubscriptionState,
-} from '#kafka/contracts/subscriptions.contracts.js';
+} from '#model/deliveries/attempt-report.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { packRanges, type AttemptRange } from '#shared/telemetry/attempt-log/attempt-ranges.js';
 import { ReportTopic } from '#shared/telemetry/attempt-log/report-topic.js';
 import { uniqueName } from '../../support/client.js';

@@ -3,13 +3,11 @@ import * as fc from 'fast-check';
 
 import { encodePageCursor, type Page } from '#common/collections/paging.js';
 import { attemptsConfig } from '#common/config/attempts.config.js';
-import { messageId } from '#common/events/message-id.js';
 import { MetricsRegistry } from '#common/metrics/metrics-registry.js';
-import { attemptStatuses } from '#kafka/contracts/activity.contracts.js';
-import {
-  subscriptionsState,
-  type SubscriptionState,
-} from '#kafka/contracts/subscriptions.contracts.js';
+import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
+import { attemptStatuses } from '#model/deliveries/attempt-report.js';
+import { messageId } from '#model/events/message-id.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { AttemptLog, RESULTS, type Attempt } from '#modules/activity/domain/attempts/attempt.js';
 import { PeriodStore } from '#modules/activity/persistence/period.store.js';
 import { ReportListeners } from '#modules/activity/persistence/report-listeners.js';

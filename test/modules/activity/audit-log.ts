@@ -4,7 +4,6 @@ import type { DataSource } from 'typeorm';
 
 import { encodePageCursor } from '#common/collections/paging.js';
 import { newUid } from '#common/entities/ids.js';
-import type { KeyState } from '#kafka/contracts/access.contracts.js';
 import {
   actionRecorded,
   type AuditAction,
@@ -13,6 +12,7 @@ import {
 } from '#kafka/contracts/audit.contracts.js';
 import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { unitOfWorkOf } from '#kafka/transport/tokens.js';
+import type { KeyState } from '#model/access/key-state.js';
 import { AuditStore } from '#modules/activity/persistence/audit.store.js';
 import { ExpireAuditEntries } from '#modules/activity/use-cases/audit/expire-audit-entries.js';
 import { recordAction } from '#shared/telemetry/audit/record-action.js';

@@ -4,14 +4,15 @@ import { Kafka, logLevel, type Message } from 'kafkajs';
 import type { DataSource } from 'typeorm';
 
 import { chunksOf } from '#common/collections/chunks-of.js';
-import { messageId } from '#common/events/message-id.js';
 import { BoundedScan } from '#kafka/client/bounded-scan.js';
 import { LogUnreadable } from '#kafka/client/log.errors.js';
 import { NewestRecordSearch } from '#kafka/client/newest-record-search.js';
 import { offsetsIn } from '#kafka/client/offset-ranges.js';
 import { PulledReader } from '#kafka/client/read/pulled-reader.js';
 import { ReverseScan } from '#kafka/client/reverse-scan.js';
-import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
+import { topicsState } from '#kafka/contracts/catalog.contracts.js';
+import { messageId } from '#model/events/message-id.js';
+import type { TopicState } from '#model/topics/topic-state.js';
 import '#modules/activity/activity.module.js';
 import { BlockStore } from '#modules/activity/persistence/block.store.js';
 import { BlockFilters } from '#modules/activity/reading/block-filters.js';

@@ -2,13 +2,13 @@ import { jest } from '@jest/globals';
 import { getDataSourceToken } from '@nestjs/typeorm';
 import type { DataSource } from 'typeorm';
 
-import type { KeyState } from '#kafka/contracts/access.contracts.js';
-import type { ReportLists } from '#kafka/contracts/activity.contracts.js';
-import type { TopicState } from '#kafka/contracts/catalog.contracts.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { ReportLists } from '#model/deliveries/attempt-report.js';
 import type { RequestClient } from '#kafka/transport/client/request-client.js';
 import { requestClientOf } from '#kafka/transport/tokens.js';
 import { RequestTimedOut } from '#kafka/transport/transport.errors.js';
+import type { KeyState } from '#model/access/key-state.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
+import type { TopicState } from '#model/topics/topic-state.js';
 import { ReportListeners } from '#modules/activity/persistence/report-listeners.js';
 import type { Overview } from '#modules/activity/use-cases/counters/get-overview.js';
 import type { Point } from '#modules/activity/use-cases/counters/get-series.js';

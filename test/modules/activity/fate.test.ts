@@ -2,14 +2,12 @@ import { jest } from '@jest/globals';
 import { Kafka, logLevel, Partitioners } from 'kafkajs';
 
 import { newUid } from '#common/entities/ids.js';
-import { messageId } from '#common/events/message-id.js';
 import { Quotas } from '#common/quota/quotas.js';
 import { LogUnavailable } from '#kafka/client/log.errors.js';
-import type { TopicState } from '#kafka/contracts/catalog.contracts.js';
-import {
-  subscriptionsState,
-  type SubscriptionState,
-} from '#kafka/contracts/subscriptions.contracts.js';
+import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
+import { messageId } from '#model/events/message-id.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
+import type { TopicState } from '#model/topics/topic-state.js';
 import { GetFate, type Fate } from '#modules/activity/use-cases/fate/get-fate.js';
 import type { EventList } from '#modules/activity/use-cases/fate/list-events.js';
 import { subscriptionState } from '#shared/subscriptions/testing/subscription-state.js';

@@ -3,7 +3,7 @@ import { jest } from '@jest/globals';
 import {
   subscriptionKinds,
   type SubscriptionState,
-} from '#kafka/contracts/subscriptions.contracts.js';
+} from '#model/subscriptions/subscription-state.js';
 import { GetFate } from '#modules/activity/use-cases/fate/get-fate.js';
 import { OpenWaits } from '#modules/activity/use-cases/fate/open-waits.js';
 import { holderOf } from '#shared/auth/holder.js';

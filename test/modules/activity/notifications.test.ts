@@ -7,24 +7,21 @@ import type { DataSource } from 'typeorm';
 
 import { MetricsRegistry } from '#common/metrics/metrics-registry.js';
 import { LogUnavailable } from '#kafka/client/log.errors.js';
-import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
-import {
-  batchHealthReported,
-  webhookHealthReported,
-  type HealthReport,
-} from '#kafka/contracts/health.contracts.js';
-import { incidentReported, type ReportedIncident } from '#kafka/contracts/incidents.contracts.js';
-import {
-  subscriptionDisabled,
-  type SubscriptionState,
-} from '#kafka/contracts/subscriptions.contracts.js';
+import { topicsState } from '#kafka/contracts/catalog.contracts.js';
+import { batchHealthReported, webhookHealthReported } from '#kafka/contracts/health.contracts.js';
+import { incidentReported } from '#kafka/contracts/incidents.contracts.js';
+import { subscriptionDisabled } from '#kafka/contracts/subscriptions.contracts.js';
 import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { unitOfWorkOf } from '#kafka/transport/tokens.js';
+import type { ReportedIncident } from '#model/publishing/incident.js';
+import type { HealthReport } from '#model/subscriptions/health.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
+import type { TopicState } from '#model/topics/topic-state.js';
 import { healthIncidents } from '#modules/activity/domain/notifications/notification.js';
 import { IncidentStore } from '#modules/activity/persistence/incident.store.js';
 import { SendNotifications } from '#modules/activity/use-cases/notifications/send-notifications.js';
-import { healthySince } from '#shared/subscriptions/domain/health.js';
 import { healthLimits } from '#shared/subscriptions/domain/assess-health.js';
+import { healthySince } from '#shared/subscriptions/domain/health.js';
 import { recordGaps } from '#shared/subscriptions/persistence/gaps.js';
 import { CheckHealth } from '#shared/subscriptions/use-cases/check-health.js';
 import { uniqueName } from '../../support/client.js';

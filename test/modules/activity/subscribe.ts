@@ -1,9 +1,7 @@
 import { newUid } from '#common/entities/ids.js';
-import type { TopicState } from '#kafka/contracts/catalog.contracts.js';
-import {
-  subscriptionsState,
-  type SubscriptionState,
-} from '#kafka/contracts/subscriptions.contracts.js';
+import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
+import type { TopicState } from '#model/topics/topic-state.js';
 // Imported here in one piece: Jest's loader cannot import two modules' graphs concurrently.
 import '#modules/activity/activity.module.js';
 import '#modules/streams/streams.module.js';

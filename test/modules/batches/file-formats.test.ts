@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import zlib from 'node:zlib';
 
-import { messageId } from '#common/events/message-id.js';
-import type { FileEncoding } from '#kafka/contracts/batch-settings.js';
+import { messageId } from '#model/events/message-id.js';
+import type { FileEncoding } from '#model/subscriptions/batch-settings.js';
 import type { FileEvent } from '#modules/batches/domain/ports.js';
 import { worstCase } from '#modules/batches/pipeline/formats/format.js';
 import { RowBuffer } from '#modules/batches/pipeline/spool/row-buffer.js';

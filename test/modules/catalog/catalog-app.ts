@@ -1,11 +1,7 @@
-import {
-  schemasState,
-  topicsState,
-  type SchemaState,
-  type TopicState,
-} from '#kafka/contracts/catalog.contracts.js';
+import { schemasState, topicsState } from '#kafka/contracts/catalog.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { requestClientOf } from '#kafka/transport/tokens.js';
+import type { SchemaState, TopicState } from '#model/topics/topic-state.js';
 import { KafkaTopics } from '#modules/catalog/provisioning/kafka-topics.js';
 import { ReconcileTopics } from '#modules/catalog/use-cases/reconcile-topics.js';
 import { stopApp } from '#platform/application.js';

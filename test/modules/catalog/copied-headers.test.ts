@@ -1,9 +1,9 @@
 import { Logger } from '@nestjs/common';
 import { jest } from '@jest/globals';
 
-import { signOfCopiedHeaders } from '#common/events/copied-headers.js';
 import { HealthRegistry } from '#common/health/health-registry.js';
 import type { TopicView } from '#kafka/contracts/catalog.contracts.js';
+import { signOfCopiedHeaders } from '#model/events/copied-headers.js';
 import { FindCopiedHeaders } from '#modules/catalog/use-cases/find-copied-headers.js';
 import { uniqueName } from '../../support/client.js';
 import { produce } from '../../support/produce.js';

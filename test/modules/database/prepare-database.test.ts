@@ -11,7 +11,7 @@ import { migrateSchema } from '#common/database/migrate-schema.js';
 import { configureSession } from '#common/database/session.js';
 import { Cipher } from '#common/encryption/cipher.js';
 import { fingerprintOf } from '#common/encryption/key-ring.js';
-import { moduleNames } from '#kafka/contracts/module-names.js';
+import { moduleNames } from '#model/module-names.js';
 import { checkDatabase, prepareDatabase } from '#platform/database/prepare-database.js';
 import { startPlatform } from '#platform/platform.js';
 import { keptLog, withScratchDirectory } from '../platform/scratch-directory.js';

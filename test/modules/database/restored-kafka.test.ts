@@ -3,7 +3,7 @@ import { loadSettings } from '#common/config/load-settings.js';
 import type { Settings } from '#common/config/settings.js';
 import { KafkaEventLog } from '#kafka/client/kafka-event-log.js';
 import { readRecord } from '#kafka/client/read-record.js';
-import { moduleNames } from '#kafka/contracts/module-names.js';
+import { moduleNames } from '#model/module-names.js';
 import { KafkaWatch } from '#platform/database/kafka-watch.js';
 import { keepIdentity } from '#platform/migrate/keep-identity.js';
 import { LogMove } from '#platform/migrate/log/log-move.js';

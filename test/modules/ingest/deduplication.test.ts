@@ -3,10 +3,10 @@ import { getDataSourceToken } from '@nestjs/typeorm';
 import type { DataSource } from 'typeorm';
 
 import { newUid } from '#common/entities/ids.js';
-import { toRecord } from '#common/events/codec/to-record.js';
-import { tenantsState } from '#kafka/contracts/tenants.contracts.js';
 import { topicsState } from '#kafka/contracts/catalog.contracts.js';
-import type { PublishedEvent } from '#kafka/contracts/ingest.contracts.js';
+import { tenantsState } from '#kafka/contracts/tenants.contracts.js';
+import { toRecord } from '#model/events/codec/to-record.js';
+import type { PublishedEvent } from '#model/publishing/published-event.js';
 import { stopApp } from '#platform/application.js';
 import { PostgresReservationStore } from '../../../src/modules/ingest/persistence/reservation.store.js';
 import { ExpireReservations } from '../../../src/modules/ingest/use-cases/expire-reservations.js';

@@ -1,9 +1,6 @@
 import { newUid } from '#common/entities/ids.js';
-import {
-  schemasState,
-  type SchemaState,
-  type TopicState,
-} from '#kafka/contracts/catalog.contracts.js';
+import { schemasState } from '#kafka/contracts/catalog.contracts.js';
+import type { SchemaState, TopicState } from '#model/topics/topic-state.js';
 import { urlOf } from '#platform/application.js';
 import { ModuleApp, startModules, testBed } from '../../support/module-app.js';
 

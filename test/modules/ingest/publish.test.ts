@@ -1,8 +1,9 @@
 import { jest } from '@jest/globals';
 
-import { messageId } from '#common/events/message-id.js';
 import { LogOverloaded, LogUnavailable } from '#kafka/client/log.errors.js';
-import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
+import { topicsState } from '#kafka/contracts/catalog.contracts.js';
+import { messageId } from '#model/events/message-id.js';
+import type { TopicState } from '#model/topics/topic-state.js';
 import { IngestApp } from './ingest-app.js';
 import { repeatedCalls } from './repeated-calls.js';
 import { schemaChecks } from './schema-checks.js';

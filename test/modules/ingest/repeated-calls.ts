@@ -1,7 +1,7 @@
 import { jest } from '@jest/globals';
 
 import { LogUnavailable } from '#kafka/client/log.errors.js';
-import type { TopicState } from '#kafka/contracts/catalog.contracts.js';
+import type { TopicState } from '#model/topics/topic-state.js';
 import { DropRepeatedCalls, SEARCH_MS } from '#modules/ingest/use-cases/drop-repeated-calls.js';
 import { eventually } from '../../support/eventually.js';
 import type { IngestApp } from './ingest-app.js';

@@ -3,7 +3,7 @@ import { randomInt } from 'node:crypto';
 import { Client } from 'pg';
 
 import { LogUnavailable } from '#kafka/client/log.errors.js';
-import type { TopicState } from '#kafka/contracts/catalog.contracts.js';
+import type { TopicState } from '#model/topics/topic-state.js';
 import { SchemaFaultStore } from '#modules/ingest/persistence/schema-fault.store.js';
 import type { SchemaFaultReport } from '#modules/ingest/use-cases/list-schema-faults.js';
 import { eventually } from '../../support/eventually.js';

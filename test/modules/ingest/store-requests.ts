@@ -3,14 +3,15 @@ import { randomBytes } from 'node:crypto';
 import { tmpdir } from 'node:os';
 
 import { newUid } from '#common/entities/ids.js';
-import type { PlainEvent } from '#common/events/cloud-event.js';
-import { EventData } from '#common/events/event-data.js';
 import { MetricsRegistry } from '#common/metrics/metrics-registry.js';
 import { LogUnavailable } from '#kafka/client/log.errors.js';
-import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
+import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import { tenantsState } from '#kafka/contracts/tenants.contracts.js';
 import { RequestClient } from '#kafka/transport/client/request-client.js';
 import { TransportCore } from '#kafka/transport/transport-core.js';
+import type { PlainEvent } from '#model/events/cloud-event.js';
+import { EventData } from '#model/events/event-data.js';
+import type { TopicState } from '#model/topics/topic-state.js';
 import { ADMIN } from '#shared/auth/principal.js';
 import { TenantDirectory } from '#shared/auth/tenant-directory.js';
 import { DiskGuard } from '#shared/publishing/disk-guard.js';

@@ -1,17 +1,15 @@
 import { newUid } from '#common/entities/ids.js';
-import type { CloudEvent } from '#common/events/cloud-event.js';
-import { toRecord } from '#common/events/codec/to-record.js';
-import type { QueueSettings } from '#kafka/contracts/queue-settings.js';
 import type {
   QueueMessage,
-  QueueStats,
   ReceiveRequest,
   SettleReply,
 } from '#kafka/contracts/queues.contracts.js';
-import {
-  subscriptionsState,
-  type SubscriptionOf,
-} from '#kafka/contracts/subscriptions.contracts.js';
+import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { QueueStats } from '#model/deliveries/queue-shapes.js';
+import type { CloudEvent } from '#model/events/cloud-event.js';
+import { toRecord } from '#model/events/codec/to-record.js';
+import type { QueueSettings } from '#model/subscriptions/queue-settings.js';
+import type { SubscriptionOf } from '#model/subscriptions/subscription-state.js';
 import { PullDelivery } from '#modules/queues/leasing/engine/pull-delivery.js';
 // Imported here in one piece: Jest's loader cannot import two modules' graphs concurrently.
 import '#modules/queues/queues.module.js';

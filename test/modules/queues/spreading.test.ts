@@ -1,5 +1,5 @@
-import { partitionOfReceipt } from '#kafka/contracts/lease-shapes.js';
 import type { QueueMessage } from '#kafka/contracts/queues.contracts.js';
+import { partitionOfReceipt } from '#model/deliveries/lease-shapes.js';
 import { eventually } from '../../support/eventually.js';
 import { testBed, type TestBed } from '../../support/module-app.js';
 import { idsOf, QueuesApp, type Queue } from './queues-app.js';

@@ -1,6 +1,4 @@
-import { EventData } from '#common/events/event-data.js';
 import { Quotas } from '#common/quota/quotas.js';
-import type { QueueSettings } from '#kafka/contracts/queue-settings.js';
 import {
   receiveMessages,
   settleMessages,
@@ -10,6 +8,8 @@ import {
 import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
 import { tenantsState } from '#kafka/contracts/tenants.contracts.js';
 import { MessageContext } from '#kafka/transport/server/message-context.js';
+import { EventData } from '#model/events/event-data.js';
+import type { QueueSettings } from '#model/subscriptions/queue-settings.js';
 import { QueuesHandlers } from '#modules/queues/kafka/queues.handlers.js';
 import { SweepResults } from '#modules/queues/use-cases/sweep-results.js';
 import { holderOf } from '#shared/auth/holder.js';

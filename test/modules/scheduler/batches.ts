@@ -1,9 +1,9 @@
 import { jest } from '@jest/globals';
 
 import { newUid } from '#common/entities/ids.js';
-import { parseJsonEvent } from '#common/events/codec/json-format.js';
-import { isTraceExtension } from '#common/events/correlation.js';
 import { LogUnavailable } from '#kafka/client/log.errors.js';
+import { parseJsonEvent } from '#model/events/codec/json-format.js';
+import { isTraceExtension } from '#model/events/correlation.js';
 import { fingerprintOf, MAX_DAILY_BYTES } from '#modules/scheduler/domain/scheduled-event.js';
 import { DueEventStore } from '#modules/scheduler/persistence/due-event.store.js';
 import { insertEvents, rowOf } from '#modules/scheduler/persistence/insert-events.js';

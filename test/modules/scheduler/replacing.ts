@@ -1,7 +1,7 @@
 import { jest } from '@jest/globals';
 
-import { messageId } from '#common/events/message-id.js';
 import { OutgoingMessages } from '#kafka/transport/outbox/outgoing-messages.js';
+import { messageId } from '#model/events/message-id.js';
 import { ScheduledEventStore } from '#modules/scheduler/persistence/scheduled-event.store.js';
 import { eventually } from '../../support/eventually.js';
 import { eventOf, FAR, NOW, type SchedulerApp } from './scheduler-app.js';

@@ -1,10 +1,10 @@
 import { jest } from '@jest/globals';
 
-import { parseJsonEvent } from '#common/events/codec/json-format.js';
 import { LogUnavailable } from '#kafka/client/log.errors.js';
 import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import { incidentReported } from '#kafka/contracts/incidents.contracts.js';
 import { OutgoingMessages } from '#kafka/transport/outbox/outgoing-messages.js';
+import { parseJsonEvent } from '#model/events/codec/json-format.js';
 import { MAX_DAILY_BYTES, tenantLimits } from '#modules/scheduler/domain/scheduled-event.js';
 import { DueEventStore } from '#modules/scheduler/persistence/due-event.store.js';
 import { ScheduledEventStore } from '#modules/scheduler/persistence/scheduled-event.store.js';

@@ -1,4 +1,4 @@
-import { EventData } from '#common/events/event-data.js';
+import { EventData } from '#model/events/event-data.js';
 import { eventually } from '../../support/eventually.js';
 import { envelopes, SseConnection, type Envelope } from '../../support/sse.js';
 import { StreamsApp, testBed, type TestBed } from './streams-app.js';

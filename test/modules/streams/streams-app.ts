@@ -1,6 +1,6 @@
-import { toRecord } from '#common/events/codec/to-record.js';
-import { EventData } from '#common/events/event-data.js';
 import type { StoredAt } from '#kafka/client/event-log.js';
+import { toRecord } from '#model/events/codec/to-record.js';
+import { EventData } from '#model/events/event-data.js';
 // Imported here in one piece: Jest's loader cannot import two modules' graphs concurrently.
 import '#modules/streams/streams.module.js';
 import '#modules/subscriptions/subscriptions.module.js';

@@ -1,5 +1,5 @@
-import { EventData } from '#common/events/event-data.js';
 import { Quotas } from '#common/quota/quotas.js';
+import { EventData } from '#model/events/event-data.js';
 import { holderOf } from '#shared/auth/holder.js';
 import { ADMIN } from '#shared/auth/principal.js';
 import type { CallOptions } from '../../support/client.js';

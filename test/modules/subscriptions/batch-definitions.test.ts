@@ -1,7 +1,7 @@
 import zlib from 'node:zlib';
 
-import type { BatchSettings } from '#kafka/contracts/batch-settings.js';
 import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { BatchSettings } from '#model/subscriptions/batch-settings.js';
 import { FilesDefinitions } from '#shared/subscriptions/file-settings/files-definitions.js';
 import { uniqueName } from '../../support/client.js';
 import { PlainKafka } from '../transport/support/plain-kafka.js';

@@ -2,10 +2,10 @@ import { jest } from '@jest/globals';
 
 import * as s from '#common/json/schema.js';
 import { actionRecorded } from '#kafka/contracts/audit.contracts.js';
-import { optionFields } from '#kafka/contracts/subscription-options.js';
-import type { SubscriptionView } from '#kafka/contracts/subscription-shapes.js';
 import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
 import { Reconciliation } from '#kafka/transport/state/reconciliation.js';
+import { optionFields } from '#model/subscriptions/subscription-options.js';
+import type { SubscriptionView } from '#model/subscriptions/subscription-shapes.js';
 import { SubscriptionStore } from '#modules/subscriptions/persistence/subscription.store.js';
 import { uniqueName } from '../../support/client.js';
 import { ForeignProgram } from '../../support/foreign-program.js';

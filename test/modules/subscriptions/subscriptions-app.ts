@@ -4,7 +4,7 @@ import { randomBytes } from 'node:crypto';
 import type { DataSource } from 'typeorm';
 
 import type { AppSettings } from '#common/config/settings.js';
-import type { KeyState } from '#kafka/contracts/access.contracts.js';
+import type { KeyState } from '#model/access/key-state.js';
 import { startApp } from '#platform/application.js';
 import '#modules/subscriptions/subscriptions.module.js';
 import type { MillraceClient } from '../../support/client.js';

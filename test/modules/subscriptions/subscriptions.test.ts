@@ -1,8 +1,8 @@
 import { newUid } from '#common/entities/ids.js';
-import { EventData } from '#common/events/event-data.js';
 import { topicDeleted } from '#kafka/contracts/catalog.contracts.js';
 import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { unitOfWorkOf } from '#kafka/transport/tokens.js';
+import { EventData } from '#model/events/event-data.js';
 import { DropTopic } from '#modules/subscriptions/use-cases/drop-topic.js';
 import { uniqueName } from '../../support/client.js';
 import { StreamsApp, testBed, type TestBed } from '../streams/streams-app.js';

@@ -1,6 +1,6 @@
 import { MillraceError, type ErrorKind } from '#common/errors/millrace-error.js';
-import type { DeadLetterSummary } from '#kafka/contracts/delivery-shapes.js';
 import { testWebhook, webhookRequests } from '#kafka/contracts/webhooks.contracts.js';
+import type { DeadLetterSummary } from '#model/deliveries/delivery-shapes.js';
 import { uniqueName } from '../../support/client.js';
 import { SubscriptionsApp } from './subscriptions-app.js';
 

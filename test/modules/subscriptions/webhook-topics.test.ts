@@ -1,9 +1,10 @@
 import { jest } from '@jest/globals';
 
-import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
-import type { SubscriptionView } from '#kafka/contracts/subscription-shapes.js';
+import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { unitOfWorkOf } from '#kafka/transport/tokens.js';
+import type { SubscriptionView } from '#model/subscriptions/subscription-shapes.js';
+import type { TopicState } from '#model/topics/topic-state.js';
 import { DeliveryKinds } from '#modules/subscriptions/kinds/delivery-kinds.js';
 import { SubscriptionTopics } from '#modules/subscriptions/kinds/subscription-topics.js';
 import { SubscriptionStore } from '#modules/subscriptions/persistence/subscription.store.js';

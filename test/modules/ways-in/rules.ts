@@ -1,5 +1,5 @@
-import type { Scope } from '#kafka/contracts/access.contracts.js';
-import type { TopicState } from '#kafka/contracts/catalog.contracts.js';
+import type { Scope } from '#model/access/key-state.js';
+import type { TopicState } from '#model/topics/topic-state.js';
 import type { WayName } from './ways.js';
 
 /** The code of the error that keeps an event out, or what the headers of its record must be. */

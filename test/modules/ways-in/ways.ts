@@ -1,10 +1,10 @@
 import type { SQS } from '@aws-sdk/client-sqs';
 
-import { parseJsonEventBytes } from '#common/events/codec/json-format.js';
-import { toRecord } from '#common/events/codec/to-record.js';
 import type { RequestContract, RequestOf } from '#kafka/contracts/contract.js';
 import { publishEvents } from '#kafka/contracts/ingest.contracts.js';
 import { putSchedule, scheduleEvents } from '#kafka/contracts/scheduler.contracts.js';
+import { parseJsonEventBytes } from '#model/events/codec/json-format.js';
+import { toRecord } from '#model/events/codec/to-record.js';
 import { QueueWorker } from '../../e2e/support/queue-worker.js';
 import { arnOf } from '../../e2e/support/sqs-front.js';
 import { uniqueName, type MillraceClient } from '../../support/client.js';

@@ -1,9 +1,9 @@
 import { setTimeout as pause } from 'node:timers/promises';
 
-import { toRecord } from '#common/events/codec/to-record.js';
-import { EventData } from '#common/events/event-data.js';
 import { Quotas } from '#common/quota/quotas.js';
-import type { WebhookSettings } from '#kafka/contracts/webhook-settings.js';
+import { toRecord } from '#model/events/codec/to-record.js';
+import { EventData } from '#model/events/event-data.js';
+import type { WebhookSettings } from '#model/subscriptions/webhook-settings.js';
 import { eventually } from '../../support/eventually.js';
 import { labels, latch, LabelledReceiver } from '../../support/labelled-receiver.js';
 import { testBed, webhookState, WebhooksApp, type TestBed } from './webhooks-app.js';

@@ -2,9 +2,10 @@ import { jest } from '@jest/globals';
 import { Logger } from '@nestjs/common';
 
 import { MetricsRegistry } from '#common/metrics/metrics-registry.js';
-import type { Counted, DeliveryStats } from '#kafka/contracts/delivery-requests.js';
-import { webhookHealthReported, type HealthAlert } from '#kafka/contracts/health.contracts.js';
+import { webhookHealthReported } from '#kafka/contracts/health.contracts.js';
 import { webhookEndpointDisabled } from '#kafka/contracts/webhook-endpoints.contracts.js';
+import type { Counted, DeliveryStats } from '#model/deliveries/delivery-stats.js';
+import type { HealthAlert } from '#model/subscriptions/health.js';
 import { EndpointStore } from '#modules/webhooks/persistence/endpoint.store.js';
 import { InspectSubscriptions } from '#shared/subscriptions/use-cases/inspect-subscriptions.js';
 import { eventually } from '../../support/eventually.js';

@@ -1,4 +1,4 @@
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { eventually } from '../../support/eventually.js';
 import { labels, LabelledReceiver } from '../../support/labelled-receiver.js';
 import { StoredRows } from './stored-rows.js';

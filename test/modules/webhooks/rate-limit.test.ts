@@ -1,6 +1,6 @@
 import { jest } from '@jest/globals';
 
-import type { WebhookSettings } from '#kafka/contracts/webhook-settings.js';
+import type { WebhookSettings } from '#model/subscriptions/webhook-settings.js';
 import { LanePosition } from '#shared/delivery/core/lane/lane-position.js';
 import { eventually } from '../../support/eventually.js';
 import { inOrderByKey, labels, LabelledReceiver } from '../../support/labelled-receiver.js';

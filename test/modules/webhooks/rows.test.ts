@@ -1,4 +1,4 @@
-import type { DeliveryStats } from '#kafka/contracts/delivery-requests.js';
+import type { DeliveryStats } from '#model/deliveries/delivery-stats.js';
 import { ListWaitingEvents } from '#shared/delivery/use-cases/list-waiting-events.js';
 import { InspectSubscriptions } from '#shared/subscriptions/use-cases/inspect-subscriptions.js';
 import { eventually } from '../../support/eventually.js';

@@ -1,7 +1,7 @@
 import { jest } from '@jest/globals';
 
 import type { SeekRequest } from '#kafka/contracts/delivery-requests.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { PostgresCheckpointStore } from '#shared/delivery/persistence/checkpoint.store.js';
 import { newOperationId } from '#shared/subscriptions/domain/operation.js';
 import { SeekSubscription } from '#shared/subscriptions/use-cases/seek-subscription.js';

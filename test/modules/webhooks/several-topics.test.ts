@@ -1,8 +1,8 @@
 import { newUid } from '#common/entities/ids.js';
-import { EventNotFound } from '#common/events/topic.errors.js';
-import type { OperationState } from '#kafka/contracts/delivery-shapes.js';
-import type { SubscribedTopic, SubscriptionOf } from '#kafka/contracts/subscriptions.contracts.js';
-import type { WebhookSettings } from '#kafka/contracts/webhook-settings.js';
+import type { OperationState } from '#model/deliveries/delivery-shapes.js';
+import { EventNotFound } from '#model/events/topic.errors.js';
+import type { SubscribedTopic, SubscriptionOf } from '#model/subscriptions/subscription-state.js';
+import type { WebhookSettings } from '#model/subscriptions/webhook-settings.js';
 import { EndDeletedTopics } from '#modules/webhooks/use-cases/end-deleted-topics.js';
 import { DeliverAgain } from '#shared/delivery/use-cases/deliver-again.js';
 import { ListWaitingEvents } from '#shared/delivery/use-cases/list-waiting-events.js';

@@ -1,7 +1,7 @@
 import { Client } from 'pg';
 
 import { DATA_FORMAT } from '#common/database/session.js';
-import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
+import type { AttemptFault } from '#model/deliveries/delivery-shapes.js';
 import { ALL_LANES } from '#shared/delivery/persistence/lane-positions.js';
 import { eventually } from '../../support/eventually.js';
 import type { TestBed } from './webhooks-app.js';

@@ -1,6 +1,6 @@
 import { setTimeout as latency } from 'node:timers/promises';
 
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { defaultDeliveryLimits } from '#shared/delivery/engine/delivery-engine.js';
 import { eventually } from '../../support/eventually.js';
 import { inOrderByKey, labels, LabelledReceiver } from '../../support/labelled-receiver.js';

@@ -6,17 +6,14 @@ import { logConfig } from '#common/config/log.config.js';
 import type { WebhooksSettings } from '#common/config/webhooks.config.js';
 import { Cipher } from '#common/encryption/cipher.js';
 import { newUid } from '#common/entities/ids.js';
-import { toRecord } from '#common/events/codec/to-record.js';
-import { EventData } from '#common/events/event-data.js';
 import { configureHttp } from '#common/http/configure-http.js';
 import { httpAdapter } from '#common/http/http-adapter.js';
-import {
-  subscriptionsState,
-  type SubscriptionOf,
-  type SubscriptionState,
-} from '#kafka/contracts/subscriptions.contracts.js';
-import type { WebhookSettings } from '#kafka/contracts/webhook-settings.js';
+import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
 import { connectTransports, startTransports } from '#kafka/transport/connect-transports.js';
+import { toRecord } from '#model/events/codec/to-record.js';
+import { EventData } from '#model/events/event-data.js';
+import type { SubscriptionOf, SubscriptionState } from '#model/subscriptions/subscription-state.js';
+import type { WebhookSettings } from '#model/subscriptions/webhook-settings.js';
 import { DELIVERY_LIMITS } from '#shared/delivery/delivery-module.options.js';
 import {
   defaultDeliveryLimits,

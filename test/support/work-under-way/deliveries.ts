@@ -2,7 +2,7 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
-import type { FailureGroup } from '#kafka/contracts/delivery-shapes.js';
+import type { FailureGroup } from '#model/deliveries/delivery-shapes.js';
 import { BatchJob } from '../batch-job.js';
 import { eventually } from '../eventually.js';
 import { rowsOf } from '../file-rows.js';

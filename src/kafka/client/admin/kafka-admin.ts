@@ -10,6 +10,7 @@ import {
 import { errorName, ErrorCode } from '@millrace/kafka-protocol/error-codes.js';
 import { ConfigOperation, ResourceType } from '@millrace/kafka-protocol/messages/constants.js';
 import { offsetForLeaderEpochApi } from '@millrace/kafka-protocol/messages/offset-for-leader-epoch.js';
+import type { TopicOffsets, TopicPartition } from '#model/log/log-record.js';
 import type { Cluster } from '../cluster/cluster.js';
 import { retrying } from '../cluster/retrying.js';
 import { isBeingDeleted } from '../cluster/seen-topics.js';
@@ -21,8 +22,6 @@ import type {
   LogAdmin,
   OffsetAt,
   TopicDescription,
-  TopicOffsets,
-  TopicPartition,
   ValidatedTopic,
 } from '../event-log.js';
 import { CoordinatorFinder } from '../group/coordinator-finder.js';

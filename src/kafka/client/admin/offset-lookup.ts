@@ -3,14 +3,10 @@ import { listOffsetsV7 } from '@platformatic/kafka';
 import { errorName, ErrorCode } from '@millrace/kafka-protocol/error-codes.js';
 import { Isolation } from '@millrace/kafka-protocol/messages/constants.js';
 import { groupBy } from '#common/collections/group-by.js';
+import type { TopicOffsets } from '#model/log/log-record.js';
 import type { Cluster } from '../cluster/cluster.js';
 import type { TopicDirectory } from '../cluster/topic-directory.js';
-import type {
-  OffsetAt,
-  PartitionDescription,
-  TopicDescription,
-  TopicOffsets,
-} from '../event-log.js';
+import type { OffsetAt, PartitionDescription, TopicDescription } from '../event-log.js';
 import { LogPartitionOffline, LogTopicGone, LogUnavailable } from '../log.errors.js';
 
 const LATEST = -1n;

@@ -1,4 +1,4 @@
-import type { TopicPartition } from '../event-log.js';
+import type { TopicPartition } from '#model/log/log-record.js';
 import type { MemberSubscription } from './member-metadata.js';
 import { keyOf } from './partition-set.js';
 import { Share } from './share.js';

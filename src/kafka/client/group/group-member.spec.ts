@@ -1,4 +1,4 @@
-import type { TopicPartition } from '../event-log.js';
+import type { TopicPartition } from '#model/log/log-record.js';
 import { LogMembershipLost, LogRequestInvalid } from '../log.errors.js';
 import { GroupMember } from './group-member.js';
 import { FakeGroup, FakeListener } from './testing/fake-group.js';

@@ -2,15 +2,10 @@ import { isDeepStrictEqual } from 'node:util';
 
 import { sleep, unlessAborted, within } from '#common/async/wait.js';
 import { WakeUp } from '#common/async/wake-up.js';
+import type { TopicPartition } from '#model/log/log-record.js';
 import type { Cluster } from '../cluster/cluster.js';
 import { pauseBeforeAttempt, retrying } from '../cluster/retrying.js';
-import type {
-  JoinGroupOptions,
-  OffsetToCommit,
-  PartitionGroup,
-  TopicLists,
-  TopicPartition,
-} from '../event-log.js';
+import type { JoinGroupOptions, OffsetToCommit, PartitionGroup, TopicLists } from '../event-log.js';
 import { LogError, LogMembershipLost, LogUnavailable } from '../log.errors.js';
 import type { ActiveMember, CoordinatorClient, MemberMetadata } from './coordinator-client.js';
 import { GroupLeader } from './group-leader.js';

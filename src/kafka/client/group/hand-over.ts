@@ -1,7 +1,8 @@
 import pLimit from 'p-limit';
 
 import { waitAtMost } from '#common/async/wait.js';
-import type { PartitionGroupListener, TopicPartition } from '../event-log.js';
+import type { TopicPartition } from '#model/log/log-record.js';
+import type { PartitionGroupListener } from '../event-log.js';
 import type { MemberState } from './member-state.js';
 import { keyOf, partitionSet, without, type PartitionSet } from './partition-set.js';
 

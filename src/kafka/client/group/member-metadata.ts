@@ -6,7 +6,8 @@ import {
   consumerAssignment,
   consumerSubscription,
 } from '@millrace/kafka-protocol/messages/consumer-protocol.js';
-import type { TopicLists, TopicPartition } from '../event-log.js';
+import type { TopicPartition } from '#model/log/log-record.js';
+import type { TopicLists } from '../event-log.js';
 import { LogUnavailable } from '../log.errors.js';
 
 /** The name of our assignor. Kafka rejects members with another one. */

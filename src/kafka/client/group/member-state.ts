@@ -1,4 +1,4 @@
-import type { TopicPartition } from '../event-log.js';
+import type { TopicPartition } from '#model/log/log-record.js';
 import type { ActiveMember } from './coordinator-client.js';
 
 /**

@@ -1,4 +1,4 @@
-import type { TopicPartition } from '../event-log.js';
+import type { TopicPartition } from '#model/log/log-record.js';
 
 /** Identifies a partition. Topic names contain no slash. */
 export const keyOf = ({ topic, partition }: TopicPartition): string => `${topic}/${partition}`;

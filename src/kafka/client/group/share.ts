@@ -1,4 +1,4 @@
-import type { TopicPartition } from '../event-log.js';
+import type { TopicPartition } from '#model/log/log-record.js';
 
 /** The partitions of one topic in a share. */
 interface TopicShare {

@@ -8,10 +8,6 @@ import {
 } from '@millrace/kafka-protocol/messages/describe-quorum.js';
 import { metadataApi } from '@millrace/kafka-protocol/messages/metadata.js';
 import { unlessAborted, within } from '#common/async/wait.js';
-import { Cluster, type Purpose } from '../cluster/cluster.js';
-import { LogUnavailable } from '../log.errors.js';
-import type { ClusterOptions } from '../network/connection-options.js';
-import { BrokerLine, RESPONSE_TIMEOUT_MS } from './broker-line.js';
 import {
   ifKnown,
   partitionName,
@@ -22,7 +18,11 @@ import {
   type Layout,
   type ListedGroup,
   type QuorumInfo,
-} from './cluster-info.js';
+} from '#model/log/cluster-info.js';
+import { Cluster, type Purpose } from '../cluster/cluster.js';
+import { LogUnavailable } from '../log.errors.js';
+import type { ClusterOptions } from '../network/connection-options.js';
+import { BrokerLine, RESPONSE_TIMEOUT_MS } from './broker-line.js';
 import { describeGroups, listGroups, OFFSETS_TOPIC, readGroups } from './read-groups.js';
 import { readLayout, type Metadata } from './read-layout.js';
 import { readPermissions, type Permission, type PermissionCheck } from './read-permissions.js';

@@ -1,6 +1,6 @@
 import { describeShareGroupOffsetsApi } from '@millrace/kafka-protocol/messages/describe-share-group-offsets.js';
 import { offsetFetchApi } from '@millrace/kafka-protocol/messages/offset-fetch.js';
-import { ifKnown, type Commit, type GroupInfo } from './cluster-info.js';
+import { ifKnown, type Commit, type GroupInfo } from '#model/log/cluster-info.js';
 import type { Survey } from './survey.js';
 
 type Entry = readonly [group: string, commits: readonly Commit[]];

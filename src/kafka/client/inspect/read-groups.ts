@@ -3,14 +3,14 @@ import { Isolation } from '@millrace/kafka-protocol/messages/constants.js';
 import { listGroupsApi } from '@millrace/kafka-protocol/messages/list-groups.js';
 import { listOffsetsApi } from '@millrace/kafka-protocol/messages/list-offsets.js';
 import { groupBy } from '#common/collections/group-by.js';
-import type { TopicPartition } from '../event-log.js';
 import {
   partitionName,
   type GroupInfo,
   type GroupsInfo,
   type Layout,
   type ListedGroup,
-} from './cluster-info.js';
+} from '#model/log/cluster-info.js';
+import type { TopicPartition } from '#model/log/log-record.js';
 import { readCommits } from './read-commits.js';
 import { readMembers } from './read-members.js';
 import { runningOf, type Survey } from './survey.js';

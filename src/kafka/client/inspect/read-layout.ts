@@ -5,8 +5,8 @@ import { describeClusterApi } from '@millrace/kafka-protocol/messages/describe-c
 import { describeConfigsApi } from '@millrace/kafka-protocol/messages/describe-configs.js';
 import { describeQuorumApi } from '@millrace/kafka-protocol/messages/describe-quorum.js';
 import type { metadataApi } from '@millrace/kafka-protocol/messages/metadata.js';
+import { ifKnown, type BrokerInfo, type Layout, type TopicInfo } from '#model/log/cluster-info.js';
 import type { BrokerAddress } from '../network/broker-connection.js';
-import { ifKnown, type BrokerInfo, type Layout, type TopicInfo } from './cluster-info.js';
 import { anyOf, type Survey } from './survey.js';
 
 /** The response that a layout begins with. */

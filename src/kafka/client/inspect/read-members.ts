@@ -4,9 +4,9 @@ import { consumerGroupDescribeApi } from '@millrace/kafka-protocol/messages/cons
 import { describeGroupsApi } from '@millrace/kafka-protocol/messages/describe-groups.js';
 import { shareGroupDescribeApi } from '@millrace/kafka-protocol/messages/share-group-describe.js';
 import { groupBy } from '#common/collections/group-by.js';
+import type { GroupInfo, MemberInfo } from '#model/log/cluster-info.js';
 import { decodeAssignment, decodeSubscription } from '../group/member-metadata.js';
 import { LogUnavailable } from '../log.errors.js';
-import type { GroupInfo, MemberInfo } from './cluster-info.js';
 import type { Survey } from './survey.js';
 
 type Entry = readonly [group: string, members: readonly MemberInfo[]];

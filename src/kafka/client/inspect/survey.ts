@@ -5,10 +5,10 @@ import {
   versionRange,
   type VersionNotation,
 } from '@millrace/kafka-protocol/grammar/version-range.js';
+import type { BrokerInfo, Observed, Omission } from '#model/log/cluster-info.js';
 import type { Purpose } from '../cluster/cluster.js';
 import { LogUnavailable } from '../log.errors.js';
 import type { BrokerLine } from './broker-line.js';
-import type { BrokerInfo, Observed, Omission } from './cluster-info.js';
 
 type Part = Omission['part'];
 

@@ -11,10 +11,10 @@ import {
 } from '@millrace/kafka-protocol/records/batch-header.js';
 import type { BatchView } from '@millrace/kafka-protocol/records/batches.js';
 import { RecordReader } from '@millrace/kafka-protocol/records/record-reader.js';
-import type { StoredRecord } from '#common/events/codec/record-bytes.js';
-import { withoutAttributes } from '#common/events/copied-headers.js';
-import type { DataForm } from '#common/events/event-data.js';
-import type { LogRecord, RecordHeader } from '../event-log.js';
+import type { StoredRecord } from '#model/events/codec/record-bytes.js';
+import { withoutAttributes } from '#model/events/copied-headers.js';
+import type { DataForm } from '#model/events/event-data.js';
+import type { LogRecord, RecordHeader } from '#model/log/log-record.js';
 import type { PartitionAddress } from './partition-address.js';
 
 const PAGE_BYTES = 8 * 1024;

@@ -1,7 +1,8 @@
 import { setTimeout as delay } from 'node:timers/promises';
 
 import { unlessAborted } from '#common/async/wait.js';
-import type { LogRecord, LogSlice, PartitionReader, PartitionReadOptions } from '../event-log.js';
+import type { LogRecord } from '#model/log/log-record.js';
+import type { LogSlice, PartitionReader, PartitionReadOptions } from '../event-log.js';
 import { LogUnavailable, LogUnreadable } from '../log.errors.js';
 import type { Chunk } from './chunk-cache.js';
 import { MISSING } from './fetched.js';

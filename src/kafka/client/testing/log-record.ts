@@ -1,4 +1,4 @@
-import type { LogRecord } from '../event-log.js';
+import type { LogRecord } from '#model/log/log-record.js';
 
 /** An empty record at an offset, with the fields in `more`. */
 export const recordAt = (offset: number, more: Partial<LogRecord> = {}): LogRecord => ({

@@ -1,9 +1,9 @@
 import { jest } from '@jest/globals';
 
 import { errorCode } from '#common/errors/error-code.js';
-import type { LogRecord } from '#kafka/client/event-log.js';
 import { defineRequest } from '#kafka/contracts/contract.js';
-import type { ModuleName } from '#kafka/contracts/module-names.js';
+import type { LogRecord } from '#model/log/log-record.js';
+import type { ModuleName } from '#model/module-names.js';
 import type { TransportCore } from '../transport-core.js';
 import { headerNames, recordHeaders, textHeaders } from '../wire/headers.js';
 import { RequestClient, type RequestOptions } from './request-client.js';

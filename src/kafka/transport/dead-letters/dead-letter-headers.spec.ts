@@ -1,5 +1,5 @@
-import type { LogRecord } from '#kafka/client/event-log.js';
 import { recordAt } from '#kafka/client/testing/log-record.js';
+import type { LogRecord } from '#model/log/log-record.js';
 import { toConsumedRecord } from '../server/consumed-record.js';
 import { recordHeaders } from '../wire/headers.js';
 import { readDeadLetter, toDeadLetterHeaders } from './dead-letter-headers.js';

@@ -1,4 +1,4 @@
-import type { LogRecord, RecordHeader } from '#kafka/client/event-log.js';
+import type { LogRecord, RecordHeader } from '#model/log/log-record.js';
 import type { ConsumedRecord } from '../server/consumed-record.js';
 import { recordHeaders, textHeaders } from '../wire/headers.js';
 import { deadLetterIdOf, isDeadLetterId, type ModuleDeadLetter } from './dead-letter.js';

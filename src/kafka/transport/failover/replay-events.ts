@@ -1,5 +1,6 @@
+import type { EventLog } from '#kafka/client/event-log.js';
 import { LogTopicGone, LogUnreadable } from '#kafka/client/log.errors.js';
-import type { EventLog, LogRecord } from '#kafka/client/event-log.js';
+import type { LogRecord } from '#model/log/log-record.js';
 import type { ModuleTransport } from '../module-transport.js';
 import { toConsumedRecord } from '../server/consumed-record.js';
 import type { StateTables } from '../state/state-tables.js';

@@ -2,7 +2,7 @@ import { Logger } from '@nestjs/common';
 import pDefer from 'p-defer';
 
 import { messageOf } from '#common/errors/message-of.js';
-import type { EventLog, LogAdmin, LogRecord, LogSlice } from '#kafka/client/event-log.js';
+import type { EventLog, LogAdmin, LogSlice } from '#kafka/client/event-log.js';
 import { LogOffsetOutOfRange, LogTopicGone, LogUnreadable } from '#kafka/client/log.errors.js';
 import {
   PartitionLoop,
@@ -10,6 +10,7 @@ import {
   type PositionLost,
   type ReadFrom,
 } from '#kafka/client/partition-loop.js';
+import type { LogRecord } from '#model/log/log-record.js';
 import { TransportUnavailable } from '../transport.errors.js';
 
 /** The log as the transport uses it: to read its own topics without a group. */

@@ -1,6 +1,6 @@
 import { retryUntilAborted } from '#common/async/back-off.js';
 import type { HealthState } from '#common/health/health-registry.js';
-import type { LogRecord } from '#kafka/client/event-log.js';
+import type { LogRecord } from '#model/log/log-record.js';
 import type { InternalTopics } from '../connection/internal-topics.js';
 import { PartitionFollower, type TopicLog } from './partition-follower.js';
 

@@ -2,12 +2,13 @@ import { sleep } from '#common/async/wait.js';
 import type { ClusterEpochs, KafkaRestore, MovedPartition } from '#common/config/kafka.config.js';
 import type { Heartbeat } from '#common/database/failover/heartbeat.js';
 import { newUid } from '#common/entities/ids.js';
-import type { EventLog, LogRecord } from '#kafka/client/event-log.js';
+import * as s from '#common/json/schema.js';
+import type { EventLog } from '#kafka/client/event-log.js';
+import type { LogRecord } from '#model/log/log-record.js';
 import type { InternalTopics } from '../connection/internal-topics.js';
 import { keyedRecord, RecordSender } from '../connection/record-sender.js';
 import { PartitionFollower } from '../follow/partition-follower.js';
 import { assertFits, parseValue } from '../wire/contract-schemas.js';
-import * as s from '#common/json/schema.js';
 
 /** The keys of the records. Any other key is the name of a module, with its home. */
 const KEYS = 'encryption-key';

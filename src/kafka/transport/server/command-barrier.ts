@@ -1,7 +1,7 @@
 import { GroupCommit } from '#common/async/group-commit.js';
 import { sleep } from '#common/async/wait.js';
-import type { TopicPartition } from '#kafka/client/event-log.js';
 import type { Contract } from '#kafka/contracts/contract.js';
+import type { TopicPartition } from '#model/log/log-record.js';
 import type { TransportCore } from '../transport-core.js';
 import { TransportUnavailable } from '../transport.errors.js';
 

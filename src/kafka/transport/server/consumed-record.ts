@@ -1,4 +1,4 @@
-import type { LogRecord, RecordHeader, TopicPartition } from '#kafka/client/event-log.js';
+import type { LogRecord, RecordHeader, TopicPartition } from '#model/log/log-record.js';
 import { textHeaders } from '../wire/headers.js';
 
 /** A record on its way from the module's consumer to a handler. */

@@ -12,7 +12,7 @@ import { EventPattern, MessagePattern } from '@nestjs/microservices';
 import { throwError, type Observable } from 'rxjs';
 
 import type { EventContract, RequestContract } from '#kafka/contracts/contract.js';
-import type { ModuleName } from '#kafka/contracts/module-names.js';
+import type { ModuleName } from '#model/module-names.js';
 import { transportIdOf } from '../tokens.js';
 import type { MessageContext } from './message-context.js';
 

@@ -1,8 +1,8 @@
 import { setTimeout as pause } from 'node:timers/promises';
 
 import { boundedMap } from '#common/collections/bounded-map.js';
-import { TOPIC_NAME } from '#kafka/contracts/catalog.contracts.js';
 import type { RequestContract } from '#kafka/contracts/contract.js';
+import { TOPIC_NAME } from '#model/topics/topic-state.js';
 import type { TransportCore } from '../transport-core.js';
 import { ReplyAddressInvalid } from '../transport.errors.js';
 import { headerNames } from '../wire/headers.js';

@@ -1,5 +1,5 @@
 import type { RequestContract } from '#kafka/contracts/contract.js';
-import type { ModuleName } from '#kafka/contracts/module-names.js';
+import type { ModuleName } from '#model/module-names.js';
 import { ContractUnknown, ModuleOverloaded } from '../transport.errors.js';
 import { headerNames } from '../wire/headers.js';
 import type { MessageSigner } from '../wire/message-signer.js';

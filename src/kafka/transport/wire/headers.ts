@@ -1,4 +1,4 @@
-import type { RecordHeader } from '#kafka/client/event-log.js';
+import type { RecordHeader } from '#model/log/log-record.js';
 
 /**
  * Headers as plain text. Values that look like JSON or a number stay text. The last value of a

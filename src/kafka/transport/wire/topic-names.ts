@@ -1,11 +1,11 @@
 import type { Contract, ReportContract } from '#kafka/contracts/contract.js';
 import { publishEvents } from '#kafka/contracts/ingest.contracts.js';
-import { moduleNames, type ModuleName } from '#kafka/contracts/module-names.js';
 import {
   cancelScheduledEvent,
   putSchedule,
   scheduleEvents,
 } from '#kafka/contracts/scheduler.contracts.js';
+import { moduleNames, type ModuleName } from '#model/module-names.js';
 
 /** Whether a contract is a request in its module's shared topic. A broadcast has other readers. */
 export const sharesTopic = (contract: Contract): boolean =>

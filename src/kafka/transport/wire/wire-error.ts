@@ -1,8 +1,8 @@
 import type { ErrorKind } from '#common/errors/millrace-error.js';
 import { visibleError } from '#common/http/problem.js';
 import { FieldInvalid } from '#common/http/request-errors.js';
-import { formerCodeOf } from '#kafka/contracts/former-codes.js';
 import { RemoteError, type ErrorOnWire } from '../transport.errors.js';
+import { formerCodeOf } from './former-codes.js';
 
 /** An error as the other side may see it. Unexpected ones reveal no internal details. */
 export function toErrorOnWire(error: unknown): ErrorOnWire {

@@ -1,5 +1,5 @@
 import * as s from '#common/json/schema.js';
-import { keyStateSchema, type KeyState, type Person } from '#kafka/contracts/access.contracts.js';
+import { keyStateSchema, type KeyState, type Person } from '#model/access/key-state.js';
 
 /** A stored key, without the key itself. Its rights and its expiry never change. */
 export interface ApiKeyRecord extends Omit<

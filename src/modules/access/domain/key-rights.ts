@@ -1,7 +1,7 @@
 import { ENTITY_ID } from '#common/entities/ids.js';
 import { FieldInvalid } from '#common/http/request-errors.js';
-import type { KeyState } from '#kafka/contracts/access.contracts.js';
-import { TOPIC_NAME } from '#kafka/contracts/catalog.contracts.js';
+import type { KeyState } from '#model/access/key-state.js';
+import { TOPIC_NAME } from '#model/topics/topic-state.js';
 import { TENANT_ID } from './tenant.js';
 
 /** The scopes of a key and its limits (null: no limit). */

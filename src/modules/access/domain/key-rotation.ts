@@ -1,5 +1,5 @@
 /** The stages of a rotation of the encryption key (ADR 173). Keys are fingerprints here. */
-import { queueLimits } from '#kafka/contracts/queue-settings.js';
+import { queueLimits } from '#model/subscriptions/queue-settings.js';
 
 /** In their order. docs/operations/encryption-key.md explains each. */
 export const rotationStages = [

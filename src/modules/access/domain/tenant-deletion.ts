@@ -1,29 +1,9 @@
-import { TenantDeleted } from '#common/events/tenant.errors.js';
-import type { ModuleName } from '#kafka/contracts/module-names.js';
-import {
-  clearActivity,
-  clearJobs,
-  clearResults,
-  clearScheduler,
-  clearSchemaFaults,
-  clearSources,
-  clearSubscriptions,
-} from '#kafka/contracts/tenant-deletion.contracts.js';
+import { TenantDeleted } from '#model/events/tenant.errors.js';
+import type { ModuleName } from '#model/module-names.js';
 import type { Tenant } from './tenant.js';
 
-/** A request for each other module that stores something of a tenant. */
-export const clearRequests = [
-  clearSubscriptions,
-  clearSources,
-  clearScheduler,
-  clearJobs,
-  clearResults,
-  clearSchemaFaults,
-  clearActivity,
-] as const;
-
 /** It waits for all others, because they add counts and entries of the audit log until they end. */
-export const LAST_MODULE: ModuleName = clearActivity.owner;
+export const LAST_MODULE: ModuleName = 'activity';
 
 /** How far one module is with the deletion of a tenant. */
 export interface DeletionPart {

@@ -2,13 +2,13 @@ import { isDeepStrictEqual } from 'node:util';
 
 import { FieldInvalid } from '#common/http/request-errors.js';
 import * as s from '#common/json/schema.js';
-import { healthStates, type HealthState } from '#kafka/contracts/health.contracts.js';
 import {
   tenantStateSchema,
   type SubscriptionTally,
   type TenantLimits,
   type TenantState,
-} from '#kafka/contracts/tenants.contracts.js';
+} from '#model/access/tenant-state.js';
+import { healthStates, type HealthState } from '#model/subscriptions/health.js';
 
 /** Matches the valid values of an event's attribute `tenant`. */
 export const TENANT_ID = /^[^\p{Cc}\p{Cs}\p{Noncharacter_Code_Point}]{1,256}$/u;

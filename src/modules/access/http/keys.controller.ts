@@ -31,7 +31,7 @@ import {
 } from './key.dto.js';
 
 import * as s from '#common/json/schema.js';
-import * as sample from '#kafka/contracts/samples.js';
+import * as sample from '#model/samples.js';
 
 const rights = { id: 'shop', scopes: ['publish'], topics: ['orders'] };
 const keyExample = {

@@ -5,7 +5,7 @@ import { byText, mapPage, readPage, type Page } from '#common/collections/paging
 import { PageQuery } from '#common/http/page-query.js';
 import * as s from '#common/json/schema.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
-import * as sample from '#kafka/contracts/samples.js';
+import * as sample from '#model/samples.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';

@@ -5,12 +5,12 @@ import type { FastifyReply } from 'fastify';
 
 import { portalConfig } from '#common/config/portal.config.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
-import * as sample from '#kafka/contracts/samples.js';
+import * as sample from '#model/samples.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
+import { PortalFilter } from '#shared/auth/portal/portal.filter.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { PublicRoute, RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { originOf } from '#shared/auth/sessions/browser-request.js';
-import { PortalFilter } from '#shared/auth/portal/portal.filter.js';
 import { PortalLinks } from '../use-cases/portal-links.js';
 import {
   linkRequestOf,

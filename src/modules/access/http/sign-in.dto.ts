@@ -2,7 +2,7 @@ import { Matches } from 'class-validator';
 
 import { Field, OptionalField } from '#common/http/fields.js';
 import * as s from '#common/json/schema.js';
-import { roles } from '#kafka/contracts/access.contracts.js';
+import { roles } from '#model/access/key-state.js';
 import type { PersonKey } from '../domain/person.js';
 
 /** A browser takes `//host` and `/\host` for another site. */

@@ -10,7 +10,7 @@ import type { FastifyReply } from 'fastify';
 
 import { setLocation } from '#common/http/set-location.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
-import * as sample from '#kafka/contracts/samples.js';
+import * as sample from '#model/samples.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';

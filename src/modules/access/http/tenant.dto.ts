@@ -7,15 +7,15 @@ import {
 } from '#common/http/fields.js';
 import { PageQuery } from '#common/http/page-query.js';
 import * as s from '#common/json/schema.js';
-import { healthStates } from '#kafka/contracts/health.contracts.js';
-import * as sample from '#kafka/contracts/samples.js';
+import { tenantActivitySchema } from '#kafka/contracts/tenants.contracts.js';
 import {
   subscriptionTallySchema,
-  tenantActivitySchema,
   tenantLimitsSchema,
   tenantStatuses,
   type TenantStatus,
-} from '#kafka/contracts/tenants.contracts.js';
+} from '#model/access/tenant-state.js';
+import * as sample from '#model/samples.js';
+import { healthStates } from '#model/subscriptions/health.js';
 import type { Principal } from '#shared/auth/principal.js';
 import {
   metadataLimits,

@@ -7,7 +7,7 @@ import { etagOf } from '#common/entities/etag.js';
 import { DryRunQuery } from '#common/http/dry-run-query.js';
 import * as s from '#common/json/schema.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
-import * as sample from '#kafka/contracts/samples.js';
+import * as sample from '#model/samples.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import { OpenTo, pageOf, viewOf } from '#shared/auth/narrow-scopes/open-to.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';

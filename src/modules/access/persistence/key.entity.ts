@@ -1,6 +1,6 @@
 import { Column, Entity, PrimaryColumn } from 'typeorm';
 
-import type { Person, Scope } from '#kafka/contracts/access.contracts.js';
+import type { Person, Scope } from '#model/access/key-state.js';
 
 /** A row of `keys`. */
 @Entity({ name: 'keys' })

@@ -7,22 +7,17 @@ import { columnsOf } from '#common/database/columns-of.js';
 import { markSoleKey } from '#common/database/key-mark.js';
 import type { Reencrypted } from '#common/encryption/cipher.js';
 import { MemoryGuard } from '#common/health/memory-guard.js';
-import {
-  keyExpiring,
-  keysState,
-  type ExpiringKey,
-  type KeyState,
-  type KeyUse,
-} from '#kafka/contracts/access.contracts.js';
+import { keyExpiring, keysState, type KeyUse } from '#kafka/contracts/access.contracts.js';
 import { FAILOVER_ACTOR } from '#kafka/contracts/audit.contracts.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
 import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import type { LostChange } from '#kafka/transport/state/table-source.js';
 import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
+import type { ExpiringKey, KeyState } from '#model/access/key-state.js';
+import type { Principal } from '#shared/auth/principal.js';
 import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
 import { recordLostChange } from '#shared/telemetry/audit/lost-changes.js';
 import { recordAction } from '#shared/telemetry/audit/record-action.js';
-import type { Principal } from '#shared/auth/principal.js';
 import { KeyExists, KeyNotFound } from '../domain/access.errors.js';
 import { keyStateOf, type ApiKeyRecord } from '../domain/api-key-record.js';
 import { requireNotDeleted } from '../domain/tenant-deletion.js';

@@ -3,11 +3,12 @@ import { InjectRepository } from '@nestjs/typeorm';
 import { IsNull, MoreThan, Not, Repository } from 'typeorm';
 
 import { lockKey, takeLock } from '#common/database/advisory-lock.js';
-import { keysState, type Person } from '#kafka/contracts/access.contracts.js';
+import { keysState } from '#kafka/contracts/access.contracts.js';
 import type { AuditEntry } from '#kafka/contracts/audit.contracts.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
 import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
+import type { Person } from '#model/access/key-state.js';
 import { principalOf } from '#shared/auth/principal.js';
 import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
 import { recordAction } from '#shared/telemetry/audit/record-action.js';

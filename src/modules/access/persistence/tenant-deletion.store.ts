@@ -2,8 +2,8 @@ import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource, type EntityManager } from 'typeorm';
 
-import type { ModuleName } from '#kafka/contracts/module-names.js';
 import type { ClearRequest } from '#kafka/contracts/tenant-deletion.contracts.js';
+import type { ModuleName } from '#model/module-names.js';
 import { LAST_MODULE, type DeletionPart } from '../domain/tenant-deletion.js';
 import { TenantDeletionEntity } from './tenant-deletion.entity.js';
 

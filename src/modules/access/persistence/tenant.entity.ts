@@ -1,6 +1,6 @@
 import { Column, Entity, PrimaryColumn } from 'typeorm';
 
-import type { TenantLimits, TenantStatus } from '#kafka/contracts/tenants.contracts.js';
+import type { TenantLimits, TenantStatus } from '#model/access/tenant-state.js';
 
 /** A row of `tenants`. */
 @Entity({ name: 'tenants' })

@@ -3,8 +3,9 @@ import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource, type EntityManager } from 'typeorm';
 
 import { lockKey, takeLock } from '#common/database/advisory-lock.js';
-import { tenantsState, type TenantStatus } from '#kafka/contracts/tenants.contracts.js';
+import { tenantsState } from '#kafka/contracts/tenants.contracts.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
+import type { TenantStatus } from '#model/access/tenant-state.js';
 import { tenantStateOf, type Tenant } from '../domain/tenant.js';
 import { TenantEntity } from './tenant.entity.js';
 

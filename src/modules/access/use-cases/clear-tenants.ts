@@ -5,9 +5,8 @@ import { TaskRunner } from '#common/async/task-runner.js';
 import { messageOf } from '#common/errors/message-of.js';
 import { MetricsRegistry } from '#common/metrics/metrics-registry.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
-import { moduleNames, type ModuleName } from '#kafka/contracts/module-names.js';
 import type { Cleared } from '#kafka/contracts/tenant-deletion.contracts.js';
-import { tenantsState, type TenantState } from '#kafka/contracts/tenants.contracts.js';
+import { tenantsState } from '#kafka/contracts/tenants.contracts.js';
 import { RequestClient } from '#kafka/transport/client/request-client.js';
 import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
@@ -18,7 +17,10 @@ import {
   InjectUnitOfWork,
 } from '#kafka/transport/tokens.js';
 import { TransportUnavailable } from '#kafka/transport/transport.errors.js';
-import { clearRequests, finishOf } from '../domain/tenant-deletion.js';
+import type { TenantState } from '#model/access/tenant-state.js';
+import { moduleNames, type ModuleName } from '#model/module-names.js';
+import { clearRequests } from '#kafka/contracts/tenant-deletion.contracts.js';
+import { finishOf } from '../domain/tenant-deletion.js';
 import { TenantDeletionStore, type DuePart } from '../persistence/tenant-deletion.store.js';
 import { TenantStore } from '../persistence/tenant.store.js';
 import { SurveyRotation, timely } from './survey-rotation.js';

@@ -10,7 +10,8 @@ import { auditEntry, tenantSubject } from '#shared/telemetry/audit/audit-entry.j
 import { recordAction } from '#shared/telemetry/audit/record-action.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { TenantNotDeleted } from '../domain/access.errors.js';
-import { clearRequests, type TenantDeletion } from '../domain/tenant-deletion.js';
+import { clearRequests } from '#kafka/contracts/tenant-deletion.contracts.js';
+import { type TenantDeletion } from '../domain/tenant-deletion.js';
 import { newTenant, requireTenantId, type Tenant } from '../domain/tenant.js';
 import { KeyStore } from '../persistence/key.store.js';
 import { TenantDeletionStore } from '../persistence/tenant-deletion.store.js';

@@ -8,11 +8,11 @@ import {
   assessTenants,
   getTenantActivity,
   tallySubscriptions,
-  type SubscriptionTally,
   type TenantActivity,
 } from '#kafka/contracts/tenants.contracts.js';
 import { RequestClient } from '#kafka/transport/client/request-client.js';
 import { InjectRequestClient } from '#kafka/transport/tokens.js';
+import type { SubscriptionTally } from '#model/access/tenant-state.js';
 import { requireUnlimited, seesTenant } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { TenantNotFound } from '../domain/access.errors.js';

@@ -2,14 +2,15 @@ import { Inject, Injectable } from '@nestjs/common';
 
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import { LogTopicGone } from '#kafka/client/log.errors.js';
-import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
+import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable, InjectUnitOfWork } from '#kafka/transport/tokens.js';
 import { TransportUnavailable } from '#kafka/transport/transport.errors.js';
+import type { TopicState } from '#model/topics/topic-state.js';
+import type { Principal } from '#shared/auth/principal.js';
 import { auditEntry, tenantSubject } from '#shared/telemetry/audit/audit-entry.js';
 import { recordAction } from '#shared/telemetry/audit/record-action.js';
-import type { Principal } from '#shared/auth/principal.js';
 import {
   DeletionUnfinished,
   TenantEventsRemain,

@@ -1,8 +1,8 @@
 /** For how long a payload can stay in the installation. Pure. See docs/operations/personal-data.md. */
 import { groupBy } from '#common/collections/group-by.js';
 import * as s from '#common/json/schema.js';
-import { readTopics } from '#kafka/contracts/subscription-topics.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
+import { readTopics } from '#model/subscriptions/subscription-topics.js';
 import {
   deadLetterSecondsOf,
   overdueSeconds,

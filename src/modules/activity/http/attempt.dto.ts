@@ -1,10 +1,10 @@
-import { isMessageId } from '#common/events/message-id.js';
 import { OptionalField, OptionalText, QueryInteger } from '#common/http/fields.js';
 import { PageQuery } from '#common/http/page-query.js';
 import { RequestInvalid } from '#common/http/request-errors.js';
 import * as s from '#common/json/schema.js';
-import type { ChosenEvent } from '#kafka/contracts/delivery-shapes.js';
-import * as sample from '#kafka/contracts/samples.js';
+import type { ChosenEvent } from '#model/deliveries/delivery-shapes.js';
+import { isMessageId } from '#model/events/message-id.js';
+import * as sample from '#model/samples.js';
 import {
   attemptResults,
   attemptSchema,

@@ -5,7 +5,7 @@ import type { Page } from '#common/collections/paging.js';
 import * as s from '#common/json/schema.js';
 import { Explain } from '#common/openapi/explain.decorator.js';
 import { actionRecorded } from '#kafka/contracts/audit.contracts.js';
-import * as sample from '#kafka/contracts/samples.js';
+import * as sample from '#model/samples.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';

@@ -1,9 +1,9 @@
 import { OptionalText, QueryInteger } from '#common/http/fields.js';
 import * as s from '#common/json/schema.js';
-import { undeliveredSchema } from '#kafka/contracts/delivery-shapes.js';
-import { healthSchema } from '#kafka/contracts/health.contracts.js';
-import { stateCountFields } from '#kafka/contracts/state-counts.js';
-import { subscriptionKinds } from '#kafka/contracts/subscriptions.contracts.js';
+import { undeliveredSchema } from '#model/deliveries/delivery-shapes.js';
+import { stateCountFields } from '#model/deliveries/state-counts.js';
+import { healthSchema } from '#model/subscriptions/health.js';
+import { subscriptionKinds } from '#model/subscriptions/subscription-state.js';
 import { LISTED } from '../domain/counters/attention.js';
 import { KEPT_MINUTES } from '../domain/counters/minutes.js';
 import { groupSchema } from '../domain/groups/group-view.js';

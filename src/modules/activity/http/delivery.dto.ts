@@ -1,13 +1,13 @@
 import { IntersectionType, PickType } from '@nestjs/swagger';
 
-import { writeData, writeEvent } from '#common/events/codec/write-event.js';
 import { OptionalField, OptionalText } from '#common/http/fields.js';
 import { PageQuery } from '#common/http/page-query.js';
 import { JsonWriter } from '#common/json/json-writer.js';
 import * as s from '#common/json/schema.js';
-import { groupIdSchema } from '#kafka/contracts/delivery-shapes.js';
-import { publicStates, type PublicState } from '#kafka/contracts/public-state.js';
-import { rebuiltRequestSchema, type RebuiltRequest } from '#kafka/contracts/webhooks.contracts.js';
+import { groupIdSchema } from '#model/deliveries/delivery-shapes.js';
+import { publicStates, type PublicState } from '#model/deliveries/public-state.js';
+import { rebuiltRequestSchema, type RebuiltRequest } from '#model/deliveries/rebuilt-request.js';
+import { writeData, writeEvent } from '#model/events/codec/write-event.js';
 import { deliveryFields } from '../domain/attempts/delivery-record.js';
 import type { Delivery } from '../use-cases/attempts/describe-deliveries.js';
 import { SubscriptionAttemptsQuery } from './attempt.dto.js';

@@ -1,7 +1,6 @@
 import { Body, Controller, Get, HttpCode, Param, Post, Query } from '@nestjs/common';
 import { ApiOkResponse, ApiTags } from '@nestjs/swagger';
 
-import { isMessageId, messageId as messageIdOf } from '#common/events/message-id.js';
 import { ClientGone } from '#common/http/client-gone.decorator.js';
 import { parseFilterText } from '#common/http/filter-text.js';
 import { problemOf } from '#common/http/problem.js';
@@ -10,7 +9,8 @@ import type * as s from '#common/json/schema.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
 import { Quotas } from '#common/quota/quotas.js';
 import { parseTimestamp } from '#common/time/timestamp.js';
-import * as sample from '#kafka/contracts/samples.js';
+import { isMessageId, messageId as messageIdOf } from '#model/events/message-id.js';
+import * as sample from '#model/samples.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import { holderOf } from '#shared/auth/holder.js';
 import {

@@ -1,20 +1,21 @@
 import { DEFAULT_PAGE_LIMIT } from '#common/collections/paging.js';
-import { dataTests } from '#common/events/filter/filter-node.js';
 import { bulkBodyOf, OptionalField, OptionalText, QueryInteger } from '#common/http/fields.js';
 import { PageQuery } from '#common/http/page-query.js';
+import * as s from '#common/json/schema.js';
 import { problemSchema } from '#common/openapi/problem-schema.js';
+import { MAX_STATUSES } from '#kafka/contracts/status-requests.js';
 import {
   attemptFaultSchema,
   eventSummaryFields,
   keyFields,
   positionFields,
-} from '#kafka/contracts/delivery-shapes.js';
-import { MAX_STATUSES } from '#kafka/contracts/delivery-status.js';
-import { stateFields } from '#kafka/contracts/public-state.js';
+} from '#model/deliveries/delivery-shapes.js';
+import { stateFields } from '#model/deliveries/public-state.js';
+import { dataTests } from '#model/events/filter/filter-node.js';
 import {
   subscriptionKinds,
   subscriptionStatuses,
-} from '#kafka/contracts/subscriptions.contracts.js';
+} from '#model/subscriptions/subscription-state.js';
 import { attemptSchema } from '../domain/attempts/attempt.js';
 import { matchResults, unreadReasons, type MatchResult } from '../domain/fate/match.js';
 import { nextSteps } from '../domain/fate/outcome.js';
@@ -24,7 +25,6 @@ import {
   type SubscriptionFate,
 } from '../domain/fate/subscription-fate.js';
 import { groupLineSchema } from '../domain/groups/group-view.js';
-import * as s from '#common/json/schema.js';
 
 const MAX_TEXT = 16 * 1024;
 

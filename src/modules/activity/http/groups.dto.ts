@@ -1,7 +1,7 @@
 import { OptionalField, OptionalText } from '#common/http/fields.js';
 import { SortedQuery } from '#common/http/page-query.js';
 import * as s from '#common/json/schema.js';
-import * as sample from '#kafka/contracts/samples.js';
+import * as sample from '#model/samples.js';
 import { groupStates, type GroupState } from '../domain/groups/group-progress.js';
 import {
   groupList,

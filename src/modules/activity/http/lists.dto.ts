@@ -1,14 +1,14 @@
 import { OptionalField, OptionalText } from '#common/http/fields.js';
 import { SortedQuery } from '#common/http/page-query.js';
 import * as s from '#common/json/schema.js';
-import { topicStateSchema } from '#kafka/contracts/catalog.contracts.js';
-import { undeliveredSchema } from '#kafka/contracts/delivery-shapes.js';
-import { healthSchema, type HealthState } from '#kafka/contracts/health.contracts.js';
-import { MAX_NAME, searchChoices, searchTexts } from '#kafka/contracts/subscription-shapes.js';
+import { undeliveredSchema } from '#model/deliveries/delivery-shapes.js';
+import { healthSchema, type HealthState } from '#model/subscriptions/health.js';
+import { MAX_NAME, searchChoices, searchTexts } from '#model/subscriptions/subscription-shapes.js';
 import {
   subscriptionKinds,
   type SubscriptionKind,
-} from '#kafka/contracts/subscriptions.contracts.js';
+} from '#model/subscriptions/subscription-state.js';
+import { topicStateSchema } from '#model/topics/topic-state.js';
 import { subscriptionList, topicList } from '../domain/counters/lists.js';
 import type { SubscriptionFigures } from '../use-cases/counters/list-subscription-figures.js';
 import type { TopicFigures } from '../use-cases/counters/list-topic-figures.js';

@@ -1,7 +1,7 @@
 import { OptionalField, OptionalText, QueryInteger } from '#common/http/fields.js';
 import { PageQuery } from '#common/http/page-query.js';
 import * as s from '#common/json/schema.js';
-import { positionFields } from '#kafka/contracts/delivery-shapes.js';
+import { positionFields } from '#model/deliveries/delivery-shapes.js';
 import { attemptSchema } from '../domain/attempts/attempt.js';
 import { groupLineSchema } from '../domain/groups/group-view.js';
 import { timelineStates } from '../domain/timeline/event-state.js';

@@ -5,7 +5,7 @@ import { ClientGone } from '#common/http/client-gone.decorator.js';
 import type * as s from '#common/json/schema.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
 import { Quotas } from '#common/quota/quotas.js';
-import * as sample from '#kafka/contracts/samples.js';
+import * as sample from '#model/samples.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import { holderOf } from '#shared/auth/holder.js';
 import { OpenTo, pageOf, ShowsPayloads } from '#shared/auth/narrow-scopes/open-to.decorator.js';

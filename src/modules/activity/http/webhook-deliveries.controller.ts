@@ -5,8 +5,8 @@ import type { FastifyReply } from 'fastify';
 import { ClientGone } from '#common/http/client-gone.decorator.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
 import { Quotas } from '#common/quota/quotas.js';
-import * as sample from '#kafka/contracts/samples.js';
-import { HIDDEN_VALUE } from '#kafka/contracts/webhook-settings.js';
+import * as sample from '#model/samples.js';
+import { HIDDEN_VALUE } from '#model/subscriptions/webhook-settings.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import { holderOf } from '#shared/auth/holder.js';
 import {

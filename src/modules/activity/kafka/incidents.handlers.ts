@@ -1,27 +1,29 @@
 import { Controller } from '@nestjs/common';
 import { Ctx, Payload } from '@nestjs/microservices';
 
-import { keyExpiring, type ExpiringKey } from '#kafka/contracts/access.contracts.js';
+import { keyExpiring } from '#kafka/contracts/access.contracts.js';
 import {
   queueDeadLettersAdded,
   webhookDeadLettersAdded,
-  type DeadLettersAdded,
 } from '#kafka/contracts/backlog.contracts.js';
 import {
   batchHealthReported,
   queueHealthReported,
   streamHealthReported,
   webhookHealthReported,
-  type HealthReport,
 } from '#kafka/contracts/health.contracts.js';
-import { incidentReported, type ReportedIncident } from '#kafka/contracts/incidents.contracts.js';
+import { incidentReported } from '#kafka/contracts/incidents.contracts.js';
 import {
   subscriptionBroken,
   subscriptionDisabled,
-  type SubscriptionLifecycle,
 } from '#kafka/contracts/subscriptions.contracts.js';
 import { HandlesEvent } from '#kafka/transport/server/handles.decorators.js';
 import { MessageContext } from '#kafka/transport/server/message-context.js';
+import type { ExpiringKey } from '#model/access/key-state.js';
+import type { DeadLettersAdded } from '#model/deliveries/backlog.js';
+import type { ReportedIncident } from '#model/publishing/incident.js';
+import type { HealthReport } from '#model/subscriptions/health.js';
+import type { SubscriptionLifecycle } from '#model/subscriptions/subscription-state.js';
 import {
   deadLetterIncident,
   disabledIncident,

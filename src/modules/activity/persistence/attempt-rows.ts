@@ -2,7 +2,7 @@ import type { EntityManager } from 'typeorm';
 
 import { binaryArray } from '#common/database/binary-array.js';
 import { arrayOf, columnsOf } from '#common/database/columns-of.js';
-import type { AttemptGroup } from '#kafka/contracts/activity.contracts.js';
+import type { AttemptGroup } from '#model/deliveries/attempt-report.js';
 import { PACK_LIMITS, unpackRanges } from '#shared/telemetry/attempt-log/attempt-ranges.js';
 
 /**

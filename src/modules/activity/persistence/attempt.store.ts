@@ -6,7 +6,7 @@ import type { DataSource } from 'typeorm';
 import { groupBy } from '#common/collections/group-by.js';
 import { attemptsConfig } from '#common/config/attempts.config.js';
 import { columnsOf } from '#common/database/columns-of.js';
-import type { AttemptStatus } from '#kafka/contracts/activity.contracts.js';
+import type { AttemptStatus } from '#model/deliveries/attempt-report.js';
 import { PACK_LIMITS } from '#shared/telemetry/attempt-log/attempt-ranges.js';
 import {
   attemptOf,

@@ -4,12 +4,13 @@ import { DataSource } from 'typeorm';
 
 import { groupBy } from '#common/collections/group-by.js';
 import { expendable } from '#common/database/failover/writes.js';
-import { DURATION_BOUNDS_MS } from '#kafka/contracts/activity.contracts.js';
-import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
+import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import type { ClearRequest } from '#kafka/contracts/tenant-deletion.contracts.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import { DURATION_BOUNDS_MS } from '#model/deliveries/attempt-report.js';
+import type { TopicState } from '#model/topics/topic-state.js';
 import { TenantDirectory } from '#shared/auth/tenant-directory.js';
 import {
   ALL_TOPICS,

@@ -3,7 +3,7 @@ import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource, type EntityManager } from 'typeorm';
 
 import { columnsOf } from '#common/database/columns-of.js';
-import type { ActivityReport } from '#kafka/contracts/activity.contracts.js';
+import type { ActivityReport } from '#model/deliveries/attempt-report.js';
 import { ReportListeners } from './report-listeners.js';
 
 async function note(manager: EntityManager, reports: readonly ActivityReport[]): Promise<void> {

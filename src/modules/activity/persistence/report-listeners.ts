@@ -1,7 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import type { EntityManager } from 'typeorm';
 
-import type { ActivityReport } from '#kafka/contracts/activity.contracts.js';
+import type { ActivityReport } from '#model/deliveries/attempt-report.js';
 
 /**
  * Writes what follows from reports, in the transaction that stores them. Each report is committed

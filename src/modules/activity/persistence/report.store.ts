@@ -4,7 +4,7 @@ import type { DataSource, EntityManager } from 'typeorm';
 
 import { columnsOf } from '#common/database/columns-of.js';
 import { errorCode } from '#common/errors/error-code.js';
-import type { ActivityReport } from '#kafka/contracts/activity.contracts.js';
+import type { ActivityReport } from '#model/deliveries/attempt-report.js';
 import { insertAttempts } from './attempt-rows.js';
 import { ReportListeners } from './report-listeners.js';
 

@@ -4,7 +4,7 @@ import { DataSource } from 'typeorm';
 
 import { columnsOf } from '#common/database/columns-of.js';
 import { expendable } from '#common/database/failover/writes.js';
-import type { SubscriptionKind } from '#kafka/contracts/subscriptions.contracts.js';
+import type { SubscriptionKind } from '#model/subscriptions/subscription-state.js';
 import type { Increments } from '../domain/counters/counts.js';
 import { MINUTE_MS } from '../domain/counters/minutes.js';
 import type { TopicEnds } from '../domain/counters/topic-growth.js';

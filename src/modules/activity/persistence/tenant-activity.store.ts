@@ -3,8 +3,8 @@ import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource, type EntityManager } from 'typeorm';
 
 import { columnsOf } from '#common/database/columns-of.js';
-import type { ActivityReport } from '#kafka/contracts/activity.contracts.js';
 import type { TenantActivity } from '#kafka/contracts/tenants.contracts.js';
+import type { ActivityReport } from '#model/deliveries/attempt-report.js';
 import { TenantDirectory } from '#shared/auth/tenant-directory.js';
 import { ReportListeners } from './report-listeners.js';
 

@@ -9,27 +9,24 @@ import { Cipher } from '#common/encryption/cipher.js';
 import { keyRingOf } from '#common/encryption/key-ring.js';
 import { MillraceError } from '#common/errors/millrace-error.js';
 import type { WaitingRequest } from '#kafka/contracts/delivery-requests.js';
+import { queueRequests } from '#kafka/contracts/queues.contracts.js';
 import {
   MAX_LISTED_STATUSES,
-  type EventPosition,
   type DeliveryStatuses,
   type ListedStatus,
-} from '#kafka/contracts/delivery-status.js';
-import { queueRequests } from '#kafka/contracts/queues.contracts.js';
-import { decryptUrl } from '#kafka/contracts/stored-url.js';
+} from '#kafka/contracts/status-requests.js';
+import { rebuildRequest, webhookRequests } from '#kafka/contracts/webhooks.contracts.js';
+import type { RequestClient } from '#kafka/transport/client/request-client.js';
+import { InjectRequestClient } from '#kafka/transport/tokens.js';
+import type { EventPosition } from '#model/deliveries/delivery-status.js';
+import type { RebuiltRequest } from '#model/deliveries/rebuilt-request.js';
+import { decryptUrl } from '#model/subscriptions/stored-url.js';
 import {
   subscriptionKinds,
   type SubscriptionKind,
   type SubscriptionOf,
   type SubscriptionState,
-} from '#kafka/contracts/subscriptions.contracts.js';
-import {
-  rebuildRequest,
-  webhookRequests,
-  type RebuiltRequest,
-} from '#kafka/contracts/webhooks.contracts.js';
-import type { RequestClient } from '#kafka/transport/client/request-client.js';
-import { InjectRequestClient } from '#kafka/transport/tokens.js';
+} from '#model/subscriptions/subscription-state.js';
 
 /** Asks the modules that deliver about an event. */
 @Injectable()

@@ -1,8 +1,6 @@
 import { Inject, Injectable, Logger } from '@nestjs/common';
 
 import { groupBy } from '#common/collections/group-by.js';
-import { fromRecord } from '#common/events/codec/kafka-binding.js';
-import { messageId } from '#common/events/message-id.js';
 import {
   EVENT_LOG,
   type EventLog,
@@ -15,7 +13,9 @@ import {
   LogTopicGone,
   LogUnreadable,
 } from '#kafka/client/log.errors.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import { fromRecord } from '#model/events/codec/kafka-binding.js';
+import { messageId } from '#model/events/message-id.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { namesOf, type EventNames } from '#shared/telemetry/attempt-log/event-names.js';
 import type { FoundAttempt } from '../domain/attempts/attempt-pack.js';
 import { isEventOf } from '../domain/attempts/delivery.js';

@@ -1,13 +1,14 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import { fromRecord } from '#common/events/codec/kafka-binding.js';
-import { encodingOf } from '#common/events/registry/encoding.js';
-import { EventNotFound, TopicNotFound } from '#common/events/topic.errors.js';
-import { EVENT_LOG, type EventLog, type LogRecord } from '#kafka/client/event-log.js';
+import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import { LogTopicGone, LogUnavailable, LogUnreadable } from '#kafka/client/log.errors.js';
 import { isLost, readRecords } from '#kafka/client/read-record.js';
-import type { ChosenEvent } from '#kafka/contracts/delivery-shapes.js';
-import type { EventPosition } from '#kafka/contracts/delivery-status.js';
+import type { ChosenEvent } from '#model/deliveries/delivery-shapes.js';
+import type { EventPosition } from '#model/deliveries/delivery-status.js';
+import { fromRecord } from '#model/events/codec/kafka-binding.js';
+import { encodingOf } from '#model/events/registry/encoding.js';
+import { EventNotFound, TopicNotFound } from '#model/events/topic.errors.js';
+import type { LogRecord } from '#model/log/log-record.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { readOnce, type RecordView } from '#shared/schema-registry/read-once.js';
 import { RecordDecoder } from '#shared/schema-registry/record-decoder.js';

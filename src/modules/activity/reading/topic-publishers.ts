@@ -3,19 +3,19 @@ import pLimit from 'p-limit';
 
 import { CachedReading } from '#common/async/cached-reading.js';
 import { messageOf } from '#common/errors/message-of.js';
-import { fromRecord } from '#common/events/codec/kafka-binding.js';
-import { causeOf } from '#common/events/correlation.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { BoundedScan, peekUntil } from '#kafka/client/bounded-scan.js';
-import { EVENT_LOG, type EventLog, type TopicOffsets } from '#kafka/client/event-log.js';
-import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
-import {
-  subscriptionsState,
-  type SubscriptionState,
-} from '#kafka/contracts/subscriptions.contracts.js';
+import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
+import { topicsState } from '#kafka/contracts/catalog.contracts.js';
+import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import { idKey, type StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import { fromRecord } from '#model/events/codec/kafka-binding.js';
+import { causeOf } from '#model/events/correlation.js';
+import type { TopicOffsets } from '#model/log/log-record.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
+import type { TopicState } from '#model/topics/topic-state.js';
 import { fitsTenant } from '../domain/map/system-map.js';
 
 /** One sample of a topic reads the newest events of a few partitions. */

@@ -4,8 +4,8 @@ import type { ConfigType } from '@nestjs/config';
 import { CachedReading } from '#common/async/cached-reading.js';
 import { kafkaConfig } from '#common/config/kafka.config.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
-import { partitionName } from '#kafka/client/inspect/cluster-info.js';
 import { ClusterInspector } from '#kafka/client/inspect/cluster-inspector.js';
+import { partitionName } from '#model/log/cluster-info.js';
 
 /** Asks the brokers how large the topics are. */
 @Injectable()

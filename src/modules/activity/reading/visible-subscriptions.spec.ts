@@ -1,5 +1,5 @@
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { StateTable } from '#kafka/transport/state/state-table.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { subscriptionState } from '#shared/subscriptions/testing/subscription-state.js';
 import { VisibleSubscriptions } from './visible-subscriptions.js';

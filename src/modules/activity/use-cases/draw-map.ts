@@ -3,21 +3,19 @@ import { Inject, Injectable, Logger } from '@nestjs/common';
 import { CachedReading } from '#common/async/cached-reading.js';
 import { messageOf } from '#common/errors/message-of.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
-import type { Health } from '#kafka/contracts/health.contracts.js';
 import {
   listSchedulePublishers,
   listSourcePublishers,
   MAX_PUBLISHERS,
   type Publisher,
 } from '#kafka/contracts/publishers.contracts.js';
-import { subscribedTopics } from '#kafka/contracts/subscription-topics.js';
-import {
-  subscriptionsState,
-  type SubscriptionState,
-} from '#kafka/contracts/subscriptions.contracts.js';
+import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { RequestClient } from '#kafka/transport/client/request-client.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectRequestClient, InjectStateTable } from '#kafka/transport/tokens.js';
+import type { Health } from '#model/subscriptions/health.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
+import { subscribedTopics } from '#model/subscriptions/subscription-topics.js';
 import { KeyLimited } from '#shared/auth/auth.errors.js';
 import { seesGroups } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';

@@ -1,6 +1,6 @@
-import type { EndpointHealth } from '#kafka/contracts/delivery-shapes.js';
-import type { DeliveryStatus, EventPosition } from '#kafka/contracts/delivery-status.js';
-import type { SubscriptionOf } from '#kafka/contracts/subscriptions.contracts.js';
+import type { EndpointHealth } from '#model/deliveries/delivery-shapes.js';
+import type { DeliveryStatus, EventPosition } from '#model/deliveries/delivery-status.js';
+import type { SubscriptionOf } from '#model/subscriptions/subscription-state.js';
 import { batchWaitMs } from '#shared/subscriptions/domain/batch-wait.js';
 import {
   briefError,

@@ -1,5 +1,5 @@
-import { millisecondsOf } from '#common/events/record-time.js';
-import type { FilePartitioning } from '#kafka/contracts/batch-settings.js';
+import { millisecondsOf } from '#model/events/record-time.js';
+import type { FilePartitioning } from '#model/subscriptions/batch-settings.js';
 import { DAY_MS, folderOf, HOUR_MS, hourOf } from './layout.js';
 import type { FileEvent } from './ports.js';
 

@@ -1,4 +1,4 @@
-import type { FileFormat, FilePartitioning } from '#kafka/contracts/batch-settings.js';
+import type { FileFormat, FilePartitioning } from '#model/subscriptions/batch-settings.js';
 
 export const HOUR_MS = 3_600_000;
 export const DAY_MS = 24 * HOUR_MS;

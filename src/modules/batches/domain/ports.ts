@@ -1,7 +1,7 @@
-import type { CloudEvent } from '#common/events/cloud-event.js';
 import type { Holder } from '#common/quota/quota.js';
-import type { LogRecord } from '#kafka/client/event-log.js';
-import type { FileEncoding, FilesSettings } from '#kafka/contracts/batch-settings.js';
+import type { CloudEvent } from '#model/events/cloud-event.js';
+import type { LogRecord } from '#model/log/log-record.js';
+import type { FileEncoding, FilesSettings } from '#model/subscriptions/batch-settings.js';
 
 /** One row of a file. */
 export interface FileEvent {

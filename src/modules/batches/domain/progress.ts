@@ -1,6 +1,6 @@
-import type { Gap, Position } from '#kafka/client/position.js';
-import type { FileEncoding } from '#kafka/contracts/batch-settings.js';
-import type { FilterRevision } from '#kafka/contracts/subscriptions.contracts.js';
+import type { Gap, Position } from '#model/log/position.js';
+import type { FileEncoding } from '#model/subscriptions/batch-settings.js';
+import type { FilterRevision } from '#model/subscriptions/subscription-state.js';
 import type { Folder } from './layout.js';
 
 /** A position in a partition, and the newest leader epoch before it; -1: unknown. */

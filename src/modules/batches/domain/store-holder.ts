@@ -1,5 +1,5 @@
 import { ownedBy, type Holder } from '#common/quota/quota.js';
-import type { FilesSettings } from '#kafka/contracts/batch-settings.js';
+import type { FilesSettings } from '#model/subscriptions/batch-settings.js';
 
 /** A tenant's files for one store. They wait together when it is silent, so they have one share. */
 export const storeHolderOf = (tenant: string | null, { s3 }: FilesSettings): Holder =>

@@ -1,5 +1,5 @@
 import { errorClass, MillraceError } from '#common/errors/millrace-error.js';
-import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
+import type { AttemptFault } from '#model/deliveries/delivery-shapes.js';
 
 /**
  * In `lastFailure`. Writing files has failed for an unexpected reason. No event is lost.

@@ -32,7 +32,7 @@ import {
 import { rangeExample, sliceExample, sliceSchema, sliceView, type SliceView } from './slice.dto.js';
 
 import * as s from '#common/json/schema.js';
-import * as sample from '#kafka/contracts/samples.js';
+import * as sample from '#model/samples.js';
 
 const definition = { id: 'revenue', topic: 'orders', from: 'earliest', to: 'latest' };
 const jobExample = {

@@ -2,10 +2,10 @@ import { Transform, Type } from 'class-transformer';
 
 import { Field, OptionalField, OptionalText, QueryInteger } from '#common/http/fields.js';
 import * as s from '#common/json/schema.js';
-import type { Gap } from '#kafka/client/position.js';
-import { gapReasons } from '#kafka/contracts/delivery-shapes.js';
-import { envelopeFields } from '#kafka/contracts/event-shapes.js';
-import * as sample from '#kafka/contracts/samples.js';
+import { gapReasons } from '#model/deliveries/delivery-shapes.js';
+import type { Gap } from '#model/log/position.js';
+import * as sample from '#model/samples.js';
+import { envelopeFields } from '#model/subscriptions/event-shapes.js';
 import { jobStatuses } from '../domain/jobs/job.js';
 import { MAX_RESULT_BYTES, sliceStatuses, type Slice } from '../domain/jobs/slice.js';
 

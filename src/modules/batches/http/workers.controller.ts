@@ -42,7 +42,7 @@ import {
   type SliceView,
 } from './slice.dto.js';
 
-import * as sample from '#kafka/contracts/samples.js';
+import * as sample from '#model/samples.js';
 
 const validation = validationPipe();
 

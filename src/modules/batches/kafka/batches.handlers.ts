@@ -3,8 +3,8 @@ import { Payload } from '@nestjs/microservices';
 
 import { flushBatches, listFiles, type FilePage } from '#kafka/contracts/batches.contracts.js';
 import type { OperationRequest, PageRequest } from '#kafka/contracts/delivery-requests.js';
-import type { OperationState } from '#kafka/contracts/delivery-shapes.js';
 import { HandlesRequest } from '#kafka/transport/server/handles.decorators.js';
+import type { OperationState } from '#model/deliveries/delivery-shapes.js';
 import { FileStore } from '../persistence/file.store.js';
 import { FlushBatches } from '../use-cases/flush-batches.js';
 

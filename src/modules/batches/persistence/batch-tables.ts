@@ -1,4 +1,4 @@
-import type { EndpointHealth } from '#kafka/contracts/delivery-shapes.js';
+import type { EndpointHealth } from '#model/deliveries/delivery-shapes.js';
 import type { KindTables } from '#shared/subscriptions/kind-adapter.js';
 import { deleteFrom } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
 import { floorOf, type Progress } from '../domain/progress.js';

@@ -1,7 +1,7 @@
 import { Column, Entity, PrimaryColumn } from 'typeorm';
 
 import { asNumber } from '#common/database/entities.js';
-import type { EndpointHealth } from '#kafka/contracts/delivery-shapes.js';
+import type { EndpointHealth } from '#model/deliveries/delivery-shapes.js';
 
 /** A row of `subscriptions`: the state that the partitions of a subscription share. */
 @Entity({ name: 'subscriptions' })

@@ -1,7 +1,7 @@
 import type { DataSource } from 'typeorm';
 import type { Seek } from '#shared/subscriptions/kind-adapter.js';
 
-import type { OperationState } from '#kafka/contracts/delivery-shapes.js';
+import type { OperationState } from '#model/deliveries/delivery-shapes.js';
 import {
   runOnce,
   stepOperations,

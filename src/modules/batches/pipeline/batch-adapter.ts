@@ -1,12 +1,13 @@
 import { Injectable } from '@nestjs/common';
 
 import type { BatchStats } from '#kafka/contracts/batches.contracts.js';
-import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
-import type { OperationState } from '#kafka/contracts/delivery-shapes.js';
-import type { DeliveryStatus, EventPosition } from '#kafka/contracts/delivery-status.js';
-import type { SubscriptionOf } from '#kafka/contracts/subscriptions.contracts.js';
+import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import type { OperationState } from '#model/deliveries/delivery-shapes.js';
+import type { DeliveryStatus, EventPosition } from '#model/deliveries/delivery-status.js';
+import type { SubscriptionOf } from '#model/subscriptions/subscription-state.js';
+import type { TopicState } from '#model/topics/topic-state.js';
 import type { Progress } from '#shared/subscriptions/domain/progress.js';
 import type { KindAdapter, Seek } from '#shared/subscriptions/kind-adapter.js';
 import { batchStatus, type BatchStatusRow } from '../domain/batch-status.js';

@@ -2,8 +2,8 @@ import { Inject, Injectable } from '@nestjs/common';
 
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import type { OperationRequest } from '#kafka/contracts/delivery-requests.js';
-import type { OperationState } from '#kafka/contracts/delivery-shapes.js';
 import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
+import type { OperationState } from '#model/deliveries/delivery-shapes.js';
 import { requestedOperation } from '#shared/subscriptions/persistence/operations.js';
 import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
 import { SubscriptionNotFound } from '#shared/subscriptions/subscription.errors.js';

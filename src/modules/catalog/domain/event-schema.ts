@@ -1,5 +1,5 @@
 import { FieldInvalid } from '#common/http/request-errors.js';
-import type { CompatibilityMode, SchemaState } from '#kafka/contracts/catalog.contracts.js';
+import type { CompatibilityMode, SchemaState } from '#model/topics/topic-state.js';
 import { SchemaTooLarge } from './catalog.errors.js';
 
 /** A JSON Schema document. */

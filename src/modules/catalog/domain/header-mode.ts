@@ -1,4 +1,4 @@
-import { ignoresHeaders } from '#kafka/contracts/catalog.contracts.js';
+import { ignoresHeaders } from '#model/topics/topic-state.js';
 import { HeadersInUse } from './catalog.errors.js';
 import type { Topic } from './topic.js';
 

@@ -1,4 +1,4 @@
-import type { CompatibilityMode } from '#kafka/contracts/catalog.contracts.js';
+import type { CompatibilityMode } from '#model/topics/topic-state.js';
 import { SchemaVersionConflict } from './catalog.errors.js';
 import { requireCompatible, requireDecidable } from './compatibility/compatibility.js';
 import type { Fits } from './compatibility/inclusion.js';

@@ -1,4 +1,4 @@
-import { schemaCheckingOf } from '#kafka/contracts/catalog.contracts.js';
+import { schemaCheckingOf } from '#model/topics/topic-state.js';
 import { SchemaSettingsConflict } from './catalog.errors.js';
 import { schemaSettings } from './schema-settings.js';
 

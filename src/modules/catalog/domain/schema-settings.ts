@@ -1,4 +1,4 @@
-import type { SchemaSettings } from '#kafka/contracts/catalog.contracts.js';
+import type { SchemaSettings } from '#model/topics/topic-state.js';
 import { SchemaSettingsConflict } from './catalog.errors.js';
 
 /** Each step includes those before it. */

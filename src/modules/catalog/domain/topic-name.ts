@@ -1,6 +1,6 @@
 import { ENTITY_ID } from '#common/entities/ids.js';
-import { TOPIC_NAME } from '#kafka/contracts/catalog.contracts.js';
-import { reservedStartOf } from '#kafka/contracts/topic-name-rules.js';
+import { reservedStartOf } from '#model/topics/topic-name-rules.js';
+import { TOPIC_NAME } from '#model/topics/topic-state.js';
 import { TopicNameInvalid } from './catalog.errors.js';
 
 /**

@@ -1,4 +1,4 @@
-import type { TopicInput } from '#kafka/contracts/catalog.contracts.js';
+import type { TopicInput } from '#model/topics/topic-state.js';
 import {
   configsOfNew,
   isAsIntended,

@@ -7,7 +7,7 @@ import {
   type HeaderMode,
   type PortalBoundary,
   type TopicState,
-} from '#kafka/contracts/catalog.contracts.js';
+} from '#model/topics/topic-state.js';
 import { segmentMsFor } from './segments.js';
 
 /** Default limit for the bytes of an event's key, headers and data. */

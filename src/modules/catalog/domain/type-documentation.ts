@@ -1,5 +1,5 @@
-import type { SchemaValidator } from '#common/events/schema/compile-schema.js';
 import { FieldInvalid } from '#common/http/request-errors.js';
+import type { SchemaValidator } from '#model/events/schema/compile-schema.js';
 import { ExampleMismatch, ExamplesTooLarge } from './catalog.errors.js';
 import { ANY_TYPE, depthOf, schemaLimits, type TypeDocumentation } from './event-schema.js';
 import { jsonEqual } from './json-equal.js';

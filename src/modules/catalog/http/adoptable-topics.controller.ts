@@ -7,7 +7,7 @@ import { InspectTopics } from '../use-cases/inspect-topics.js';
 import { TopicListQuery } from './topic.dto.js';
 
 import * as s from '#common/json/schema.js';
-import * as sample from '#kafka/contracts/samples.js';
+import * as sample from '#model/samples.js';
 
 /** Its path is not below `/v1/topics`, where each word can be the name of a topic. */
 @ApiTags('catalog')

@@ -2,8 +2,8 @@ import { Controller, HttpCode, Param, Post } from '@nestjs/common';
 import { ApiResponse, ApiTags } from '@nestjs/swagger';
 
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
-import { testDeliverySchema, type TestDelivery } from '#kafka/contracts/delivery-shapes.js';
-import { messageId } from '#kafka/contracts/samples.js';
+import { testDeliverySchema, type TestDelivery } from '#model/deliveries/delivery-shapes.js';
+import { messageId } from '#model/samples.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';

@@ -22,7 +22,7 @@ import {
   type EventTypeView,
 } from './portal.dto.js';
 
-import * as sample from '#kafka/contracts/samples.js';
+import * as sample from '#model/samples.js';
 
 /** Nobody can choose from more. */
 const MAX_TYPES_OF_TOPIC = 5_000;

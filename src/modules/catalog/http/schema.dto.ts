@@ -7,7 +7,7 @@ import {
   schemaCheckings,
   type CompatibilityMode,
   type SchemaChecking,
-} from '#kafka/contracts/catalog.contracts.js';
+} from '#model/topics/topic-state.js';
 import type { SchemaDocument, SubjectSummary } from '../domain/event-schema.js';
 import { exampleLimits } from '../domain/type-documentation.js';
 import type { FoundSchema } from '../use-cases/manage-schemas.js';

@@ -43,7 +43,7 @@ import {
 } from './schema.dto.js';
 
 import * as s from '#common/json/schema.js';
-import * as sample from '#kafka/contracts/samples.js';
+import * as sample from '#model/samples.js';
 
 const MESSAGE = 'The version must be a positive integer.';
 

@@ -5,11 +5,11 @@ import * as s from '#common/json/schema.js';
 import {
   ADOPT_DESCRIPTION,
   deleteData,
-  topicInputSchema,
   topicSchema,
   topicSearch,
   type TopicView,
 } from '#kafka/contracts/catalog.contracts.js';
+import { topicInputSchema } from '#model/topics/topic-state.js';
 import type { Topic } from '../domain/topic.js';
 
 /** Body of PUT /v1/topics/{topic}. */

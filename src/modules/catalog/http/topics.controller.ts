@@ -44,7 +44,7 @@ import {
 } from './topic.dto.js';
 
 import * as s from '#common/json/schema.js';
-import * as sample from '#kafka/contracts/samples.js';
+import * as sample from '#model/samples.js';
 
 const show = (reply: FastifyReply, topic: Topic): TopicView => {
   reply.header('etag', etagOf(topic));

@@ -1,6 +1,6 @@
 import { Column, Entity, PrimaryColumn } from 'typeorm';
 
-import type { CompatibilityMode } from '#kafka/contracts/catalog.contracts.js';
+import type { CompatibilityMode } from '#model/topics/topic-state.js';
 import type { SchemaDocument, SchemaSubject } from '../domain/event-schema.js';
 
 /** A row of `schema_subjects`: a (topic, event type) with its newest schema. */

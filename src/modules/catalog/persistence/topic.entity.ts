@@ -7,7 +7,7 @@ import type {
   DecodeMode,
   HeaderMode,
   PortalBoundary,
-} from '#kafka/contracts/catalog.contracts.js';
+} from '#model/topics/topic-state.js';
 import type { Topic, TopicStatus } from '../domain/topic.js';
 
 /** A row of `topics`. */

@@ -5,20 +5,19 @@ import { within } from '#common/async/wait.js';
 import { notificationsConfig } from '#common/config/notifications.config.js';
 import type { BacklogPage } from '#kafka/contracts/backlog.contracts.js';
 import { findRunningJobs } from '#kafka/contracts/batches.contracts.js';
-import { ignoresHeaders, type TopicInput } from '#kafka/contracts/catalog.contracts.js';
 import { requestsByKind } from '#kafka/contracts/requests-by-kind.js';
-import { sourcesState, type SourceState } from '#kafka/contracts/sources.contracts.js';
-import { inTopic, readTopics } from '#kafka/contracts/subscription-topics.js';
-import {
-  subscriptionsState,
-  type SubscriptionState,
-} from '#kafka/contracts/subscriptions.contracts.js';
+import { sourcesState } from '#kafka/contracts/sources.contracts.js';
+import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
 import { RequestClient } from '#kafka/transport/client/request-client.js';
 import { InstallationLog } from '#kafka/transport/installation/installation-log.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectRequestClient, InjectStateTable } from '#kafka/transport/tokens.js';
 import { TransportCore } from '#kafka/transport/transport-core.js';
 import { TransportUnavailable } from '#kafka/transport/transport.errors.js';
+import type { SourceState } from '#model/publishing/source-state.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
+import { inTopic, readTopics } from '#model/subscriptions/subscription-topics.js';
+import { ignoresHeaders, type TopicInput } from '#model/topics/topic-state.js';
 import { HeadersInUse } from '../domain/catalog.errors.js';
 import type { Topic } from '../domain/topic.js';
 import { CheckTopicUsers } from './check-topic-users.js';

@@ -1,16 +1,15 @@
 import { Injectable } from '@nestjs/common';
 
 import { WakeUp } from '#common/async/wake-up.js';
-import { lacksTenant, type Audience } from '#common/events/tenant-rule.js';
-import { sourcesState, type SourceState } from '#kafka/contracts/sources.contracts.js';
-import { subscribedTopics } from '#kafka/contracts/subscription-topics.js';
-import {
-  subscriptionsState,
-  type SubscriptionState,
-} from '#kafka/contracts/subscriptions.contracts.js';
+import { sourcesState } from '#kafka/contracts/sources.contracts.js';
+import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
 import { TransportUnavailable } from '#kafka/transport/transport.errors.js';
+import { lacksTenant, type Audience } from '#model/events/tenant-rule.js';
+import type { SourceState } from '#model/publishing/source-state.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
+import { subscribedTopics } from '#model/subscriptions/subscription-topics.js';
 import { TopicBusy, TopicUsedWithoutTenant } from '../domain/catalog.errors.js';
 import type { Topic } from '../domain/topic.js';
 

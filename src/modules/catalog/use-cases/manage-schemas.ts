@@ -2,16 +2,16 @@ import { Injectable } from '@nestjs/common';
 
 import { byText, readPage, type Page } from '#common/collections/paging.js';
 import { requireIfMatch } from '#common/entities/etag.js';
-import { EventData } from '#common/events/event-data.js';
-import { shapeEvent } from '#common/events/transform/transform.js';
+import { schemasState } from '#kafka/contracts/catalog.contracts.js';
+import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
+import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
+import { EventData } from '#model/events/event-data.js';
+import { shapeEvent } from '#model/events/transform/transform.js';
 import {
   schemaCheckingOf,
   type CustomerTransform,
   type SchemaChecking,
-  schemasState,
-} from '#kafka/contracts/catalog.contracts.js';
-import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
-import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
+} from '#model/topics/topic-state.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { auditEntry, topicSubject } from '#shared/telemetry/audit/audit-entry.js';
 import { recordAction } from '#shared/telemetry/audit/record-action.js';

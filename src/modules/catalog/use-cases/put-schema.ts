@@ -2,14 +2,15 @@ import { Inject, Injectable } from '@nestjs/common';
 
 import { requireIfMatch } from '#common/entities/etag.js';
 import { newUid } from '#common/entities/ids.js';
-import { compileSchema } from '#common/events/schema/compile-schema.js';
-import { TopicNotFound } from '#common/events/topic.errors.js';
 import { MemoryGuard } from '#common/health/memory-guard.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
-import { schemaCheckingOf, schemasState } from '#kafka/contracts/catalog.contracts.js';
+import { schemasState } from '#kafka/contracts/catalog.contracts.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
 import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
+import { compileSchema } from '#model/events/schema/compile-schema.js';
+import { TopicNotFound } from '#model/events/topic.errors.js';
+import { schemaCheckingOf } from '#model/topics/topic-state.js';
 import { requireTopic } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { auditEntry, topicSubject } from '#shared/telemetry/audit/audit-entry.js';

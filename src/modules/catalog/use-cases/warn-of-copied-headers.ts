@@ -3,21 +3,17 @@ import { Inject, Injectable, Logger } from '@nestjs/common';
 import { HealthRegistry, type HealthState } from '#common/health/health-registry.js';
 import { describeCopiedHeaders } from '#common/text/describe-copied-headers.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
-import { keysState, type KeyState } from '#kafka/contracts/access.contracts.js';
-import {
-  topicsState,
-  type CopiedHeaders,
-  type TopicState,
-} from '#kafka/contracts/catalog.contracts.js';
+import { keysState } from '#kafka/contracts/access.contracts.js';
+import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import { incidentReported } from '#kafka/contracts/incidents.contracts.js';
-import { subscribedTopics } from '#kafka/contracts/subscription-topics.js';
-import {
-  subscriptionsState,
-  type SubscriptionState,
-} from '#kafka/contracts/subscriptions.contracts.js';
+import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
 import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable, InjectUnitOfWork } from '#kafka/transport/tokens.js';
+import type { KeyState } from '#model/access/key-state.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
+import { subscribedTopics } from '#model/subscriptions/subscription-topics.js';
+import type { CopiedHeaders, TopicState } from '#model/topics/topic-state.js';
 import { topicStateOf } from '../domain/topic.js';
 import { TopicStore } from '../persistence/topic.store.js';
 

@@ -1,11 +1,11 @@
 import { groupBy } from '#common/collections/group-by.js';
-import type { TopicPartition } from '#kafka/client/event-log.js';
 import {
   partitionName,
   type Commit,
   type GroupInfo,
   type GroupsInfo,
-} from '#kafka/client/inspect/cluster-info.js';
+} from '#model/log/cluster-info.js';
+import type { TopicPartition } from '#model/log/log-record.js';
 import { sumOfKnown } from './numbers.js';
 
 /** Whose a group is. */

@@ -1,5 +1,5 @@
 import type { Sorting } from '#common/collections/sorted-page.js';
-import type { TopicPartition } from '#kafka/client/event-log.js';
+import type { TopicPartition } from '#model/log/log-record.js';
 import type { GroupPartition, GroupSummary } from './groups.js';
 import { partitionStates, type Partition, type Topic } from './topics.js';
 

@@ -1,4 +1,4 @@
-import type { DiskInfo, Layout, QuorumInfo } from '#kafka/client/inspect/cluster-info.js';
+import type { DiskInfo, Layout, QuorumInfo } from '#model/log/cluster-info.js';
 
 /** Leader and followers vote. An observer only copies the metadata log. */
 export const quorumRoles = ['leader', 'follower', 'observer'] as const;

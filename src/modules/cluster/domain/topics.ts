@@ -1,8 +1,4 @@
-import {
-  partitionName,
-  type PartitionInfo,
-  type TopicInfo,
-} from '#kafka/client/inspect/cluster-info.js';
+import { partitionName, type PartitionInfo, type TopicInfo } from '#model/log/cluster-info.js';
 import { sumOfKnown } from './numbers.js';
 
 /** The states of a partition, worst first. */

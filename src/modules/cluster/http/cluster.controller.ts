@@ -19,7 +19,7 @@ import {
   topicsSchema,
 } from './cluster.dto.js';
 
-import * as sample from '#kafka/contracts/samples.js';
+import * as sample from '#model/samples.js';
 
 const observed = { observedAt: sample.at, omissions: [] };
 const listOf = (row: object) => ({ ...sample.page(row), total: 1, ...observed });

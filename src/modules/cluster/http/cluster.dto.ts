@@ -1,13 +1,13 @@
 import { OptionalField, OptionalText, QueryInteger } from '#common/http/fields.js';
 import { SortedQuery } from '#common/http/page-query.js';
 import * as s from '#common/json/schema.js';
+import { aclOperations } from '#kafka/client/inspect/read-permissions.js';
 import {
   brokerStates,
   clusterParts,
   metadataStores,
   omissionReasons,
-} from '#kafka/client/inspect/cluster-info.js';
-import { aclOperations } from '#kafka/client/inspect/read-permissions.js';
+} from '#model/log/cluster-info.js';
 import { groupOwners } from '../domain/groups.js';
 import { groupList, partitionList, positionList, topicList } from '../domain/lists.js';
 import { quorumRoles } from '../domain/nodes.js';

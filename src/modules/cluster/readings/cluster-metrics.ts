@@ -3,7 +3,7 @@ import { Gauge } from 'prom-client';
 
 import type { CachedReading } from '#common/async/cached-reading.js';
 import { MetricsRegistry } from '#common/metrics/metrics-registry.js';
-import { brokerStates, type Disk } from '#kafka/client/inspect/cluster-info.js';
+import { brokerStates, type Disk } from '#model/log/cluster-info.js';
 import { quorumOf } from '../domain/nodes.js';
 import { sumOfKnown } from '../domain/numbers.js';
 import { countIn, partitionStates } from '../domain/topics.js';

@@ -3,15 +3,16 @@ import type { ConfigType } from '@nestjs/config';
 
 import { CachedReading } from '#common/async/cached-reading.js';
 import { kafkaConfig } from '#common/config/kafka.config.js';
-import type { DiskInfo, Layout, Observed, TopicInfo } from '#kafka/client/inspect/cluster-info.js';
 import { ClusterInspector } from '#kafka/client/inspect/cluster-inspector.js';
 import { ownPermissions, type Permission } from '#kafka/client/inspect/read-permissions.js';
 import { LogUnavailable } from '#kafka/client/log.errors.js';
-import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
-import { isOfferedName } from '#kafka/contracts/topic-name-rules.js';
+import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import type { DiskInfo, Layout, Observed, TopicInfo } from '#model/log/cluster-info.js';
+import { isOfferedName } from '#model/topics/topic-name-rules.js';
+import type { TopicState } from '#model/topics/topic-state.js';
 import { positionsOf, summaryOf } from '../domain/groups.js';
 import { topicOf, type Topic } from '../domain/topics.js';
 

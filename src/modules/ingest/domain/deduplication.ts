@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto';
 
 import type { MillraceError } from '#common/errors/millrace-error.js';
-import type { CloudEvent } from '#common/events/cloud-event.js';
+import type { CloudEvent } from '#model/events/cloud-event.js';
 import { IdempotencyKeyReused, repeats } from '#shared/publishing/idempotency-key.js';
 
 /** A caller's own name for an event. The event is stored once for this name, its topic and tenant. */

@@ -1,9 +1,9 @@
 import * as fc from 'fast-check';
 
-import { messageId } from '#common/events/message-id.js';
-import { anyEvent } from '../../../../test/support/event-arbitraries.js';
+import { messageId } from '#model/events/message-id.js';
 import { acceptAll, type Admission } from '#shared/publishing/domain/accept-event.js';
 import { storedEvents } from '#shared/publishing/domain/stored-events.js';
+import { anyEvent } from '../../../../test/support/event-arbitraries.js';
 import { writeResponse } from './write-response.js';
 
 const admission: Admission = {

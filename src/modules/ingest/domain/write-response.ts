@@ -1,5 +1,5 @@
-import { writeMessageId } from '#common/events/codec/write-event.js';
 import { Fragment, JsonWriter } from '#common/json/json-writer.js';
+import { writeMessageId } from '#model/events/codec/write-event.js';
 import { eventAt, type StoredEvents } from '#shared/publishing/domain/stored-events.js';
 
 const CLOSE_BRACE = 0x7d;

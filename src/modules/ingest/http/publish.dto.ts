@@ -1,8 +1,8 @@
 import * as s from '#common/json/schema.js';
 import { explanation } from '#common/openapi/explain.decorator.js';
 import type { OpenApiOperation } from '#common/openapi/openapi-registry.js';
-import { publishedEventSchema } from '#kafka/contracts/ingest.contracts.js';
-import * as sample from '#kafka/contracts/samples.js';
+import { publishedEventSchema } from '#model/publishing/published-event.js';
+import * as sample from '#model/samples.js';
 import {
   eventsExamples,
   eventsInput,

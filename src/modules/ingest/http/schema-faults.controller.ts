@@ -3,8 +3,8 @@ import { ApiOkResponse, ApiTags } from '@nestjs/swagger';
 
 import * as s from '#common/json/schema.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
-import { schemaCheckings } from '#kafka/contracts/catalog.contracts.js';
-import * as sample from '#kafka/contracts/samples.js';
+import * as sample from '#model/samples.js';
+import { schemaCheckings } from '#model/topics/topic-state.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import { OpenTo, viewOf } from '#shared/auth/narrow-scopes/open-to.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';

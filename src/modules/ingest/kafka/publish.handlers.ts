@@ -1,12 +1,12 @@
 import { Controller } from '@nestjs/common';
 import { Ctx, Payload } from '@nestjs/microservices';
 
-import { parseJsonBatchBytes } from '#common/events/codec/json-format.js';
-import { withTrace } from '#common/events/trace-context.js';
 import { publishEvents } from '#kafka/contracts/ingest.contracts.js';
 import { HandlesRequest } from '#kafka/transport/server/handles.decorators.js';
 import { MessageContext } from '#kafka/transport/server/message-context.js';
 import { JsonReply } from '#kafka/transport/server/special-replies.js';
+import { parseJsonBatchBytes } from '#model/events/codec/json-format.js';
+import { withTrace } from '#model/events/trace-context.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';

@@ -2,12 +2,12 @@ import { Inject, Injectable } from '@nestjs/common';
 
 import { TaskRunner } from '#common/async/task-runner.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
-import type { TopicState } from '#kafka/contracts/catalog.contracts.js';
+import type { TopicState } from '#model/topics/topic-state.js';
 import type { AcceptedEvent } from '#shared/publishing/domain/accept-event.js';
-import { FaultTally } from '../domain/fault-tally.js';
 import { isNew, type PublishOutcome } from '#shared/publishing/domain/stored-events.js';
-import { SchemaFaultStore } from '../persistence/schema-fault.store.js';
 import { PublishMetrics } from '#shared/publishing/writing/publish-metrics.js';
+import { FaultTally } from '../domain/fault-tally.js';
+import { SchemaFaultStore } from '../persistence/schema-fault.store.js';
 
 const SAVE_EVERY_MS = 500;
 const LAST_SAVE_WITHIN_MS = 2_000;

@@ -1,12 +1,12 @@
 import { Inject, Injectable } from '@nestjs/common';
 
 import { TaskRunner } from '#common/async/task-runner.js';
-import type { CloudEvent } from '#common/events/cloud-event.js';
 import { Allowance } from '#common/quota/allowance.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { noteRateUses } from '#kafka/contracts/ingest.contracts.js';
 import type { RateNote } from '#kafka/contracts/rate-note.js';
 import { TransportCore } from '#kafka/transport/transport-core.js';
+import type { CloudEvent } from '#model/events/cloud-event.js';
 import { TenantDirectory } from '#shared/auth/tenant-directory.js';
 import { TenantRateExceeded } from '#shared/publishing/domain/ingest.errors.js';
 import { SharedRates } from '#shared/publishing/shared-rates.js';

@@ -2,8 +2,8 @@ import { Injectable } from '@nestjs/common';
 
 import { groupBy } from '#common/collections/group-by.js';
 import { MillraceError } from '#common/errors/millrace-error.js';
-import { requireUnreserved } from '#common/events/reserved-sources.js';
-import type { TopicState } from '#kafka/contracts/catalog.contracts.js';
+import { requireUnreserved } from '#model/events/reserved-sources.js';
+import type { TopicState } from '#model/topics/topic-state.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { checkEvent, orRefusal } from '#shared/publishing/check-entry.js';
 import type { AcceptedEvent } from '#shared/publishing/domain/accept-event.js';

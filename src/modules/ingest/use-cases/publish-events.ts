@@ -1,9 +1,9 @@
 import { Injectable, Optional } from '@nestjs/common';
 
-import type { CloudEvent } from '#common/events/cloud-event.js';
-import { EventError } from '#common/events/event.errors.js';
-import type { TopicState } from '#kafka/contracts/catalog.contracts.js';
 import { requireInTime } from '#kafka/transport/transport.errors.js';
+import type { CloudEvent } from '#model/events/cloud-event.js';
+import { EventError } from '#model/events/event.errors.js';
+import type { TopicState } from '#model/topics/topic-state.js';
 import { holderOf } from '#shared/auth/holder.js';
 import { requirePublishing } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
@@ -13,7 +13,6 @@ import {
   type AcceptedEvent,
 } from '#shared/publishing/domain/accept-event.js';
 import type { ClientCall } from '#shared/publishing/domain/client-call.js';
-import type { Deduplication } from '../domain/deduplication.js';
 import { TooManyReservations } from '#shared/publishing/domain/ingest.errors.js';
 import {
   storedEvents,
@@ -21,10 +20,11 @@ import {
   type PublishOutcome,
   type StoredEvents,
 } from '#shared/publishing/domain/stored-events.js';
-import { PublishMetrics } from '#shared/publishing/writing/publish-metrics.js';
-import { EventWriter } from '#shared/publishing/writing/event-writer.js';
 import { TopicCreator } from '#shared/publishing/topic-creator.js';
 import { TopicRules } from '#shared/publishing/topic-rules.js';
+import { EventWriter } from '#shared/publishing/writing/event-writer.js';
+import { PublishMetrics } from '#shared/publishing/writing/publish-metrics.js';
+import type { Deduplication } from '../domain/deduplication.js';
 import { CountSchemaFaults } from './count-schema-faults.js';
 import { DropRepeatedCalls } from './drop-repeated-calls.js';
 import { LimitReservations } from './limit-reservations.js';

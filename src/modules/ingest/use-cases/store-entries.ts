@@ -1,10 +1,11 @@
 import { Injectable } from '@nestjs/common';
 
 import { MillraceError } from '#common/errors/millrace-error.js';
-import type { TopicState } from '#kafka/contracts/catalog.contracts.js';
 import type { RequestOf } from '#kafka/contracts/contract.js';
-import type { StoreEntry, storeEvents } from '#kafka/contracts/ingest.contracts.js';
+import type { storeEvents } from '#kafka/contracts/ingest.contracts.js';
 import { requireInTime } from '#kafka/transport/transport.errors.js';
+import type { StoreEntry } from '#model/publishing/published-event.js';
+import type { TopicState } from '#model/topics/topic-state.js';
 import { entryChecker, principalOf, topicOfEntries } from '#shared/publishing/check-entry.js';
 import type { AcceptedEvent } from '#shared/publishing/domain/accept-event.js';
 import { asEventError, type Position } from '#shared/publishing/domain/stored-events.js';

@@ -6,18 +6,18 @@ import { messageOf } from '#common/errors/message-of.js';
 import { MillraceError } from '#common/errors/millrace-error.js';
 import type { Holder } from '#common/quota/quota.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
-import type { TopicState } from '#kafka/contracts/catalog.contracts.js';
+import type { TopicState } from '#model/topics/topic-state.js';
+import type { AcceptedEvent } from '#shared/publishing/domain/accept-event.js';
+import type { Position, PublishOutcome } from '#shared/publishing/domain/stored-events.js';
+import { PublishMetrics } from '#shared/publishing/writing/publish-metrics.js';
+import { identitiesOf, type Deduplication } from '../domain/deduplication.js';
+import { PostgresReservationStore } from '../persistence/reservation.store.js';
 import {
   Deduplicator,
   type OnceRequest,
   type Send,
 } from '../publishing/deduplication/deduplicator.js';
 import { TopicLogs } from '../publishing/deduplication/topic-logs.js';
-import type { AcceptedEvent } from '#shared/publishing/domain/accept-event.js';
-import { identitiesOf, type Deduplication } from '../domain/deduplication.js';
-import type { Position, PublishOutcome } from '#shared/publishing/domain/stored-events.js';
-import { PostgresReservationStore } from '../persistence/reservation.store.js';
-import { PublishMetrics } from '#shared/publishing/writing/publish-metrics.js';
 
 /** Events that may be repeats. */
 export interface OncePublication extends Pick<OnceRequest, 'partial' | 'onReserved'> {

@@ -1,6 +1,6 @@
 import { decodePageCursor, encodePageCursor } from '#common/collections/paging.js';
 import { CursorInvalid } from '#common/http/request-errors.js';
-import type { ListState } from '#kafka/contracts/lease-shapes.js';
+import type { ListState } from '#model/deliveries/lease-shapes.js';
 
 /** Whether a list begins with the newest job. Those of unfinished jobs begin with the oldest. */
 export const isNewestFirst = (state: ListState): boolean =>

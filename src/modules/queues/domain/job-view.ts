@@ -1,9 +1,4 @@
 /** A job as users see it, in every response (ADR 312). Pure. */
-import type { CloudEvent } from '#common/events/cloud-event.js';
-import { writeData } from '#common/events/codec/write-event.js';
-import { keyFieldsOf } from '#common/events/event-key.js';
-import { recordTime } from '#common/events/record-time.js';
-import { retryOptionsOf, type RetryOptions } from '#common/events/retry-options.js';
 import { JsonWriter } from '#common/json/json-writer.js';
 import * as s from '#common/json/schema.js';
 import {
@@ -11,10 +6,15 @@ import {
   eventSummaryFields,
   positionFields,
   type DebugInfo,
-} from '#kafka/contracts/delivery-shapes.js';
-import type { DeliveryStatus, EventPosition } from '#kafka/contracts/delivery-status.js';
-import { stateFields } from '#kafka/contracts/public-state.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+} from '#model/deliveries/delivery-shapes.js';
+import type { DeliveryStatus, EventPosition } from '#model/deliveries/delivery-status.js';
+import { stateFields } from '#model/deliveries/public-state.js';
+import type { CloudEvent } from '#model/events/cloud-event.js';
+import { writeData } from '#model/events/codec/write-event.js';
+import { keyFieldsOf } from '#model/events/event-key.js';
+import { recordTime } from '#model/events/record-time.js';
+import { retryOptionsOf, type RetryOptions } from '#model/events/retry-options.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { shapeFor } from '#shared/subscriptions/domain/shape-for.js';
 
 const { messageId: _messageId, ...summaryFields } = eventSummaryFields;

@@ -1,22 +1,22 @@
 /** The JSON of a response with messages. Payloads keep their exact bytes. */
 import { createHash } from 'node:crypto';
 
-import { plainEvent } from '#common/events/cloud-event.js';
-import { writeEnvelope } from '#common/events/event-envelope.js';
-import { markOf } from '#common/events/message-id.js';
-import { headersNamed } from '#common/events/record-headers.js';
 import { Fragment, JsonWriter } from '#common/json/json-writer.js';
-import { flowOf } from '#kafka/contracts/flow-settings.js';
-import type { Hold, LeasedMessage, LeasedOffsets } from '#kafka/contracts/lease-shapes.js';
+import type { Hold, LeasedMessage, LeasedOffsets } from '#model/deliveries/lease-shapes.js';
+import { plainEvent } from '#model/events/cloud-event.js';
+import { writeEnvelope } from '#model/events/event-envelope.js';
+import { markOf } from '#model/events/message-id.js';
+import { headersNamed } from '#model/events/record-headers.js';
+import { flowOf } from '#model/subscriptions/flow-settings.js';
 import type {
   KindAndSettings,
   SubscriptionState,
   SubscriptionStatus,
-} from '#kafka/contracts/subscriptions.contracts.js';
+} from '#model/subscriptions/subscription-state.js';
 import type { LoggedEvent } from '#shared/delivery/engine/ports.js';
 import { attachedEventOf } from '#shared/publishing/attached-events.js';
-import type { LeasedRun } from '../leasing/engine/lane-leases.js';
 import { cutOverMessages } from '#shared/subscriptions/domain/health.js';
+import type { LeasedRun } from '../leasing/engine/lane-leases.js';
 import type { Receipts } from './receipt.js';
 
 /** Bytes of the messages in one response, which leaves space for the rest of 4 MiB. */

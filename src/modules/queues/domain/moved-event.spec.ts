@@ -1,4 +1,4 @@
-import type { CloudEvent } from '#common/events/cloud-event.js';
+import type { CloudEvent } from '#model/events/cloud-event.js';
 import { disclosureProblem, movedEvent, wouldLoop } from './moved-event.js';
 
 const eventOf = (extensions: CloudEvent['extensions'], tenant?: string): CloudEvent => ({

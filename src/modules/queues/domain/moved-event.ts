@@ -1,9 +1,9 @@
 /** The rules for moving a dead letter to a topic. See docs/design/engine.md. */
-import { plainEvent, type CloudEvent, type ExtensionValue } from '#common/events/cloud-event.js';
-import { causedBy } from '#common/events/correlation.js';
-import { DEAD_LETTER_DELIVERIES, DEAD_LETTER_SOURCE } from '#common/events/dead-letter.js';
-import { messageId } from '#common/events/message-id.js';
-import { JOB_EXTENSIONS } from '#common/events/job-options.js';
+import { plainEvent, type CloudEvent, type ExtensionValue } from '#model/events/cloud-event.js';
+import { causedBy } from '#model/events/correlation.js';
+import { DEAD_LETTER_DELIVERIES, DEAD_LETTER_SOURCE } from '#model/events/dead-letter.js';
+import { JOB_EXTENSIONS } from '#model/events/job-options.js';
+import { messageId } from '#model/events/message-id.js';
 import type { Hiding } from '#shared/subscriptions/domain/target-topics.js';
 
 /** A publisher may have set the count to anything. With nine digits, the sum is still an Integer. */

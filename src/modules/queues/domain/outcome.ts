@@ -1,18 +1,18 @@
 /** The outcomes of a queue: as rows store them, and as events. Pure. See docs/jobs/outcomes.md. */
-import { noExtensions, type CloudEvent } from '#common/events/cloud-event.js';
+import type { AttemptFault, GapReason } from '#model/deliveries/delivery-shapes.js';
+import type { AckResult } from '#model/deliveries/lease-shapes.js';
+import { noExtensions, type CloudEvent } from '#model/events/cloud-event.js';
 import {
   CAUSATION_ID,
   CAUSATION_SUBSCRIPTION,
   causedBy,
   CORRELATION_ID,
-} from '#common/events/correlation.js';
-import { EventData } from '#common/events/event-data.js';
-import { TOMBSTONE } from '#common/events/event-key.js';
-import { RESERVED_EXTENSIONS } from '#common/events/reserved-sources.js';
-import { JOB_EXTENSIONS } from '#common/events/job-options.js';
-import type { AttemptFault, GapReason } from '#kafka/contracts/delivery-shapes.js';
-import type { AckResult } from '#kafka/contracts/lease-shapes.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+} from '#model/events/correlation.js';
+import { EventData } from '#model/events/event-data.js';
+import { TOMBSTONE } from '#model/events/event-key.js';
+import { JOB_EXTENSIONS } from '#model/events/job-options.js';
+import { RESERVED_EXTENSIONS } from '#model/events/reserved-sources.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import type { MessageEnd } from '#shared/delivery/core/checkpoint.js';
 
 const SOURCE = '/millrace/queues/';

@@ -1,5 +1,5 @@
-import type { CloudEvent } from '#common/events/cloud-event.js';
-import type { QueueSettings } from '#kafka/contracts/queue-settings.js';
+import type { CloudEvent } from '#model/events/cloud-event.js';
+import type { QueueSettings } from '#model/subscriptions/queue-settings.js';
 import { ackDelayMsOf, checkedSnooze, pauseProblem, queuePolicy } from './queue-policy.js';
 
 const settings = { delaySeconds: 60, backoffSeconds: [] } as unknown as QueueSettings;

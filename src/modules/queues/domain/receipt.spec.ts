@@ -1,8 +1,8 @@
 import * as fc from 'fast-check';
 
-import { cases } from '../../../../test/support/property-cases.js';
 import { JsonWriter } from '#common/json/json-writer.js';
-import type { LeaseName } from '#kafka/contracts/lease-shapes.js';
+import type { LeaseName } from '#model/deliveries/lease-shapes.js';
+import { cases } from '../../../../test/support/property-cases.js';
 import { Receipts, type Receipt } from './receipt.js';
 
 type ReceiptItem = Omit<Receipt, 'lease'>;

@@ -2,7 +2,7 @@ import { createHmac, hash, timingSafeEqual } from 'node:crypto';
 
 import type { KeyRing } from '#common/encryption/key-ring.js';
 import type { JsonWriter } from '#common/json/json-writer.js';
-import type { LeaseName } from '#kafka/contracts/lease-shapes.js';
+import type { LeaseName } from '#model/deliveries/lease-shapes.js';
 
 /** One signature covers the leased offsets among this many. They are the bits of an integer. */
 const BLOCK = 32;

@@ -1,10 +1,10 @@
 /** Turns the results and the progress in a worker's request into text of bounded size. Pure. */
 import { RequestInvalid } from '#common/http/request-errors.js';
 import { LongNumber, stringifyKeepingDigits } from '#common/json/long-numbers.js';
-import type { AckResult } from '#kafka/contracts/lease-shapes.js';
-import { queueLimits } from '#kafka/contracts/queue-settings.js';
-import type { SettleRequest } from '#kafka/contracts/queues.contracts.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { AckResult } from '#model/deliveries/lease-shapes.js';
+import type { SettleRequest } from '#model/deliveries/queue-shapes.js';
+import { queueLimits } from '#model/subscriptions/queue-settings.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 
 /** A result's row and index entries take about this much space beside its text. */
 export const RESULT_ROW_BYTES = 250;

@@ -1,5 +1,5 @@
 /** Joins what the owners of a queue report about their partitions. Pure. */
-import type { Hold, QueueCounts } from '#kafka/contracts/lease-shapes.js';
+import type { Hold, QueueCounts } from '#model/deliveries/lease-shapes.js';
 
 /** The counts of the whole queue. */
 export function sumCounts(parts: readonly QueueCounts[]): QueueCounts {

@@ -5,7 +5,7 @@ import type { FastifyReply } from 'fastify';
 import { ClientGone } from '#common/http/client-gone.decorator.js';
 import { oneOf, page } from '#common/json/schema.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
-import * as sample from '#kafka/contracts/samples.js';
+import * as sample from '#model/samples.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import {
   OpenTo,

@@ -4,8 +4,8 @@ import { Allow } from 'class-validator';
 import { DEFAULT_PAGE_LIMIT, MAX_PAGE_LIMIT } from '#common/collections/paging.js';
 import { OptionalField, OptionalText, QueryInteger } from '#common/http/fields.js';
 import * as s from '#common/json/schema.js';
-import { groupIdSchema } from '#kafka/contracts/delivery-shapes.js';
-import { publicStates, type PublicState } from '#kafka/contracts/public-state.js';
+import { groupIdSchema } from '#model/deliveries/delivery-shapes.js';
+import { publicStates, type PublicState } from '#model/deliveries/public-state.js';
 
 /** Query of GET /v1/queues/{id}/jobs. Its cursor grows with the number of partitions. */
 export class ListQuery {

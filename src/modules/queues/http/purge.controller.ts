@@ -3,8 +3,8 @@ import { ApiResponse, ApiTags } from '@nestjs/swagger';
 import type { FastifyReply } from 'fastify';
 
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
-import type { StartedSeek } from '#kafka/contracts/delivery-shapes.js';
-import * as sample from '#kafka/contracts/samples.js';
+import type { StartedSeek } from '#model/deliveries/delivery-shapes.js';
+import * as sample from '#model/samples.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';

@@ -5,12 +5,9 @@ import type { FastifyReply } from 'fastify';
 import { KeepDigits } from '#common/http/body-parsers.js';
 import { PROBLEM_JSON, problemOf } from '#common/http/problem.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
-import {
-  queueStatsExample,
-  receiveExample,
-  type SettleRequest,
-} from '#kafka/contracts/queues.contracts.js';
-import type { CountableStats } from '#kafka/contracts/state-counts.js';
+import { queueStatsExample, receiveExample } from '#kafka/contracts/queues.contracts.js';
+import type { SettleRequest } from '#model/deliveries/queue-shapes.js';
+import type { CountableStats } from '#model/deliveries/state-counts.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import { OpenTo, ShowsPayloads, viewOf } from '#shared/auth/narrow-scopes/open-to.decorator.js';
 import { seesTopicFigures } from '#shared/auth/permissions.js';
@@ -36,7 +33,7 @@ import {
   settleResults,
 } from './queues.dto.js';
 
-import * as sample from '#kafka/contracts/samples.js';
+import * as sample from '#model/samples.js';
 
 const JSON_TYPE = 'application/json; charset=utf-8';
 

@@ -1,16 +1,16 @@
 import type { ApiResponseOptions } from '@nestjs/swagger';
 
 import { bulkBodyOf, QueryInteger } from '#common/http/fields.js';
-import { envelopeFields } from '#kafka/contracts/event-shapes.js';
-import { flowFields } from '#kafka/contracts/flow-settings.js';
-import { queueSettingsSchema } from '#kafka/contracts/queue-settings.js';
+import * as s from '#common/json/schema.js';
 import {
   receivedSchema,
   receiveFields,
-  settleFields,
   settleReplySchema,
 } from '#kafka/contracts/queues.contracts.js';
-import * as s from '#common/json/schema.js';
+import { settleFields } from '#model/deliveries/queue-shapes.js';
+import { envelopeFields } from '#model/subscriptions/event-shapes.js';
+import { flowFields } from '#model/subscriptions/flow-settings.js';
+import { queueSettingsSchema } from '#model/subscriptions/queue-settings.js';
 
 /** Leased messages. */
 export const receivedMessages: ApiResponseOptions = {

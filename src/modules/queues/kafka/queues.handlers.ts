@@ -10,12 +10,12 @@ import {
   settleMessages,
   type ReceiveRequest,
   type SettleReply,
-  type SettleRequest,
   type UnfinishedJobs,
 } from '#kafka/contracts/queues.contracts.js';
 import { HandlesRequest } from '#kafka/transport/server/handles.decorators.js';
 import { MessageContext } from '#kafka/transport/server/message-context.js';
 import { JsonReply } from '#kafka/transport/server/special-replies.js';
+import type { SettleRequest } from '#model/deliveries/queue-shapes.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import { OpenTo, viewOf } from '#shared/auth/narrow-scopes/open-to.decorator.js';
 import { seesTopicFigures } from '#shared/auth/permissions.js';

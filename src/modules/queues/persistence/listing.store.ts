@@ -1,7 +1,7 @@
 import type { DataSource } from 'typeorm';
 
-import type { ChosenEvent } from '#kafka/contracts/delivery-shapes.js';
-import type { ListQuestion, ListState } from '#kafka/contracts/lease-shapes.js';
+import type { ChosenEvent } from '#model/deliveries/delivery-shapes.js';
+import type { ListQuestion, ListState } from '#model/deliveries/lease-shapes.js';
 import { FAILED } from '#shared/delivery/persistence/delayed.store.js';
 import { BLOCK } from '#shared/delivery/persistence/early-ends.js';
 import { findKeptEvent } from '#shared/delivery/persistence/find-kept-event.js';

@@ -1,7 +1,7 @@
 import type { DataSource } from 'typeorm';
 
 import { columnsOf } from '#common/database/columns-of.js';
-import type { Stall } from '#kafka/contracts/stall.js';
+import type { Stall } from '#model/deliveries/stall.js';
 import { STALL_GOES_ON } from '#shared/delivery/persistence/lane-tables.js';
 import {
   keepSubscriptions,

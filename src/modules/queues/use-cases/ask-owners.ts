@@ -3,12 +3,9 @@ import { Injectable, Logger } from '@nestjs/common';
 import { within } from '#common/async/wait.js';
 import { groupBy } from '#common/collections/group-by.js';
 import { messageOf } from '#common/errors/message-of.js';
-import {
-  isUnfinished,
-  type DeliveryStatus,
-  type StatusAddress,
-} from '#kafka/contracts/delivery-status.js';
-import type { JobPosition } from '#kafka/contracts/lease-shapes.js';
+import type { StatusAddress } from '#kafka/contracts/status-requests.js';
+import { isUnfinished, type DeliveryStatus } from '#model/deliveries/delivery-status.js';
+import type { JobPosition } from '#model/deliveries/lease-shapes.js';
 import { DeliveryProcess } from '#shared/delivery/delivery-process.js';
 import type { LiveStatuses, ReadStatuses } from '#shared/subscriptions/kind-adapter.js';
 import { OwnerUnavailable } from '#shared/subscriptions/queue-owners/owner.js';

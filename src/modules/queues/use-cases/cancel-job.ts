@@ -1,11 +1,11 @@
 import { Injectable } from '@nestjs/common';
 
 import { sleep } from '#common/async/wait.js';
-import { isUnfinished } from '#kafka/contracts/delivery-status.js';
-import type { CancelResult } from '#kafka/contracts/lease-shapes.js';
-import { publicState } from '#kafka/contracts/public-state.js';
 import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
+import { isUnfinished } from '#model/deliveries/delivery-status.js';
+import type { CancelResult } from '#model/deliveries/lease-shapes.js';
+import { publicState } from '#model/deliveries/public-state.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RedriveStore } from '#shared/delivery/persistence/redrive.store.js';
 import { newestRevision } from '#shared/subscriptions/domain/subscription-matcher.js';

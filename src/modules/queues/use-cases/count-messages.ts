@@ -1,8 +1,8 @@
 import { Inject, Injectable } from '@nestjs/common';
 
 import { CLOCK, type Clock } from '#common/time/clock.js';
-import type { QueueStats } from '#kafka/contracts/queues.contracts.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { QueueStats } from '#model/deliveries/queue-shapes.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { ProgressQueries } from '#shared/delivery/persistence/progress-queries.js';
 import { lagFrom, type Progress } from '#shared/subscriptions/domain/progress.js';
 import { countWorkers, sumCounts } from '../domain/whole-queue.js';

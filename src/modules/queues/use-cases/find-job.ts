@@ -1,21 +1,17 @@
 import { Inject, Injectable } from '@nestjs/common';
 
 import { boundedMap } from '#common/collections/bounded-map.js';
-import type { CloudEvent } from '#common/events/cloud-event.js';
-import { hasUniqueKey } from '#common/events/event-key.js';
-import { isMessageId, messageId } from '#common/events/message-id.js';
 import { RequestInvalid } from '#common/http/request-errors.js';
 import { Quotas } from '#common/quota/quotas.js';
-import {
-  EVENT_LOG,
-  type EventLog,
-  type LogRecord,
-  type TopicDescription,
-} from '#kafka/client/event-log.js';
+import { EVENT_LOG, type EventLog, type TopicDescription } from '#kafka/client/event-log.js';
 import { NewestRecordSearch, type SearchProgress } from '#kafka/client/newest-record-search.js';
 import { findRecord } from '#kafka/client/read-record.js';
-import type { ChosenEvent } from '#kafka/contracts/delivery-shapes.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { ChosenEvent } from '#model/deliveries/delivery-shapes.js';
+import type { CloudEvent } from '#model/events/cloud-event.js';
+import { hasUniqueKey } from '#model/events/event-key.js';
+import { isMessageId, messageId } from '#model/events/message-id.js';
+import type { LogRecord } from '#model/log/log-record.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { holderOf } from '#shared/auth/holder.js';
 import { tenantFor } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';

@@ -1,14 +1,14 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import { hasUniqueKey } from '#common/events/event-key.js';
 import { ownedBy } from '#common/quota/quota.js';
 import { Quotas } from '#common/quota/quotas.js';
 import { peekUntil } from '#kafka/client/bounded-scan.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import { findRecord, type RecordPosition } from '#kafka/client/read-record.js';
 import { ReverseScan } from '#kafka/client/reverse-scan.js';
-import type { ChosenEvent } from '#kafka/contracts/delivery-shapes.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { ChosenEvent } from '#model/deliveries/delivery-shapes.js';
+import { hasUniqueKey } from '#model/events/event-key.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { holderOf } from '#shared/auth/holder.js';
 import type { Principal } from '#shared/auth/principal.js';
 import type { Successors } from '#shared/delivery/delivery-module.options.js';

@@ -1,12 +1,12 @@
 /** Decides what a caller sees of a job. Pure. */
 import { hash } from 'node:crypto';
 
-import { maxAttemptsOf } from '#common/events/retry-options.js';
 import { stringifyKeepingDigits } from '#common/json/long-numbers.js';
-import { debugInfoOf } from '#kafka/contracts/delivery-shapes.js';
-import { isUnfinished, type DeliveryStatus } from '#kafka/contracts/delivery-status.js';
-import { publicState } from '#kafka/contracts/public-state.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import { debugInfoOf } from '#model/deliveries/delivery-shapes.js';
+import { isUnfinished, type DeliveryStatus } from '#model/deliveries/delivery-status.js';
+import { publicState } from '#model/deliveries/public-state.js';
+import { maxAttemptsOf } from '#model/events/retry-options.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { hasAnyScope, hasScope, seesTopic } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import type { JobFacts, JobView } from '../domain/job-view.js';

@@ -3,8 +3,8 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Registry } from 'prom-client';
 
 import { Quotas } from '#common/quota/quotas.js';
-import type { Demand } from '#kafka/contracts/lease-shapes.js';
-import type { SettleRequest } from '#kafka/contracts/queues.contracts.js';
+import type { Demand } from '#model/deliveries/lease-shapes.js';
+import type { SettleRequest } from '#model/deliveries/queue-shapes.js';
 import type { LocalOwner } from '../leasing/owners/local-owner.js';
 import { LeaseForModule } from './lease-for-module.js';
 import type { SettleMessages } from './settle-messages.js';

@@ -4,14 +4,11 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Quotas } from '#common/quota/quotas.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
-import {
-  isUnfinished,
-  type DeliveryStatus,
-  type StatusAddress,
-} from '#kafka/contracts/delivery-status.js';
-import type { ListQuestion, ListState } from '#kafka/contracts/lease-shapes.js';
-import { publicState } from '#kafka/contracts/public-state.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { StatusAddress } from '#kafka/contracts/status-requests.js';
+import { isUnfinished, type DeliveryStatus } from '#model/deliveries/delivery-status.js';
+import type { ListQuestion, ListState } from '#model/deliveries/lease-shapes.js';
+import { publicState } from '#model/deliveries/public-state.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { holderOf } from '#shared/auth/holder.js';
 import { tenantFor } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
@@ -27,8 +24,8 @@ import { boundsOf } from '#shared/subscriptions/positions/topic-ends.js';
 import { ExpiredNotListed } from '#shared/subscriptions/subscription.errors.js';
 import { decodeListCursor, encodeListCursor, isNewestFirst } from '../domain/job-list.js';
 import { jobEventOf, type JobFacts } from '../domain/job-view.js';
-import { withLive } from '../leasing/core/live-status.js';
 import type { LaneListing } from '../leasing/core/lane-listing.js';
+import { withLive } from '../leasing/core/live-status.js';
 import { isFlooded, selector, topicIdOf } from '../leasing/engine/list-candidates.js';
 import { nextWalk, PartitionWalk, type Step } from '../leasing/engine/partition-walk.js';
 import { QueueAccess } from '../leasing/owners/queue-access.js';

@@ -4,23 +4,20 @@ import { Counter } from 'prom-client';
 import type { PeriodicTask } from '#common/async/periodic-task.js';
 import { TaskRunner } from '#common/async/task-runner.js';
 import { groupBy } from '#common/collections/group-by.js';
-import type { CloudEvent } from '#common/events/cloud-event.js';
-import { deadLetterTopicProblem } from '#common/events/dead-letter.js';
-import { TopicNotFound } from '#common/events/topic.errors.js';
-import { TransformFailed } from '#common/events/transform/transform.errors.js';
-import { transformFailureOf } from '#common/events/transform/transform.js';
 import { throttledWarning } from '#common/logging/throttled-warning.js';
 import { MetricsRegistry } from '#common/metrics/metrics-registry.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
-import {
-  MAX_DEDUPLICATION_SECONDS,
-  topicsState,
-  type TopicState,
-} from '#kafka/contracts/catalog.contracts.js';
-import type { SubscriptionOf } from '#kafka/contracts/subscriptions.contracts.js';
+import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import type { CloudEvent } from '#model/events/cloud-event.js';
+import { deadLetterTopicProblem } from '#model/events/dead-letter.js';
+import { TopicNotFound } from '#model/events/topic.errors.js';
+import { TransformFailed } from '#model/events/transform/transform.errors.js';
+import { transformFailureOf } from '#model/events/transform/transform.js';
+import type { SubscriptionOf } from '#model/subscriptions/subscription-state.js';
+import { MAX_DEDUPLICATION_SECONDS, type TopicState } from '#model/topics/topic-state.js';
 import type { ReadEvent } from '#shared/delivery/engine/read-event.js';
 import { DeadLetterStore } from '#shared/delivery/persistence/dead-letter.store.js';
 import { ManageDeadLetters } from '#shared/delivery/use-cases/manage-dead-letters.js';

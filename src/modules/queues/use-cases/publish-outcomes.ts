@@ -4,14 +4,11 @@ import type { PeriodicTask } from '#common/async/periodic-task.js';
 import { TaskRunner } from '#common/async/task-runner.js';
 import { sleep } from '#common/async/wait.js';
 import { groupBy } from '#common/collections/group-by.js';
-import {
-  subscriptionsState,
-  type SubscriptionOf,
-  type SubscriptionState,
-} from '#kafka/contracts/subscriptions.contracts.js';
+import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { StateTables } from '#kafka/transport/state/state-tables.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import type { SubscriptionOf, SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
 import { leadsBack, type Route } from '../domain/moved-event.js';
 import { PullDelivery } from '../leasing/engine/pull-delivery.js';

@@ -2,8 +2,8 @@ import { Inject, Injectable } from '@nestjs/common';
 
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import type { AuditEntry } from '#kafka/contracts/audit.contracts.js';
-import type { StartedSeek } from '#kafka/contracts/delivery-shapes.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { StartedSeek } from '#model/deliveries/delivery-shapes.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { newOperationId } from '#shared/subscriptions/domain/operation.js';
 import { leaderEpochsOf } from '#shared/subscriptions/positions/topic-ends.js';

@@ -1,9 +1,9 @@
 import { Injectable } from '@nestjs/common';
 import { MillraceError } from '#common/errors/millrace-error.js';
 import { Quotas, ShareUsedUp } from '#common/quota/quotas.js';
-import { queueLimits, receiveDefaults } from '#kafka/contracts/queue-settings.js';
 import type { ReceiveRequest, SettleReply } from '#kafka/contracts/queues.contracts.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import { queueLimits, receiveDefaults } from '#model/subscriptions/queue-settings.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { holderOf } from '#shared/auth/holder.js';
 import type { Principal } from '#shared/auth/principal.js';
 import {

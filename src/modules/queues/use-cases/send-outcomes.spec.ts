@@ -1,8 +1,8 @@
-import type { CloudEvent } from '#common/events/cloud-event.js';
-import { toRecord } from '#common/events/codec/to-record.js';
-import { messageId } from '#common/events/message-id.js';
-import { TenantDeleted } from '#common/events/tenant.errors.js';
 import { LogUnavailable } from '#kafka/client/log.errors.js';
+import type { CloudEvent } from '#model/events/cloud-event.js';
+import { toRecord } from '#model/events/codec/to-record.js';
+import { messageId } from '#model/events/message-id.js';
+import { TenantDeleted } from '#model/events/tenant.errors.js';
 import { EventTooLarge } from '#shared/publishing/domain/admission.errors.js';
 import { SendOutcomes } from './send-outcomes.js';
 

@@ -1,7 +1,7 @@
 import { JsonWriter } from '#common/json/json-writer.js';
 import { systemClock } from '#common/time/clock.js';
 import type { OwnerCall } from '#kafka/contracts/queues.contracts.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { OwnerUnavailable } from '#shared/subscriptions/queue-owners/owner.js';
 import { QueueRoutes } from '#shared/subscriptions/queue-owners/queue-routes.js';
 import { Receipts } from '../domain/receipt.js';

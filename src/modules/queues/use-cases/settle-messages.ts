@@ -2,21 +2,23 @@ import { Inject, Injectable } from '@nestjs/common';
 
 import { groupBy } from '#common/collections/group-by.js';
 import type { MillraceError } from '#common/errors/millrace-error.js';
-import { delayProblem } from '#common/events/delay.js';
 import { problemOf } from '#common/http/problem.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
-import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
+import { topicsState } from '#kafka/contracts/catalog.contracts.js';
+import type { SettleReply } from '#kafka/contracts/queues.contracts.js';
+import type { StateTable } from '#kafka/transport/state/state-table.js';
+import { InjectStateTable } from '#kafka/transport/tokens.js';
 import type {
   AckResult,
   LeasedOffsets,
   LeaseName,
   Settlement,
   SettleResult,
-} from '#kafka/contracts/lease-shapes.js';
-import type { SettleReply, SettleRequest } from '#kafka/contracts/queues.contracts.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
-import type { StateTable } from '#kafka/transport/state/state-table.js';
-import { InjectStateTable } from '#kafka/transport/tokens.js';
+} from '#model/deliveries/lease-shapes.js';
+import type { SettleRequest } from '#model/deliveries/queue-shapes.js';
+import { delayProblem } from '#model/events/delay.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
+import type { TopicState } from '#model/topics/topic-state.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { OwnerUnavailable } from '#shared/subscriptions/queue-owners/owner.js';
 import type { RemoteOwner } from '#shared/subscriptions/queue-owners/remote-owner.js';

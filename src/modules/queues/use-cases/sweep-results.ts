@@ -8,9 +8,10 @@ import { TaskRunner } from '#common/async/task-runner.js';
 import { declared } from '#common/config/declared-variables.js';
 import { storageConfig } from '#common/config/storage.config.js';
 import { MetricsRegistry } from '#common/metrics/metrics-registry.js';
-import { tenantsState, type TenantState } from '#kafka/contracts/tenants.contracts.js';
+import { tenantsState } from '#kafka/contracts/tenants.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import type { TenantState } from '#model/access/tenant-state.js';
 import { TenantDirectory } from '#shared/auth/tenant-directory.js';
 import { ResultStore, type ResultHolder } from '../persistence/result.store.js';
 

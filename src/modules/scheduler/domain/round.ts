@@ -1,6 +1,6 @@
 import { backOffMs } from '#common/async/back-off.js';
 import { groupBy } from '#common/collections/group-by.js';
-import type { ReportedIncident } from '#kafka/contracts/incidents.contracts.js';
+import type { ReportedIncident } from '#model/publishing/incident.js';
 import { callersIdOf, fromKept, type KeptEvent, type Refusal } from './scheduled-event.js';
 
 /** An event whose time has come. */

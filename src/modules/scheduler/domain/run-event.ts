@@ -1,9 +1,9 @@
-import type { CloudEvent } from '#common/events/cloud-event.js';
-import { parseJsonEventBytes } from '#common/events/codec/json-format.js';
-import type { EventData } from '#common/events/event-data.js';
-import { CAPPED, cappedFor } from '#common/events/retry-options.js';
 import { FieldInvalid } from '#common/http/request-errors.js';
 import { membersOf } from '#common/json/json-members.js';
+import type { CloudEvent } from '#model/events/cloud-event.js';
+import { parseJsonEventBytes } from '#model/events/codec/json-format.js';
+import type { EventData } from '#model/events/event-data.js';
+import { CAPPED, cappedFor } from '#model/events/retry-options.js';
 import type { Schedule } from './schedule.js';
 
 /** Every run stores a copy, and a page of the list shows up to 500 events. */

@@ -1,4 +1,4 @@
-import type { MissedPolicy } from '#kafka/contracts/scheduler-shapes.js';
+import type { MissedPolicy } from '#model/publishing/scheduler-shapes.js';
 import { isTimezoneName } from './cron.js';
 import { timesOf, type RunRule, type RunTimes } from './run-times.js';
 

@@ -1,12 +1,12 @@
 import { hash } from 'node:crypto';
 
 import { newUid } from '#common/entities/ids.js';
-import { plainEvent, type CloudEvent, type PlainEvent } from '#common/events/cloud-event.js';
-import { isContextExtension } from '#common/events/correlation.js';
-import { EventData } from '#common/events/event-data.js';
-import { AttributeInvalid } from '#common/events/event.errors.js';
-import { messageId } from '#common/events/message-id.js';
-import type { scheduledEventStatuses } from '#kafka/contracts/scheduler-shapes.js';
+import { plainEvent, type CloudEvent, type PlainEvent } from '#model/events/cloud-event.js';
+import { isContextExtension } from '#model/events/correlation.js';
+import { EventData } from '#model/events/event-data.js';
+import { AttributeInvalid } from '#model/events/event.errors.js';
+import { messageId } from '#model/events/message-id.js';
+import type { scheduledEventStatuses } from '#model/publishing/scheduler-shapes.js';
 import {
   IdAmbiguous,
   ReplaceInvalid,

@@ -1,5 +1,5 @@
 import { errorClass } from '#common/errors/millrace-error.js';
-import { eventErrorClass } from '#common/events/event.errors.js';
+import { eventErrorClass } from '#model/events/event.errors.js';
 
 /**
  * The request has neither or both of `publishAt` and `delaySeconds`, or the value is malformed or

@@ -1,4 +1,4 @@
-import { MAX_DELAY_SECONDS } from '#kafka/contracts/scheduler-shapes.js';
+import { MAX_DELAY_SECONDS } from '#model/publishing/scheduler-shapes.js';
 import { TimeInvalid } from './scheduler.errors.js';
 import { newTimingOf, timingOf } from './timing.js';
 

@@ -1,5 +1,5 @@
 import { parseTimestamp } from '#common/time/timestamp.js';
-import { MAX_DELAY_SECONDS } from '#kafka/contracts/scheduler-shapes.js';
+import { MAX_DELAY_SECONDS } from '#model/publishing/scheduler-shapes.js';
 import { TimeInvalid } from './scheduler.errors.js';
 
 /** How far a new time may lie in the past. It covers retries, and clocks that differ. */

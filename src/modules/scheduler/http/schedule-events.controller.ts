@@ -1,16 +1,16 @@
 import { Injectable, type OnModuleInit } from '@nestjs/common';
 import type { FastifyReply } from 'fastify';
 
-import { plainEvent } from '#common/events/cloud-event.js';
 import * as s from '#common/json/schema.js';
 import { explanation } from '#common/openapi/explain.decorator.js';
 import type { OpenApiOperation } from '#common/openapi/openapi-registry.js';
+import { plainEvent } from '#model/events/cloud-event.js';
 import {
   replaceField,
   scheduledEventExample,
   scheduledEventSchema,
   timeFields,
-} from '#kafka/contracts/scheduler-shapes.js';
+} from '#model/publishing/scheduler-shapes.js';
 import type { Principal } from '#shared/auth/principal.js';
 import {
   eventsExamples,

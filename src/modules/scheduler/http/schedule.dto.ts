@@ -6,7 +6,7 @@ import {
   SCHEDULE_DEFAULTS,
   scheduleFields,
   scheduleSchema,
-} from '#kafka/contracts/scheduler-shapes.js';
+} from '#model/publishing/scheduler-shapes.js';
 import { runId } from '../domain/run-event.js';
 import type { ScheduleDefinition } from '../domain/schedule.js';
 import type { ShownSchedule } from '../use-cases/manage-schedules.js';

@@ -1,7 +1,7 @@
 import { bodyOf, OptionalField, OptionalText } from '#common/http/fields.js';
 import { PageQuery } from '#common/http/page-query.js';
 import * as s from '#common/json/schema.js';
-import { scheduledEventSchema, timeFields } from '#kafka/contracts/scheduler-shapes.js';
+import { scheduledEventSchema, timeFields } from '#model/publishing/scheduler-shapes.js';
 import { deliveredIdOf } from '../domain/scheduled-event.js';
 import type { Accepted } from '../use-cases/store-scheduled-events.js';
 

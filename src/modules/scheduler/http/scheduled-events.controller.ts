@@ -15,12 +15,12 @@ import type { FastifyReply } from 'fastify';
 
 import { mapPage, type Page } from '#common/collections/paging.js';
 import { etagOf } from '#common/entities/etag.js';
-import { writeEvent } from '#common/events/codec/write-event.js';
 import { JsonWriter } from '#common/json/json-writer.js';
 import * as s from '#common/json/schema.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
-import * as sample from '#kafka/contracts/samples.js';
-import { scheduledEventExample, scheduledEventSchema } from '#kafka/contracts/scheduler-shapes.js';
+import { writeEvent } from '#model/events/codec/write-event.js';
+import { scheduledEventExample, scheduledEventSchema } from '#model/publishing/scheduler-shapes.js';
+import * as sample from '#model/samples.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import {
   OpenTo,

@@ -23,7 +23,7 @@ import {
   scheduleBodyExample,
   scheduleExample as example,
   scheduleSchema,
-} from '#kafka/contracts/scheduler-shapes.js';
+} from '#model/publishing/scheduler-shapes.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import {
   OpenTo,
@@ -46,7 +46,7 @@ import {
 import { JSON_BODY } from './view-text.js';
 
 import * as s from '#common/json/schema.js';
-import * as sample from '#kafka/contracts/samples.js';
+import * as sample from '#model/samples.js';
 
 const show = (reply: FastifyReply, schedule: ShownSchedule): string => {
   reply.type(JSON_BODY).header('etag', etagOf(schedule));

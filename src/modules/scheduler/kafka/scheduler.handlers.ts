@@ -1,8 +1,6 @@
 import { Controller } from '@nestjs/common';
 import { Ctx, Payload } from '@nestjs/microservices';
 
-import { parseJsonBatchBytes } from '#common/events/codec/json-format.js';
-import { withTrace } from '#common/events/trace-context.js';
 import { parseJsonBody } from '#common/http/body-parsers.js';
 import { EntityIdPipe } from '#common/http/entity-id.js';
 import { validationPipe } from '#common/http/validation-pipe.js';
@@ -23,6 +21,8 @@ import { JsonReply } from '#kafka/transport/server/special-replies.js';
 import { TransportCore } from '#kafka/transport/transport-core.js';
 import { DeadlinePassed, ReplyAddressInvalid } from '#kafka/transport/transport.errors.js';
 import { headerNames } from '#kafka/transport/wire/headers.js';
+import { parseJsonBatchBytes } from '#model/events/codec/json-format.js';
+import { withTrace } from '#model/events/trace-context.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import { holderOf } from '#shared/auth/holder.js';
 import { OpenTo, viewOf } from '#shared/auth/narrow-scopes/open-to.decorator.js';

@@ -5,9 +5,9 @@ import type { EntityManager } from 'typeorm';
 import { arrayOf } from '#common/database/columns-of.js';
 import { prepared } from '#common/database/session.js';
 import { newUid } from '#common/entities/ids.js';
-import type { CloudEvent } from '#common/events/cloud-event.js';
-import { correlationIdOf, isTraceExtension } from '#common/events/correlation.js';
-import { messageId } from '#common/events/message-id.js';
+import type { CloudEvent } from '#model/events/cloud-event.js';
+import { correlationIdOf, isTraceExtension } from '#model/events/correlation.js';
+import { messageId } from '#model/events/message-id.js';
 import {
   asPublished,
   dueListOf,

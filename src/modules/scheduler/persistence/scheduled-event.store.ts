@@ -4,8 +4,8 @@ import { DataSource, type EntityManager } from 'typeorm';
 
 import { expendable } from '#common/database/failover/writes.js';
 import { prepared } from '#common/database/session.js';
-import type { CloudEvent } from '#common/events/cloud-event.js';
-import type { ChosenEvent } from '#kafka/contracts/delivery-shapes.js';
+import type { ChosenEvent } from '#model/deliveries/delivery-shapes.js';
+import type { CloudEvent } from '#model/events/cloud-event.js';
 import { repeats } from '#shared/publishing/idempotency-key.js';
 import {
   fromKept,

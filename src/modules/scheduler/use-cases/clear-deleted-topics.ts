@@ -1,12 +1,12 @@
 import { Injectable, Logger } from '@nestjs/common';
 
-import { TopicNotFound } from '#common/events/topic.errors.js';
 import { checkTopic } from '#kafka/contracts/catalog.contracts.js';
 import { incidentReported } from '#kafka/contracts/incidents.contracts.js';
 import type { RequestClient } from '#kafka/transport/client/request-client.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
 import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { InjectRequestClient, InjectUnitOfWork } from '#kafka/transport/tokens.js';
+import { TopicNotFound } from '#model/events/topic.errors.js';
 import { KnownTopics, type OfTopic } from '../persistence/known-topics.js';
 import { ScheduleStore } from '../persistence/schedule.store.js';
 import { ScheduledEventStore } from '../persistence/scheduled-event.store.js';

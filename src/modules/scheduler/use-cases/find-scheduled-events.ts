@@ -6,17 +6,18 @@ import {
   type Page,
   type PageOrder,
 } from '#common/collections/paging.js';
-import type { CloudEvent } from '#common/events/cloud-event.js';
-import { causeOf, correlationIdOf } from '#common/events/correlation.js';
-import { TopicNotFound } from '#common/events/topic.errors.js';
 import { CursorInvalid } from '#common/http/request-errors.js';
-import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
+import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import type { ReplyOf, RequestOf } from '#kafka/contracts/contract.js';
 import type { listReminders, locateScheduledEvents } from '#kafka/contracts/scheduler.contracts.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
-import { CustomerViews } from '#common/events/transform/customer-views.js';
+import type { CloudEvent } from '#model/events/cloud-event.js';
+import { causeOf, correlationIdOf } from '#model/events/correlation.js';
+import { TopicNotFound } from '#model/events/topic.errors.js';
+import { CustomerViews } from '#model/events/transform/customer-views.js';
+import type { TopicState } from '#model/topics/topic-state.js';
 import {
   hasAnyScope,
   hasScope,

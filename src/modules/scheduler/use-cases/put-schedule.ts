@@ -4,20 +4,19 @@ import { requireIfMatch } from '#common/entities/etag.js';
 import { newUid } from '#common/entities/ids.js';
 import { FieldInvalid } from '#common/http/request-errors.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
-import { TOPIC_NAME } from '#kafka/contracts/catalog.contracts.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
 import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
-import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
-import { recordAction } from '#shared/telemetry/audit/record-action.js';
+import { TOPIC_NAME } from '#model/topics/topic-state.js';
 import { requireScope, requireTopic } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
-import { IngestClient } from '#shared/publishing/ingest-client.js';
 import { TenantFence } from '#shared/auth/tenant-fence/tenant-fence.js';
+import { IngestClient } from '#shared/publishing/ingest-client.js';
+import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
+import { recordAction } from '#shared/telemetry/audit/record-action.js';
 import { requireUnambiguous } from '../domain/cron.js';
 import { cappedTemplate, eventOfRun, requireTemplate, sourceOfRuns } from '../domain/run-event.js';
 import { requireRunRule } from '../domain/run-times.js';
-import { TooManySchedules } from '../domain/scheduler.errors.js';
 import {
   changedFields,
   redefine,
@@ -29,6 +28,7 @@ import {
   type Step,
 } from '../domain/schedule.js';
 import { requireUsableNames } from '../domain/scheduled-event.js';
+import { TooManySchedules } from '../domain/scheduler.errors.js';
 import { ScheduleStore } from '../persistence/schedule.store.js';
 import {
   nameFor,

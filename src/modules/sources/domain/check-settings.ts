@@ -1,5 +1,5 @@
 /** Finds settings that a source could not obey. No message repeats a secret. */
-import { isPlainText } from '#common/events/attribute-values.js';
+import { isPlainText } from '#model/events/attribute-values.js';
 import { providerOf, type SourceSettings } from './providers.js';
 import { attributeNameOf } from './receiver.js';
 import {

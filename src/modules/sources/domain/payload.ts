@@ -1,11 +1,11 @@
 /** The payload of a request, and the fields in it. */
 import { isUtf8 } from 'node:buffer';
-import { attributeFault } from '#common/events/attribute-rules.js';
-import { elementStarts, skipSpace } from '#common/events/codec/json-scan.js';
-import { contentClassOf, isEventFormat, mediaTypeOf } from '#common/events/content-type.js';
-import { EventData } from '#common/events/event-data.js';
 import { checkJson, valueEnd } from '#common/json/json-check.js';
 import { membersOf } from '#common/json/json-members.js';
+import { attributeFault } from '#model/events/attribute-rules.js';
+import { elementStarts, skipSpace } from '#model/events/codec/json-scan.js';
+import { contentClassOf, isEventFormat, mediaTypeOf } from '#model/events/content-type.js';
+import { EventData } from '#model/events/event-data.js';
 import { multipartFields } from './multipart.js';
 import { headerOf, type InboundRequest } from './reception.js';
 

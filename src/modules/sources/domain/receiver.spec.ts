@@ -1,9 +1,9 @@
 import { createHmac } from 'node:crypto';
 import * as fc from 'fast-check';
-import { attributeFault } from '#common/events/attribute-rules.js';
+import { attributeFault } from '#model/events/attribute-rules.js';
 import { FORM_TYPE, unwrappedPayload } from './payload.js';
-import type { InboundRequest, Reception, Verified } from './reception.js';
 import type { SourceSettings } from './providers.js';
+import type { InboundRequest, Reception, Verified } from './reception.js';
 import type { HmacSettings, ProviderOptions } from './source-settings.js';
 import { eventIn, NOW_MS, NOW_SECONDS, post, receive, summaryOf } from './testing/requests.js';
 

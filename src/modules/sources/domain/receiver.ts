@@ -1,7 +1,7 @@
 /** Turns a provider's request into an event. */
 import { createHash, randomUUID } from 'node:crypto';
-import { isPlainText } from '#common/events/attribute-values.js';
-import type { PlainEvent } from '#common/events/cloud-event.js';
+import { isPlainText } from '#model/events/attribute-values.js';
+import type { PlainEvent } from '#model/events/cloud-event.js';
 import { EMPTY_OK } from './handshakes.js';
 import { bodyPayload, stableBytes, type Payload } from './payload.js';
 import { providerOf, type Provider, type SourceSettings } from './providers.js';

@@ -1,5 +1,5 @@
 /** What goes into a source's receiver, and what comes out. */
-import type { PlainEvent } from '#common/events/cloud-event.js';
+import type { PlainEvent } from '#model/events/cloud-event.js';
 import type { Reason } from './source-activity.js';
 import type { PathOption } from './source-settings.js';
 

@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 
-import type { SourceState } from '#kafka/contracts/sources.contracts.js';
-import type { Activity } from './source-activity.js';
+import type { SourceState } from '#model/publishing/source-state.js';
 import type { ProviderName } from './providers.js';
+import type { Activity } from './source-activity.js';
 import type { ProviderOptions } from './source-settings.js';
 
 /** What one source may use of each process. */

@@ -4,7 +4,8 @@ import { EntityName, IsEntityId } from '#common/http/entity-id.js';
 import { bodyOf, Field, OptionalField, OptionalObject, OptionalText } from '#common/http/fields.js';
 import { PageQuery } from '#common/http/page-query.js';
 import * as s from '#common/json/schema.js';
-import * as sample from '#kafka/contracts/samples.js';
+import * as sample from '#model/samples.js';
+import { providerNames } from '../domain/providers.js';
 import {
   healthOf,
   healthReasons,
@@ -12,7 +13,6 @@ import {
   sourceStates,
   type Refusal,
 } from '../domain/source-activity.js';
-import { providerNames } from '../domain/providers.js';
 import {
   hmacAlgorithms,
   secretEncodings,

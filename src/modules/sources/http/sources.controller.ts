@@ -47,7 +47,7 @@ import {
 } from './source.dto.js';
 
 import * as s from '#common/json/schema.js';
-import * as sample from '#kafka/contracts/samples.js';
+import * as sample from '#model/samples.js';
 
 /** The REST routes for the definitions of sources. */
 @ApiTags('sources')

@@ -7,19 +7,16 @@ import { Allowance } from '#common/quota/allowance.js';
 import { ownedBy, type Holder } from '#common/quota/quota.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import type { RateNote } from '#kafka/contracts/rate-note.js';
-import {
-  noteSourceUses,
-  sourcesState,
-  type SourceState,
-} from '#kafka/contracts/sources.contracts.js';
+import { noteSourceUses, sourcesState } from '#kafka/contracts/sources.contracts.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
 import { TransportCore } from '#kafka/transport/transport-core.js';
+import type { SourceState } from '#model/publishing/source-state.js';
 import { SharedRates } from '#shared/publishing/shared-rates.js';
+import { providerOf, type ProviderName } from '../domain/providers.js';
 import { receiverOf } from '../domain/receiver.js';
 import type { Receiver } from '../domain/reception.js';
-import { providerOf, type ProviderName } from '../domain/providers.js';
 import { SourceNotFound } from '../domain/source.errors.js';
 
 /** Reading and hashing this much takes a few hundredths of a core. */

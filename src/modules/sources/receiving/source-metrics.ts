@@ -9,9 +9,10 @@ import {
   MetricsRegistry,
   type Sample,
 } from '#common/metrics/metrics-registry.js';
-import { sourcesState, type SourceState } from '#kafka/contracts/sources.contracts.js';
+import { sourcesState } from '#kafka/contracts/sources.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import type { SourceState } from '#model/publishing/source-state.js';
 import { ActivityStore } from '../persistence/activity.store.js';
 
 const requests = defineCounter(

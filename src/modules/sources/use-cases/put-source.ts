@@ -5,22 +5,19 @@ import { Inject, Injectable } from '@nestjs/common';
 import { Cipher } from '#common/encryption/cipher.js';
 import { requireIfMatch } from '#common/entities/etag.js';
 import { newUid } from '#common/entities/ids.js';
-import { HeadersIgnored } from '#common/events/copied-headers.js';
-import { lacksTenant, TenantRequired } from '#common/events/tenant-rule.js';
-import { TopicNotFound } from '#common/events/topic.errors.js';
 import { MemoryGuard } from '#common/health/memory-guard.js';
 import { FieldInvalid, RequestInvalid } from '#common/http/request-errors.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
-import {
-  ignoresHeaders,
-  topicsState,
-  type TopicState,
-} from '#kafka/contracts/catalog.contracts.js';
+import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
 import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable, InjectUnitOfWork } from '#kafka/transport/tokens.js';
+import { HeadersIgnored } from '#model/events/copied-headers.js';
+import { lacksTenant, TenantRequired } from '#model/events/tenant-rule.js';
+import { TopicNotFound } from '#model/events/topic.errors.js';
+import { ignoresHeaders, type TopicState } from '#model/topics/topic-state.js';
 import {
   requireChoiceOfId,
   requireScope,

@@ -5,7 +5,6 @@ import { within } from '#common/async/wait.js';
 import { newUid } from '#common/entities/ids.js';
 import { messageOf } from '#common/errors/message-of.js';
 import type { MillraceError } from '#common/errors/millrace-error.js';
-import type { PlainEvent } from '#common/events/cloud-event.js';
 import { problemOf } from '#common/http/problem.js';
 import { readBody, type BodyFault } from '#common/http/read-body.js';
 import {
@@ -17,6 +16,7 @@ import {
 import { GrowingHold, type Quota } from '#common/quota/quota.js';
 import { Quotas } from '#common/quota/quotas.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
+import type { PlainEvent } from '#model/events/cloud-event.js';
 import { IngestClient, isFinal, isRateLimited } from '#shared/publishing/ingest-client.js';
 import { REPEAT_WINDOW_SECONDS } from '../domain/receiver.js';
 import type { InboundRequest, ProviderResponse, Reception, Verified } from '../domain/reception.js';

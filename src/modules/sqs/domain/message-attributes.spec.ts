@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 
-import { attributeFault } from '#common/events/attribute-rules.js';
+import { attributeFault } from '#model/events/attribute-rules.js';
 import { decodeAttributes, encodeAttributes, hasValidCharacters } from './message-attributes.js';
 
 describe('message attributes in an event', () => {

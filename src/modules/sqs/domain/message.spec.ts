@@ -1,7 +1,7 @@
 import type { Message } from '@aws-sdk/client-sqs';
 import { randomUUID } from 'node:crypto';
 
-import type { LeasedMessage } from '#kafka/contracts/lease-shapes.js';
+import type { LeasedMessage } from '#model/deliveries/lease-shapes.js';
 import { attachedEventOf } from '#shared/publishing/attached-events.js';
 import { outgoingMessage, receivedMessage } from './message.js';
 import { MAX_MESSAGE_BYTES } from './queue-attributes.js';

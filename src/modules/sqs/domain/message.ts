@@ -1,13 +1,13 @@
 /** Turns SQS's messages into events, and events into SQS's messages. */
 import { hash } from 'node:crypto';
 
-import type { CloudEvent, ExtensionValue, PlainEvent } from '#common/events/cloud-event.js';
-import { DEAD_LETTER_DELIVERIES, DEAD_LETTER_SOURCE } from '#common/events/dead-letter.js';
-import { EventData } from '#common/events/event-data.js';
-import { compileFilter } from '#common/events/filter/compile-filter.js';
-import { isReservedSource } from '#common/events/reserved-sources.js';
-import type { StoreEntry } from '#kafka/contracts/ingest.contracts.js';
-import type { LeasedMessage } from '#kafka/contracts/lease-shapes.js';
+import type { LeasedMessage } from '#model/deliveries/lease-shapes.js';
+import type { CloudEvent, ExtensionValue, PlainEvent } from '#model/events/cloud-event.js';
+import { DEAD_LETTER_DELIVERIES, DEAD_LETTER_SOURCE } from '#model/events/dead-letter.js';
+import { EventData } from '#model/events/event-data.js';
+import { compileFilter } from '#model/events/filter/compile-filter.js';
+import { isReservedSource } from '#model/events/reserved-sources.js';
+import type { StoreEntry } from '#model/publishing/published-event.js';
 import { checkingEventOf } from '#shared/publishing/attached-events.js';
 import {
   checkMessageAttributes,

@@ -1,8 +1,8 @@
 /** A queue's attributes and tags. An attribute with a twin among the settings is read from there. */
 import { isDeepStrictEqual } from 'node:util';
 
-import { queueLimits, type QueueSettings } from '#kafka/contracts/queue-settings.js';
-import type { QueueStats } from '#kafka/contracts/queues.contracts.js';
+import type { QueueStats } from '#model/deliveries/queue-shapes.js';
+import { queueLimits, type QueueSettings } from '#model/subscriptions/queue-settings.js';
 import { objectIn } from './json-object.js';
 import { arnOf, nameInArn, visibleIn, type Queue } from './queue.js';
 import { invalid, invalidValue, SqsError } from './sqs.errors.js';

@@ -1,9 +1,9 @@
 import * as fc from 'fast-check';
 
 import { ENTITY_ID } from '#common/entities/ids.js';
-import type { TopicState } from '#kafka/contracts/catalog.contracts.js';
-import type { QueueMetadata } from '#kafka/contracts/sqs.contracts.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { QueueMetadata } from '#model/subscriptions/sqs-metadata.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
+import type { TopicState } from '#model/topics/topic-state.js';
 import { idOf, MAX_EVENT_BYTES, ownsTopic, queueOf, sourcesLeftBy, type Queue } from './queue.js';
 
 describe("a queue's id", () => {

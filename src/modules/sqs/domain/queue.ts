@@ -1,13 +1,10 @@
 /** An SQS queue is a subscription of the kind `queue`, with its topic and some metadata (ADR 201). */
 import { hash } from 'node:crypto';
 
-import type { TopicState } from '#kafka/contracts/catalog.contracts.js';
-import type { QueueStats } from '#kafka/contracts/queues.contracts.js';
-import type { QueueMetadata } from '#kafka/contracts/sqs.contracts.js';
-import type {
-  SubscriptionOf,
-  SubscriptionState,
-} from '#kafka/contracts/subscriptions.contracts.js';
+import type { QueueStats } from '#model/deliveries/queue-shapes.js';
+import type { QueueMetadata } from '#model/subscriptions/sqs-metadata.js';
+import type { SubscriptionOf, SubscriptionState } from '#model/subscriptions/subscription-state.js';
+import type { TopicState } from '#model/topics/topic-state.js';
 import { invalid, noSuchQueue } from './sqs.errors.js';
 
 /** The account in every URL and ARN. */

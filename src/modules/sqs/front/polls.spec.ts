@@ -1,7 +1,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import pDefer, { type DeferredPromise } from 'p-defer';
 
-import type { LeasedMessage } from '#kafka/contracts/lease-shapes.js';
+import type { LeasedMessage } from '#model/deliveries/lease-shapes.js';
 import { Polls, type Poll } from './polls.js';
 
 const messages = (...offsets: number[]) => offsets.map((offset) => ({ offset }) as LeasedMessage);

@@ -1,7 +1,7 @@
 import { setImmediate as endOfTurn } from 'node:timers/promises';
 
 import { WakeUp } from '#common/async/wake-up.js';
-import type { LeasedMessage } from '#kafka/contracts/lease-shapes.js';
+import type { LeasedMessage } from '#model/deliveries/lease-shapes.js';
 
 /** The most messages that one request asks for, unless a single poll wants more. */
 const MESSAGES_PER_REQUEST = 200;

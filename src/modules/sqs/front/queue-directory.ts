@@ -1,15 +1,15 @@
 import { Injectable } from '@nestjs/common';
 
-import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
-import { sqsQueuesState, type QueueMetadata } from '#kafka/contracts/sqs.contracts.js';
-import {
-  subscriptionsState,
-  type SubscriptionState,
-} from '#kafka/contracts/subscriptions.contracts.js';
+import { topicsState } from '#kafka/contracts/catalog.contracts.js';
+import { sqsQueuesState } from '#kafka/contracts/sqs.contracts.js';
+import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import { idKey, type StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
 import { TransportUnavailable } from '#kafka/transport/transport.errors.js';
+import type { QueueMetadata } from '#model/subscriptions/sqs-metadata.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
+import type { TopicState } from '#model/topics/topic-state.js';
 import { requirePublishing, requireScope, seesSubscription } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { SubscriptionBroken } from '#shared/subscriptions/subscription.errors.js';

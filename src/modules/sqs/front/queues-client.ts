@@ -3,25 +3,20 @@ import { setTimeout as pause } from 'node:timers/promises';
 
 import { GroupCommit } from '#common/async/group-commit.js';
 import type { MillraceError } from '#common/errors/millrace-error.js';
-import type { OperationState } from '#kafka/contracts/delivery-shapes.js';
-import {
-  partitionOfReceipt,
-  type Demand,
-  type LeasedMessage,
-} from '#kafka/contracts/lease-shapes.js';
-import {
-  queueRequests,
-  type QueueStats,
-  type SettleRequest,
-} from '#kafka/contracts/queues.contracts.js';
-import {
-  subscriptionsState,
-  type SubscriptionState,
-} from '#kafka/contracts/subscriptions.contracts.js';
+import { queueRequests } from '#kafka/contracts/queues.contracts.js';
+import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { RequestClient } from '#kafka/transport/client/request-client.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectRequestClient, InjectStateTable } from '#kafka/transport/tokens.js';
 import { RemoteError, type ErrorOnWire } from '#kafka/transport/transport.errors.js';
+import type { OperationState } from '#model/deliveries/delivery-shapes.js';
+import {
+  partitionOfReceipt,
+  type Demand,
+  type LeasedMessage,
+} from '#model/deliveries/lease-shapes.js';
+import type { QueueStats, SettleRequest } from '#model/deliveries/queue-shapes.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { OwnerDirectory } from '#shared/subscriptions/queue-owners/owner-directory.js';
 import { OwnerUnavailable } from '#shared/subscriptions/queue-owners/owner.js';

@@ -1,6 +1,6 @@
 import { Injectable } from '@nestjs/common';
 
-import type { Scope } from '#kafka/contracts/access.contracts.js';
+import type { Scope } from '#model/access/key-state.js';
 import { hasScope, requireScope } from '#shared/auth/permissions.js';
 import { urlOf } from '../domain/queue.js';
 import { pageOf, type Action, type Input } from '../domain/requests.js';

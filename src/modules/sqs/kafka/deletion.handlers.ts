@@ -2,12 +2,10 @@ import { Controller, Logger } from '@nestjs/common';
 import { Ctx, Payload } from '@nestjs/microservices';
 
 import { topicDeleted } from '#kafka/contracts/catalog.contracts.js';
-import {
-  subscriptionDeleted,
-  type SubscriptionLifecycle,
-} from '#kafka/contracts/subscriptions.contracts.js';
+import { subscriptionDeleted } from '#kafka/contracts/subscriptions.contracts.js';
 import { HandlesEvent } from '#kafka/transport/server/handles.decorators.js';
 import { MessageContext } from '#kafka/transport/server/message-context.js';
+import type { SubscriptionLifecycle } from '#model/subscriptions/subscription-state.js';
 import { QueueDirectory } from '../front/queue-directory.js';
 import { MetadataStore } from '../persistence/metadata.store.js';
 import { MoveTaskStore } from '../persistence/move-task.store.js';

@@ -1,6 +1,6 @@
 import { Column, Entity, PrimaryColumn } from 'typeorm';
 
-import type { QueueMetadata } from '#kafka/contracts/sqs.contracts.js';
+import type { QueueMetadata } from '#model/subscriptions/sqs-metadata.js';
 import type { Attributes } from '../domain/queue-attributes.js';
 
 /** A row of `queue_metadata`. */

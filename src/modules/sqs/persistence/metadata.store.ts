@@ -4,10 +4,11 @@ import type { EntityManager } from 'typeorm';
 import { lockKey, takeLock } from '#common/database/advisory-lock.js';
 import { newUid } from '#common/entities/ids.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
-import { sqsQueuesState, type QueueMetadata } from '#kafka/contracts/sqs.contracts.js';
+import { sqsQueuesState } from '#kafka/contracts/sqs.contracts.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
 import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
+import type { QueueMetadata } from '#model/subscriptions/sqs-metadata.js';
 import { ownsTopic, queueOf, type Queue } from '../domain/queue.js';
 import { MetadataEntity, metadataOf } from './metadata.entity.js';
 

@@ -1,11 +1,12 @@
 import { Injectable } from '@nestjs/common';
 
 import { expecting } from '#common/errors/error-code.js';
-import { putTopic, deleteTopic, type TopicState } from '#kafka/contracts/catalog.contracts.js';
+import { deleteTopic, putTopic } from '#kafka/contracts/catalog.contracts.js';
 import {
   updateSubscription,
   deleteSubscription,
 } from '#kafka/contracts/subscription-commands.contracts.js';
+import type { TopicState } from '#model/topics/topic-state.js';
 import { requireTopic, seesTopic } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import {

@@ -5,7 +5,7 @@ import { TaskRunner } from '#common/async/task-runner.js';
 import { messageOf } from '#common/errors/message-of.js';
 import { MillraceError } from '#common/errors/millrace-error.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
-import type { LeasedMessage } from '#kafka/contracts/lease-shapes.js';
+import type { LeasedMessage } from '#model/deliveries/lease-shapes.js';
 import { KeyVerifier } from '#shared/auth/key-verifier.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { IngestClient } from '#shared/publishing/ingest-client.js';

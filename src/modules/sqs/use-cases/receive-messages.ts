@@ -4,7 +4,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { MillraceError } from '#common/errors/millrace-error.js';
 import { throttledWarning } from '#common/logging/throttled-warning.js';
 import { Quotas, ShareUsedUp } from '#common/quota/quotas.js';
-import { queueLimits } from '#kafka/contracts/queue-settings.js';
+import { queueLimits } from '#model/subscriptions/queue-settings.js';
 import { holderOf } from '#shared/auth/holder.js';
 import { KeyVerifier } from '#shared/auth/key-verifier.js';
 import type { Principal } from '#shared/auth/principal.js';

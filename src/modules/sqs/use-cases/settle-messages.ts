@@ -1,6 +1,6 @@
 import { Injectable } from '@nestjs/common';
 
-import { queueLimits } from '#kafka/contracts/queue-settings.js';
+import { queueLimits } from '#model/subscriptions/queue-settings.js';
 import type { Principal } from '#shared/auth/principal.js';
 import type { Queue } from '../domain/queue.js';
 import { requireRange, type VisibilityInput } from '../domain/requests.js';

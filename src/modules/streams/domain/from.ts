@@ -1,5 +1,5 @@
-import { PositionInvalid } from '#common/events/topic.errors.js';
 import { parseTimestamp } from '#common/time/timestamp.js';
+import { PositionInvalid } from '#model/events/topic.errors.js';
 
 /** Where a reader wants to start, instead of at its committed position. */
 export type From =

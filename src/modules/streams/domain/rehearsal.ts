@@ -1,6 +1,6 @@
-import type { CloudEvent } from '#common/events/cloud-event.js';
-import { failureMessages } from '#common/events/transform/transform.errors.js';
-import { transformFailureOf, type CompiledTransform } from '#common/events/transform/transform.js';
+import type { CloudEvent } from '#model/events/cloud-event.js';
+import { failureMessages } from '#model/events/transform/transform.errors.js';
+import { transformFailureOf, type CompiledTransform } from '#model/events/transform/transform.js';
 
 /** The possible effects of a transform on an event. */
 export const effects = ['failed', 'changed', 'unchanged'] as const;

@@ -1,5 +1,5 @@
-import type { DeliveryStatus, EventPosition } from '#kafka/contracts/delivery-status.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { DeliveryStatus, EventPosition } from '#model/deliveries/delivery-status.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import {
   isBeforeStart,
   passedStatus,

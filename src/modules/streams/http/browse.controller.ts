@@ -3,8 +3,8 @@ import { ApiResponse, ApiTags } from '@nestjs/swagger';
 import type { FastifyReply } from 'fastify';
 
 import { ClientGone } from '#common/http/client-gone.decorator.js';
-import { RequestInvalid } from '#common/http/request-errors.js';
 import { parseFilterText } from '#common/http/filter-text.js';
+import { RequestInvalid } from '#common/http/request-errors.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
 import { Quotas } from '#common/quota/quotas.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
@@ -27,7 +27,7 @@ import { negotiate } from './stream-format.js';
 import { StreamResponder } from './stream-responder.js';
 import { BrowseQueryParameters, EventQuery, oneEvent, pageOfEvents } from './streams.dto.js';
 
-import * as sample from '#kafka/contracts/samples.js';
+import * as sample from '#model/samples.js';
 
 const JSON_BODY = 'application/json; charset=utf-8';
 

@@ -1,6 +1,6 @@
 /** Bodies of responses as bytes instead of objects, so the payloads keep their exact bytes. */
-import { writeEnvelope } from '#common/events/event-envelope.js';
 import { JsonWriter } from '#common/json/json-writer.js';
+import { writeEnvelope } from '#model/events/event-envelope.js';
 import type { FoundEvent } from '../reading/reader-items.js';
 
 /** One event with its position. */

@@ -1,6 +1,6 @@
-import type { CloudEvent } from '#common/events/cloud-event.js';
-import { writeEnvelope, type EventPosition } from '#common/events/event-envelope.js';
 import { Fragment, type JsonWriter } from '#common/json/json-writer.js';
+import type { CloudEvent } from '#model/events/cloud-event.js';
+import { writeEnvelope, type EventPosition } from '#model/events/event-envelope.js';
 
 /** The format of a stream on a connection. */
 export interface StreamFormat {

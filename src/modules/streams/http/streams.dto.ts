@@ -11,10 +11,14 @@ import {
 } from '#common/http/fields.js';
 import { PageQuery } from '#common/http/page-query.js';
 import * as s from '#common/json/schema.js';
-import { gapSchema, positionFields, recordHeaderSchema } from '#kafka/contracts/delivery-shapes.js';
-import { envelopeFields, filterSchema } from '#kafka/contracts/event-shapes.js';
-import { optionInputFields } from '#kafka/contracts/subscription-options.js';
-import { transformSchema } from '#kafka/contracts/transform-settings.js';
+import {
+  gapSchema,
+  positionFields,
+  recordHeaderSchema,
+} from '#model/deliveries/delivery-shapes.js';
+import { envelopeFields, filterSchema } from '#model/subscriptions/event-shapes.js';
+import { optionInputFields } from '#model/subscriptions/subscription-options.js';
+import { transformSchema } from '#model/subscriptions/transform-settings.js';
 import { effects } from '../domain/rehearsal.js';
 
 const MAX_CURSOR = 64 * 1024;

@@ -1,12 +1,12 @@
 import { Body, Controller, HttpCode, Param, Post } from '@nestjs/common';
 import { ApiResponse, ApiTags } from '@nestjs/swagger';
 
-import { recordTime } from '#common/events/record-time.js';
 import { ExactNumbers } from '#common/http/body-parsers.js';
 import { ClientGone } from '#common/http/client-gone.decorator.js';
 import * as s from '#common/json/schema.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
 import { Quotas } from '#common/quota/quotas.js';
+import { recordTime } from '#model/events/record-time.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import { holderOf } from '#shared/auth/holder.js';
 import { OpenTo, ShowsPayloads, viewOf } from '#shared/auth/narrow-scopes/open-to.decorator.js';
@@ -20,7 +20,7 @@ import {
   type FilterTrialView,
 } from './streams.dto.js';
 
-import * as sample from '#kafka/contracts/samples.js';
+import * as sample from '#model/samples.js';
 
 /** Lets a client see the effect of a filter or a transform before a subscription has it. */
 @ApiTags('topics')

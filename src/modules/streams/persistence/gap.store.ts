@@ -4,8 +4,8 @@ import { DataSource, type EntityManager } from 'typeorm';
 import { recordGaps } from '#shared/subscriptions/persistence/gaps.js';
 import type { UnreadGap } from '#shared/subscriptions/persistence/health.store.js';
 
-import type { Position } from '#kafka/client/position.js';
-import type { GapReason } from '#kafka/contracts/delivery-shapes.js';
+import type { GapReason } from '#model/deliveries/delivery-shapes.js';
+import type { Position } from '#model/log/position.js';
 
 /** A gap that a reader found in a partition that it leases. */
 export interface MetGap extends UnreadGap {

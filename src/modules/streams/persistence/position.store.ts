@@ -6,8 +6,8 @@ import { columnsOf } from '#common/database/columns-of.js';
 import { DATABASE_EPOCH } from '#common/database/failover/heartbeat-table.js';
 import type { EpochEnd } from '#kafka/client/event-log.js';
 import type { SeekRequest } from '#kafka/contracts/delivery-requests.js';
-import type { OperationState } from '#kafka/contracts/delivery-shapes.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { OperationState } from '#model/deliveries/delivery-shapes.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { startOffsetOf } from '#shared/subscriptions/domain/delivery-status.js';
 import {
   rematchOffset,

@@ -1,23 +1,20 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import type { CloudEvent } from '#common/events/cloud-event.js';
-import { isBase64 } from '#common/events/codec/json-format.js';
-import { hasKey } from '#common/events/event-key.js';
-import { compileFilter, type EventPredicate } from '#common/events/filter/compile-filter.js';
-import { applicationHeaders } from '#common/events/record-headers.js';
-import { encodingOf } from '#common/events/registry/encoding.js';
-import { TopicNotFound } from '#common/events/topic.errors.js';
 import { RequestInvalid, CursorInvalid } from '#common/http/request-errors.js';
-import {
-  EVENT_LOG,
-  type EventLog,
-  type LogRecord,
-  type TopicDescription,
-} from '#kafka/client/event-log.js';
-import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
+import { EVENT_LOG, type EventLog, type TopicDescription } from '#kafka/client/event-log.js';
+import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import type { CloudEvent } from '#model/events/cloud-event.js';
+import { isBase64 } from '#model/events/codec/json-format.js';
+import { hasKey } from '#model/events/event-key.js';
+import { compileFilter, type EventPredicate } from '#model/events/filter/compile-filter.js';
+import { applicationHeaders } from '#model/events/record-headers.js';
+import { encodingOf } from '#model/events/registry/encoding.js';
+import { TopicNotFound } from '#model/events/topic.errors.js';
+import type { LogRecord } from '#model/log/log-record.js';
+import type { TopicState } from '#model/topics/topic-state.js';
 import { requireTopic } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { decodeBrowseCursor } from '../domain/browse-cursor.js';

@@ -1,5 +1,5 @@
-import { PositionInvalid } from '#common/events/topic.errors.js';
 import type { EventLog } from '#kafka/client/event-log.js';
+import { PositionInvalid } from '#model/events/topic.errors.js';
 import type { From } from '../domain/from.js';
 
 /** An offset per partition. */

@@ -1,7 +1,8 @@
-import type { EventLog, LogRecord, LogSlice } from '#kafka/client/event-log.js';
+import type { EventLog, LogSlice } from '#kafka/client/event-log.js';
 import { LogUnavailable } from '#kafka/client/log.errors.js';
-import { reconcile, type Gap } from '#kafka/client/position.js';
 import { recordAt } from '#kafka/client/testing/log-record.js';
+import type { LogRecord } from '#model/log/log-record.js';
+import { reconcile, type Gap } from '#model/log/position.js';
 import { PartitionSource, type SourceOwner } from './partition-source.js';
 
 type EpochEnd = () => Promise<{ readonly leaderEpoch: number; readonly endOffset: number }>;

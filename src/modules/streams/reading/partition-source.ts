@@ -1,4 +1,4 @@
-import type { EventLog, LogRecord, LogSlice } from '#kafka/client/event-log.js';
+import type { EventLog, LogSlice } from '#kafka/client/event-log.js';
 import { LogTopicGone, LogUnreadable } from '#kafka/client/log.errors.js';
 import {
   PartitionLoop,
@@ -6,14 +6,15 @@ import {
   type PositionLost,
   type ReadFrom,
 } from '#kafka/client/partition-loop.js';
+import { FRESH_MS } from '#kafka/client/read/chunk-cache.js';
+import type { LogRecord } from '#model/log/log-record.js';
 import {
   isSamePosition,
   type Gap,
   type LogState,
   type Position,
   type Reconciled,
-} from '#kafka/client/position.js';
-import { FRESH_MS } from '#kafka/client/read/chunk-cache.js';
+} from '#model/log/position.js';
 import { encodePosition, type CursorPosition } from '../domain/cursor.js';
 import type { Beginning } from './starting-point.js';
 

@@ -1,9 +1,9 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import { PositionInvalid } from '#common/events/topic.errors.js';
 import { RequestInvalid, CursorInvalid } from '#common/http/request-errors.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
+import { PositionInvalid } from '#model/events/topic.errors.js';
 import { leaderEpochsOf } from '#shared/subscriptions/positions/topic-ends.js';
 import { parseFrom, type From } from '../domain/from.js';
 import { RangeNotOver } from '../domain/streams.errors.js';

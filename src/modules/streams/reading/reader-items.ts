@@ -1,5 +1,5 @@
-import type { CloudEvent } from '#common/events/cloud-event.js';
-import type { EventPosition } from '#common/events/event-envelope.js';
+import type { CloudEvent } from '#model/events/cloud-event.js';
+import type { EventPosition } from '#model/events/event-envelope.js';
 
 /** Why a reader has ended. */
 export type EndReason =

@@ -1,11 +1,11 @@
 import { Logger } from '@nestjs/common';
 
 import { messageOf } from '#common/errors/message-of.js';
-import { positionOf } from '#common/events/event-envelope.js';
 import type { EventLog } from '#kafka/client/event-log.js';
 import { LogTopicGone } from '#kafka/client/log.errors.js';
-import { reconcile, type Gap, type LogState, type Reconciled } from '#kafka/client/position.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import { positionOf } from '#model/events/event-envelope.js';
+import { reconcile, type Gap, type LogState, type Reconciled } from '#model/log/position.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { isOfTenant } from '#shared/schema-registry/is-of-tenant.js';
 import { decodesFor } from '#shared/schema-registry/read-once.js';
 import type { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';

@@ -1,6 +1,6 @@
-import type { CloudEvent } from '#common/events/cloud-event.js';
-import { fromRecord } from '#common/events/codec/kafka-binding.js';
-import type { LogRecord } from '#kafka/client/event-log.js';
+import type { CloudEvent } from '#model/events/cloud-event.js';
+import { fromRecord } from '#model/events/codec/kafka-binding.js';
+import type { LogRecord } from '#model/log/log-record.js';
 import type { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
 import type { PartitionSource } from './partition-source.js';
 

@@ -1,6 +1,6 @@
-import type { CloudEvent } from '#common/events/cloud-event.js';
-import type { LogRecord } from '#kafka/client/event-log.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { CloudEvent } from '#model/events/cloud-event.js';
+import type { LogRecord } from '#model/log/log-record.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { rematchOffset } from '#shared/subscriptions/domain/subscription-matcher.js';
 import type { Cursor } from '../domain/cursor.js';
 import type { SkippedRange } from '../domain/skipped.js';

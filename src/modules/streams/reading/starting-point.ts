@@ -1,5 +1,5 @@
-import type { Position } from '#kafka/client/position.js';
-import type { LeaderEpochs, SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { Position } from '#model/log/position.js';
+import type { LeaderEpochs, SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import {
   newestRevision,
   rematchOffset,

@@ -1,6 +1,6 @@
 import type { EventLog } from '#kafka/client/event-log.js';
-import type { TopicState } from '#kafka/contracts/catalog.contracts.js';
 import { StateTable } from '#kafka/transport/state/state-table.js';
+import type { TopicState } from '#model/topics/topic-state.js';
 import { TopicWatch } from './topic-watch.js';
 
 describe('TopicWatch', () => {

@@ -1,10 +1,11 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import { type EventPredicate } from '#common/events/filter/compile-filter.js';
+import { type EventPredicate } from '#model/events/filter/compile-filter.js';
 
 import { BoundedScan, peekUntil, type UnreadablePart } from '#kafka/client/bounded-scan.js';
-import { EVENT_LOG, type EventLog, type LogRecord } from '#kafka/client/event-log.js';
+import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import { ReverseScan } from '#kafka/client/reverse-scan.js';
+import type { LogRecord } from '#model/log/log-record.js';
 import { seesTopicFigures } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { readOnce } from '#shared/schema-registry/read-once.js';

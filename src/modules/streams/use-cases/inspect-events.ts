@@ -2,18 +2,19 @@ import { Inject, Injectable } from '@nestjs/common';
 import { setImmediate } from 'node:timers/promises';
 
 import { DEFAULT_PAGE_LIMIT } from '#common/collections/paging.js';
-import { compileFilter } from '#common/events/filter/compile-filter.js';
-import { EventNotFound } from '#common/events/topic.errors.js';
+import { peekUntil } from '#kafka/client/bounded-scan.js';
+import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
+import { LogOffsetOutOfRange } from '#kafka/client/log.errors.js';
+import { readRecord } from '#kafka/client/read-record.js';
+import { ReverseScan } from '#kafka/client/reverse-scan.js';
+import { compileFilter } from '#model/events/filter/compile-filter.js';
+import { EventNotFound } from '#model/events/topic.errors.js';
 import {
   compileTransform,
   requireNoNearMiss,
   type Transform,
-} from '#common/events/transform/transform.js';
-import { peekUntil } from '#kafka/client/bounded-scan.js';
-import { EVENT_LOG, type EventLog, type LogRecord } from '#kafka/client/event-log.js';
-import { LogOffsetOutOfRange } from '#kafka/client/log.errors.js';
-import { readRecord } from '#kafka/client/read-record.js';
-import { ReverseScan } from '#kafka/client/reverse-scan.js';
+} from '#model/events/transform/transform.js';
+import type { LogRecord } from '#model/log/log-record.js';
 import { tenantFor } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { readOnce } from '#shared/schema-registry/read-once.js';

@@ -1,8 +1,8 @@
 import { Inject, Injectable, Logger } from '@nestjs/common';
 
 import { messageOf } from '#common/errors/message-of.js';
-import { TopicNotFound } from '#common/events/topic.errors.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
+import { TopicNotFound } from '#model/events/topic.errors.js';
 import { holderOf } from '#shared/auth/holder.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RecordDecoder } from '#shared/schema-registry/record-decoder.js';

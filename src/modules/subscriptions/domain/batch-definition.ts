@@ -1,5 +1,9 @@
 import * as s from '#common/json/schema.js';
-import { batchFields, batchLimits, type BatchSettings } from '#kafka/contracts/batch-settings.js';
+import {
+  batchFields,
+  batchLimits,
+  type BatchSettings,
+} from '#model/subscriptions/batch-settings.js';
 import {
   filesDefaults,
   showFiles,

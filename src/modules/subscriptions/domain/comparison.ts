@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { isJsonObject } from '#common/json/json-object.js';
 import { stringifyKeepingDigits } from '#common/json/long-numbers.js';
 import * as s from '#common/json/schema.js';
-import { queueFields, queueRetrySchema } from '#kafka/contracts/queue-settings.js';
+import { queueFields, queueRetrySchema } from '#model/subscriptions/queue-settings.js';
 import { mergePatch, patchBetween } from './merge-patch.js';
 
 /** The response of POST /v1/subscriptions/{id}/compare. */

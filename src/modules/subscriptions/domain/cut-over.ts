@@ -7,12 +7,12 @@
  *      └── handed-back ◄──hand-back──┘    └───────the group has left───────┘
  */
 import * as s from '#common/json/schema.js';
-import { deadLetterSchema } from '#kafka/contracts/delivery-shapes.js';
+import { deadLetterSchema } from '#model/deliveries/delivery-shapes.js';
 import type {
   CutOverReason,
   KindAndSettings,
   PartitionOffsets,
-} from '#kafka/contracts/subscriptions.contracts.js';
+} from '#model/subscriptions/subscription-state.js';
 import { CutOverConflict } from './subscription.errors.js';
 import { moveTo, type Subscription } from './subscription.js';
 

@@ -7,7 +7,7 @@ import {
   type FlowSettings,
   type GroupLimit,
   type Ordering,
-} from '#kafka/contracts/flow-settings.js';
+} from '#model/subscriptions/flow-settings.js';
 import { FlowControlInvalid } from './subscription.errors.js';
 
 /** By default, a key that is never quiet waits this many times `debounce.seconds`. */

@@ -1,16 +1,16 @@
 import { isDeepStrictEqual } from 'node:util';
 
-import { delayProblem } from '#common/events/delay.js';
 import * as s from '#common/json/schema.js';
+import { delayProblem } from '#model/events/delay.js';
 import {
   queueFields,
   queueLimits,
   queueRetrySchema,
   type QueueSettings,
   type QueueView,
-} from '#kafka/contracts/queue-settings.js';
-import type { SubscriptionInput } from '#kafka/contracts/subscription-shapes.js';
-import { flowSettingsOf, type KindAndSettings } from '#kafka/contracts/subscriptions.contracts.js';
+} from '#model/subscriptions/queue-settings.js';
+import type { SubscriptionInput } from '#model/subscriptions/subscription-shapes.js';
+import { flowSettingsOf, type KindAndSettings } from '#model/subscriptions/subscription-state.js';
 import { designFlow } from './flow-definition.js';
 import { requirePauses } from './pauses.js';
 import { QueueDelayInvalid, QueueSettingForbidden } from './subscription.errors.js';

@@ -1,4 +1,4 @@
-import type { SubscriptionKind } from '#kafka/contracts/subscriptions.contracts.js';
+import type { SubscriptionKind } from '#model/subscriptions/subscription-state.js';
 import { RecordHeadersForbidden } from './subscription.errors.js';
 import { requireHeaderName } from './webhook/webhook-headers.js';
 

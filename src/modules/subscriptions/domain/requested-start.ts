@@ -1,7 +1,7 @@
 /** The start of a subscription, which may also name a consumer group. Pure. */
-import { PositionInvalid } from '#common/events/topic.errors.js';
 import { isJsonObject } from '#common/json/json-object.js';
-import type { GroupStart } from '#kafka/contracts/event-shapes.js';
+import { PositionInvalid } from '#model/events/topic.errors.js';
+import type { GroupStart } from '#model/subscriptions/event-shapes.js';
 import { parseStart, type StartPosition } from '#shared/subscriptions/positions/start-position.js';
 
 export type RequestedStart = StartPosition | GroupStart;

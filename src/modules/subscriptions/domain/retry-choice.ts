@@ -1,7 +1,7 @@
-import { isMessageId, messageId } from '#common/events/message-id.js';
 import { chosenPosition } from '#common/http/chosen-position.js';
 import { RequestInvalid } from '#common/http/request-errors.js';
-import type { FilterExpression } from '#kafka/contracts/subscriptions.contracts.js';
+import { isMessageId, messageId } from '#model/events/message-id.js';
+import type { FilterExpression } from '#model/subscriptions/subscription-state.js';
 import { ChoiceInvalid } from './subscription.errors.js';
 
 /** The states of which a retry can take all. */

@@ -2,11 +2,11 @@ import type {
   SubscriptionInput,
   SubscriptionPatch,
   SubscriptionView,
-} from '#kafka/contracts/subscription-shapes.js';
+} from '#model/subscriptions/subscription-shapes.js';
 import {
   subscriptionKinds,
   type SubscriptionKind,
-} from '#kafka/contracts/subscriptions.contracts.js';
+} from '#model/subscriptions/subscription-state.js';
 import { patchBatch } from './batch-definition.js';
 import { mergePatch } from './merge-patch.js';
 import { UnknownKind } from './subscription.errors.js';

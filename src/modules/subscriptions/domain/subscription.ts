@@ -1,10 +1,12 @@
 import { isDeepStrictEqual } from 'node:util';
 
 import * as s from '#common/json/schema.js';
-import type { DeliveryHealth } from '#kafka/contracts/health.contracts.js';
-import type { SubscriptionInput } from '#kafka/contracts/subscription-shapes.js';
-import { optionFields, type SubscriptionOptions } from '#kafka/contracts/subscription-options.js';
-import { inTopic, subscribedTopics } from '#kafka/contracts/subscription-topics.js';
+import type { DeliveryHealth } from '#model/subscriptions/health.js';
+import {
+  optionFields,
+  type SubscriptionOptions,
+} from '#model/subscriptions/subscription-options.js';
+import type { SubscriptionInput } from '#model/subscriptions/subscription-shapes.js';
 import {
   lifecycleSchema,
   subscriptionBaseSchema,
@@ -15,7 +17,8 @@ import {
   type SubscriptionLifecycle,
   type SubscriptionState,
   type SubscriptionStatus,
-} from '#kafka/contracts/subscriptions.contracts.js';
+} from '#model/subscriptions/subscription-state.js';
+import { inTopic, subscribedTopics } from '#model/subscriptions/subscription-topics.js';
 import type { StartPosition } from '#shared/subscriptions/positions/start-position.js';
 import type { RequestedStart } from './requested-start.js';
 import { FieldImmutable, TransitionRefused, UnsupportedByKind } from './subscription.errors.js';

@@ -1,10 +1,10 @@
-import { TransformInvalid } from '#common/events/transform/transform.errors.js';
+import { TransformInvalid } from '#model/events/transform/transform.errors.js';
 import {
   compileTransform,
   requireNoNearMiss,
   type Transform,
-} from '#common/events/transform/transform.js';
-import type { KindAndSettings } from '#kafka/contracts/subscriptions.contracts.js';
+} from '#model/events/transform/transform.js';
+import type { KindAndSettings } from '#model/subscriptions/subscription-state.js';
 
 /**
  * Checks that a subscription with these settings can apply a transform.

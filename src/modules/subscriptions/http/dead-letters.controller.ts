@@ -12,8 +12,8 @@ import {
   operationSchema,
   type DeadLetterSummary,
   type OperationState,
-} from '#kafka/contracts/delivery-shapes.js';
-import * as sample from '#kafka/contracts/samples.js';
+} from '#model/deliveries/delivery-shapes.js';
+import * as sample from '#model/samples.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import {
   OpenTo,

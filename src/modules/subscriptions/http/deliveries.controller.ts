@@ -12,8 +12,8 @@ import {
   testDeliverySchema,
   type OperationState,
   type TestDelivery,
-} from '#kafka/contracts/delivery-shapes.js';
-import * as sample from '#kafka/contracts/samples.js';
+} from '#model/deliveries/delivery-shapes.js';
+import * as sample from '#model/samples.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import { OpenTo, pageOf, viewOf } from '#shared/auth/narrow-scopes/open-to.decorator.js';
 import { withVisibleDebugInfo } from '#shared/auth/permissions.js';
@@ -21,8 +21,8 @@ import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { accepted, acceptedHeaders } from '#shared/subscriptions/http/operation.dto.js';
 import { AskDelivery } from '../use-cases/ask-delivery.js';
-import { RetryFailures } from '../use-cases/retry-failures.js';
 import { ResendDeliveries } from '../use-cases/resend-deliveries.js';
+import { RetryFailures } from '../use-cases/retry-failures.js';
 import {
   failedExample,
   ResendBody,

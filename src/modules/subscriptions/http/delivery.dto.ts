@@ -17,11 +17,11 @@ import {
   groupIdSchema,
   recordHeaderSchema,
   soughtPartitionSchema,
-} from '#kafka/contracts/delivery-shapes.js';
-import { startSchema } from '#kafka/contracts/event-shapes.js';
-import * as sample from '#kafka/contracts/samples.js';
-import { MAX_NAME } from '#kafka/contracts/subscription-shapes.js';
-import type { FilterExpression } from '#kafka/contracts/subscriptions.contracts.js';
+} from '#model/deliveries/delivery-shapes.js';
+import * as sample from '#model/samples.js';
+import { startSchema } from '#model/subscriptions/event-shapes.js';
+import { MAX_NAME } from '#model/subscriptions/subscription-shapes.js';
+import type { FilterExpression } from '#model/subscriptions/subscription-state.js';
 import { retryStates } from '../domain/retry-choice.js';
 
 /** The maximum number of dead letters or events in one request. */

@@ -1,7 +1,7 @@
 import { RequestInvalid } from '#common/http/request-errors.js';
 import { isJsonObject } from '#common/json/json-object.js';
 import * as s from '#common/json/schema.js';
-import { webhookLimits, webhookRetrySchema } from '#kafka/contracts/webhook-settings.js';
+import { webhookLimits, webhookRetrySchema } from '#model/subscriptions/webhook-settings.js';
 
 /** A wrong schedule gets a valid number, so that the error is about its pauses. */
 const attemptsOf = (schedule: unknown): number =>

@@ -3,8 +3,8 @@ import { ApiResponse, ApiTags } from '@nestjs/swagger';
 
 import { DeclareScope } from '#common/http/route-access.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
-import { operationSchema, type OperationState } from '#kafka/contracts/delivery-shapes.js';
-import * as sample from '#kafka/contracts/samples.js';
+import { operationSchema, type OperationState } from '#model/deliveries/delivery-shapes.js';
+import * as sample from '#model/samples.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import { OpenTo, viewOf } from '#shared/auth/narrow-scopes/open-to.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';

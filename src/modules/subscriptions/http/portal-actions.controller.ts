@@ -2,8 +2,8 @@ import { Body, Controller, Get, HttpCode, Param, Post } from '@nestjs/common';
 import { ApiBody, ApiResponse, ApiTags } from '@nestjs/swagger';
 
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
-import { undeliveredSchema, type Undelivered } from '#kafka/contracts/delivery-shapes.js';
-import * as sample from '#kafka/contracts/samples.js';
+import { undeliveredSchema, type Undelivered } from '#model/deliveries/delivery-shapes.js';
+import * as sample from '#model/samples.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import {
   portalTestExample,

@@ -4,7 +4,7 @@ import { ApiResponse, ApiTags } from '@nestjs/swagger';
 import { mapPage } from '#common/collections/paging.js';
 import { PageQuery } from '#common/http/page-query.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
-import * as sample from '#kafka/contracts/samples.js';
+import * as sample from '#model/samples.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import { maxEndpointsOf } from '#shared/auth/portal-tokens.js';
 import { PortalRoute } from '#shared/auth/portal/portal-route.decorator.js';

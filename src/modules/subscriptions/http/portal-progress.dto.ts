@@ -1,6 +1,6 @@
 import * as s from '#common/json/schema.js';
-import type { Counted, DeliveryStats } from '#kafka/contracts/delivery-requests.js';
-import { undeliveredSchema } from '#kafka/contracts/delivery-shapes.js';
+import { undeliveredSchema } from '#model/deliveries/delivery-shapes.js';
+import type { Counted, DeliveryStats } from '#model/deliveries/delivery-stats.js';
 import { failureView } from '#shared/auth/portal/failure.dto.js';
 
 /** The events that an endpoint has not got, and why. */

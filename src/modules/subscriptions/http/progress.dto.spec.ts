@@ -1,8 +1,8 @@
 import { Ajv } from 'ajv';
 
-import type { Counted } from '#kafka/contracts/delivery-requests.js';
-import type { DeliveryGap, DeliveryProgress } from '#kafka/contracts/delivery-shapes.js';
 import type { StreamStats } from '#kafka/contracts/streams.contracts.js';
+import type { DeliveryGap, DeliveryProgress } from '#model/deliveries/delivery-shapes.js';
+import type { Counted } from '#model/deliveries/delivery-stats.js';
 import { statsView } from '#shared/subscriptions/http/stats.dto.js';
 import { gapsSchema, statsSchema } from './progress.dto.js';
 

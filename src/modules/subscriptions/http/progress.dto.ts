@@ -1,8 +1,8 @@
 import * as s from '#common/json/schema.js';
 import { batchStatsFields } from '#kafka/contracts/batches.contracts.js';
 import { shownStats } from '#kafka/contracts/delivery-requests.js';
-import { gapSchema } from '#kafka/contracts/delivery-shapes.js';
 import { streamStatsFields } from '#kafka/contracts/streams.contracts.js';
+import { gapSchema } from '#model/deliveries/delivery-shapes.js';
 import { queueStatsSchema, webhookStatsSchema } from '#shared/subscriptions/http/stats.dto.js';
 
 /** A subscription's progress per partition. */

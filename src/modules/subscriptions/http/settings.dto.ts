@@ -2,25 +2,25 @@ import { IsOptional } from 'class-validator';
 
 import { Field, OptionalField, OptionalObject, settingsBodyOf } from '#common/http/fields.js';
 import * as s from '#common/json/schema.js';
-import { batchFields } from '#kafka/contracts/batch-settings.js';
+import { batchFields } from '#model/subscriptions/batch-settings.js';
 import {
   debounceSchema,
   flowFields,
   flowInputFields,
   groupLimitSchema,
-} from '#kafka/contracts/flow-settings.js';
-import { queueFields, queueRetrySchema } from '#kafka/contracts/queue-settings.js';
+} from '#model/subscriptions/flow-settings.js';
+import { queueFields, queueRetrySchema } from '#model/subscriptions/queue-settings.js';
 import {
   clientCertificateSchema,
   credentialFields,
   oauth2Schema,
-} from '#kafka/contracts/webhook-credentials.js';
+} from '#model/subscriptions/webhook-credentials.js';
 import {
   webhookBatchSchema,
   webhookFields,
   webhookInputFields,
   webhookRetrySchema,
-} from '#kafka/contracts/webhook-settings.js';
+} from '#model/subscriptions/webhook-settings.js';
 import { FilesBody } from '#shared/subscriptions/file-settings/http/files.dto.js';
 
 /** When a webhook repeats failed attempts. The domain checks the pauses. */

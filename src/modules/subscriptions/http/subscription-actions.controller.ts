@@ -5,13 +5,13 @@ import type { FastifyReply } from 'fastify';
 import type { Page } from '#common/collections/paging.js';
 import { PageQuery } from '#common/http/page-query.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
-import type { DeliveryGap, SeekReply } from '#kafka/contracts/delivery-shapes.js';
-import * as sample from '#kafka/contracts/samples.js';
+import type { DeliveryGap, SeekReply } from '#model/deliveries/delivery-shapes.js';
+import * as sample from '#model/samples.js';
 import {
   subscriptionExample,
   subscriptionSchema,
   type SubscriptionView,
-} from '#kafka/contracts/subscription-shapes.js';
+} from '#model/subscriptions/subscription-shapes.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import { OpenTo, pageOf, viewOf } from '#shared/auth/narrow-scopes/open-to.decorator.js';
 import { hasAnyScope, seesTopicFigures } from '#shared/auth/permissions.js';

@@ -5,7 +5,7 @@ import { EntityName, IsEntityId } from '#common/http/entity-id.js';
 import { bodyOf, OptionalField, OptionalObject, OptionalText } from '#common/http/fields.js';
 import { PageQuery } from '#common/http/page-query.js';
 import * as s from '#common/json/schema.js';
-import type { HealthState } from '#kafka/contracts/health.contracts.js';
+import type { HealthState } from '#model/subscriptions/health.js';
 import {
   commonFields,
   definitionSchema,
@@ -14,11 +14,11 @@ import {
   recordHeaderLimits,
   searchChoices,
   searchTexts,
-} from '#kafka/contracts/subscription-shapes.js';
+} from '#model/subscriptions/subscription-shapes.js';
 import type {
   SubscriptionKind,
   SubscriptionStatus,
-} from '#kafka/contracts/subscriptions.contracts.js';
+} from '#model/subscriptions/subscription-state.js';
 import { translateFormerSettings } from './former-settings.js';
 import { BatchBody, QueueBody, WebhookBody, WebhookPatchBody } from './settings.dto.js';
 

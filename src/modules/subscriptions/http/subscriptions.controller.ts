@@ -25,13 +25,13 @@ import { DryRunQuery } from '#common/http/dry-run-query.js';
 import { EntityIdPipe } from '#common/http/entity-id.js';
 import * as s from '#common/json/schema.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
-import * as sample from '#kafka/contracts/samples.js';
+import * as sample from '#model/samples.js';
 import {
   definitionExample,
   subscriptionExample,
   subscriptionSchema,
   type SubscriptionView,
-} from '#kafka/contracts/subscription-shapes.js';
+} from '#model/subscriptions/subscription-shapes.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import { OpenTo, pageOf, viewOf } from '#shared/auth/narrow-scopes/open-to.decorator.js';
 import { hasScope, requireScope } from '#shared/auth/permissions.js';

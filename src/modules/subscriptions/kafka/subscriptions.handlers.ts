@@ -13,7 +13,6 @@ import {
   queueHealthReported,
   streamHealthReported,
   webhookHealthReported,
-  type HealthReport,
 } from '#kafka/contracts/health.contracts.js';
 import { countSubscriptions } from '#kafka/contracts/subscriptions.contracts.js';
 import { tallySubscriptions } from '#kafka/contracts/tenants.contracts.js';
@@ -23,6 +22,7 @@ import {
 } from '#kafka/contracts/webhook-endpoints.contracts.js';
 import { HandlesEvent, HandlesRequest } from '#kafka/transport/server/handles.decorators.js';
 import { MessageContext } from '#kafka/transport/server/message-context.js';
+import type { HealthReport } from '#model/subscriptions/health.js';
 import { SubscriptionStore } from '../persistence/subscription.store.js';
 import { ChangeStatus } from '../use-cases/change-status.js';
 import { DropTopic } from '../use-cases/drop-topic.js';

@@ -3,7 +3,7 @@ import { Inject, Injectable } from '@nestjs/common';
 import { Cipher } from '#common/encryption/cipher.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import type { DeletionRequest, SeekRequest } from '#kafka/contracts/delivery-requests.js';
-import type { SeekPositions } from '#kafka/contracts/delivery-shapes.js';
+import type { SeekPositions } from '#model/deliveries/delivery-shapes.js';
 import { ConfirmationNotAlone, ConfirmationOutdated } from '../domain/subscription.errors.js';
 
 const VALID_MS = 15 * 60_000;

@@ -7,22 +7,15 @@ import {
   type BatchStats,
 } from '#kafka/contracts/batches.contracts.js';
 import type { RequestContract } from '#kafka/contracts/contract.js';
-import type {
-  Counted,
-  DeliveryRequests,
-  DeliveryStats,
-  KindRequests,
-} from '#kafka/contracts/delivery-requests.js';
-import {
-  findUnfinishedJobs,
-  queueRequests,
-  type QueueStats,
-} from '#kafka/contracts/queues.contracts.js';
+import type { DeliveryRequests, KindRequests } from '#kafka/contracts/delivery-requests.js';
+import { findUnfinishedJobs, queueRequests } from '#kafka/contracts/queues.contracts.js';
 import { streamRequests, type StreamStats } from '#kafka/contracts/streams.contracts.js';
-import type { SubscriptionKind } from '#kafka/contracts/subscriptions.contracts.js';
 import { testWebhook, webhookRequests } from '#kafka/contracts/webhooks.contracts.js';
 import type { RequestClient, RequestOptions } from '#kafka/transport/client/request-client.js';
 import { InjectRequestClient } from '#kafka/transport/tokens.js';
+import type { Counted, DeliveryStats } from '#model/deliveries/delivery-stats.js';
+import type { QueueStats } from '#model/deliveries/queue-shapes.js';
+import type { SubscriptionKind } from '#model/subscriptions/subscription-state.js';
 import { UnsupportedByKind } from '../domain/subscription.errors.js';
 
 /** A subscription's progress, in the format of its kind. */

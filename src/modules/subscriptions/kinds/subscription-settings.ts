@@ -1,11 +1,11 @@
 import { Injectable } from '@nestjs/common';
 
-import type { SubscriptionInput } from '#kafka/contracts/subscription-shapes.js';
+import type { SubscriptionInput } from '#model/subscriptions/subscription-shapes.js';
 import {
   subscriptionKinds,
   type KindAndSettings,
   type SubscriptionKind,
-} from '#kafka/contracts/subscriptions.contracts.js';
+} from '#model/subscriptions/subscription-state.js';
 import {
   FilesDefinitions,
   type Caller,

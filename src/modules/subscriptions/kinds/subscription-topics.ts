@@ -1,13 +1,14 @@
 import { Injectable } from '@nestjs/common';
 
-import { lacksTenant, requireAudience } from '#common/events/tenant-rule.js';
-import { TopicNotFound } from '#common/events/topic.errors.js';
-import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
-import type { SubscriptionInput } from '#kafka/contracts/subscription-shapes.js';
-import type { KindAndSettings } from '#kafka/contracts/subscriptions.contracts.js';
+import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import { lacksTenant, requireAudience } from '#model/events/tenant-rule.js';
+import { TopicNotFound } from '#model/events/topic.errors.js';
+import type { SubscriptionInput } from '#model/subscriptions/subscription-shapes.js';
+import type { KindAndSettings } from '#model/subscriptions/subscription-state.js';
+import type { TopicState } from '#model/topics/topic-state.js';
 import { KeyLimited } from '#shared/auth/auth.errors.js';
 import { requireTopic } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';

@@ -5,8 +5,8 @@ import { isDeepStrictEqual } from 'node:util';
 import { webhooksConfig } from '#common/config/webhooks.config.js';
 import { AddressGuard, isForbiddenHost } from '#common/net/address-guard.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
-import { originOf, type StoredUrl } from '#kafka/contracts/stored-url.js';
-import type { WebhookSettings } from '#kafka/contracts/webhook-settings.js';
+import { originOf, type StoredUrl } from '#model/subscriptions/stored-url.js';
+import type { WebhookSettings } from '#model/subscriptions/webhook-settings.js';
 import { newSecret, requireSecret } from '../domain/webhook/signing-secrets.js';
 import {
   designWebhook,

@@ -1,13 +1,17 @@
 import { Injectable } from '@nestjs/common';
 
 import { Cipher, DecryptionFailed } from '#common/encryption/cipher.js';
-import { decryptUrl, hideUrl, originOf } from '#kafka/contracts/stored-url.js';
+import { decryptUrl, hideUrl, originOf } from '#model/subscriptions/stored-url.js';
 import {
   decryptCredentials,
   type ClientCertificate,
   type OAuth2Client,
-} from '#kafka/contracts/webhook-credentials.js';
-import { HIDDEN_VALUE, withUrls, type WebhookSettings } from '#kafka/contracts/webhook-settings.js';
+} from '#model/subscriptions/webhook-credentials.js';
+import {
+  HIDDEN_VALUE,
+  withUrls,
+  type WebhookSettings,
+} from '#model/subscriptions/webhook-settings.js';
 import type { SigningSecret } from '../domain/webhook/signing-secrets.js';
 import { fromStored, toStored } from '../domain/webhook/stored-names.js';
 import type { WebhookDefinition } from '../domain/webhook/webhook-definition.js';

@@ -1,6 +1,6 @@
 import { Column, Entity, PrimaryColumn } from 'typeorm';
 
-import type { SubscriptionKind } from '#kafka/contracts/subscriptions.contracts.js';
+import type { SubscriptionKind } from '#model/subscriptions/subscription-state.js';
 
 /** A row of `cleared_subscriptions`. */
 @Entity({ name: 'cleared_subscriptions' })

@@ -3,14 +3,12 @@ import { setTimeout as pause } from 'node:timers/promises';
 
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import type { EventContract } from '#kafka/contracts/contract.js';
-import { DEFINITION_MAX_AGE_MS } from '#kafka/contracts/queue-settings.js';
-import {
-  subscriptionsState,
-  type SubscriptionLifecycle,
-} from '#kafka/contracts/subscriptions.contracts.js';
+import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
 import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
+import { DEFINITION_MAX_AGE_MS } from '#model/subscriptions/queue-settings.js';
+import type { SubscriptionLifecycle } from '#model/subscriptions/subscription-state.js';
 import { requireSubscription, seesSubscription } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { SubscriptionNotFound } from '#shared/subscriptions/subscription.errors.js';

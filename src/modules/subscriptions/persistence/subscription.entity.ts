@@ -1,7 +1,7 @@
 import { Column, Entity, PrimaryColumn } from 'typeorm';
 
-import type { DeliveryHealth } from '#kafka/contracts/health.contracts.js';
-import type { SubscriptionOptions } from '#kafka/contracts/subscription-options.js';
+import type { DeliveryHealth } from '#model/subscriptions/health.js';
+import type { SubscriptionOptions } from '#model/subscriptions/subscription-options.js';
 import type {
   FilterRevision,
   KindAndSettings,
@@ -10,7 +10,7 @@ import type {
   SubscribedTopic,
   SubscriptionKind,
   SubscriptionStatus,
-} from '#kafka/contracts/subscriptions.contracts.js';
+} from '#model/subscriptions/subscription-state.js';
 import type { RequestedStart } from '../domain/requested-start.js';
 
 const optional = { to: (value: unknown) => value, from: (value: unknown) => value ?? undefined };

@@ -6,13 +6,9 @@ import { lockKey, takeLock } from '#common/database/advisory-lock.js';
 import { allRows } from '#common/database/all-rows.js';
 import { rowOf } from '#common/database/entities.js';
 import { markSoleKey } from '#common/database/key-mark.js';
-import {
-  healthStates,
-  type HealthReport,
-  type HealthState,
-} from '#kafka/contracts/health.contracts.js';
-import type { SubscribedTopic } from '#kafka/contracts/subscriptions.contracts.js';
-import type { SubscriptionTally } from '#kafka/contracts/tenants.contracts.js';
+import type { SubscriptionTally } from '#model/access/tenant-state.js';
+import { healthStates, type HealthReport, type HealthState } from '#model/subscriptions/health.js';
+import type { SubscribedTopic } from '#model/subscriptions/subscription-state.js';
 import { haltedHealth } from '#shared/subscriptions/domain/health.js';
 import { SubscriptionIdTaken } from '../domain/subscription.errors.js';
 import type { Subscription } from '../domain/subscription.js';

@@ -2,9 +2,9 @@ import { Inject, Injectable } from '@nestjs/common';
 
 import { newUid } from '#common/entities/ids.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
-import type { OperationState, TestDelivery } from '#kafka/contracts/delivery-shapes.js';
-import type { JsonCloudEvent } from '#kafka/contracts/ingest.contracts.js';
 import { testTimeoutMs } from '#kafka/contracts/webhooks.contracts.js';
+import type { OperationState, TestDelivery } from '#model/deliveries/delivery-shapes.js';
+import type { JsonCloudEvent } from '#model/publishing/published-event.js';
 import {
   hasScope,
   isHeldToPeriods,

@@ -6,10 +6,10 @@ import {
   subscriptionDisabled,
   subscriptionPaused,
   subscriptionResumed,
-  type SubscriptionLifecycle,
 } from '#kafka/contracts/subscriptions.contracts.js';
 import type { EndpointDisabled } from '#kafka/contracts/webhook-endpoints.contracts.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
+import type { SubscriptionLifecycle } from '#model/subscriptions/subscription-state.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
 import { recordAction } from '#shared/telemetry/audit/record-action.js';

@@ -1,19 +1,20 @@
 import { Inject, Injectable } from '@nestjs/common';
 
 import { requireIfMatch } from '#common/entities/etag.js';
-import { compileFilter } from '#common/events/filter/compile-filter.js';
-import { requireAudience } from '#common/events/tenant-rule.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
-import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
-import type {
-  SubscriptionInput,
-  SubscriptionPatch,
-  SubscriptionView,
-} from '#kafka/contracts/subscription-shapes.js';
+import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import { subscriptionUpdated } from '#kafka/contracts/subscriptions.contracts.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import { compileFilter } from '#model/events/filter/compile-filter.js';
+import { requireAudience } from '#model/events/tenant-rule.js';
+import type {
+  SubscriptionInput,
+  SubscriptionPatch,
+  SubscriptionView,
+} from '#model/subscriptions/subscription-shapes.js';
+import type { TopicState } from '#model/topics/topic-state.js';
 import { requireSubscription, seesSubscription } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { LogPositions } from '#shared/subscriptions/positions/log-positions.js';

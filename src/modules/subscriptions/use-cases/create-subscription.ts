@@ -5,18 +5,19 @@ import { waitAtMost } from '#common/async/wait.js';
 import { meansDatabaseUnavailable } from '#common/database/database.errors.js';
 import { limitLockWaits } from '#common/database/session.js';
 import { newUid } from '#common/entities/ids.js';
-import { compileFilter } from '#common/events/filter/compile-filter.js';
 import { MemoryGuard } from '#common/health/memory-guard.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
-import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
-import type { SubscriptionInput } from '#kafka/contracts/subscription-shapes.js';
+import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import { subscriptionCreated } from '#kafka/contracts/subscriptions.contracts.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
 import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable, InjectUnitOfWork } from '#kafka/transport/tokens.js';
+import { compileFilter } from '#model/events/filter/compile-filter.js';
+import type { SubscriptionInput } from '#model/subscriptions/subscription-shapes.js';
+import type { TopicState } from '#model/topics/topic-state.js';
 import {
   requireChoiceOfId,
   requireSubscription,

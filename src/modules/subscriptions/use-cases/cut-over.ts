@@ -10,11 +10,11 @@ import {
   subscriptionPaused,
   subscriptionResumed,
   subscriptionsState,
-  type SubscriptionState,
 } from '#kafka/contracts/subscriptions.contracts.js';
 import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable, InjectUnitOfWork } from '#kafka/transport/tokens.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { newOperationId } from '#shared/subscriptions/domain/operation.js';
 import { leaderEpochsOf } from '#shared/subscriptions/positions/topic-ends.js';
 import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';

@@ -6,7 +6,7 @@ import type {
   DeadLetterWithEvent,
   OperationState,
   RedriveCount,
-} from '#kafka/contracts/delivery-shapes.js';
+} from '#model/deliveries/delivery-shapes.js';
 import { withVisibleDebugInfo } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { newOperationId } from '#shared/subscriptions/domain/operation.js';

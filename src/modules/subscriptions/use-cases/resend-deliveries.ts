@@ -1,9 +1,9 @@
 import { Injectable } from '@nestjs/common';
 
 import { locateDeliveries } from '#kafka/contracts/activity.contracts.js';
-import type { EventInTopic, OperationState } from '#kafka/contracts/delivery-shapes.js';
 import type { RequestClient } from '#kafka/transport/client/request-client.js';
 import { InjectRequestClient } from '#kafka/transport/tokens.js';
+import type { EventInTopic, OperationState } from '#model/deliveries/delivery-shapes.js';
 import { holderOf } from '#shared/auth/holder.js';
 import { tenantFor } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';

@@ -1,9 +1,9 @@
 import { Injectable } from '@nestjs/common';
 
-import { compileFilter, readsData } from '#common/events/filter/compile-filter.js';
 import type { RedriveRequest } from '#kafka/contracts/delivery-requests.js';
-import type { OperationState, RedriveCount } from '#kafka/contracts/delivery-shapes.js';
-import { readTopics } from '#kafka/contracts/subscription-topics.js';
+import type { OperationState, RedriveCount } from '#model/deliveries/delivery-shapes.js';
+import { compileFilter, readsData } from '#model/events/filter/compile-filter.js';
+import { readTopics } from '#model/subscriptions/subscription-topics.js';
 import { requireRightToFilter } from '#shared/auth/narrow-scopes/open-attributes.js';
 import { hasScope, requireTopic, tenantFor } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';

@@ -1,9 +1,9 @@
 import { Injectable } from '@nestjs/common';
 
-import { PositionInvalid } from '#common/events/topic.errors.js';
 import type { SeekRequest } from '#kafka/contracts/delivery-requests.js';
-import type { SeekReply, SoughtPartition } from '#kafka/contracts/delivery-shapes.js';
-import type { PartitionOffsets } from '#kafka/contracts/subscriptions.contracts.js';
+import type { SeekReply, SoughtPartition } from '#model/deliveries/delivery-shapes.js';
+import { PositionInvalid } from '#model/events/topic.errors.js';
+import type { PartitionOffsets } from '#model/subscriptions/subscription-state.js';
 import { isHeldToPeriods } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { newOperationId } from '#shared/subscriptions/domain/operation.js';

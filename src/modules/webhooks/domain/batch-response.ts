@@ -1,6 +1,6 @@
 /** The meaning of a receiver's response to a batch. */
 import { isJsonObject } from '#common/json/json-object.js';
-import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
+import type { AttemptFault } from '#model/deliveries/delivery-shapes.js';
 import {
   headerOf,
   isCompressed,

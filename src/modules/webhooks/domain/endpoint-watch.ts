@@ -1,4 +1,4 @@
-import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
+import type { AttemptFault } from '#model/deliveries/delivery-shapes.js';
 
 /** What this process observed about one endpoint since it last saved its changes. */
 export interface EndpointChanges {

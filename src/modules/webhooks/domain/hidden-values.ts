@@ -1,7 +1,7 @@
 import { unescape } from 'node:querystring';
 
 import { hide, SHORTEST_SECRET } from '#common/errors/hide-secrets.js';
-import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
+import type { AttemptFault } from '#model/deliveries/delivery-shapes.js';
 
 const isLongEnough = ({ length }: string): boolean => length >= SHORTEST_SECRET;
 

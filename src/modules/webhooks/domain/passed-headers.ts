@@ -1,4 +1,4 @@
-import type { KafkaHeader } from '#common/events/codec/kafka-binding.js';
+import type { KafkaHeader } from '#model/events/codec/kafka-binding.js';
 
 /** Many servers accept 8 KiB of headers in total, and the other headers need space too. */
 const MOST_BYTES = 4_096;

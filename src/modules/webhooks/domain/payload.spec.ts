@@ -1,9 +1,9 @@
 import * as fc from 'fast-check';
-import { plainEvent, type CloudEvent } from '#common/events/cloud-event.js';
-import { parseHttpEvents } from '#common/events/codec/http-binding.js';
-import { fromRecord } from '#common/events/codec/kafka-binding.js';
-import { EventData } from '#common/events/event-data.js';
-import { webhookPayloads } from '#kafka/contracts/webhook-settings.js';
+import { plainEvent, type CloudEvent } from '#model/events/cloud-event.js';
+import { parseHttpEvents } from '#model/events/codec/http-binding.js';
+import { fromRecord } from '#model/events/codec/kafka-binding.js';
+import { EventData } from '#model/events/event-data.js';
+import { webhookPayloads } from '#model/subscriptions/webhook-settings.js';
 import {
   anyEvent,
   essence,

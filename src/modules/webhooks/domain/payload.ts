@@ -1,16 +1,16 @@
 import { hash } from 'node:crypto';
 
-import { plainEvent, type CloudEvent } from '#common/events/cloud-event.js';
-import { storedExtensionsOf } from '#common/events/codec/event-view.js';
-import { toHttpBinary } from '#common/events/codec/http-binding.js';
-import { writeAttribute, writeData, writeEvent } from '#common/events/codec/write-event.js';
-import { CORRELATION_EXTENSIONS, correlationIdOf } from '#common/events/correlation.js';
-import { KEY_BASE64, writeKey } from '#common/events/event-key.js';
-import { recordTime } from '#common/events/record-time.js';
-import { DECODE_ERROR } from '#common/events/registry/decoding.errors.js';
-import { traceHeadersOf } from '#common/events/trace-context.js';
 import { JsonWriter } from '#common/json/json-writer.js';
-import type { WebhookPayload } from '#kafka/contracts/webhook-settings.js';
+import { plainEvent, type CloudEvent } from '#model/events/cloud-event.js';
+import { storedExtensionsOf } from '#model/events/codec/event-view.js';
+import { toHttpBinary } from '#model/events/codec/http-binding.js';
+import { writeAttribute, writeData, writeEvent } from '#model/events/codec/write-event.js';
+import { CORRELATION_EXTENSIONS, correlationIdOf } from '#model/events/correlation.js';
+import { KEY_BASE64, writeKey } from '#model/events/event-key.js';
+import { recordTime } from '#model/events/record-time.js';
+import { DECODE_ERROR } from '#model/events/registry/decoding.errors.js';
+import { traceHeadersOf } from '#model/events/trace-context.js';
+import type { WebhookPayload } from '#model/subscriptions/webhook-settings.js';
 
 /** A webhook's body and its headers. Requests share it, so nobody may change it. */
 export interface Payload {

@@ -1,5 +1,5 @@
 import * as fc from 'fast-check';
-import { isPlainText } from '#common/events/attribute-values.js';
+import { isPlainText } from '#model/events/attribute-values.js';
 import { classifyResponse, type WebhookResponse } from './response.js';
 
 const now = new Date('2026-11-28T10:00:00Z');

@@ -1,7 +1,7 @@
 import { asPlainText } from '#common/errors/hide-secrets.js';
 import { TextDecoder } from 'node:util';
 
-import type { AttemptFault, RejectedEvents } from '#kafka/contracts/delivery-shapes.js';
+import type { AttemptFault, RejectedEvents } from '#model/deliveries/delivery-shapes.js';
 import { parseRetryAfter } from './retry-after.js';
 import type { AttemptCode } from './webhooks.errors.js';
 

@@ -1,8 +1,8 @@
 import { isUtf8 } from 'node:buffer';
 import { StringDecoder } from 'node:string_decoder';
 
-import { HIDDEN_VALUE } from '#kafka/contracts/webhook-settings.js';
-import type { RebuiltRequest } from '#kafka/contracts/webhooks.contracts.js';
+import type { RebuiltRequest } from '#model/deliveries/rebuilt-request.js';
+import { HIDDEN_VALUE } from '#model/subscriptions/webhook-settings.js';
 
 /** A request travels in a reply between modules. The event beside it has the whole payload. */
 const SHOWN_BYTES = 64 * 1024;

@@ -1,16 +1,16 @@
 import { Controller } from '@nestjs/common';
 import { Payload } from '@nestjs/microservices';
 import type { AboutSubscription } from '#kafka/contracts/delivery-requests.js';
-import type { TestDelivery } from '#kafka/contracts/delivery-shapes.js';
-import type { JsonCloudEvent } from '#kafka/contracts/ingest.contracts.js';
 import {
   findUndelivered,
   rebuildRequest,
   testWebhook,
   type AttemptedEvent,
-  type RebuiltRequest,
 } from '#kafka/contracts/webhooks.contracts.js';
 import { HandlesRequest } from '#kafka/transport/server/handles.decorators.js';
+import type { TestDelivery } from '#model/deliveries/delivery-shapes.js';
+import type { RebuiltRequest } from '#model/deliveries/rebuilt-request.js';
+import type { JsonCloudEvent } from '#model/publishing/published-event.js';
 import { DebugWebhook } from '../use-cases/debug-webhook.js';
 import { FindUndelivered } from '../use-cases/find-undelivered.js';
 

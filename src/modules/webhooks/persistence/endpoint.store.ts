@@ -2,7 +2,7 @@ import type { DataSource } from 'typeorm';
 
 import { columnsOf } from '#common/database/columns-of.js';
 import { mayHaveRows } from '#common/database/row-probe.js';
-import type { AttemptFault, EndpointHealth } from '#kafka/contracts/delivery-shapes.js';
+import type { AttemptFault, EndpointHealth } from '#model/deliveries/delivery-shapes.js';
 import {
   keepSubscriptions,
   OF_KNOWN_SUBSCRIPTION,

@@ -3,7 +3,7 @@ import { errorCode } from '#common/errors/error-code.js';
 import { certificateAdvice } from '#common/net/certificate-advice.js';
 import { ProxyFailed } from '#common/net/egress-proxy.js';
 import { AddressForbidden } from '#common/net/guarded-lookup.js';
-import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
+import type { AttemptFault } from '#model/deliveries/delivery-shapes.js';
 import { connectionLostText } from '../domain/batch-response.js';
 import type { AttemptCode } from '../domain/webhooks.errors.js';
 

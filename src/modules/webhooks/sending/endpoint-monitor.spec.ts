@@ -1,6 +1,6 @@
 import { TaskRunner } from '#common/async/task-runner.js';
 import { systemClock } from '#common/time/clock.js';
-import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
+import type { AttemptFault } from '#model/deliveries/delivery-shapes.js';
 import type { CountedFailure } from '../persistence/endpoint.store.js';
 import { EndpointMonitor } from './endpoint-monitor.js';
 

@@ -5,14 +5,14 @@ import { chunksOf } from '#common/collections/chunks-of.js';
 import { webhooksConfig } from '#common/config/webhooks.config.js';
 import { EgressProxy } from '#common/net/egress-proxy.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
-import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
-import { identityOf } from '#kafka/contracts/stored-url.js';
 import {
   webhookEndpointDisabled,
   type EndpointDisabled,
 } from '#kafka/contracts/webhook-endpoints.contracts.js';
 import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
+import type { AttemptFault } from '#model/deliveries/delivery-shapes.js';
+import { identityOf } from '#model/subscriptions/stored-url.js';
 import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
 import { EndpointWatch, type EndpointChanges } from '../domain/endpoint-watch.js';
 import { EndpointStore } from '../persistence/endpoint.store.js';

@@ -6,7 +6,7 @@ import { AccessTokens, type AccessToken } from '#common/oauth2/access-tokens.js'
 import { tokenRequestOf, type TokenGrant } from '#common/oauth2/client-credentials.js';
 import type { Clock } from '#common/time/clock.js';
 import { withoutInjectedTracing } from '#common/tracing/injected-sdk.js';
-import type { OAuth2Client } from '#kafka/contracts/webhook-credentials.js';
+import type { OAuth2Client } from '#model/subscriptions/webhook-credentials.js';
 import type { AttemptResult } from '../domain/response.js';
 import { readTokenResponse, tokenFailure, type TokenFailure } from '../domain/token-grant.js';
 import { connectionFailure } from './connection-failure.js';

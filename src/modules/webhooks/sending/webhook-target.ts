@@ -1,9 +1,9 @@
 import { createHash, type KeyObject } from 'node:crypto';
 
 import { formsOf } from '#common/oauth2/client-credentials.js';
-import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
-import type { ClientCertificate, OAuth2Client } from '#kafka/contracts/webhook-credentials.js';
-import type { WebhookPayload } from '#kafka/contracts/webhook-settings.js';
+import type { AttemptFault } from '#model/deliveries/delivery-shapes.js';
+import type { ClientCertificate, OAuth2Client } from '#model/subscriptions/webhook-credentials.js';
+import type { WebhookPayload } from '#model/subscriptions/webhook-settings.js';
 import { confidentialParts, confidentialTexts } from '../domain/hidden-values.js';
 
 /** The sender's name in requests (RFC 9110, section 10.1.5), with the version from package.json. */

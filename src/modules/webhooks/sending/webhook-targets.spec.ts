@@ -1,5 +1,5 @@
 import { DecryptionFailed } from '#common/encryption/cipher.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import type { OutgoingEvent } from '../domain/payload.js';
 import { storedEvent } from './engine/testing/stored-event.js';
 import { WebhookSenders } from './webhook-senders.js';

@@ -2,31 +2,29 @@ import { Inject, Injectable, Optional } from '@nestjs/common';
 import type { KeyObject } from 'node:crypto';
 import { Cipher } from '#common/encryption/cipher.js';
 import { MillraceError } from '#common/errors/millrace-error.js';
-import { headersNamed } from '#common/events/record-headers.js';
-import { TransformFailed } from '#common/events/transform/transform.errors.js';
-import { compileTransform, transformFailureOf } from '#common/events/transform/transform.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
-import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
-import { flowOf } from '#kafka/contracts/flow-settings.js';
-import { decryptUrl, hideUrl } from '#kafka/contracts/stored-url.js';
-import { topicViews } from '#kafka/contracts/subscription-topics.js';
-import type {
-  SubscriptionOf,
-  SubscriptionState,
-} from '#kafka/contracts/subscriptions.contracts.js';
+import { topicsState } from '#kafka/contracts/catalog.contracts.js';
+import type { StateTable } from '#kafka/transport/state/state-table.js';
+import { InjectStateTable } from '#kafka/transport/tokens.js';
+import type { RebuiltRequest } from '#model/deliveries/rebuilt-request.js';
+import { headersNamed } from '#model/events/record-headers.js';
+import { TransformFailed } from '#model/events/transform/transform.errors.js';
+import { compileTransform, transformFailureOf } from '#model/events/transform/transform.js';
+import { flowOf } from '#model/subscriptions/flow-settings.js';
+import { decryptUrl, hideUrl } from '#model/subscriptions/stored-url.js';
+import type { SubscriptionOf, SubscriptionState } from '#model/subscriptions/subscription-state.js';
+import { topicViews } from '#model/subscriptions/subscription-topics.js';
 import {
   decryptCredentials,
   type WebhookCredentials,
-} from '#kafka/contracts/webhook-credentials.js';
+} from '#model/subscriptions/webhook-credentials.js';
 import {
   HIDDEN_VALUE,
   webhookLimits,
   type WebhookBatch,
   type WebhookSettings,
-} from '#kafka/contracts/webhook-settings.js';
-import type { RebuiltRequest } from '#kafka/contracts/webhooks.contracts.js';
-import type { StateTable } from '#kafka/transport/state/state-table.js';
-import { InjectStateTable } from '#kafka/transport/tokens.js';
+} from '#model/subscriptions/webhook-settings.js';
+import type { TopicState } from '#model/topics/topic-state.js';
 import type { DeliverableEvent } from '#shared/delivery/engine/ports.js';
 import { batchWaitMs } from '#shared/subscriptions/domain/batch-wait.js';
 import { shapeFor, type ShapeListener } from '#shared/subscriptions/domain/shape-for.js';

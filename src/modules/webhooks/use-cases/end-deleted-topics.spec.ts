@@ -1,6 +1,6 @@
 import { TaskRunner } from '#common/async/task-runner.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { StateTable } from '#kafka/transport/state/state-table.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
 import { subscriptionState } from '#shared/subscriptions/testing/subscription-state.js';
 import { EndDeletedTopics } from './end-deleted-topics.js';

@@ -2,8 +2,8 @@ import { Injectable } from '@nestjs/common';
 
 import { TaskRunner } from '#common/async/task-runner.js';
 import { chunksOf } from '#common/collections/chunks-of.js';
-import { inTopic, readTopics } from '#kafka/contracts/subscription-topics.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
+import { inTopic, readTopics } from '#model/subscriptions/subscription-topics.js';
 import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
 import { DeletedTopicStore, type UsedTopic } from '../persistence/deleted-topic.store.js';
 

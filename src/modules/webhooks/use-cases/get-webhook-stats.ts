@@ -1,7 +1,7 @@
 import { Inject, Injectable } from '@nestjs/common';
 import { CLOCK, type Clock } from '#common/time/clock.js';
-import type { DeliveryStats } from '#kafka/contracts/delivery-requests.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { DeliveryStats } from '#model/deliveries/delivery-stats.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { DELIVERY_LIMITS, DELIVERY_POLICIES } from '#shared/delivery/delivery-module.options.js';
 import type { DeliveryLimits } from '#shared/delivery/engine/delivery-engine.js';
 import type { DeliveryPolicies } from '#shared/delivery/engine/ports.js';

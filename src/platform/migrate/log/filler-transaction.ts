@@ -2,8 +2,8 @@ import { addPartitionsToTxnV3, findCoordinatorV4, initProducerIdV3 } from '@plat
 
 import { ErrorCode } from '@millrace/kafka-protocol/error-codes.js';
 import { batchAttributes } from '@millrace/kafka-protocol/records/batch-header.js';
-import type { TopicPartition } from '#kafka/client/event-log.js';
 import type { BrokerConnection } from '#kafka/client/network/broker-connection.js';
+import type { TopicPartition } from '#model/log/log-record.js';
 import { assertAccepted, PATIENCE_MS, type KafkaSide } from './kafka-side.js';
 import { relabel, type Packed } from './repack.js';
 

@@ -1,8 +1,8 @@
 /** The parts of each response that the narrow scopes do not see. See docs/reference/access.md. */
-import type { Scope } from '#kafka/contracts/access.contracts.js';
-import type { Health } from '#kafka/contracts/health.contracts.js';
-import { originOf } from '#kafka/contracts/stored-url.js';
-import { HIDDEN_VALUE } from '#kafka/contracts/webhook-settings.js';
+import type { Scope } from '#model/access/key-state.js';
+import type { Health } from '#model/subscriptions/health.js';
+import { originOf } from '#model/subscriptions/stored-url.js';
+import { HIDDEN_VALUE } from '#model/subscriptions/webhook-settings.js';
 import { besideItems, decidedFields, type ResponseName } from './decided-fields.js';
 import {
   masked,

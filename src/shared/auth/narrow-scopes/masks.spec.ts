@@ -1,4 +1,4 @@
-import type { Scope } from '#kafka/contracts/access.contracts.js';
+import type { Scope } from '#model/access/key-state.js';
 import { ADMIN } from '../principal.js';
 import { fields, maskJson, undecidedPart, WHOLE } from './masks.js';
 

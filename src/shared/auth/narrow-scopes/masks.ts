@@ -4,8 +4,8 @@ import {
   parseKeepingDigits,
   stringifyKeepingDigits,
 } from '#common/json/long-numbers.js';
-import type { Scope } from '#kafka/contracts/access.contracts.js';
-import { HIDDEN_PATH } from '#kafka/contracts/stored-url.js';
+import type { Scope } from '#model/access/key-state.js';
+import { HIDDEN_PATH } from '#model/subscriptions/stored-url.js';
 import { hasAnyScope, hasScope } from '../permissions.js';
 import type { Principal } from '../principal.js';
 

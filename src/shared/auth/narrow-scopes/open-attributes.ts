@@ -1,5 +1,5 @@
-import { readsOnly } from '#common/events/filter/compile-filter.js';
-import type { Scope } from '#kafka/contracts/access.contracts.js';
+import type { Scope } from '#model/access/key-state.js';
+import { readsOnly } from '#model/events/filter/compile-filter.js';
 import { requireAnyScope } from '../permissions.js';
 import type { Principal } from '../principal.js';
 

@@ -1,7 +1,7 @@
 /** Failed requests to an endpoint, as a customer sees them. */
 import * as s from '#common/json/schema.js';
-import type { AttemptFault, TestDelivery } from '#kafka/contracts/delivery-shapes.js';
-import { messageId } from '#kafka/contracts/samples.js';
+import type { AttemptFault, TestDelivery } from '#model/deliveries/delivery-shapes.js';
+import { messageId } from '#model/samples.js';
 
 /** Why a request to an endpoint failed. */
 export const failureSchema = s.named('PortalFailureView', {

@@ -6,7 +6,7 @@ import { Cipher } from '#common/encryption/cipher.js';
 import { keyRingOf } from '#common/encryption/key-ring.js';
 import { errorClass } from '#common/errors/millrace-error.js';
 import { CursorInvalid } from '#common/http/request-errors.js';
-import type { EventInTopic } from '#kafka/contracts/delivery-shapes.js';
+import type { EventInTopic } from '#model/deliveries/delivery-shapes.js';
 
 /** The subscription has no attempt of this event. */
 export class DeliveryIdInvalid extends errorClass('DELIVERIES.NOT_FOUND', 'not-found') {}

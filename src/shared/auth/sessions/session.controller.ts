@@ -10,7 +10,7 @@ import type { FastifyReply } from 'fastify';
 
 import { DeclareScope, PublicRoute } from '#common/http/route-access.js';
 import { Explain } from '#common/openapi/explain.decorator.js';
-import * as sample from '#kafka/contracts/samples.js';
+import * as sample from '#model/samples.js';
 import { CurrentPrincipal } from '../current-principal.decorator.js';
 import { OpenTopics } from '../open-topics.js';
 import type { Principal } from '../principal.js';

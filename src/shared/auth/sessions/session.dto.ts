@@ -1,6 +1,6 @@
 import { OptionalField } from '#common/http/fields.js';
 import * as s from '#common/json/schema.js';
-import { roles, scopes } from '#kafka/contracts/access.contracts.js';
+import { roles, scopes } from '#model/access/key-state.js';
 import type { Session } from './sessions.js';
 
 /** The longest life of a session, and its default. */

@@ -2,16 +2,17 @@ import { Injectable } from '@nestjs/common';
 import type { EntityManager } from 'typeorm';
 
 import { waitAtMost } from '#common/async/wait.js';
-import { TenantDeleted } from '#common/events/tenant.errors.js';
 import { systemClock } from '#common/time/clock.js';
-import type { ModuleName } from '#kafka/contracts/module-names.js';
 import type { Cleared, ClearRequest } from '#kafka/contracts/tenant-deletion.contracts.js';
-import { tenantsState, type TenantState } from '#kafka/contracts/tenants.contracts.js';
+import { tenantsState } from '#kafka/contracts/tenants.contracts.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
 import { TransportRegistry } from '#kafka/transport/transport-registry.js';
 import { TransportUnavailable } from '#kafka/transport/transport.errors.js';
+import type { TenantState } from '#model/access/tenant-state.js';
+import { TenantDeleted } from '#model/events/tenant.errors.js';
+import type { ModuleName } from '#model/module-names.js';
 import { TenantDirectory } from '../tenant-directory.js';
 import { lockFence, raiseFence, shareFences } from './persistence/fences.js';
 

@@ -1,21 +1,21 @@
 /** The engine stores this state, and loads it when it acquires a partition. Times are Unix ms. */
-import type { RetryOptions } from '#common/events/retry-options.js';
-import type { RecordHeader } from '#kafka/client/event-log.js';
-import type { Gap } from '#kafka/client/position.js';
 import type {
   AttemptFault,
   BehindReason,
   DebugInfo,
   EventNames,
   EventSummary,
-} from '#kafka/contracts/delivery-shapes.js';
-import type { AckResult } from '#kafka/contracts/lease-shapes.js';
+} from '#model/deliveries/delivery-shapes.js';
+import type { AckResult } from '#model/deliveries/lease-shapes.js';
+import type { RetryOptions } from '#model/events/retry-options.js';
+import type { RecordHeader } from '#model/log/log-record.js';
+import type { Gap } from '#model/log/position.js';
 import type { PassedOffsets } from '#shared/subscriptions/domain/delivery-status.js';
 import type { OperationStep } from '#shared/subscriptions/domain/operation.js';
+import type { SlotCounts } from './delays/slot-counts.js';
 import type { StoredFloods } from './floods/flood.js';
 import type { RetryPause } from './retry-schedule.js';
 import type { SettledOffsets } from './settled-offsets.js';
-import type { SlotCounts } from './delays/slot-counts.js';
 
 /** Names a partition. The name stays the same if the topic is deleted and created again. */
 export interface PartitionName {

@@ -1,4 +1,4 @@
-import type { AttemptFault, EventSummary } from '#kafka/contracts/delivery-shapes.js';
+import type { AttemptFault, EventSummary } from '#model/deliveries/delivery-shapes.js';
 import type { KeptRecord, PendingName, PendingRecord } from './checkpoint.js';
 import { isAhead } from './clock-steps.js';
 import type { DeliveryState } from './delivery-state.js';

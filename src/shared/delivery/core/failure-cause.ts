@@ -1,5 +1,5 @@
 /** Names the cause of a failure, by which Millrace groups failures (ADR 295). Pure. */
-import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
+import type { AttemptFault } from '#model/deliveries/delivery-shapes.js';
 
 /** Failures of one event type are a group if these are equal. Only the operator may see `place`. */
 export type FailureCause = readonly [

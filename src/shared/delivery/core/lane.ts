@@ -1,5 +1,5 @@
-import type { Gap } from '#kafka/client/position.js';
-import type { BehindReason } from '#kafka/contracts/delivery-shapes.js';
+import type { BehindReason } from '#model/deliveries/delivery-shapes.js';
+import type { Gap } from '#model/log/position.js';
 import type { LaneRow, PendingRecord } from './checkpoint.js';
 import type { DebounceOptions } from './debounce/bursts.js';
 import { LaneDebounce } from './debounce/lane-debounce.js';

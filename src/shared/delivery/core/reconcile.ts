@@ -1,4 +1,4 @@
-import type { GapReason } from '#kafka/contracts/delivery-shapes.js';
+import type { GapReason } from '#model/deliveries/delivery-shapes.js';
 import type {
   AcquiredPartition,
   CoveredLanes,

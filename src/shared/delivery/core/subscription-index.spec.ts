@@ -1,13 +1,10 @@
 import * as fc from 'fast-check';
 
-import { ByteRange } from '#common/events/byte-range.js';
-import { attributeOf, plainEvent, type CloudEvent } from '#common/events/cloud-event.js';
-import { compileFilter } from '#common/events/filter/compile-filter.js';
-import { EventData } from '#common/events/event-data.js';
-import type {
-  FilterRevision,
-  SubscriptionState,
-} from '#kafka/contracts/subscriptions.contracts.js';
+import { ByteRange } from '#model/events/byte-range.js';
+import { attributeOf, plainEvent, type CloudEvent } from '#model/events/cloud-event.js';
+import { EventData } from '#model/events/event-data.js';
+import { compileFilter } from '#model/events/filter/compile-filter.js';
+import type { FilterRevision, SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { SubscriptionMatcher } from '#shared/subscriptions/domain/subscription-matcher.js';
 import { anyEvent } from '../../../../test/support/event-arbitraries.js';
 import { anyFilter, filteredEvent } from '../../../../test/support/filter-arbitraries.js';

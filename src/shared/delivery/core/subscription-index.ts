@@ -1,13 +1,13 @@
-import type { CloudEvent } from '#common/events/cloud-event.js';
+import type { CloudEvent } from '#model/events/cloud-event.js';
 import {
   indexEntriesOf,
   valuesOfField,
   type IndexedField,
   type IndexEntry,
-} from '#common/events/filter/index-entries.js';
-import { normaliseFilter } from '#common/events/filter/normalise-filter.js';
-import { parseFilter } from '#common/events/filter/parse-filter.js';
-import type { FilterRevision } from '#kafka/contracts/subscriptions.contracts.js';
+} from '#model/events/filter/index-entries.js';
+import { normaliseFilter } from '#model/events/filter/normalise-filter.js';
+import { parseFilter } from '#model/events/filter/parse-filter.js';
+import type { FilterRevision } from '#model/subscriptions/subscription-state.js';
 
 /** An item with the revisions of its filter. Each revision may still apply to some offsets. */
 export interface Indexed {

@@ -1,4 +1,4 @@
-import type { TopicPartition } from '#kafka/client/event-log.js';
+import type { TopicPartition } from '#model/log/log-record.js';
 
 const NONE: readonly number[] = [];
 

@@ -1,6 +1,6 @@
 /** Turns the ends of requests and leases into entries of the attempt log, and into metrics. */
-import type { AttemptStatus, AttemptTrigger } from '#kafka/contracts/activity.contracts.js';
-import type { AttemptFault, DebugInfo } from '#kafka/contracts/delivery-shapes.js';
+import type { AttemptStatus, AttemptTrigger } from '#model/deliveries/attempt-report.js';
+import type { AttemptFault, DebugInfo } from '#model/deliveries/delivery-shapes.js';
 import type { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
 import { namesOf, type EventNames } from '#shared/telemetry/attempt-log/event-names.js';
 import type { AttemptRecorder, ReportedSubscription } from '#shared/telemetry/attempt-log/ports.js';

@@ -7,7 +7,8 @@ import {
   type PositionLost,
   type ReadFrom,
 } from '#kafka/client/partition-loop.js';
-import { skippedAfter, type Gap } from '#kafka/client/position.js';
+import { skippedAfter } from '#kafka/client/skipped-after.js';
+import type { Gap } from '#model/log/position.js';
 import { nameOf } from '../core/checkpoint.js';
 import type { LaneOwner } from './lane-owner.js';
 import { ReadEvent } from './read-event.js';

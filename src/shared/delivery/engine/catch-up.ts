@@ -1,6 +1,6 @@
 import { retryUntilAborted } from '#common/async/back-off.js';
-import type { LogRecord } from '#kafka/client/event-log.js';
-import type { Gap } from '#kafka/client/position.js';
+import type { LogRecord } from '#model/log/log-record.js';
+import type { Gap } from '#model/log/position.js';
 import { nameOf } from '../core/checkpoint.js';
 import type { Lane } from '../core/lane.js';
 import type { BehindLane, CatchUpReader } from './catch-up-reader.js';

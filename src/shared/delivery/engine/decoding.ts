@@ -1,7 +1,7 @@
 /** Gives the events of a subscription their form: JSON from the schema registry, or bytes. */
-import type { ReadRecord } from '#common/events/codec/kafka-binding.js';
 import type { Clock } from '#common/time/clock.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { ReadRecord } from '#model/events/codec/kafka-binding.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { decodesFor } from '#shared/schema-registry/read-once.js';
 import { RegistryUnavailable } from '#shared/schema-registry/registry.errors.js';
 import type { KeptRecord } from '../core/checkpoint.js';

@@ -4,16 +4,12 @@ import { PeriodicTask } from '#common/async/periodic-task.js';
 import { groupBy } from '#common/collections/group-by.js';
 import type { Quota } from '#common/quota/quota.js';
 import type { Clock } from '#common/time/clock.js';
-import type {
-  EventLog,
-  PartitionGroup,
-  PartitionGroupListener,
-  TopicPartition,
-} from '#kafka/client/event-log.js';
+import type { EventLog, PartitionGroup, PartitionGroupListener } from '#kafka/client/event-log.js';
 import { isSurelyMember } from '#kafka/client/group/is-surely-member.js';
-import type { StatusAddress } from '#kafka/contracts/delivery-status.js';
-import { readTopics } from '#kafka/contracts/subscription-topics.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { StatusAddress } from '#kafka/contracts/status-requests.js';
+import type { TopicPartition } from '#model/log/log-record.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
+import { readTopics } from '#model/subscriptions/subscription-topics.js';
 import { outsideGroup, type UnservedPartition } from '#shared/subscriptions/domain/unserved.js';
 import type { AwaitedEvents } from '#shared/subscriptions/waits/awaited-events.js';
 import {

@@ -1,11 +1,12 @@
-import type { LogRecord, LogSlice } from '#kafka/client/event-log.js';
+import type { LogSlice } from '#kafka/client/event-log.js';
 import {
   PartitionLoop,
   type LoopOwner,
   type PositionLost,
   type ReadFrom,
 } from '#kafka/client/partition-loop.js';
-import { skippedAfter } from '#kafka/client/position.js';
+import { skippedAfter } from '#kafka/client/skipped-after.js';
+import type { LogRecord } from '#model/log/log-record.js';
 import { nameOf } from '../core/checkpoint.js';
 import { rangeOf } from '../core/floods/flood.js';
 import type { Offer } from '../core/lane/lane-options.js';

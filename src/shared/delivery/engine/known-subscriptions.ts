@@ -1,9 +1,6 @@
 import type { TopicLists } from '#kafka/client/event-log.js';
-import { readTopics } from '#kafka/contracts/subscription-topics.js';
-import {
-  flowSettingsOf,
-  type SubscriptionState,
-} from '#kafka/contracts/subscriptions.contracts.js';
+import { flowSettingsOf, type SubscriptionState } from '#model/subscriptions/subscription-state.js';
+import { readTopics } from '#model/subscriptions/subscription-topics.js';
 import { startOffsetOf } from '#shared/subscriptions/domain/delivery-status.js';
 import { oneOwnerSetting } from '#shared/subscriptions/domain/one-owner.js';
 import { newestRevision } from '#shared/subscriptions/domain/subscription-matcher.js';

@@ -1,5 +1,5 @@
 import { sleep } from '#common/async/wait.js';
-import type { LogRecord } from '#kafka/client/event-log.js';
+import type { LogRecord } from '#model/log/log-record.js';
 import { isOfTenant } from '#shared/schema-registry/is-of-tenant.js';
 import type { LaneLimits } from '../core/lane/lane-options.js';
 import { BRIEFLY_MS, PATIENTLY_MS, succeeds, tryToResolve } from './decoding.js';

@@ -1,8 +1,5 @@
 import type { Clock } from '#common/time/clock.js';
-import {
-  flowSettingsOf,
-  type SubscriptionState,
-} from '#kafka/contracts/subscriptions.contracts.js';
+import { flowSettingsOf, type SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import type { PartitionName } from '../core/checkpoint.js';
 import type { Gate, Why } from '../core/gate.js';
 import type { Lane } from '../core/lane.js';

@@ -1,5 +1,5 @@
-import type { LogRecord } from '#kafka/client/event-log.js';
-import type { BehindReason } from '#kafka/contracts/delivery-shapes.js';
+import type { BehindReason } from '#model/deliveries/delivery-shapes.js';
+import type { LogRecord } from '#model/log/log-record.js';
 import { BRIEFLY_MS, tryToResolve } from './decoding.js';
 import type { KnownSubscription } from './known-subscriptions.js';
 import type { LaneServices } from './lane-owner.js';

@@ -2,7 +2,7 @@
 import { groupBy } from '#common/collections/group-by.js';
 import type { EventLog, TopicDescription } from '#kafka/client/event-log.js';
 import { LogTopicGone, LogUnavailable } from '#kafka/client/log.errors.js';
-import type { LeaderEpochs } from '#kafka/contracts/subscriptions.contracts.js';
+import type { LeaderEpochs } from '#model/subscriptions/subscription-state.js';
 import { leaderEpochsOf } from '#shared/subscriptions/positions/topic-ends.js';
 import { nameOf, type AcquiredPartition, type PartitionName } from '../core/checkpoint.js';
 import type { LogBounds } from '../core/reconcile.js';

@@ -1,6 +1,6 @@
 import { ownedBy, type Holder } from '#common/quota/quota.js';
-import type { BehindReason } from '#kafka/contracts/delivery-shapes.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { BehindReason } from '#model/deliveries/delivery-shapes.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { startOffsetOf, type PassedOffsets } from '#shared/subscriptions/domain/delivery-status.js';
 import {
   newestRevision,

@@ -1,5 +1,5 @@
 import { groupBy } from '#common/collections/group-by.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import type { CoveredLane, LaneRow, PendingRecord } from '../core/checkpoint.js';
 import type { ReconciledState } from '../core/reconcile.js';
 import { coveredRow, maySleep, needsRow, obeys } from '../core/sleeping-lane.js';

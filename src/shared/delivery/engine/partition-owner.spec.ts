@@ -3,11 +3,12 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { jest } from '@jest/globals';
 
 import { Quota } from '#common/quota/quota.js';
-import type { EventLog, LogRecord, LogSlice } from '#kafka/client/event-log.js';
+import type { EventLog, LogSlice } from '#kafka/client/event-log.js';
 import { LogOffsetOutOfRange } from '#kafka/client/log.errors.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
-import { Gate } from '../core/gate.js';
+import type { LogRecord } from '#model/log/log-record.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { OF_LANE, type PartitionCheckpoint } from '../core/checkpoint.js';
+import { Gate } from '../core/gate.js';
 import { defaultLaneLimits } from '../core/lane/lane-options.js';
 import { BulkPace } from './bulk-pace.js';
 import { finishAttempts } from './finish-attempts.js';

@@ -10,7 +10,7 @@ import {
   type PositionLost,
   type ReadFrom,
 } from '#kafka/client/partition-loop.js';
-import { skippedAfter } from '#kafka/client/position.js';
+import { skippedAfter } from '#kafka/client/skipped-after.js';
 import { newestRevision } from '#shared/subscriptions/domain/subscription-matcher.js';
 import {
   nameOf,

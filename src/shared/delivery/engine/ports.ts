@@ -1,16 +1,16 @@
 /** A delivery kind provides these interfaces to the engine. */
-import type { CloudEvent } from '#common/events/cloud-event.js';
-import type { RecordHeader } from '#kafka/client/event-log.js';
-import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
-import type { Ordering } from '#kafka/contracts/flow-settings.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { AttemptFault } from '#model/deliveries/delivery-shapes.js';
+import type { CloudEvent } from '#model/events/cloud-event.js';
+import type { RecordHeader } from '#model/log/log-record.js';
+import type { Ordering } from '#model/subscriptions/flow-settings.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import type { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
 import type { LogSubject } from '#shared/subscriptions/domain/log-subject.js';
 import type { ConcurrencySettings } from '#shared/subscriptions/domain/one-owner.js';
 import type { DecodingReports } from '#shared/subscriptions/health/decoding-reports.js';
 import type { PartitionName, PendingRecord } from '../core/checkpoint.js';
-import type { RetrySchedule } from '../core/retry-schedule.js';
 import type { FailureShare } from '../core/failure-shares.js';
+import type { RetrySchedule } from '../core/retry-schedule.js';
 
 /** When a subscription's events are delivered. */
 export interface DeliveryPolicy extends ConcurrencySettings {

@@ -1,6 +1,6 @@
-import { plainEvent } from '#common/events/cloud-event.js';
-import { fromRecord } from '#common/events/codec/kafka-binding.js';
-import type { LogRecord } from '#kafka/client/event-log.js';
+import { plainEvent } from '#model/events/cloud-event.js';
+import { fromRecord } from '#model/events/codec/kafka-binding.js';
+import type { LogRecord } from '#model/log/log-record.js';
 import { ReadEvent } from './read-event.js';
 
 /** A record that is part of a large response until it is detached. */

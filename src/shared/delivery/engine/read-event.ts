@@ -1,10 +1,10 @@
-import type { CloudEvent } from '#common/events/cloud-event.js';
-import { fromRecord, type ReadRecord } from '#common/events/codec/kafka-binding.js';
-import { hasUniqueKey, keyFieldsOf } from '#common/events/event-key.js';
-import { messageId } from '#common/events/message-id.js';
-import type { LogRecord, RecordHeader } from '#kafka/client/event-log.js';
-import type { EventSummary } from '#kafka/contracts/delivery-shapes.js';
-import type { Ordering } from '#kafka/contracts/flow-settings.js';
+import type { EventSummary } from '#model/deliveries/delivery-shapes.js';
+import type { CloudEvent } from '#model/events/cloud-event.js';
+import { fromRecord, type ReadRecord } from '#model/events/codec/kafka-binding.js';
+import { hasUniqueKey, keyFieldsOf } from '#model/events/event-key.js';
+import { messageId } from '#model/events/message-id.js';
+import type { LogRecord, RecordHeader } from '#model/log/log-record.js';
+import type { Ordering } from '#model/subscriptions/flow-settings.js';
 import type { EventToMatch } from '#shared/subscriptions/domain/subscription-matcher.js';
 import type { KeptRecord } from '../core/checkpoint.js';
 import {

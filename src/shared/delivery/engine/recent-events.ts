@@ -1,4 +1,4 @@
-import type { LogRecord } from '#kafka/client/event-log.js';
+import type { LogRecord } from '#model/log/log-record.js';
 import type { Decoder } from './ports.js';
 import { ReadEvent } from './read-event.js';
 

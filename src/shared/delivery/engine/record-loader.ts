@@ -7,7 +7,7 @@ import {
 } from '#kafka/client/log.errors.js';
 import { readRecord } from '#kafka/client/read-record.js';
 import { FRESH_MS } from '#kafka/client/read/chunk-cache.js';
-import type { GapReason } from '#kafka/contracts/delivery-shapes.js';
+import type { GapReason } from '#model/deliveries/delivery-shapes.js';
 import type { CheckpointStore, KeptRecord } from '../core/checkpoint.js';
 import type { Delivery } from '../core/delivery.js';
 import type { Lane } from '../core/lane.js';

@@ -1,4 +1,4 @@
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { SubscriptionMatcher } from '#shared/subscriptions/domain/subscription-matcher.js';
 import { SubscriptionDecoding, type DecodingServices } from './decoding.js';
 

@@ -1,14 +1,14 @@
-import type { AttemptFault, BehindReason } from '#kafka/contracts/delivery-shapes.js';
-import { inTopic, topicViews } from '#kafka/contracts/subscription-topics.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { AttemptFault, BehindReason } from '#model/deliveries/delivery-shapes.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
+import { inTopic, topicViews } from '#model/subscriptions/subscription-topics.js';
 import { oneOwnerSetting } from '#shared/subscriptions/domain/one-owner.js';
 import type { AttemptRecorder } from '#shared/telemetry/attempt-log/ports.js';
 import type { PartitionName } from '../core/checkpoint.js';
 import type { Delivery } from '../core/delivery.js';
 import type { FailureShare } from '../core/failure-shares.js';
 import type { Gate } from '../core/gate.js';
-import type { OutcomeOf } from '../core/lane/lane-journal.js';
 import { Lane, type LaneSetup } from '../core/lane.js';
+import type { OutcomeOf } from '../core/lane/lane-journal.js';
 import { PendingBudget } from '../core/lane/pending-budget.js';
 import { GroupLimits } from '../core/limits/group-limits.js';
 import { RateLimit } from '../core/limits/rate-limit.js';

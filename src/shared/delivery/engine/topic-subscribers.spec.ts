@@ -1,5 +1,5 @@
-import type { CloudEvent } from '#common/events/cloud-event.js';
-import { EventData } from '#common/events/event-data.js';
+import type { CloudEvent } from '#model/events/cloud-event.js';
+import { EventData } from '#model/events/event-data.js';
 import { TopicSubscribers } from './topic-subscribers.js';
 
 describe("the index of a tenant's filters", () => {

@@ -1,5 +1,5 @@
-import type { CloudEvent } from '#common/events/cloud-event.js';
-import { withoutHidden } from '#common/events/transform/hidden-fields.js';
+import type { CloudEvent } from '#model/events/cloud-event.js';
+import { withoutHidden } from '#model/events/transform/hidden-fields.js';
 import { SubscriptionIndex } from '../core/subscription-index.js';
 import type { KnownSubscription } from './known-subscriptions.js';
 

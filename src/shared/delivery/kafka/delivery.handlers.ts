@@ -16,13 +16,13 @@ import type {
   WaitingPage,
   WaitingRequest,
 } from '#kafka/contracts/delivery-requests.js';
+import { HandlesRequest } from '#kafka/transport/server/handles.decorators.js';
 import type {
   ConfirmedRedrive,
   DeadLetterWithEvent,
   OperationState,
   RedriveCount,
-} from '#kafka/contracts/delivery-shapes.js';
-import { HandlesRequest } from '#kafka/transport/server/handles.decorators.js';
+} from '#model/deliveries/delivery-shapes.js';
 import { DeleteDeadLetters } from '../use-cases/delete-dead-letters.js';
 import { DeliverAgain } from '../use-cases/deliver-again.js';
 import { ListFailureGroups } from '../use-cases/list-failure-groups.js';

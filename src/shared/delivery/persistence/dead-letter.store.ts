@@ -2,7 +2,6 @@ import type { DataSource, EntityManager } from 'typeorm';
 
 import { columnsOf } from '#common/database/columns-of.js';
 import type { InTransaction } from '#common/database/in-transaction.js';
-import { isMessageId } from '#common/events/message-id.js';
 import type { RecordPosition } from '#kafka/client/read-record.js';
 import type {
   AttemptFault,
@@ -10,7 +9,8 @@ import type {
   DeadLetterSummary,
   DebugInfo,
   EventSummary,
-} from '#kafka/contracts/delivery-shapes.js';
+} from '#model/deliveries/delivery-shapes.js';
+import { isMessageId } from '#model/events/message-id.js';
 import { briefError } from '#shared/subscriptions/domain/delivery-status.js';
 import { keepSubscriptions } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
 import {

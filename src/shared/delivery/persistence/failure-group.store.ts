@@ -4,7 +4,7 @@ import {
   debugInfoOf,
   type EventSummary,
   type FailureGroup,
-} from '#kafka/contracts/delivery-shapes.js';
+} from '#model/deliveries/delivery-shapes.js';
 import { patternOf, type FailureCause } from '../core/failure-cause.js';
 
 /** A position in a list of failure groups: after the one with this size and id. */

@@ -1,6 +1,6 @@
 import type { EntityManager } from 'typeorm';
 
-import type { ChosenEvent } from '#kafka/contracts/delivery-shapes.js';
+import type { ChosenEvent } from '#model/deliveries/delivery-shapes.js';
 import { stateIn, WAITS_IN_MEMORY, withoutSeek } from '../core/stored-states.js';
 import { RECORD_COLUMNS, recordOf, type RecordColumns } from './kept-records.js';
 import { MESSAGE_ID } from './waiting.store.js';

@@ -1,4 +1,4 @@
-import { recordTime } from '#common/events/record-time.js';
+import { recordTime } from '#model/events/record-time.js';
 import { recordOf, recordParameters } from './kept-records.js';
 
 describe('a stored record', () => {

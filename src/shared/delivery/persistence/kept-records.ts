@@ -3,7 +3,7 @@ import type { EntityManager } from 'typeorm';
 import { GroupCommit } from '#common/async/group-commit.js';
 import { ROWS_PER_STATEMENT } from '#common/collections/chunks-of.js';
 import { columnsOf } from '#common/database/columns-of.js';
-import type { EventNames } from '#kafka/contracts/delivery-shapes.js';
+import type { EventNames } from '#model/deliveries/delivery-shapes.js';
 import type { PendingName, KeptRecord } from '../core/checkpoint.js';
 import { pendingAt } from './plans.js';
 

@@ -2,8 +2,8 @@ import type { DataSource } from 'typeorm';
 
 import { columnsOf } from '#common/database/columns-of.js';
 import { isRecent } from '#common/database/deadlines.js';
-import type { FlowSettings } from '#kafka/contracts/flow-settings.js';
-import type { LimitedGroup, LimitStats } from '#kafka/contracts/limit-stats.js';
+import type { LimitedGroup, LimitStats } from '#model/deliveries/limit-stats.js';
+import type { FlowSettings } from '#model/subscriptions/flow-settings.js';
 import {
   keepSubscriptions,
   OF_KNOWN_SUBSCRIPTION,

@@ -2,7 +2,7 @@ import type { DataSource, EntityManager } from 'typeorm';
 
 import { isRecent } from '#common/database/deadlines.js';
 import { mayHaveRows } from '#common/database/row-probe.js';
-import type { DeadLettersAdded } from '#kafka/contracts/backlog.contracts.js';
+import type { DeadLettersAdded } from '#model/deliveries/backlog.js';
 import { keepSubscriptions } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
 
 const IS_OLD = `NOT ${isRecent('a.at', 60)}`;

@@ -3,7 +3,7 @@ import type { EntityManager } from 'typeorm';
 
 import { groupBy } from '#common/collections/group-by.js';
 import { columnsOf } from '#common/database/columns-of.js';
-import type { StatusAddress } from '#kafka/contracts/delivery-status.js';
+import type { StatusAddress } from '#kafka/contracts/status-requests.js';
 import type { OutcomeWrite, PartitionCheckpoint, StoredSeek } from '../core/checkpoint.js';
 import { rowsOfArrays, type Statement } from './floors.js';
 

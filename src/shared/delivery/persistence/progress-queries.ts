@@ -1,7 +1,7 @@
 import type { DataSource } from 'typeorm';
 
-import type { DeliveryStats } from '#kafka/contracts/delivery-requests.js';
-import type { PendingCounts } from '#kafka/contracts/delivery-shapes.js';
+import type { PendingCounts } from '#model/deliveries/delivery-shapes.js';
+import type { DeliveryStats } from '#model/deliveries/delivery-stats.js';
 import { IS_SENDING, stateIn, WAITS_IN_MEMORY } from '../core/stored-states.js';
 import { countOf } from './pending-totals.js';
 

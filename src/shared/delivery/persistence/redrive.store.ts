@@ -2,7 +2,7 @@ import type { DataSource, EntityManager } from 'typeorm';
 
 import { columnsOf, lastOfEach } from '#common/database/columns-of.js';
 import type { RecordPosition } from '#kafka/client/read-record.js';
-import type { EventSummary, OperationState } from '#kafka/contracts/delivery-shapes.js';
+import type { EventSummary, OperationState } from '#model/deliveries/delivery-shapes.js';
 import {
   findOperation,
   runOnce,

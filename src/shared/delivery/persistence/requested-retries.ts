@@ -1,8 +1,10 @@
 import type { DataSource, EntityManager } from 'typeorm';
 import { groupBy } from '#common/collections/group-by.js';
 import { columnsOf, lastOfEach } from '#common/database/columns-of.js';
-import type { OperationState } from '#kafka/contracts/delivery-shapes.js';
+import { mayHaveRows } from '#common/database/row-probe.js';
+import type { OperationState } from '#model/deliveries/delivery-shapes.js';
 import type { OperationStep } from '#shared/subscriptions/domain/operation.js';
+import { keepSubscriptions } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
 import {
   findOperation,
   runOnce,
@@ -31,8 +33,6 @@ import {
 import { firstOfKey, firstRowsOfKey } from './pending-records.js';
 import { pendingAt } from './plans.js';
 import { reviveChosen } from './redrive.store.js';
-import { mayHaveRows } from '#common/database/row-probe.js';
-import { keepSubscriptions } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
 
 /** SQL: whether the requested retry `r` names the pending record `e`. */
 export const SAME_EVENT = `r.subscription_uid = e.subscription_uid AND r.topic_id = e.topic_id

@@ -1,7 +1,7 @@
 import type { DataSource, EntityManager } from 'typeorm';
 
-import type { OperationState } from '#kafka/contracts/delivery-shapes.js';
-import type { LeaderEpochs, PartitionOffsets } from '#kafka/contracts/subscriptions.contracts.js';
+import type { OperationState } from '#model/deliveries/delivery-shapes.js';
+import type { LeaderEpochs, PartitionOffsets } from '#model/subscriptions/subscription-state.js';
 import type { OperationStep } from '#shared/subscriptions/domain/operation.js';
 import { keepSubscriptions } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
 import {
@@ -17,13 +17,13 @@ import {
 } from '#shared/subscriptions/persistence/operations.js';
 import type { LaneMove, PartitionName, StoredSeek } from '../core/checkpoint.js';
 import { IS_LOADED, setAsideBy } from '../core/stored-states.js';
+import { lastingEnds, restoreEnds } from './early-ends.js';
 import { namesOf } from './floors.js';
 import { storeLanes } from './lanes.js';
 import { announceSeek } from './outcomes.js';
-import { SAME_EVENT, stepsOf, type EndedRetry } from './requested-retries.js';
 import { postponed, taking } from './pending-records.js';
 import { FOLLOW_INDEXES } from './plans.js';
-import { lastingEnds, restoreEnds } from './early-ends.js';
+import { SAME_EVENT, stepsOf, type EndedRetry } from './requested-retries.js';
 
 const ENDED_AT_ONCE = 1_000;
 /** A transaction changes this many parts outside memory, because all checkpoints wait for it. */

@@ -2,7 +2,7 @@ import type { DataSource } from 'typeorm';
 
 import type { RecordPosition } from '#kafka/client/read-record.js';
 import type { RowChoice } from '#kafka/contracts/delivery-requests.js';
-import type { AttemptFault, EventSummary, ChosenEvent } from '#kafka/contracts/delivery-shapes.js';
+import type { AttemptFault, EventSummary, ChosenEvent } from '#model/deliveries/delivery-shapes.js';
 import type { PendingName } from '../core/checkpoint.js';
 import { IS_SENDING, STATE_SETS, stateIn, type StateIn } from '../core/stored-states.js';
 import type { RetryPlan } from '../status/next-attempt.js';

@@ -1,10 +1,10 @@
-import { recordTime } from '#common/events/record-time.js';
 import { parseKeepingDigits } from '#common/json/long-numbers.js';
-import type { AttemptFault, BehindReason } from '#kafka/contracts/delivery-shapes.js';
-import type { DeliveryStatus, EventPosition } from '#kafka/contracts/delivery-status.js';
-import type { FlowSettings } from '#kafka/contracts/flow-settings.js';
-import type { LimitSetting } from '#kafka/contracts/limit-stats.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { AttemptFault, BehindReason } from '#model/deliveries/delivery-shapes.js';
+import type { DeliveryStatus, EventPosition } from '#model/deliveries/delivery-status.js';
+import type { LimitSetting } from '#model/deliveries/limit-stats.js';
+import { recordTime } from '#model/events/record-time.js';
+import type { FlowSettings } from '#model/subscriptions/flow-settings.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import {
   briefError,
   isBeforeStart,

@@ -1,5 +1,5 @@
 /** Finds out who waits for which limit. Pure. */
-import type { LimitedGroup, LimitSetting } from '#kafka/contracts/limit-stats.js';
+import type { LimitedGroup, LimitSetting } from '#model/deliveries/limit-stats.js';
 import { groupOf } from '../core/floods/flood.js';
 import type { Lane } from '../core/lane.js';
 import type { Group } from '../core/limits/limit-group.js';

@@ -1,4 +1,4 @@
-import type { FlowSettings } from '#kafka/contracts/flow-settings.js';
+import type { FlowSettings } from '#model/subscriptions/flow-settings.js';
 import type { Burst, PendingRecord } from '../core/checkpoint.js';
 import { quietAt } from '../core/debounce/bursts.js';
 import { dueUnder, type RetrySchedule } from '../core/retry-schedule.js';

@@ -3,7 +3,7 @@ import { Inject, Injectable } from '@nestjs/common';
 import { TaskRunner } from '#common/async/task-runner.js';
 import { chunksOf } from '#common/collections/chunks-of.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
-import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
+import type { AttemptFault } from '#model/deliveries/delivery-shapes.js';
 import type { HealthLimits } from '#shared/subscriptions/domain/assess-health.js';
 import {
   noAttempts,

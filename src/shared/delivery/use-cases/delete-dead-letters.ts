@@ -11,11 +11,11 @@ import type {
   DeletionRequest,
   LetterChoice,
 } from '#kafka/contracts/delivery-requests.js';
-import type { OperationState } from '#kafka/contracts/delivery-shapes.js';
 import { incidentReported } from '#kafka/contracts/incidents.contracts.js';
-import { topicViews } from '#kafka/contracts/subscription-topics.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
+import type { OperationState } from '#model/deliveries/delivery-shapes.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
+import { topicViews } from '#model/subscriptions/subscription-topics.js';
 import { deadLetterSecondsOf } from '#shared/subscriptions/domain/failure-retention.js';
 import { newOperationId } from '#shared/subscriptions/domain/operation.js';
 import { requestedOperation } from '#shared/subscriptions/persistence/operations.js';

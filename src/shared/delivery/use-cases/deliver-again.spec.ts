@@ -1,12 +1,13 @@
-import type { EventLog, LogRecord } from '#kafka/client/event-log.js';
+import { TaskRunner } from '#common/async/task-runner.js';
+import type { EventLog } from '#kafka/client/event-log.js';
 import { recordAt } from '#kafka/client/testing/log-record.js';
 import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
+import type { LogRecord } from '#model/log/log-record.js';
 import type { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
 import type { DeliveryProcess } from '../delivery-process.js';
 import { SimulatedRegistry } from '../engine/testing/simulated-registry.js';
 import type { RedriveStore } from '../persistence/redrive.store.js';
 import { DeliverAgain } from './deliver-again.js';
-import { TaskRunner } from '#common/async/task-runner.js';
 
 const BYTES = 1024 * 1024;
 

@@ -1,14 +1,8 @@
 import { Injectable, Inject, Optional } from '@nestjs/common';
+import type { PeriodicTask } from '#common/async/periodic-task.js';
+import { TaskRunner } from '#common/async/task-runner.js';
 import { chunksOf } from '#common/collections/chunks-of.js';
-import { compileFilter } from '#common/events/filter/compile-filter.js';
-import { EventNotFound } from '#common/events/topic.errors.js';
-import { withoutHidden } from '#common/events/transform/hidden-fields.js';
-import {
-  EVENT_LOG,
-  type EventLog,
-  type LogRecord,
-  type TopicDescription,
-} from '#kafka/client/event-log.js';
+import { EVENT_LOG, type EventLog, type TopicDescription } from '#kafka/client/event-log.js';
 import { findRecord } from '#kafka/client/read-record.js';
 import type {
   OperationRequest,
@@ -16,15 +10,19 @@ import type {
   ResendRequest,
   RetryRequest,
 } from '#kafka/contracts/delivery-requests.js';
+import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import type {
   ConfirmedRedrive,
   OperationState,
   RedriveCount,
   ChosenEvent,
-} from '#kafka/contracts/delivery-shapes.js';
-import { topicViews } from '#kafka/contracts/subscription-topics.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
-import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
+} from '#model/deliveries/delivery-shapes.js';
+import { compileFilter } from '#model/events/filter/compile-filter.js';
+import { EventNotFound } from '#model/events/topic.errors.js';
+import { withoutHidden } from '#model/events/transform/hidden-fields.js';
+import type { LogRecord } from '#model/log/log-record.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
+import { topicViews } from '#model/subscriptions/subscription-topics.js';
 import { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
 import { newOperationId } from '#shared/subscriptions/domain/operation.js';
 import { requireTopic } from '#shared/subscriptions/domain/require-topic.js';
@@ -52,8 +50,6 @@ import {
 } from '../persistence/redrive.store.js';
 import { RequestedRetryStore } from '../persistence/requested-retries.js';
 import { WaitingStore } from '../persistence/waiting.store.js';
-import type { PeriodicTask } from '#common/async/periodic-task.js';
-import { TaskRunner } from '#common/async/task-runner.js';
 
 const READ_WITHIN_MS = 2_000;
 const READ_AT_ONCE = 16;

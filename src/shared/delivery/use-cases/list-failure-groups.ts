@@ -7,7 +7,7 @@ import {
 } from '#common/collections/paging.js';
 import { CursorInvalid } from '#common/http/request-errors.js';
 import type { PageRequest } from '#kafka/contracts/delivery-requests.js';
-import { GROUP_ID, type FailureGroup } from '#kafka/contracts/delivery-shapes.js';
+import { GROUP_ID, type FailureGroup } from '#model/deliveries/delivery-shapes.js';
 import { FailureGroupStore, type GroupPosition } from '../persistence/failure-group.store.js';
 
 /** Returns a page of a subscription's failure groups, the largest first. */

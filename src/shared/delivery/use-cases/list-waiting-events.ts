@@ -2,7 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { decodePageCursor, readPage, type PageOrder } from '#common/collections/paging.js';
 import { CursorInvalid } from '#common/http/request-errors.js';
 import type { WaitingPage, WaitingRequest } from '#kafka/contracts/delivery-requests.js';
-import type { WaitingEvent } from '#kafka/contracts/delivery-shapes.js';
+import type { WaitingEvent } from '#model/deliveries/delivery-shapes.js';
 import { laneProgressOf } from '#shared/subscriptions/domain/progress.js';
 import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
 import { ReadBacklogs } from '#shared/subscriptions/use-cases/read-backlogs.js';

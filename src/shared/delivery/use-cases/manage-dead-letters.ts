@@ -1,8 +1,5 @@
 import { Injectable } from '@nestjs/common';
 import { decodePageCursor, readPage, type PageOrder } from '#common/collections/paging.js';
-import type { CloudEvent } from '#common/events/cloud-event.js';
-import { toJsonEvent } from '#common/events/codec/json-event.js';
-import { applicationHeaders, showHeaders } from '#common/events/record-headers.js';
 import { CursorInvalid } from '#common/http/request-errors.js';
 import type {
   DeadLetterPage,
@@ -10,8 +7,11 @@ import type {
   DeadLetterRequest,
   DeadLetterDeletion,
 } from '#kafka/contracts/delivery-requests.js';
-import type { DeadLetterSummary, DeadLetterWithEvent } from '#kafka/contracts/delivery-shapes.js';
 import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
+import type { DeadLetterSummary, DeadLetterWithEvent } from '#model/deliveries/delivery-shapes.js';
+import type { CloudEvent } from '#model/events/cloud-event.js';
+import { toJsonEvent } from '#model/events/codec/json-event.js';
+import { applicationHeaders, showHeaders } from '#model/events/record-headers.js';
 import { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
 import { shapeFor } from '#shared/subscriptions/domain/shape-for.js';
 import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';

@@ -1,7 +1,7 @@
-import { TopicNotFound } from '#common/events/topic.errors.js';
 import { problemOf } from '#common/http/problem.js';
 import type { EventLog } from '#kafka/client/event-log.js';
 import { LogUnavailable } from '#kafka/client/log.errors.js';
+import { TopicNotFound } from '#model/events/topic.errors.js';
 import { ADMIN, type Principal } from '#shared/auth/principal.js';
 import { AdoptionOffers } from './adoption-offers.js';
 

@@ -4,10 +4,10 @@ import type { ConfigType } from '@nestjs/config';
 import { waitAtMost } from '#common/async/wait.js';
 import { kafkaConfig } from '#common/config/kafka.config.js';
 import { messageOf } from '#common/errors/message-of.js';
-import { missingTopicOf, TopicNotFound } from '#common/events/topic.errors.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
-import { isOfferedName } from '#kafka/contracts/topic-name-rules.js';
+import { missingTopicOf, TopicNotFound } from '#model/events/topic.errors.js';
+import { isOfferedName } from '#model/topics/topic-name-rules.js';
 import { hasScope, isUnlimited } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 

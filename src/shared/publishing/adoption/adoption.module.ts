@@ -2,8 +2,8 @@ import { Catch, Global, Module, type ArgumentsHost } from '@nestjs/common';
 import { APP_FILTER } from '@nestjs/core';
 import type { Observable } from 'rxjs';
 
-import { missingTopicOf } from '#common/events/topic.errors.js';
 import { ProblemFilter } from '#common/http/problem.filter.js';
+import { missingTopicOf } from '#model/events/topic.errors.js';
 import { principalOfCall } from '#shared/auth/current-principal.decorator.js';
 import { AdoptionOffers } from './adoption-offers.js';
 

@@ -1,14 +1,14 @@
-import { plainEvent, type CloudEvent } from '#common/events/cloud-event.js';
-import { toRecord, type EventRecord } from '#common/events/codec/to-record.js';
-import { HeadersIgnored } from '#common/events/copied-headers.js';
-import { ownDelayOf, runAtProblem } from '#common/events/delay.js';
-import { checkKey, keyedIfUnique } from '#common/events/event-key.js';
-import { mapBatch } from '#common/events/event.errors.js';
-import { needsOpaque, OPAQUE } from '#common/events/registry/opaque.js';
-import { requireUnreserved } from '#common/events/reserved-sources.js';
-import { TenantRequired } from '#common/events/tenant-rule.js';
-import { TenantDeleted } from '#common/events/tenant.errors.js';
-import { cappedFor, checkRetryOptions } from '#common/events/retry-options.js';
+import { plainEvent, type CloudEvent } from '#model/events/cloud-event.js';
+import { toRecord, type EventRecord } from '#model/events/codec/to-record.js';
+import { HeadersIgnored } from '#model/events/copied-headers.js';
+import { ownDelayOf, runAtProblem } from '#model/events/delay.js';
+import { checkKey, keyedIfUnique } from '#model/events/event-key.js';
+import { mapBatch } from '#model/events/event.errors.js';
+import { needsOpaque, OPAQUE } from '#model/events/registry/opaque.js';
+import { requireUnreserved } from '#model/events/reserved-sources.js';
+import { cappedFor, checkRetryOptions } from '#model/events/retry-options.js';
+import { TenantRequired } from '#model/events/tenant-rule.js';
+import { TenantDeleted } from '#model/events/tenant.errors.js';
 import { BatchTooLarge, DelayInvalid, EventTooLarge, TenantMismatch } from './admission.errors.js';
 import { checkSchema, type EventFault, type SchemaRules } from './check-schema.js';
 

@@ -1,9 +1,9 @@
 import * as fc from 'fast-check';
 
-import type { CloudEvent } from '#common/events/cloud-event.js';
-import { EventData } from '#common/events/event-data.js';
-import { isOpaque } from '#common/events/registry/opaque.js';
-import { compileSchema } from '#common/events/schema/compile-schema.js';
+import type { CloudEvent } from '#model/events/cloud-event.js';
+import { EventData } from '#model/events/event-data.js';
+import { isOpaque } from '#model/events/registry/opaque.js';
+import { compileSchema } from '#model/events/schema/compile-schema.js';
 import { textData } from '../../../../test/support/event-arbitraries.js';
 import {
   acceptAll,

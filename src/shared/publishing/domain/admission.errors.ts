@@ -1,5 +1,5 @@
 import { errorClass } from '#common/errors/millrace-error.js';
-import { eventErrorClass } from '#common/events/event.errors.js';
+import { eventErrorClass } from '#model/events/event.errors.js';
 
 /**
  * The event's key, headers and data together exceed the topic's limit.

@@ -1,6 +1,6 @@
-import type { CloudEvent } from '#common/events/cloud-event.js';
-import type { SchemaFault, SchemaValidator } from '#common/events/schema/compile-schema.js';
-import type { SchemaChecking } from '#kafka/contracts/catalog.contracts.js';
+import type { CloudEvent } from '#model/events/cloud-event.js';
+import type { SchemaFault, SchemaValidator } from '#model/events/schema/compile-schema.js';
+import type { SchemaChecking } from '#model/topics/topic-state.js';
 import { SchemaMismatch, SchemaMissing, SchemaUnusable } from './admission.errors.js';
 
 /** A topic's schemas, and how it uses them. */

@@ -3,8 +3,8 @@
  * names its call by itself. A caller may use its own id again, so the client adds a `callId`, which
  * the record keeps in a header (docs/design/publishing.md#a-repeated-call). Pure.
  */
-import type { KafkaHeader } from '#common/events/codec/kafka-binding.js';
-import { AttributeInvalid } from '#common/events/event.errors.js';
+import type { KafkaHeader } from '#model/events/codec/kafka-binding.js';
+import { AttributeInvalid } from '#model/events/event.errors.js';
 import type { AcceptedEvent } from './accept-event.js';
 
 const CALL_HEADER = 'millrace-call';

@@ -1,5 +1,5 @@
 import { errorClass } from '#common/errors/millrace-error.js';
-import { eventErrorClass } from '#common/events/event.errors.js';
+import { eventErrorClass } from '#model/events/event.errors.js';
 
 /**
  * The topic is compacted: Kafka keeps the newest event of each key, and takes no event without one.

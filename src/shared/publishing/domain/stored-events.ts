@@ -1,7 +1,7 @@
 import { MillraceError } from '#common/errors/millrace-error.js';
-import { plainEvent, type CloudEvent } from '#common/events/cloud-event.js';
-import { messageId } from '#common/events/message-id.js';
-import type { PublishedEvent } from '#kafka/contracts/ingest.contracts.js';
+import { plainEvent, type CloudEvent } from '#model/events/cloud-event.js';
+import { messageId } from '#model/events/message-id.js';
+import type { PublishedEvent } from '#model/publishing/published-event.js';
 import type { AcceptedEvent } from './accept-event.js';
 import { EventTooLarge } from './admission.errors.js';
 import { KeyMissing, PartlyStored } from './ingest.errors.js';

@@ -1,6 +1,6 @@
 import { Injectable } from '@nestjs/common';
 
-import type { TenantCount } from '#kafka/contracts/activity.contracts.js';
+import type { TenantCount } from '#model/deliveries/attempt-report.js';
 import type { ReportSource } from '#shared/telemetry/attempt-log/ports.js';
 import { Reporter } from '#shared/telemetry/attempt-log/reporter.js';
 import type { AcceptedEvent } from '../domain/accept-event.js';

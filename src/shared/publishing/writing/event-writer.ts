@@ -5,7 +5,7 @@ import { Quotas } from '#common/quota/quotas.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import { LogOverloaded } from '#kafka/client/log.errors.js';
 import { isCompacted } from '#kafka/client/read/topic-info.js';
-import type { TopicState } from '#kafka/contracts/catalog.contracts.js';
+import type { TopicState } from '#model/topics/topic-state.js';
 import { holderOf } from '#shared/auth/holder.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { EventTracer } from '#shared/telemetry/tracing/event-tracer.js';

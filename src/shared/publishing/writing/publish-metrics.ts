@@ -3,9 +3,10 @@ import { Counter } from 'prom-client';
 
 import { BoundedLabel } from '#common/metrics/bounded-label.js';
 import { defineCounter, MetricsRegistry, type Sample } from '#common/metrics/metrics-registry.js';
-import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
+import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import type { TopicState } from '#model/topics/topic-state.js';
 import { faultReasons } from '../domain/check-schema.js';
 
 const events = defineCounter(

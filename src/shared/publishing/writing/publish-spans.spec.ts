@@ -1,8 +1,8 @@
 import * as fc from 'fast-check';
 
-import { plainEvent, type CloudEvent } from '#common/events/cloud-event.js';
-import { fromRecord } from '#common/events/codec/kafka-binding.js';
 import { LogOverloaded } from '#kafka/client/log.errors.js';
+import { plainEvent, type CloudEvent } from '#model/events/cloud-event.js';
+import { fromRecord } from '#model/events/codec/kafka-binding.js';
 import {
   recordedSpans,
   SAMPLED,

@@ -1,10 +1,10 @@
 import { randomBytes } from 'node:crypto';
 
 import { errorCode } from '#common/errors/error-code.js';
-import { plainEvent, type CloudEvent } from '#common/events/cloud-event.js';
-import { toRecord } from '#common/events/codec/to-record.js';
-import { messageId } from '#common/events/message-id.js';
 import type { Span } from '#common/tracing/tracer.js';
+import { plainEvent, type CloudEvent } from '#model/events/cloud-event.js';
+import { toRecord } from '#model/events/codec/to-record.js';
+import { messageId } from '#model/events/message-id.js';
 import { withDecision } from '#shared/telemetry/tracing/decision.js';
 import {
   contextOf,

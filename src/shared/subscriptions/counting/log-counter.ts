@@ -1,10 +1,11 @@
 import { setImmediate as turn } from 'node:timers/promises';
 
 import { groupBy } from '#common/collections/group-by.js';
-import type { CloudEvent } from '#common/events/cloud-event.js';
-import { fromRecord } from '#common/events/codec/kafka-binding.js';
 import { BoundedScan, peekUntil } from '#kafka/client/bounded-scan.js';
-import type { EventLog, LogRecord } from '#kafka/client/event-log.js';
+import type { EventLog } from '#kafka/client/event-log.js';
+import type { CloudEvent } from '#model/events/cloud-event.js';
+import { fromRecord } from '#model/events/codec/kafka-binding.js';
+import type { LogRecord } from '#model/log/log-record.js';
 import { decodesFor } from '#shared/schema-registry/read-once.js';
 import type { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
 import { SubscriptionMatcher } from '../domain/subscription-matcher.js';

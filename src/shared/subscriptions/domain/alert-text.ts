@@ -1,6 +1,6 @@
-import type { Health, HealthAlert, HealthReport } from '#kafka/contracts/health.contracts.js';
-import { subscribedTopics } from '#kafka/contracts/subscription-topics.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { Health, HealthAlert, HealthReport } from '#model/subscriptions/health.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
+import { subscribedTopics } from '#model/subscriptions/subscription-topics.js';
 
 const kindNames = {
   stream: 'Stream',

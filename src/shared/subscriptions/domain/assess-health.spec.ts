@@ -1,8 +1,8 @@
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { certificate } from '../../../../test/support/certificate.js';
+import { healthLimits, assessHealth, type Assessment } from './assess-health.js';
 import type { BacklogFacts } from './backlog.js';
 import { healthOf } from './health.js';
-import { healthLimits, assessHealth, type Assessment } from './assess-health.js';
 import { gapAt, WaitWatch, type Retention } from './wait-watch.js';
 
 const START = Date.UTC(2026, 2, 1);

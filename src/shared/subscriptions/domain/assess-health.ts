@@ -1,15 +1,15 @@
 import { isDeepStrictEqual } from 'node:util';
 import { X509Certificate } from 'node:crypto';
 
-import { testsHiddenField } from '#common/events/transform/hidden-fields.js';
+import { testsHiddenField } from '#model/events/transform/hidden-fields.js';
 import type {
   DeliveryHealth,
   GapNews,
   HealthAlert,
   HealthReason,
-} from '#kafka/contracts/health.contracts.js';
-import { subscribedTopics } from '#kafka/contracts/subscription-topics.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+} from '#model/subscriptions/health.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
+import { subscribedTopics } from '#model/subscriptions/subscription-topics.js';
 import { errorName } from './alert-text.js';
 import type { BacklogFacts } from './backlog.js';
 import { mostlyFails } from './failure-rate.js';

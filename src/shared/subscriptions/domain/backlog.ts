@@ -1,7 +1,7 @@
-import type { TopicOffsets } from '#kafka/client/event-log.js';
-import type { AttemptFault, BehindReason } from '#kafka/contracts/delivery-shapes.js';
-import type { Stall } from '#kafka/contracts/stall.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { AttemptFault, BehindReason } from '#model/deliveries/delivery-shapes.js';
+import type { Stall } from '#model/deliveries/stall.js';
+import type { TopicOffsets } from '#model/log/log-record.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import type { FailureRate } from './failure-rate.js';
 import type { StorageLevel } from './failure-storage.js';
 

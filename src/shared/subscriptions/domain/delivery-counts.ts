@@ -1,4 +1,4 @@
-import type { GapReason } from '#kafka/contracts/delivery-shapes.js';
+import type { GapReason } from '#model/deliveries/delivery-shapes.js';
 
 /** The upper bounds of the latency's buckets, from a live event to a day of retries. */
 export const LATENCY_BOUNDS_MS: readonly number[] = [

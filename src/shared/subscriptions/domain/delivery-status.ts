@@ -1,7 +1,7 @@
 /** What all delivery kinds share when they derive the delivery status of an event. */
-import type { AttemptFault, GapReason } from '#kafka/contracts/delivery-shapes.js';
-import type { DeliveryStatus, EventPosition } from '#kafka/contracts/delivery-status.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { AttemptFault, GapReason } from '#model/deliveries/delivery-shapes.js';
+import type { DeliveryStatus, EventPosition } from '#model/deliveries/delivery-status.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 
 const MAX_MESSAGE_LENGTH = 300;
 

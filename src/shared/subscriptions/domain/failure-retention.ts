@@ -1,5 +1,5 @@
 /** How long dead letters and failed scheduled events stay (ADR 321). Pure. */
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 
 /**
  * How long a subscription keeps a dead letter; Infinity: without limit.

@@ -1,6 +1,6 @@
-import type { DeliveryHealth } from '#kafka/contracts/health.contracts.js';
-import type { TopicBounds, TopicReading } from './backlog.js';
+import type { DeliveryHealth } from '#model/subscriptions/health.js';
 import type { Observation } from './assess-health.js';
+import type { TopicBounds, TopicReading } from './backlog.js';
 
 /** What the last check of health has measured of a subscription. Undefined: it is unknown. */
 export interface Figures {

@@ -1,10 +1,10 @@
-import type { DeliveryHealth, Health } from '#kafka/contracts/health.contracts.js';
+import type { DeliveryHealth, Health } from '#model/subscriptions/health.js';
 import {
   cutOverReasons,
   PAUSED_BY_FAILOVER,
   type CutOverReason,
   type SubscriptionStatus,
-} from '#kafka/contracts/subscriptions.contracts.js';
+} from '#model/subscriptions/subscription-state.js';
 
 /** The health of each status that stops delivery. */
 export const haltedHealth = {

@@ -1,11 +1,8 @@
-import type { FlowSettings } from '#kafka/contracts/flow-settings.js';
-import type { LimitStats, oneOwnerSettings } from '#kafka/contracts/limit-stats.js';
-import { DEFAULT_OUTSTANDING } from '#kafka/contracts/queue-settings.js';
-import { inTopic, readTopics, topicViews } from '#kafka/contracts/subscription-topics.js';
-import {
-  flowSettingsOf,
-  type SubscriptionState,
-} from '#kafka/contracts/subscriptions.contracts.js';
+import type { LimitStats, oneOwnerSettings } from '#model/deliveries/limit-stats.js';
+import type { FlowSettings } from '#model/subscriptions/flow-settings.js';
+import { DEFAULT_OUTSTANDING } from '#model/subscriptions/queue-settings.js';
+import { flowSettingsOf, type SubscriptionState } from '#model/subscriptions/subscription-state.js';
+import { inTopic, readTopics, topicViews } from '#model/subscriptions/subscription-topics.js';
 
 /** The limits of a queue or a webhook. */
 export interface ConcurrencySettings extends FlowSettings {

@@ -2,7 +2,7 @@ import { newUid } from '#common/entities/ids.js';
 import {
   subscriptionKinds,
   type SubscriptionKind,
-} from '#kafka/contracts/subscriptions.contracts.js';
+} from '#model/subscriptions/subscription-state.js';
 
 const OPERATION_ID = /^op-([a-z]+)-[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
 

@@ -1,4 +1,4 @@
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import type { BacklogFacts } from './backlog.js';
 import { backlogOf, progressOf } from './progress.js';
 

@@ -1,9 +1,9 @@
 /** The position and the lag of a subscription of any kind. All figures use these rules. Pure. */
-import type { Position } from '#kafka/client/position.js';
-import type { Backlog } from '#kafka/contracts/backlog.contracts.js';
-import type { DeliveryProgress, OfflinePartitions } from '#kafka/contracts/delivery-shapes.js';
-import type { DeliveryHealth } from '#kafka/contracts/health.contracts.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { Backlog } from '#model/deliveries/backlog.js';
+import type { DeliveryProgress, OfflinePartitions } from '#model/deliveries/delivery-shapes.js';
+import type { Position } from '#model/log/position.js';
+import type { DeliveryHealth } from '#model/subscriptions/health.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import type { BacklogFacts, TopicReading } from './backlog.js';
 
 /** A subscription's progress in one partition. The `committedOffset` of a stream is its cursor. */

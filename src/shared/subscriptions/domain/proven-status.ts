@@ -2,8 +2,8 @@ import {
   successStates,
   type DeliveryStatus,
   type EventPosition,
-} from '#kafka/contracts/delivery-status.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+} from '#model/deliveries/delivery-status.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { rematchOffset } from './subscription-matcher.js';
 
 /**

@@ -1,5 +1,5 @@
 /** When the floors of its topics say everything about a subscription (ADR 264). Pure. */
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import type { BacklogFacts, TopicBounds, TopicReading } from './backlog.js';
 
 /** The floors and the bounds of a topic at one check. */

@@ -1,4 +1,4 @@
-import { inTopic, topicViews } from '#kafka/contracts/subscription-topics.js';
+import { inTopic, topicViews } from '#model/subscriptions/subscription-topics.js';
 import { TopicRequired } from '../subscription.errors.js';
 
 /**

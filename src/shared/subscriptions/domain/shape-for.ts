@@ -1,7 +1,7 @@
-import type { CloudEvent } from '#common/events/cloud-event.js';
-import { withoutHidden } from '#common/events/transform/hidden-fields.js';
-import { shapeEvent } from '#common/events/transform/transform.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { CloudEvent } from '#model/events/cloud-event.js';
+import { withoutHidden } from '#model/events/transform/hidden-fields.js';
+import { shapeEvent } from '#model/events/transform/transform.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 
 /** Is told when a subscription uses its transform, and when an event could not be shaped. */
 export interface ShapeListener {

@@ -1,8 +1,5 @@
-import type { CloudEvent } from '#common/events/cloud-event.js';
-import type {
-  SubscriptionOf,
-  SubscriptionState,
-} from '#kafka/contracts/subscriptions.contracts.js';
+import type { CloudEvent } from '#model/events/cloud-event.js';
+import type { SubscriptionOf, SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { rematchOffset, revisionAt, SubscriptionMatcher } from './subscription-matcher.js';
 
 const event = (type: string, tenant?: string): CloudEvent => ({

@@ -1,17 +1,14 @@
-import type { CloudEvent } from '#common/events/cloud-event.js';
+import type { CloudEvent } from '#model/events/cloud-event.js';
 import {
   compileFilter,
   compileMightPass,
   readsData,
   type EventPredicate,
-} from '#common/events/filter/compile-filter.js';
-import { withoutHidden } from '#common/events/transform/hidden-fields.js';
-import type { Position } from '#kafka/client/position.js';
-import { NO_EVENT } from '#kafka/contracts/subscription-topics.js';
-import type {
-  FilterRevision,
-  SubscriptionState,
-} from '#kafka/contracts/subscriptions.contracts.js';
+} from '#model/events/filter/compile-filter.js';
+import { withoutHidden } from '#model/events/transform/hidden-fields.js';
+import type { Position } from '#model/log/position.js';
+import type { FilterRevision, SubscriptionState } from '#model/subscriptions/subscription-state.js';
+import { NO_EVENT } from '#model/subscriptions/subscription-topics.js';
 
 /** A position, and the number of the newest filter that was applied to the events before it. */
 export interface MatchedPosition extends Position {

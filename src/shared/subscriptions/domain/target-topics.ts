@@ -1,9 +1,9 @@
 /** The rules for a queue's `outcomeTopic`. They apply to its definition, and to each use. */
-import type { DataPath } from '#common/events/filter/filter-node.js';
-import { startsWith } from '#common/events/transform/transform-path.js';
-import { compileTransform, type Transform } from '#common/events/transform/transform.js';
-import { ignoresHeaders, type TopicState } from '#kafka/contracts/catalog.contracts.js';
-import type { SubscriptionOf } from '#kafka/contracts/subscriptions.contracts.js';
+import type { DataPath } from '#model/events/filter/filter-node.js';
+import { startsWith } from '#model/events/transform/transform-path.js';
+import { compileTransform, type Transform } from '#model/events/transform/transform.js';
+import type { SubscriptionOf } from '#model/subscriptions/subscription-state.js';
+import { ignoresHeaders, type TopicState } from '#model/topics/topic-state.js';
 
 /** The part of a topic that hides fields from tenants. */
 export type Hiding = Pick<TopicState, 'customerTransform'>;

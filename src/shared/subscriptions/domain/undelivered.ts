@@ -1,5 +1,5 @@
-import type { Undelivered } from '#kafka/contracts/delivery-shapes.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { Undelivered } from '#model/deliveries/delivery-shapes.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import type { BacklogFacts, TopicBounds } from './backlog.js';
 import { positionOf } from './progress.js';
 import { Tally, type Span } from './tally.js';

@@ -1,7 +1,7 @@
-import { isSamePosition, reconcile, type Gap, type Position } from '#kafka/client/position.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
-import type { BacklogFacts, TopicBounds } from './backlog.js';
+import { isSamePosition, reconcile, type Gap, type Position } from '#model/log/position.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import type { HealthLimits, Wait } from './assess-health.js';
+import type { BacklogFacts, TopicBounds } from './backlog.js';
 import { nextOffsetOf, positionOf } from './progress.js';
 
 /** A later time counts as never. */

@@ -8,7 +8,7 @@ import { keysConfig } from '#common/config/keys.config.js';
 import { Cipher } from '#common/encryption/cipher.js';
 import { keyRingOf } from '#common/encryption/key-ring.js';
 import { AddressGuard, isForbiddenHost } from '#common/net/address-guard.js';
-import type { FilesSettings, S3Settings } from '#kafka/contracts/batch-settings.js';
+import type { FilesSettings, S3Settings } from '#model/subscriptions/batch-settings.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { designFiles, type FilesDefinition, type FilesInput } from './domain/files-definition.js';
 import { bucketPathOf, directoryPathOf } from './domain/files-url.js';

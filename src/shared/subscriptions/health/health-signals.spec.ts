@@ -2,7 +2,7 @@ import { jest } from '@jest/globals';
 import { Logger } from '@nestjs/common';
 
 import { TaskRunner } from '#common/async/task-runner.js';
-import type { HealthAlert } from '#kafka/contracts/health.contracts.js';
+import type { HealthAlert } from '#model/subscriptions/health.js';
 import { HealthSignals } from './health-signals.js';
 
 describe('the log of health alerts', () => {

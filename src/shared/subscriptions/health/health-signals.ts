@@ -1,8 +1,8 @@
 import { Injectable, Logger } from '@nestjs/common';
 
 import { TaskRunner } from '#common/async/task-runner.js';
-import type { HealthAlert, HealthReport } from '#kafka/contracts/health.contracts.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { HealthAlert, HealthReport } from '#model/subscriptions/health.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { alertText, titleOf } from '../domain/alert-text.js';
 import { DeliveryMetrics } from '../metrics/delivery-metrics.js';
 import type { NewGap } from '../persistence/health.store.js';

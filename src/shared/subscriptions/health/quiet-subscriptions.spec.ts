@@ -1,7 +1,7 @@
 import { TaskRunner } from '#common/async/task-runner.js';
-import type { TopicState } from '#kafka/contracts/catalog.contracts.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { StateTable } from '#kafka/transport/state/state-table.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
+import type { TopicState } from '#model/topics/topic-state.js';
 import { healthLimits } from '../domain/assess-health.js';
 import type { Place } from '../domain/wait-watch.js';
 import type { StoredHealth } from '../persistence/health.store.js';

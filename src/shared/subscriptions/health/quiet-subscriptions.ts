@@ -2,12 +2,13 @@ import { Inject, Injectable } from '@nestjs/common';
 
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
-import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
-import type { DeliveryHealth } from '#kafka/contracts/health.contracts.js';
-import { readTopics } from '#kafka/contracts/subscription-topics.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import type { DeliveryHealth } from '#model/subscriptions/health.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
+import { readTopics } from '#model/subscriptions/subscription-topics.js';
+import type { TopicState } from '#model/topics/topic-state.js';
 import type { HealthLimits } from '../domain/assess-health.js';
 import type { TopicReading } from '../domain/backlog.js';
 import { lagOf } from '../domain/progress.js';

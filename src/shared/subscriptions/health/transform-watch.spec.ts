@@ -2,9 +2,9 @@ import { jest } from '@jest/globals';
 import { Logger } from '@nestjs/common';
 
 import { TaskRunner } from '#common/async/task-runner.js';
-import { EventData } from '#common/events/event-data.js';
-import { shapeEvent } from '#common/events/transform/transform.js';
 import type { HealthState } from '#common/health/health-registry.js';
+import { EventData } from '#model/events/event-data.js';
+import { shapeEvent } from '#model/events/transform/transform.js';
 import { TransformWatch } from './transform-watch.js';
 
 afterEach(() => void jest.restoreAllMocks());

@@ -1,15 +1,14 @@
 import { Injectable, Logger, Module } from '@nestjs/common';
 
 import { TaskRunner } from '#common/async/task-runner.js';
-import { compileTransform, type Transform } from '#common/events/transform/transform.js';
 import { HealthRegistry, type HealthState } from '#common/health/health-registry.js';
-import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
-import {
-  subscriptionsState,
-  type SubscriptionState,
-} from '#kafka/contracts/subscriptions.contracts.js';
+import { topicsState } from '#kafka/contracts/catalog.contracts.js';
+import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import { compileTransform, type Transform } from '#model/events/transform/transform.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
+import type { TopicState } from '#model/topics/topic-state.js';
 
 /** Events may lack a field, so a few without it prove nothing. */
 const MIN_USES = 20;

@@ -6,7 +6,7 @@ import {
   operationSchema,
   soughtPartitionSchema,
   type OperationState,
-} from '#kafka/contracts/delivery-shapes.js';
+} from '#model/deliveries/delivery-shapes.js';
 
 /** A seek or purge that has started. */
 export const startedSeekSchema = s.named('StartedSeekView', {

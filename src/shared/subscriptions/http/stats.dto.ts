@@ -1,12 +1,13 @@
 /** The stats of queues and webhooks over REST, which count by the public states. */
 import * as s from '#common/json/schema.js';
-import { deliveryStatsFields, shownStats } from '#kafka/contracts/delivery-requests.js';
-import { queueStatsFields } from '#kafka/contracts/queues.contracts.js';
+import { shownStats } from '#kafka/contracts/delivery-requests.js';
+import { deliveryStatsFields } from '#model/deliveries/delivery-stats.js';
+import { queueStatsFields } from '#model/deliveries/queue-shapes.js';
 import {
   stateCountFields,
   stateCounts,
   type CountableStats,
-} from '#kafka/contracts/state-counts.js';
+} from '#model/deliveries/state-counts.js';
 
 const countFields = {
   ...stateCountFields,

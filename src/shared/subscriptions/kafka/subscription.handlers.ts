@@ -10,20 +10,18 @@ import type {
   SeekRequest,
   StatsRequest,
 } from '#kafka/contracts/delivery-requests.js';
-import type { OperationState, SeekReply } from '#kafka/contracts/delivery-shapes.js';
 import type {
   DeliveryStatuses,
   DeliveryStatusRequest,
   StatusListRequest,
-} from '#kafka/contracts/delivery-status.js';
-import type { ModuleName } from '#kafka/contracts/module-names.js';
+} from '#kafka/contracts/status-requests.js';
 import type { StatusWaits } from '#kafka/contracts/status-waits.js';
-import {
-  subscriptionDeleted,
-  type SubscriptionLifecycle,
-} from '#kafka/contracts/subscriptions.contracts.js';
+import { subscriptionDeleted } from '#kafka/contracts/subscriptions.contracts.js';
 import { HandlesEvent, HandlesRequest } from '#kafka/transport/server/handles.decorators.js';
 import { MessageContext } from '#kafka/transport/server/message-context.js';
+import type { OperationState, SeekReply } from '#model/deliveries/delivery-shapes.js';
+import type { ModuleName } from '#model/module-names.js';
+import type { SubscriptionLifecycle } from '#model/subscriptions/subscription-state.js';
 import { GapList } from '../persistence/gaps.js';
 import { KindStore } from '../persistence/kind.store.js';
 import { SubscriptionDirectory } from '../subscription-directory.js';

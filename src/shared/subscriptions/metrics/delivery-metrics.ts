@@ -8,7 +8,7 @@ import {
   type Labels,
   type Sample,
 } from '#common/metrics/metrics-registry.js';
-import { gapReasons } from '#kafka/contracts/delivery-shapes.js';
+import { gapReasons } from '#model/deliveries/delivery-shapes.js';
 import { DeliveryCounts, LATENCY_BOUNDS_MS } from '../domain/delivery-counts.js';
 import { SubscriptionDirectory } from '../subscription-directory.js';
 

@@ -1,9 +1,9 @@
 import { MetricsRegistry } from '#common/metrics/metrics-registry.js';
-import { readTopics } from '#kafka/contracts/subscription-topics.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
+import { readTopics } from '#model/subscriptions/subscription-topics.js';
+import type { Wait } from '../domain/assess-health.js';
 import { figuresOf, type Figures } from '../domain/figures.js';
 import { healthySince } from '../domain/health.js';
-import type { Wait } from '../domain/assess-health.js';
 import { subscriptionState } from '../testing/subscription-state.js';
 import { DeliveryMetrics } from './delivery-metrics.js';
 import { SubscriptionGauges } from './subscription-gauges.js';

@@ -8,9 +8,9 @@ import {
   type Sample,
 } from '#common/metrics/metrics-registry.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
-import { healthStates, type Health, type HealthState } from '#kafka/contracts/health.contracts.js';
-import { subscribedTopics } from '#kafka/contracts/subscription-topics.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import { healthStates, type Health, type HealthState } from '#model/subscriptions/health.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
+import { subscribedTopics } from '#model/subscriptions/subscription-topics.js';
 import type { Figures } from '../domain/figures.js';
 import { healthOf } from '../domain/health.js';
 import { worstOf } from '../domain/worst.js';

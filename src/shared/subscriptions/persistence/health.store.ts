@@ -1,8 +1,8 @@
 import type { DataSource, EntityManager } from 'typeorm';
 
 import { columnsOf } from '#common/database/columns-of.js';
-import type { Gap } from '#kafka/client/position.js';
-import type { GapReason } from '#kafka/contracts/delivery-shapes.js';
+import type { GapReason } from '#model/deliveries/delivery-shapes.js';
+import type { Gap } from '#model/log/position.js';
 import type { Assessment } from '../domain/assess-health.js';
 import { keepSubscriptions, OF_KNOWN_SUBSCRIPTION } from './deleted-subscriptions.js';
 import { recordGaps } from './gaps.js';

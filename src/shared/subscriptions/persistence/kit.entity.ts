@@ -1,7 +1,7 @@
 import { Column, Entity, PrimaryColumn } from 'typeorm';
 
 import { asNumber } from '#common/database/entities.js';
-import type { GapReason, OperationState } from '#kafka/contracts/delivery-shapes.js';
+import type { GapReason, OperationState } from '#model/deliveries/delivery-shapes.js';
 
 /** A row of `operations`. */
 @Entity({ name: 'operations' })

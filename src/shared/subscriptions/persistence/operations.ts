@@ -4,8 +4,8 @@ import type { OperationStep } from '../domain/operation.js';
 
 import { columnsOf } from '#common/database/columns-of.js';
 import type { OperationRequest } from '#kafka/contracts/delivery-requests.js';
-import type { OperationState } from '#kafka/contracts/delivery-shapes.js';
 import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
+import type { OperationState } from '#model/deliveries/delivery-shapes.js';
 import { recording } from '#shared/telemetry/audit/record-action.js';
 import { keepSubscriptions, OF_KNOWN_SUBSCRIPTION } from './deleted-subscriptions.js';
 import { OperationEntity } from './kit.entity.js';

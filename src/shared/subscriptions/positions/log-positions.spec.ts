@@ -1,5 +1,5 @@
-import { TopicNotFound } from '#common/events/topic.errors.js';
 import type { EventLog } from '#kafka/client/event-log.js';
+import { TopicNotFound } from '#model/events/topic.errors.js';
 import { LogPositions, type FixedStart } from './log-positions.js';
 
 /** Each lookup finds the end one offset further. `beforeAnswer` runs after Kafka has read it. */

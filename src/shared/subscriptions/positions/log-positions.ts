@@ -1,10 +1,10 @@
 import { Inject, Injectable } from '@nestjs/common';
 
 import { GroupCommits } from '#common/async/group-commit.js';
-import { TopicNotFound } from '#common/events/topic.errors.js';
 import { EVENT_LOG, type EventLog, type OffsetAt } from '#kafka/client/event-log.js';
 import { LogTopicGone } from '#kafka/client/log.errors.js';
-import type { LeaderEpochs, PartitionOffsets } from '#kafka/contracts/subscriptions.contracts.js';
+import { TopicNotFound } from '#model/events/topic.errors.js';
+import type { LeaderEpochs, PartitionOffsets } from '#model/subscriptions/subscription-state.js';
 import {
   explicitStart,
   startTimestamp,

@@ -1,7 +1,7 @@
-import { PositionInvalid } from '#common/events/topic.errors.js';
 import { isJsonObject } from '#common/json/json-object.js';
 import { parseTimestamp } from '#common/time/timestamp.js';
-import type { PartitionOffsets } from '#kafka/contracts/subscriptions.contracts.js';
+import { PositionInvalid } from '#model/events/topic.errors.js';
+import type { PartitionOffsets } from '#model/subscriptions/subscription-state.js';
 
 /** Where a new subscription starts to read, as requested. */
 export type StartPosition =

@@ -1,7 +1,7 @@
 import type { EventLog } from '#kafka/client/event-log.js';
 import { LogTopicGone } from '#kafka/client/log.errors.js';
-import type { OfflinePartitions } from '#kafka/contracts/delivery-shapes.js';
-import type { LeaderEpochs } from '#kafka/contracts/subscriptions.contracts.js';
+import type { OfflinePartitions } from '#model/deliveries/delivery-shapes.js';
+import type { LeaderEpochs } from '#model/subscriptions/subscription-state.js';
 import type { TopicBounds } from '../domain/backlog.js';
 
 /**

@@ -1,5 +1,5 @@
 import { errorClass } from '#common/errors/millrace-error.js';
-import type { OwnerStatus } from '#kafka/contracts/lease-shapes.js';
+import type { OwnerStatus } from '#model/deliveries/lease-shapes.js';
 
 /** An owner answers a watch after this time at the latest. */
 export const WATCH_MS = 2_000;

@@ -1,7 +1,7 @@
 import { waitAtMost } from '#common/async/wait.js';
-import type { Hold, OwnerStatus } from '#kafka/contracts/lease-shapes.js';
 import type { OwnerCall, OwnerReply } from '#kafka/contracts/queues.contracts.js';
 import { RemoteError } from '#kafka/transport/transport.errors.js';
+import type { Hold, OwnerStatus } from '#model/deliveries/lease-shapes.js';
 import { OwnerUnavailable, Turns, WATCH_MS, type Owner } from './owner.js';
 
 const CHECK_EVERY_MS = 100;

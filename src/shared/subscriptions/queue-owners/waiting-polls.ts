@@ -2,7 +2,7 @@ import { Logger } from '@nestjs/common';
 import { setImmediate as nextTurn, setTimeout as pause } from 'node:timers/promises';
 
 import { WaitQueue } from '#common/async/wait-queue.js';
-import type { Demand } from '#kafka/contracts/lease-shapes.js';
+import type { Demand } from '#model/deliveries/lease-shapes.js';
 import { OwnerUnavailable, WATCH_MS, type Owner } from './owner.js';
 import { RemoteOwner } from './remote-owner.js';
 

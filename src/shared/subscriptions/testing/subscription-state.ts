@@ -1,4 +1,4 @@
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 
 /** The position that specs ask about. */
 export const position = { topic: 'orders', topicId: 'T', partition: 0, offset: 10 };

@@ -1,5 +1,5 @@
 import { TaskRunner } from '#common/async/task-runner.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { healthLimits } from '../domain/assess-health.js';
 import { CHECKED_AT_ONCE, CheckHealth } from './check-health.js';
 import type { BacklogReading } from './read-backlogs.js';

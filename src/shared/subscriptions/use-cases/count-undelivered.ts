@@ -4,7 +4,7 @@ import { messageOf } from '#common/errors/message-of.js';
 import { throttledWarning } from '#common/logging/throttled-warning.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
-import type { Undelivered } from '#kafka/contracts/delivery-shapes.js';
+import type { Undelivered } from '#model/deliveries/delivery-shapes.js';
 import { decodesFor } from '#shared/schema-registry/read-once.js';
 import { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
 import { LogCounter, type CountBudget } from '../counting/log-counter.js';

@@ -2,17 +2,17 @@ import { Inject, Injectable, Optional } from '@nestjs/common';
 
 import type { BacklogPage, BacklogRequest } from '#kafka/contracts/backlog.contracts.js';
 import type { StatsRequest } from '#kafka/contracts/delivery-requests.js';
-import type { OperationState } from '#kafka/contracts/delivery-shapes.js';
 import {
   MAX_RESULTS_BYTES,
-  type DeliveryStatus,
   type DeliveryStatuses,
   type DeliveryStatusRequest,
   type ListedStatus,
   type StatusAddress,
   type StatusListRequest,
-} from '#kafka/contracts/delivery-status.js';
-import { inTopic } from '#kafka/contracts/subscription-topics.js';
+} from '#kafka/contracts/status-requests.js';
+import type { OperationState } from '#model/deliveries/delivery-shapes.js';
+import type { DeliveryStatus } from '#model/deliveries/delivery-status.js';
+import { inTopic } from '#model/subscriptions/subscription-topics.js';
 import { ownStats } from '../domain/own-stats.js';
 import { backlogOf } from '../domain/progress.js';
 import { ALL_DELIVERED } from '../domain/undelivered.js';

@@ -2,8 +2,8 @@ import { Inject, Injectable } from '@nestjs/common';
 
 import { groupBy } from '#common/collections/group-by.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
-import { topicViews } from '#kafka/contracts/subscription-topics.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
+import { topicViews } from '#model/subscriptions/subscription-topics.js';
 import { factsIn, sumOfFacts, type BacklogFacts, type TopicReading } from '../domain/backlog.js';
 import { progressOf, type Progress } from '../domain/progress.js';
 import { DecodingStore } from '../persistence/decoding.store.js';

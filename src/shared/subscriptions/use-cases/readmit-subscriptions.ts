@@ -2,7 +2,7 @@ import { Injectable } from '@nestjs/common';
 
 import type { PeriodicTask } from '#common/async/periodic-task.js';
 import { TaskRunner } from '#common/async/task-runner.js';
-import { PAUSED_BY_FAILOVER } from '#kafka/contracts/subscriptions.contracts.js';
+import { PAUSED_BY_FAILOVER } from '#model/subscriptions/subscription-state.js';
 import { KindStore } from '../persistence/kind.store.js';
 import { SubscriptionDirectory } from '../subscription-directory.js';
 

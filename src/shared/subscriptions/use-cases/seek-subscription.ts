@@ -1,9 +1,9 @@
 import { Inject, Injectable } from '@nestjs/common';
 
 import type { SeekRequest } from '#kafka/contracts/delivery-requests.js';
-import type { SeekPositions, SeekReply, StartedSeek } from '#kafka/contracts/delivery-shapes.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
+import type { SeekPositions, SeekReply, StartedSeek } from '#model/deliveries/delivery-shapes.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { recording } from '#shared/telemetry/audit/record-action.js';
 import { factsIn } from '../domain/backlog.js';
 import { nextOffsetOf, positionOf } from '../domain/progress.js';

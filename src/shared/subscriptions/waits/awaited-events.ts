@@ -1,4 +1,4 @@
-import type { StatusAddress } from '#kafka/contracts/delivery-status.js';
+import type { StatusAddress } from '#kafka/contracts/status-requests.js';
 import type { StatusWait, StatusWaits } from '#kafka/contracts/status-waits.js';
 
 /** A wait, with the process that has sent it. */

@@ -8,7 +8,6 @@ import { newUid } from '#common/entities/ids.js';
 import { messageOf } from '#common/errors/message-of.js';
 import { parseKeepingDigits } from '#common/json/long-numbers.js';
 import type { Holder } from '#common/quota/quota.js';
-import type { DeliveryStatus, EventPosition } from '#kafka/contracts/delivery-status.js';
 import { requestsByKind } from '#kafka/contracts/requests-by-kind.js';
 import {
   RENEW_WITHIN_SECONDS,
@@ -16,9 +15,10 @@ import {
   type StatusWait,
   type StatusWaits,
 } from '#kafka/contracts/status-waits.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { sendItems } from '#kafka/transport/client/request-client.js';
 import { TransportCore } from '#kafka/transport/transport-core.js';
+import type { DeliveryStatus, EventPosition } from '#model/deliveries/delivery-status.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 
 /** A waiting request checks its key and its subscriptions this often, in memory. */
 export const REVIEW_EVERY_MS = 1_000;

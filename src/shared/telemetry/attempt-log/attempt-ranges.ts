@@ -1,5 +1,5 @@
 /** The packed form of attempts, in reports and in Postgres. A range takes about four bytes. */
-import type { AttemptGroup } from '#kafka/contracts/activity.contracts.js';
+import type { AttemptGroup } from '#model/deliveries/attempt-report.js';
 import { lengthOfNames, type EventNames } from './event-names.js';
 
 /** Events with consecutive offsets. */

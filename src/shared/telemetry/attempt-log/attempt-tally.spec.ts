@@ -1,10 +1,7 @@
 import * as fc from 'fast-check';
 
-import {
-  attemptStatuses,
-  type AttemptFacts,
-  type ReportLists,
-} from '#kafka/contracts/activity.contracts.js';
+import type { ReportLists } from '#model/deliveries/attempt-report.js';
+import { attemptStatuses, type AttemptFacts } from '#model/deliveries/attempt-report.js';
 import {
   PACK_LIMITS,
   packRanges,

@@ -4,7 +4,7 @@ import {
   type AttemptGroup,
   type AttemptStatus,
   type SubscriptionCounts,
-} from '#kafka/contracts/activity.contracts.js';
+} from '#model/deliveries/attempt-report.js';
 import { packRanges, type AttemptRange } from './attempt-ranges.js';
 import { lengthOfNames, type EventNames } from './event-names.js';
 import type { AttemptRecorder, ReportedSubscription, ReportSource } from './ports.js';

@@ -1,6 +1,6 @@
-import type { CloudEvent } from '#common/events/cloud-event.js';
 import { shortened } from '#common/text/shortened.js';
-import type { EventSummary } from '#kafka/contracts/delivery-shapes.js';
+import type { EventSummary } from '#model/deliveries/delivery-shapes.js';
+import type { CloudEvent } from '#model/events/cloud-event.js';
 
 /** What the attempt log says about an event. */
 export type EventNames = Pick<EventSummary, 'type' | 'eventId' | 'messageId'>;

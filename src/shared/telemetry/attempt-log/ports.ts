@@ -1,5 +1,6 @@
-import type { AttemptFacts, ReportLists } from '#kafka/contracts/activity.contracts.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { ReportLists } from '#model/deliveries/attempt-report.js';
+import type { AttemptFacts } from '#model/deliveries/attempt-report.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import type { AttemptRange } from './attempt-ranges.js';
 
 /** What a report says about a subscription. */

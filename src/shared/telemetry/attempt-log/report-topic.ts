@@ -1,11 +1,12 @@
 import { Injectable } from '@nestjs/common';
 
-import type { LogRecord } from '#kafka/client/event-log.js';
-import { activityReports, type ActivityReport } from '#kafka/contracts/activity.contracts.js';
+import { activityReports } from '#kafka/contracts/activity.contracts.js';
 import { TransportCore } from '#kafka/transport/transport-core.js';
 import { ContractViolated } from '#kafka/transport/transport.errors.js';
 import { assertFits, parseValue } from '#kafka/transport/wire/contract-schemas.js';
 import { headerNames } from '#kafka/transport/wire/headers.js';
+import type { ActivityReport } from '#model/deliveries/attempt-report.js';
+import type { LogRecord } from '#model/log/log-record.js';
 
 /** The Kafka topic of reports, and their form in it: signed JSON. */
 @Injectable()

@@ -3,7 +3,7 @@ import { Registry } from 'prom-client';
 
 import type { TaskDefinition } from '#common/async/task-runner.js';
 import { attemptsConfig } from '#common/config/attempts.config.js';
-import type { ActivityReport, AttemptFacts } from '#kafka/contracts/activity.contracts.js';
+import type { ActivityReport, AttemptFacts } from '#model/deliveries/attempt-report.js';
 import { isDue, Reporter } from './reporter.js';
 
 /** A reporter with one success in each of these partitions. */

@@ -1,8 +1,6 @@
 import { Injectable } from '@nestjs/common';
 import { crc32 } from 'node:zlib';
 
-import type { CloudEvent } from '#common/events/cloud-event.js';
-import { storedExtensionsOf } from '#common/events/codec/event-view.js';
 import {
   Tracer,
   type Attributes,
@@ -10,6 +8,8 @@ import {
   type SpanStart,
   type TraceContext,
 } from '#common/tracing/tracer.js';
+import type { CloudEvent } from '#model/events/cloud-event.js';
+import { storedExtensionsOf } from '#model/events/codec/event-view.js';
 
 /** The operation types of OpenTelemetry's messaging conventions, and their kinds of span. */
 const KINDS = {

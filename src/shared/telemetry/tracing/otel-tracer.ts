@@ -17,8 +17,8 @@ import {
 } from '@opentelemetry/sdk-trace';
 
 import type { SamplerSettings } from '#common/config/tracing.config.js';
-import { isTraceparent } from '#common/events/trace-context.js';
 import { Tracer, type Span, type SpanStart, type TraceContext } from '#common/tracing/tracer.js';
+import { isTraceparent } from '#model/events/trace-context.js';
 import { decisionIn } from './decision.js';
 
 /** Spans about one tenant in each second and process. The export queue has room for 2,048. */

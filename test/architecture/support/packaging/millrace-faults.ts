@@ -1,5 +1,5 @@
 import { loadSettings } from '#common/config/load-settings.js';
-import { moduleNames } from '#kafka/contracts/module-names.js';
+import { moduleNames } from '#model/module-names.js';
 import { mountsOf, portsOf, secondsOf, type Service } from './compose-file.js';
 import type { ImageFacts } from './image-faults.js';
 import type { ProjectFacts } from './project-facts.js';

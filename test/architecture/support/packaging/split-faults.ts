@@ -1,4 +1,4 @@
-import { moduleNames } from '#kafka/contracts/module-names.js';
+import { moduleNames } from '#model/module-names.js';
 import type { ComposeFile } from './compose-file.js';
 import { faultsOf, type Rule } from './rule.js';
 

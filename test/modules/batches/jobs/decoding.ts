@@ -4,8 +4,9 @@ import { readFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 
 import { newUid } from '#common/entities/ids.js';
-import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
+import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { TopicState } from '#model/topics/topic-state.js';
 import { FileStore } from '#modules/batches/persistence/file.store.js';
 import { DecodingReports } from '#shared/subscriptions/health/decoding-reports.js';
 import type { BatchJob } from '../../../support/batch-job.js';

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 
-import type { DeadLetterSummary } from '#kafka/contracts/delivery-shapes.js';
+import type { DeadLetterSummary } from '#model/deliveries/delivery-shapes.js';
 import type { PartitionCheckpoint } from '#shared/delivery/core/checkpoint.js';
 import { PostgresCheckpointStore } from '#shared/delivery/persistence/checkpoint.store.js';
 import { DeadLetterStore } from '#shared/delivery/persistence/dead-letter.store.js';

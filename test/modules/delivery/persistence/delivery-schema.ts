@@ -9,7 +9,7 @@ import { DataSource } from 'typeorm';
 
 import { dataSourceOptions } from '#common/database/data-source-options.js';
 import { migrateSchema } from '#common/database/migrate-schema.js';
-import type { EventSummary } from '#kafka/contracts/delivery-shapes.js';
+import type { EventSummary } from '#model/deliveries/delivery-shapes.js';
 import type {
   CheckpointStore,
   AcquiredPartition,

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 
-import type { Gap } from '#kafka/client/position.js';
-import type { DeliveryGap } from '#kafka/contracts/delivery-shapes.js';
+import type { DeliveryGap } from '#model/deliveries/delivery-shapes.js';
+import type { Gap } from '#model/log/position.js';
 import { PostgresCheckpointStore } from '#shared/delivery/persistence/checkpoint.store.js';
 import { GapList, recordGaps } from '#shared/subscriptions/persistence/gaps.js';
 import { HealthStore } from '#shared/subscriptions/persistence/health.store.js';

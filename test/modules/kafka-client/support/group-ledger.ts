@@ -5,8 +5,8 @@ import type {
   JoinGroupOptions,
   PartitionGroup,
   PartitionGroupListener,
-  TopicPartition,
 } from '#kafka/client/event-log.js';
+import type { TopicPartition } from '#model/log/log-record.js';
 import { eventually } from '../../../support/eventually.js';
 
 /** What a member was told, in the order in which all members of a test were told things. */

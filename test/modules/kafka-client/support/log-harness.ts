@@ -1,8 +1,9 @@
 import { randomUUID } from 'node:crypto';
 
-import type { EventLog, LogRecord, OutgoingRecord, StoredAt } from '#kafka/client/event-log.js';
+import type { EventLog, OutgoingRecord, StoredAt } from '#kafka/client/event-log.js';
 import { KafkaEventLog } from '#kafka/client/kafka-event-log.js';
 import type { LogError } from '#kafka/client/log.errors.js';
+import type { LogRecord } from '#model/log/log-record.js';
 
 /** The Kafka that the tests run against, as host:port. */
 export const testKafka = (): string => process.env['MILLRACE_TEST_KAFKA'] ?? '127.0.0.1:19092';

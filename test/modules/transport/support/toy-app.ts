@@ -11,7 +11,6 @@ import { HealthRegistry } from '#common/health/health-registry.js';
 import { configureHttp } from '#common/http/configure-http.js';
 import { httpAdapter } from '#common/http/http-adapter.js';
 import { LogModule } from '#kafka/client/log.module.js';
-import type { ModuleName } from '#kafka/contracts/module-names.js';
 import type { RequestClient } from '#kafka/transport/client/request-client.js';
 import { connectTransports, startTransports } from '#kafka/transport/connect-transports.js';
 import type { ModuleTransport } from '#kafka/transport/module-transport.js';
@@ -26,6 +25,7 @@ import {
   unitOfWorkOf,
 } from '#kafka/transport/tokens.js';
 import { TransportModule } from '#kafka/transport/transport.module.js';
+import type { ModuleName } from '#model/module-names.js';
 import { alpha, beta, secrets, widgets, type Widget } from './toy-contracts.js';
 import { AlphaController, BetaController, Script } from './toy-handlers.js';
 import { CreateToyTables1780000000002, WidgetSource, widgetSourceProvider } from './toy-widgets.js';

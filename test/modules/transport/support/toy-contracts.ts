@@ -1,5 +1,5 @@
 import { defineEvent, defineRequest, defineState } from '#kafka/contracts/contract.js';
-import type { ModuleName } from '#kafka/contracts/module-names.js';
+import type { ModuleName } from '#model/module-names.js';
 
 /** Two modules that exist only in these tests. */
 export const alpha = 'alpha' as ModuleName;

@@ -9,7 +9,7 @@ import { webhooksConfig } from '#common/config/webhooks.config.js';
 import { Cipher } from '#common/encryption/cipher.js';
 import { newUid } from '#common/entities/ids.js';
 import { AddressGuard } from '#common/net/address-guard.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import {
   designWebhook,
   type WebhookInput,
@@ -19,9 +19,9 @@ import { IdleConnections } from '#modules/webhooks/sending/idle-connections.js';
 import { WebhookSender } from '#modules/webhooks/sending/webhook-sender.js';
 import { WebhookSenders } from '#modules/webhooks/sending/webhook-senders.js';
 import { WebhookTargets } from '#modules/webhooks/sending/webhook-targets.js';
+import * as pem from '../../../support/certificate.js';
 import { misbehave, Receiver, type Answer } from '../../../support/receiver.js';
 import { outgoing, secret } from './sending-harness.js';
-import * as pem from '../../../support/certificate.js';
 
 const cipher = new Cipher(Buffer.alloc(32, 1));
 const time = { ms: 0, date: new Date('2030-01-01T00:00:00Z') };

@@ -2,10 +2,10 @@ import { jest } from '@jest/globals';
 import { Socket } from 'node:net';
 import pDefer from 'p-defer';
 
-import { plainEvent } from '#common/events/cloud-event.js';
-import { EventData } from '#common/events/event-data.js';
 import { AddressGuard } from '#common/net/address-guard.js';
 import { NameLookupTimedOut } from '#common/net/name-resolver.js';
+import { plainEvent } from '#model/events/cloud-event.js';
+import { EventData } from '#model/events/event-data.js';
 import { IdleConnections } from '#modules/webhooks/sending/idle-connections.js';
 import { connectionLifetimeMs, longIdleMs } from '#modules/webhooks/sending/send-limits.js';
 import { WebhookSender } from '#modules/webhooks/sending/webhook-sender.js';

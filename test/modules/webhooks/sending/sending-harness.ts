@@ -2,9 +2,9 @@
 import { jest } from '@jest/globals';
 import { randomBytes } from 'node:crypto';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import type { CloudEvent } from '#common/events/cloud-event.js';
-import { EventData } from '#common/events/event-data.js';
 import { AddressGuard } from '#common/net/address-guard.js';
+import type { CloudEvent } from '#model/events/cloud-event.js';
+import { EventData } from '#model/events/event-data.js';
 import type { OutgoingEvent } from '#modules/webhooks/domain/payload.js';
 import { parseSecret } from '#modules/webhooks/domain/signature.js';
 import { nameCheckMs } from '#modules/webhooks/sending/send-limits.js';

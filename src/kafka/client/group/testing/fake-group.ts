@@ -1,4 +1,5 @@
-import type { OffsetToCommit, PartitionGroupListener, TopicPartition } from '../../event-log.js';
+import type { TopicPartition } from '#model/log/log-record.js';
+import type { OffsetToCommit, PartitionGroupListener } from '../../event-log.js';
 import { LogUnavailable } from '../../log.errors.js';
 import type { JoinResponse, MemberAssignment, ActiveMember } from '../coordinator-client.js';
 import type { GroupRequests } from '../group-member.js';

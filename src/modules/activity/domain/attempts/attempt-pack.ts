@@ -1,5 +1,5 @@
-import type { AttemptFacts } from '#kafka/contracts/activity.contracts.js';
-import { debugInfoOf } from '#kafka/contracts/delivery-shapes.js';
+import type { AttemptFacts } from '#model/deliveries/attempt-report.js';
+import { debugInfoOf } from '#model/deliveries/delivery-shapes.js';
 import { unpackRanges, type AttemptRange } from '#shared/telemetry/attempt-log/attempt-ranges.js';
 import type { EventNames } from '#shared/telemetry/attempt-log/event-names.js';
 import { RESULTS, type Attempt } from './attempt.js';

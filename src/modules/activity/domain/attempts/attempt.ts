@@ -1,10 +1,10 @@
 import * as s from '#common/json/schema.js';
-import { attemptTriggers, type AttemptStatus } from '#kafka/contracts/activity.contracts.js';
+import { attemptTriggers, type AttemptStatus } from '#model/deliveries/attempt-report.js';
 import {
   attemptFaultSchema,
   debugField,
   positionFields,
-} from '#kafka/contracts/delivery-shapes.js';
+} from '#model/deliveries/delivery-shapes.js';
 
 /** How an attempt ended, in the words of the public states. */
 export const attemptResults = ['completed', 'failed', 'dead', 'released'] as const;

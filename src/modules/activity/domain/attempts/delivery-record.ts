@@ -4,9 +4,9 @@ import {
   keyFields,
   positionFields,
   type AttemptFault,
-} from '#kafka/contracts/delivery-shapes.js';
-import type { DeliveryStatus } from '#kafka/contracts/delivery-status.js';
-import { hasEnded, stateFields } from '#kafka/contracts/public-state.js';
+} from '#model/deliveries/delivery-shapes.js';
+import type { DeliveryStatus } from '#model/deliveries/delivery-status.js';
+import { hasEnded, stateFields } from '#model/deliveries/public-state.js';
 import { shownState, type SubscriptionFate } from '../fate/subscription-fate.js';
 
 const name = s.nullable(s.string(), 'Null: Millrace no longer knows it.');

@@ -1,8 +1,8 @@
 import { errorClass } from '#common/errors/millrace-error.js';
-import type { CloudEvent } from '#common/events/cloud-event.js';
-import { isMessageId, messageId } from '#common/events/message-id.js';
-import type { EventInTopic } from '#kafka/contracts/delivery-shapes.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { EventInTopic } from '#model/deliveries/delivery-shapes.js';
+import type { CloudEvent } from '#model/events/cloud-event.js';
+import { isMessageId, messageId } from '#model/events/message-id.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import type { Attempt } from './attempt.js';
 
 /**

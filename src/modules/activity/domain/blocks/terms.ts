@@ -1,8 +1,8 @@
-import type { CloudEvent } from '#common/events/cloud-event.js';
-import { storedExtensionsOf } from '#common/events/codec/event-view.js';
-import { CORRELATION_ID } from '#common/events/correlation.js';
-import { keyBase64Of } from '#common/events/event-key.js';
-import { isMessageId, messageId } from '#common/events/message-id.js';
+import type { CloudEvent } from '#model/events/cloud-event.js';
+import { storedExtensionsOf } from '#model/events/codec/event-view.js';
+import { CORRELATION_ID } from '#model/events/correlation.js';
+import { keyBase64Of } from '#model/events/event-key.js';
+import { isMessageId, messageId } from '#model/events/message-id.js';
 
 /** An event's key as text, or else in base64. */
 export const keyTermOf = (event: CloudEvent): string | undefined =>

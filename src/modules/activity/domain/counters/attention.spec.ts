@@ -1,4 +1,4 @@
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { attentionOf } from './attention.js';
 
 describe('the subscriptions that need attention', () => {

@@ -1,8 +1,8 @@
-import type { Backlog } from '#kafka/contracts/backlog.contracts.js';
-import type { Undelivered } from '#kafka/contracts/delivery-shapes.js';
-import { healthStates, type Health, type HealthState } from '#kafka/contracts/health.contracts.js';
-import { subscribedTopics } from '#kafka/contracts/subscription-topics.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { Backlog } from '#model/deliveries/backlog.js';
+import type { Undelivered } from '#model/deliveries/delivery-shapes.js';
+import { healthStates, type Health, type HealthState } from '#model/subscriptions/health.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
+import { subscribedTopics } from '#model/subscriptions/subscription-topics.js';
 import { healthOf } from '#shared/subscriptions/domain/health.js';
 import { ALL_DELIVERED, sumUndelivered } from '#shared/subscriptions/domain/undelivered.js';
 

@@ -1,4 +1,4 @@
-import { DURATION_BOUNDS_MS, type ActivityReport } from '#kafka/contracts/activity.contracts.js';
+import { DURATION_BOUNDS_MS, type ActivityReport } from '#model/deliveries/attempt-report.js';
 import { minuteOf } from './minutes.js';
 
 /** The subject of the rows that add up all topics. */

@@ -1,9 +1,9 @@
 import { contains, type Sorting } from '#common/collections/sorted-page.js';
-import type { Undelivered } from '#kafka/contracts/delivery-shapes.js';
-import type { Health, HealthState } from '#kafka/contracts/health.contracts.js';
-import { originOf } from '#kafka/contracts/stored-url.js';
-import { subscribedTopics } from '#kafka/contracts/subscription-topics.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { Undelivered } from '#model/deliveries/delivery-shapes.js';
+import type { Health, HealthState } from '#model/subscriptions/health.js';
+import { originOf } from '#model/subscriptions/stored-url.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
+import { subscribedTopics } from '#model/subscriptions/subscription-topics.js';
 import { severity } from './attention.js';
 import { addFlows, NO_FLOW, type Flow } from './counts.js';
 import { LIST_MINUTES, TREND_STEP_MINUTES } from './minutes.js';

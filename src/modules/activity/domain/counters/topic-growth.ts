@@ -1,5 +1,5 @@
-import type { TopicOffsets } from '#kafka/client/event-log.js';
-import type { TopicState } from '#kafka/contracts/catalog.contracts.js';
+import type { TopicOffsets } from '#model/log/log-record.js';
+import type { TopicState } from '#model/topics/topic-state.js';
 
 /** The ends of a topic's partitions at the last sample. */
 export interface TopicEnds {

@@ -1,5 +1,5 @@
-import type { DeliveryStatus } from '#kafka/contracts/delivery-status.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { DeliveryStatus } from '#model/deliveries/delivery-status.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { provenStatus } from '#shared/subscriptions/domain/proven-status.js';
 import type { LocatedEvent, Match } from './match.js';
 

@@ -1,5 +1,5 @@
-import type { PlainEvent } from '#common/events/cloud-event.js';
-import { EventData } from '#common/events/event-data.js';
+import type { PlainEvent } from '#model/events/cloud-event.js';
+import { EventData } from '#model/events/event-data.js';
 import { excerptOf, hasText } from './event-text.js';
 
 const id = '7d0e9a52-1042-4c1b-9f3e-5a6b7c8d9e0f';

@@ -1,5 +1,5 @@
-import type { CloudEvent } from '#common/events/cloud-event.js';
-import { keyBase64Of } from '#common/events/event-key.js';
+import type { CloudEvent } from '#model/events/cloud-event.js';
+import { keyBase64Of } from '#model/events/event-key.js';
 
 const UUID = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/i;
 const JSON_ESCAPE = /\\(?:u[\da-fA-F]{4}|["\\/])/g;

@@ -2,7 +2,7 @@ import { groupBy } from '#common/collections/group-by.js';
 import type { IdWindow } from '#common/collections/id-order.js';
 import { decodePageCursor, pageOf, type Page } from '#common/collections/paging.js';
 import { CursorInvalid } from '#common/http/request-errors.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { matchResultOf, matchResults, type MatchResult, type LocatedEvent } from './match.js';
 
 /** Selects the subscriptions of a fate's page. */

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 
-import { plainEvent } from '#common/events/cloud-event.js';
-import { compileFilter } from '#common/events/filter/compile-filter.js';
+import { plainEvent } from '#model/events/cloud-event.js';
+import { compileFilter } from '#model/events/filter/compile-filter.js';
 import { SubscriptionMatcher } from '#shared/subscriptions/domain/subscription-matcher.js';
 import { position, subscriptionState } from '#shared/subscriptions/testing/subscription-state.js';
 import { anyFilter, filteredEvent } from '../../../../../test/support/filter-arbitraries.js';

@@ -1,8 +1,8 @@
-import type { CloudEvent } from '#common/events/cloud-event.js';
-import { explainFilter, type Clause } from '#common/events/filter/explain-filter.js';
-import { withoutHidden } from '#common/events/transform/hidden-fields.js';
-import type { EventPosition } from '#kafka/contracts/delivery-status.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { EventPosition } from '#model/deliveries/delivery-status.js';
+import type { CloudEvent } from '#model/events/cloud-event.js';
+import { explainFilter, type Clause } from '#model/events/filter/explain-filter.js';
+import { withoutHidden } from '#model/events/transform/hidden-fields.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { startOffsetOf } from '#shared/subscriptions/domain/delivery-status.js';
 import { SubscriptionMatcher } from '#shared/subscriptions/domain/subscription-matcher.js';
 

@@ -1,14 +1,14 @@
 import {
-  pendingRecordStates,
   isUnfinished,
+  pendingRecordStates,
   successStates,
   type DeliveryStatus,
-} from '#kafka/contracts/delivery-status.js';
-import type { EngineState } from '#kafka/contracts/public-state.js';
+} from '#model/deliveries/delivery-status.js';
+import type { EngineState } from '#model/deliveries/public-state.js';
 import type {
   SubscriptionKind,
   SubscriptionState,
-} from '#kafka/contracts/subscriptions.contracts.js';
+} from '#model/subscriptions/subscription-state.js';
 import type { MatchResult } from './match.js';
 
 /** What has become of an event in a subscription. Users see it through `publicState`. */

@@ -1,9 +1,9 @@
 import {
-  pendingRecordStates,
   offsetStates,
+  pendingRecordStates,
   type DeliveryStatus,
-} from '#kafka/contracts/delivery-status.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+} from '#model/deliveries/delivery-status.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { subscriptionState } from '#shared/subscriptions/testing/subscription-state.js';
 import type { Attempt } from '../attempts/attempt.js';
 import { checkedStatus } from './checked-status.js';

@@ -1,6 +1,6 @@
-import type { DeliveryStatus } from '#kafka/contracts/delivery-status.js';
-import { publicState, type ShownState } from '#kafka/contracts/public-state.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { DeliveryStatus } from '#model/deliveries/delivery-status.js';
+import { publicState, type ShownState } from '#model/deliveries/public-state.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { briefError } from '#shared/subscriptions/domain/delivery-status.js';
 import type { Attempt } from '../attempts/attempt.js';
 import type { Match } from './match.js';

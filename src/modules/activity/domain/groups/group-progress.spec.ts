@@ -1,4 +1,4 @@
-import type { GroupInfo } from '#kafka/client/inspect/cluster-info.js';
+import type { GroupInfo } from '#model/log/cluster-info.js';
 import { assess, follow, waitingIn, type TopicProgress } from './group-progress.js';
 import { lineOf, viewOf } from './group-view.js';
 import {

@@ -4,8 +4,8 @@
  * Burrow, Millrace sees only the latest commit, so it measures how long events wait for the next
  * one (ADR 333). Times are Unix milliseconds. Pure.
  */
-import type { TopicOffsets } from '#kafka/client/event-log.js';
-import type { GroupInfo } from '#kafka/client/inspect/cluster-info.js';
+import type { GroupInfo } from '#model/log/cluster-info.js';
+import type { TopicOffsets } from '#model/log/log-record.js';
 import { lifeOf, type Place, type Retention } from '#shared/subscriptions/domain/wait-watch.js';
 
 /** The states that need attention, mildest first. */

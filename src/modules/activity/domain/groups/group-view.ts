@@ -1,7 +1,7 @@
 /** What users see of a consumer group. It claims no more than a commit proves. Pure. */
 import type { Sorting } from '#common/collections/sorted-page.js';
 import * as s from '#common/json/schema.js';
-import type { EventPosition } from '#kafka/contracts/delivery-status.js';
+import type { EventPosition } from '#model/deliveries/delivery-status.js';
 import {
   groupStates,
   lagsBehind,

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 
 import { errorClass } from '#common/errors/millrace-error.js';
-import type { GroupInfo, ListedGroup } from '#kafka/client/inspect/cluster-info.js';
+import type { GroupInfo, ListedGroup } from '#model/log/cluster-info.js';
 import {
   groupStates,
   isTrouble,

@@ -1,8 +1,10 @@
 /** The map of who publishes to which topic, and who reads it. Pure. */
 import * as s from '#common/json/schema.js';
-import { healthStates } from '#kafka/contracts/health.contracts.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
-import { subscriptionKinds } from '#kafka/contracts/subscriptions.contracts.js';
+import { healthStates } from '#model/subscriptions/health.js';
+import {
+  subscriptionKinds,
+  type SubscriptionState,
+} from '#model/subscriptions/subscription-state.js';
 import { groupStates } from '../groups/group-progress.js';
 
 /** The states of all kinds of boxes, mildest first. A box for several has the worst of theirs. */

@@ -1,18 +1,18 @@
 import { createHash } from 'node:crypto';
 
-import { plainEvent, type CloudEvent } from '#common/events/cloud-event.js';
-import { parseJsonEvent } from '#common/events/codec/json-format.js';
 import { describeCopiedHeaders } from '#common/text/describe-copied-headers.js';
 import { describeFailover } from '#common/text/describe-failover.js';
-import type { ExpiringKey } from '#kafka/contracts/access.contracts.js';
-import type { DeadLettersAdded } from '#kafka/contracts/backlog.contracts.js';
-import type { HealthAlert, HealthReport } from '#kafka/contracts/health.contracts.js';
-import type { ReportedIncident } from '#kafka/contracts/incidents.contracts.js';
-import { subscribedTopics } from '#kafka/contracts/subscription-topics.js';
+import type { ExpiringKey } from '#model/access/key-state.js';
+import type { DeadLettersAdded } from '#model/deliveries/backlog.js';
+import { plainEvent, type CloudEvent } from '#model/events/cloud-event.js';
+import { parseJsonEvent } from '#model/events/codec/json-format.js';
+import type { ReportedIncident } from '#model/publishing/incident.js';
+import type { HealthAlert, HealthReport } from '#model/subscriptions/health.js';
 import type {
   SubscriptionLifecycle,
   SubscriptionState,
-} from '#kafka/contracts/subscriptions.contracts.js';
+} from '#model/subscriptions/subscription-state.js';
+import { subscribedTopics } from '#model/subscriptions/subscription-topics.js';
 import { alertText, titleOf } from '#shared/subscriptions/domain/alert-text.js';
 import { healthOf } from '#shared/subscriptions/domain/health.js';
 import { isPlainId, sentenceOf, type GroupIncident } from '../groups/watched-group.js';

@@ -1,6 +1,6 @@
 import { maxBy } from '#common/collections/max-by.js';
-import type { EventPosition } from '#kafka/contracts/delivery-status.js';
-import type { Reminder } from '#kafka/contracts/scheduler.contracts.js';
+import type { EventPosition } from '#model/deliveries/delivery-status.js';
+import type { Reminder } from '#model/publishing/reminder.js';
 
 /** One copy of an event: a record in the log, or a row of the scheduler. It has no payload. */
 export interface Entry {

@@ -1,4 +1,4 @@
-import { hasEnded, type ShownState } from '#kafka/contracts/public-state.js';
+import { hasEnded, type ShownState } from '#model/deliveries/public-state.js';
 
 /** An event in a timeline has the first of these states that one of its deliveries has. */
 export const timelineStates = [

@@ -1,10 +1,10 @@
 import { Injectable } from '@nestjs/common';
 
-import type { CloudEvent } from '#common/events/cloud-event.js';
-import { recordTime } from '#common/events/record-time.js';
-import type { WaitingEvent } from '#kafka/contracts/delivery-shapes.js';
-import type { DeliveryStatus } from '#kafka/contracts/delivery-status.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { WaitingEvent } from '#model/deliveries/delivery-shapes.js';
+import type { DeliveryStatus } from '#model/deliveries/delivery-status.js';
+import type { CloudEvent } from '#model/events/cloud-event.js';
+import { recordTime } from '#model/events/record-time.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { briefError } from '#shared/subscriptions/domain/delivery-status.js';
 import { shapeFor } from '#shared/subscriptions/domain/shape-for.js';
 import { AttemptLog, type Attempt } from '../../domain/attempts/attempt.js';

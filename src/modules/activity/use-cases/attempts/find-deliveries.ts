@@ -1,15 +1,19 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import type { CloudEvent } from '#common/events/cloud-event.js';
-import { keyFieldsOf } from '#common/events/event-key.js';
-import { isMessageId, messageId } from '#common/events/message-id.js';
 import { chosenPosition } from '#common/http/chosen-position.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
-import { attemptStatuses } from '#kafka/contracts/activity.contracts.js';
-import type { EventInTopic, EventSummary, WaitingEvent } from '#kafka/contracts/delivery-shapes.js';
-import type { EventPosition } from '#kafka/contracts/delivery-status.js';
-import { inTopic, readTopics, topicViews } from '#kafka/contracts/subscription-topics.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import { attemptStatuses } from '#model/deliveries/attempt-report.js';
+import type {
+  EventInTopic,
+  EventSummary,
+  WaitingEvent,
+} from '#model/deliveries/delivery-shapes.js';
+import type { EventPosition } from '#model/deliveries/delivery-status.js';
+import type { CloudEvent } from '#model/events/cloud-event.js';
+import { keyFieldsOf } from '#model/events/event-key.js';
+import { isMessageId, messageId } from '#model/events/message-id.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
+import { inTopic, readTopics, topicViews } from '#model/subscriptions/subscription-topics.js';
 import { requireTopic } from '#shared/subscriptions/domain/require-topic.js';
 import { SubscriptionNotFound } from '#shared/subscriptions/subscription.errors.js';
 import { attemptOf, LAST_KEY, newestAttempts } from '../../domain/attempts/attempt-pack.js';

@@ -1,8 +1,8 @@
 import { Injectable } from '@nestjs/common';
 
-import type { SubscriptionOf } from '#kafka/contracts/subscriptions.contracts.js';
-import { HIDDEN_VALUE } from '#kafka/contracts/webhook-settings.js';
-import type { RebuiltRequest } from '#kafka/contracts/webhooks.contracts.js';
+import type { RebuiltRequest } from '#model/deliveries/rebuilt-request.js';
+import type { SubscriptionOf } from '#model/subscriptions/subscription-state.js';
+import { HIDDEN_VALUE } from '#model/subscriptions/webhook-settings.js';
 import { onlyOrigin } from '#shared/auth/narrow-scopes/masks.js';
 import { hasScope, tenantFor } from '#shared/auth/permissions.js';
 import type { AttemptedEvent } from '#shared/auth/portal/opaque-ids.js';

@@ -8,14 +8,14 @@ import {
 } from '#common/collections/paging.js';
 import { CursorInvalid, RequestInvalid } from '#common/http/request-errors.js';
 import { Quotas } from '#common/quota/quotas.js';
-import { attemptStatuses, type AttemptStatus } from '#kafka/contracts/activity.contracts.js';
-import type { EventInTopic } from '#kafka/contracts/delivery-shapes.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
-import { requireTopic } from '#shared/subscriptions/domain/require-topic.js';
-import { keptName, type EventNames } from '#shared/telemetry/attempt-log/event-names.js';
+import { attemptStatuses, type AttemptStatus } from '#model/deliveries/attempt-report.js';
+import type { EventInTopic } from '#model/deliveries/delivery-shapes.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { holderOf } from '#shared/auth/holder.js';
 import { tenantFor, withVisibleDebugInfo } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
+import { requireTopic } from '#shared/subscriptions/domain/require-topic.js';
+import { keptName, type EventNames } from '#shared/telemetry/attempt-log/event-names.js';
 import {
   attemptOf,
   compareKeys,

@@ -3,9 +3,10 @@ import { Counter } from 'prom-client';
 
 import { messageOf } from '#common/errors/message-of.js';
 import { MetricsRegistry } from '#common/metrics/metrics-registry.js';
-import type { LogRecord, LogSlice } from '#kafka/client/event-log.js';
-import type { ActivityReport } from '#kafka/contracts/activity.contracts.js';
+import type { LogSlice } from '#kafka/client/event-log.js';
 import { ContractViolated } from '#kafka/transport/transport.errors.js';
+import type { ActivityReport } from '#model/deliveries/attempt-report.js';
+import type { LogRecord } from '#model/log/log-record.js';
 import { ReportTopic } from '#shared/telemetry/attempt-log/report-topic.js';
 import {
   isCausedByReports,

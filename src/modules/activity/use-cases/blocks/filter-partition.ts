@@ -1,16 +1,12 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Inject, Injectable } from '@nestjs/common';
 
-import { fromRecord } from '#common/events/codec/kafka-binding.js';
-import { frameOf } from '#common/events/registry/frame.js';
 import { BoundedScan, peekUntil } from '#kafka/client/bounded-scan.js';
-import {
-  EVENT_LOG,
-  type EventLog,
-  type LogRecord,
-  type TopicDescription,
-} from '#kafka/client/event-log.js';
+import { EVENT_LOG, type EventLog, type TopicDescription } from '#kafka/client/event-log.js';
 import type { OffsetRange } from '#kafka/client/offset-ranges.js';
+import { fromRecord } from '#model/events/codec/kafka-binding.js';
+import { frameOf } from '#model/events/registry/frame.js';
+import type { LogRecord } from '#model/log/log-record.js';
 import { readOnce } from '#shared/schema-registry/read-once.js';
 import { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
 import { addTerm, emptyBlock, isFull, type Block } from '../../domain/blocks/block.js';

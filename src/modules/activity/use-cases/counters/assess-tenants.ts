@@ -1,7 +1,7 @@
 import { Injectable } from '@nestjs/common';
 
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { TenantTrouble } from '#kafka/contracts/tenants.contracts.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { healthOf } from '#shared/subscriptions/domain/health.js';
 import { urgencyOf } from '../../domain/counters/lists.js';
 import { VisibleSubscriptions } from '../../reading/visible-subscriptions.js';

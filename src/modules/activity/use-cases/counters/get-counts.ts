@@ -1,16 +1,16 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import { CLOCK, type Clock } from '#common/time/clock.js';
 import { RequestInvalid } from '#common/http/request-errors.js';
+import { CLOCK, type Clock } from '#common/time/clock.js';
 import { queueRequests } from '#kafka/contracts/queues.contracts.js';
+import { webhookRequests } from '#kafka/contracts/webhooks.contracts.js';
+import type { RequestClient } from '#kafka/transport/client/request-client.js';
+import { InjectRequestClient } from '#kafka/transport/tokens.js';
 import {
   isWaitingEstimated,
   stateCounts,
   type StateCounts,
-} from '#kafka/contracts/state-counts.js';
-import { webhookRequests } from '#kafka/contracts/webhooks.contracts.js';
-import type { RequestClient } from '#kafka/transport/client/request-client.js';
-import { InjectRequestClient } from '#kafka/transport/tokens.js';
+} from '#model/deliveries/state-counts.js';
 import { requireAnyScope, seesTopicFigures } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { minuteOf, startOf } from '../../domain/counters/minutes.js';

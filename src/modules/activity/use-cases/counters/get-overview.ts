@@ -1,7 +1,7 @@
 import { Inject, Injectable } from '@nestjs/common';
 
 import { CLOCK, type Clock } from '#common/time/clock.js';
-import type { SubscriptionKind } from '#kafka/contracts/subscriptions.contracts.js';
+import type { SubscriptionKind } from '#model/subscriptions/subscription-state.js';
 import { seesTopicFigures } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { attentionOf, topOf, type Attention, type Top } from '../../domain/counters/attention.js';

@@ -2,8 +2,8 @@ import * as fc from 'fast-check';
 
 import { orders } from '#common/collections/sorted-page.js';
 import { systemClock } from '#common/time/clock.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { StateTable } from '#kafka/transport/state/state-table.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { ADMIN } from '#shared/auth/principal.js';
 import { subscriptionState } from '#shared/subscriptions/testing/subscription-state.js';
 import { VisibleSubscriptions } from '../../reading/visible-subscriptions.js';

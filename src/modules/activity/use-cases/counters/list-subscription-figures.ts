@@ -10,16 +10,16 @@ import {
   type PageRequest,
 } from '#common/collections/sorted-page.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
-import type { Undelivered } from '#kafka/contracts/delivery-shapes.js';
-import type { Health, HealthState } from '#kafka/contracts/health.contracts.js';
-import { subscribedTopics } from '#kafka/contracts/subscription-topics.js';
-import {
-  subscriptionsState,
-  type SubscriptionKind,
-  type SubscriptionState,
-} from '#kafka/contracts/subscriptions.contracts.js';
+import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import type { Undelivered } from '#model/deliveries/delivery-shapes.js';
+import type { Health, HealthState } from '#model/subscriptions/health.js';
+import type {
+  SubscriptionKind,
+  SubscriptionState,
+} from '#model/subscriptions/subscription-state.js';
+import { subscribedTopics } from '#model/subscriptions/subscription-topics.js';
 import { hasScope } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { healthOf } from '#shared/subscriptions/domain/health.js';

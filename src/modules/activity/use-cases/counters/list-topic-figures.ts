@@ -9,10 +9,11 @@ import {
   type PageRequest,
 } from '#common/collections/sorted-page.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
-import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
-import { subscribedTopics, topicViews } from '#kafka/contracts/subscription-topics.js';
+import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import { subscribedTopics, topicViews } from '#model/subscriptions/subscription-topics.js';
+import type { TopicState } from '#model/topics/topic-state.js';
 import { seesTopicFigures } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { topicList, trendOf, type TopicRow } from '../../domain/counters/lists.js';

@@ -2,15 +2,14 @@ import { Inject, Injectable } from '@nestjs/common';
 
 import { TaskRunner } from '#common/async/task-runner.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
-import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
-import { topicViews } from '#kafka/contracts/subscription-topics.js';
-import {
-  subscriptionsState,
-  type SubscriptionState,
-} from '#kafka/contracts/subscriptions.contracts.js';
+import { topicsState } from '#kafka/contracts/catalog.contracts.js';
+import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { StateTables } from '#kafka/transport/state/state-tables.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
+import { topicViews } from '#model/subscriptions/subscription-topics.js';
+import type { TopicState } from '#model/topics/topic-state.js';
 import { Increments } from '../../domain/counters/counts.js';
 import { KEPT_MINUTES, MINUTE_MS, minuteOf } from '../../domain/counters/minutes.js';
 import { CounterStore } from '../../persistence/counter.store.js';

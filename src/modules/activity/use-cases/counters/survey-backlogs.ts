@@ -3,14 +3,15 @@ import { CachedReading } from '#common/async/cached-reading.js';
 import { requestsByKind } from '#kafka/contracts/requests-by-kind.js';
 
 import { CLOCK, type Clock } from '#common/time/clock.js';
-import { type Backlog, type BacklogPage } from '#kafka/contracts/backlog.contracts.js';
+import type { BacklogPage } from '#kafka/contracts/backlog.contracts.js';
+import type { RequestClient } from '#kafka/transport/client/request-client.js';
+import { InjectRequestClient } from '#kafka/transport/tokens.js';
+import type { Backlog } from '#model/deliveries/backlog.js';
 import {
   subscriptionKinds,
   type SubscriptionKind,
   type SubscriptionState,
-} from '#kafka/contracts/subscriptions.contracts.js';
-import type { RequestClient } from '#kafka/transport/client/request-client.js';
-import { InjectRequestClient } from '#kafka/transport/tokens.js';
+} from '#model/subscriptions/subscription-state.js';
 import type { Alike } from '../../reading/visible-subscriptions.js';
 
 /** The backlogs of all tenants by uid, and the kinds whose module did not answer. */

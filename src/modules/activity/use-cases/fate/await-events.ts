@@ -3,14 +3,14 @@ import { Injectable } from '@nestjs/common';
 import { WakeUp } from '#common/async/wake-up.js';
 import { chunksOf } from '#common/collections/chunks-of.js';
 import { MillraceError } from '#common/errors/millrace-error.js';
-import { EventNotFound } from '#common/events/topic.errors.js';
 import { Quotas } from '#common/quota/quotas.js';
-import type { ChosenEvent } from '#kafka/contracts/delivery-shapes.js';
-import { MAX_RESULTS_BYTES, MAX_STATUSES } from '#kafka/contracts/delivery-status.js';
 import { locateScheduledEvents } from '#kafka/contracts/scheduler.contracts.js';
+import { MAX_RESULTS_BYTES, MAX_STATUSES } from '#kafka/contracts/status-requests.js';
 import type { RequestClient } from '#kafka/transport/client/request-client.js';
 import { InjectRequestClient } from '#kafka/transport/tokens.js';
 import { RemoteError } from '#kafka/transport/transport.errors.js';
+import type { ChosenEvent } from '#model/deliveries/delivery-shapes.js';
+import { EventNotFound } from '#model/events/topic.errors.js';
 import { holderOf } from '#shared/auth/holder.js';
 import {
   hasScope,

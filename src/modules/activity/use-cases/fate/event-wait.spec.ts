@@ -1,4 +1,4 @@
-import type { DeliveryStatus } from '#kafka/contracts/delivery-status.js';
+import type { DeliveryStatus } from '#model/deliveries/delivery-status.js';
 import type { StatusWaiter } from '#shared/subscriptions/waits/status-waiter.js';
 import { EventWait } from './event-wait.js';
 import { sharingWaits, type Waiter } from './shared-waits.js';

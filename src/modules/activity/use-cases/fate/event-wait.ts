@@ -1,12 +1,12 @@
 import { groupBy } from '#common/collections/group-by.js';
 import type { Holder } from '#common/quota/quota.js';
+import { MAX_RESULTS_BYTES } from '#kafka/contracts/status-requests.js';
 import {
   isUnfinished,
-  MAX_RESULTS_BYTES,
   type DeliveryStatus,
   type EventPosition,
-} from '#kafka/contracts/delivery-status.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+} from '#model/deliveries/delivery-status.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { checkedStatus } from '../../domain/fate/checked-status.js';
 import type { LocatedEvent, Match } from '../../domain/fate/match.js';
 import { isWanted } from '../../domain/fate/publisher-view.js';

@@ -1,18 +1,16 @@
 import { Injectable } from '@nestjs/common';
 
 import type { Page } from '#common/collections/paging.js';
-import { keyFieldsOf, type KeyFields } from '#common/events/event-key.js';
-import { messageId } from '#common/events/message-id.js';
-import { recordTime } from '#common/events/record-time.js';
-import { EventNotFound } from '#common/events/topic.errors.js';
-import type { ChosenEvent } from '#kafka/contracts/delivery-shapes.js';
-import { topicViews } from '#kafka/contracts/subscription-topics.js';
-import {
-  subscriptionsState,
-  type SubscriptionState,
-} from '#kafka/contracts/subscriptions.contracts.js';
+import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import type { ChosenEvent } from '#model/deliveries/delivery-shapes.js';
+import { keyFieldsOf, type KeyFields } from '#model/events/event-key.js';
+import { messageId } from '#model/events/message-id.js';
+import { recordTime } from '#model/events/record-time.js';
+import { EventNotFound } from '#model/events/topic.errors.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
+import { topicViews } from '#model/subscriptions/subscription-topics.js';
 import { NEEDS_BROWSE } from '#shared/auth/narrow-scopes/masks.js';
 import {
   hasAnyScope,

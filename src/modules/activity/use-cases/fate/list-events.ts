@@ -1,10 +1,10 @@
 import { Injectable } from '@nestjs/common';
 
-import { keyFieldsOf } from '#common/events/event-key.js';
-import { compileFilter } from '#common/events/filter/compile-filter.js';
-import { messageId } from '#common/events/message-id.js';
-import { recordTime } from '#common/events/record-time.js';
-import type { ChosenEvent, EventSummary } from '#kafka/contracts/delivery-shapes.js';
+import type { ChosenEvent, EventSummary } from '#model/deliveries/delivery-shapes.js';
+import { keyFieldsOf } from '#model/events/event-key.js';
+import { compileFilter } from '#model/events/filter/compile-filter.js';
+import { messageId } from '#model/events/message-id.js';
+import { recordTime } from '#model/events/record-time.js';
 import { requireRightToFilter } from '#shared/auth/narrow-scopes/open-attributes.js';
 import { requireAnyScope } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';

@@ -1,16 +1,15 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import { hasUniqueKey } from '#common/events/event-key.js';
 import type { Holder } from '#common/quota/quota.js';
 import { Quotas, ShareUsedUp } from '#common/quota/quotas.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
-import { keysState, type KeyState } from '#kafka/contracts/access.contracts.js';
-import {
-  subscriptionsState,
-  type SubscriptionState,
-} from '#kafka/contracts/subscriptions.contracts.js';
+import { keysState } from '#kafka/contracts/access.contracts.js';
+import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import type { KeyState } from '#model/access/key-state.js';
+import { hasUniqueKey } from '#model/events/event-key.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { KeyInvalid } from '#shared/auth/auth.errors.js';
 import { requireUnexpired } from '#shared/auth/expiry.js';
 import { holderOf } from '#shared/auth/holder.js';

@@ -1,13 +1,14 @@
 import { Inject, Injectable } from '@nestjs/common';
 
 import type { Page } from '#common/collections/paging.js';
-import type { CloudEvent } from '#common/events/cloud-event.js';
-import { fromRecord } from '#common/events/codec/kafka-binding.js';
-import { isMessageId, messageId } from '#common/events/message-id.js';
 import { RequestInvalid } from '#common/http/request-errors.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
-import { EVENT_LOG, type EventLog, type LogRecord } from '#kafka/client/event-log.js';
-import type { EventPosition } from '#kafka/contracts/delivery-status.js';
+import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
+import type { EventPosition } from '#model/deliveries/delivery-status.js';
+import type { CloudEvent } from '#model/events/cloud-event.js';
+import { fromRecord } from '#model/events/codec/kafka-binding.js';
+import { isMessageId, messageId } from '#model/events/message-id.js';
+import type { LogRecord } from '#model/log/log-record.js';
 import { isOfTenant } from '#shared/schema-registry/is-of-tenant.js';
 import { readOnce, type RecordView } from '#shared/schema-registry/read-once.js';
 import { RecordDecoder } from '#shared/schema-registry/record-decoder.js';

@@ -1,4 +1,4 @@
-import type { DeliveryStatus } from '#kafka/contracts/delivery-status.js';
+import type { DeliveryStatus } from '#model/deliveries/delivery-status.js';
 import type { StatusWaiter } from '#shared/subscriptions/waits/status-waiter.js';
 
 /** Begins the wait for a status: see `StatusWaiter.wait`. */

@@ -10,7 +10,7 @@ import {
   type PageRequest,
 } from '#common/collections/sorted-page.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
-import type { EventPosition } from '#kafka/contracts/delivery-status.js';
+import type { EventPosition } from '#model/deliveries/delivery-status.js';
 import { requireTopic, seesGroups, seesTopic } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { follow, type GroupState } from '../../domain/groups/group-progress.js';

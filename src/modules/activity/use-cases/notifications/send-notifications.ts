@@ -3,18 +3,17 @@ import type { ConfigType } from '@nestjs/config';
 
 import { TaskRunner } from '#common/async/task-runner.js';
 import { notificationsConfig } from '#common/config/notifications.config.js';
-import type { CloudEvent } from '#common/events/cloud-event.js';
-import { toRecord } from '#common/events/codec/to-record.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
-import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
-import { subscribedTopics } from '#kafka/contracts/subscription-topics.js';
-import {
-  subscriptionsState,
-  type SubscriptionState,
-} from '#kafka/contracts/subscriptions.contracts.js';
+import { topicsState } from '#kafka/contracts/catalog.contracts.js';
+import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
 import { TransportUnavailable } from '#kafka/transport/transport.errors.js';
+import type { CloudEvent } from '#model/events/cloud-event.js';
+import { toRecord } from '#model/events/codec/to-record.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
+import { subscribedTopics } from '#model/subscriptions/subscription-topics.js';
+import type { TopicState } from '#model/topics/topic-state.js';
 import {
   failoverNotificationOf,
   groupNotificationOf,

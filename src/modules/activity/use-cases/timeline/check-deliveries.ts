@@ -3,13 +3,10 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 
 import { chunksOf } from '#common/collections/chunks-of.js';
 import { groupBy } from '#common/collections/group-by.js';
-import { EventNotFound, TopicNotFound } from '#common/events/topic.errors.js';
-import {
-  MAX_LISTED_STATUSES,
-  type EventPosition,
-  type ListedStatus,
-} from '#kafka/contracts/delivery-status.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import { MAX_LISTED_STATUSES, type ListedStatus } from '#kafka/contracts/status-requests.js';
+import type { EventPosition } from '#model/deliveries/delivery-status.js';
+import { EventNotFound, TopicNotFound } from '#model/events/topic.errors.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import type { Principal } from '#shared/auth/principal.js';
 import type { Attempt } from '../../domain/attempts/attempt.js';
 import { checkedStatus } from '../../domain/fate/checked-status.js';

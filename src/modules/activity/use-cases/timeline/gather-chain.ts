@@ -4,23 +4,19 @@ import { crc32 } from 'node:zlib';
 
 import { chunksOf } from '#common/collections/chunks-of.js';
 import { MillraceError } from '#common/errors/millrace-error.js';
-import { fromRecord } from '#common/events/codec/kafka-binding.js';
-import { causeOf, correlationIdOf } from '#common/events/correlation.js';
-import { messageId as messageIdOf } from '#common/events/message-id.js';
-import { millisecondsOf } from '#common/events/record-time.js';
 import { BoundedScan } from '#kafka/client/bounded-scan.js';
-import {
-  EVENT_LOG,
-  type EventLog,
-  type LogRecord,
-  type TopicDescription,
-} from '#kafka/client/event-log.js';
+import { EVENT_LOG, type EventLog, type TopicDescription } from '#kafka/client/event-log.js';
 import { LogError, LogTopicGone } from '#kafka/client/log.errors.js';
 import type { OffsetRange } from '#kafka/client/offset-ranges.js';
 import type { RequestOf } from '#kafka/contracts/contract.js';
 import { listReminders } from '#kafka/contracts/scheduler.contracts.js';
 import type { RequestClient } from '#kafka/transport/client/request-client.js';
 import { InjectRequestClient } from '#kafka/transport/tokens.js';
+import { fromRecord } from '#model/events/codec/kafka-binding.js';
+import { causeOf, correlationIdOf } from '#model/events/correlation.js';
+import { messageId as messageIdOf } from '#model/events/message-id.js';
+import { millisecondsOf } from '#model/events/record-time.js';
+import type { LogRecord } from '#model/log/log-record.js';
 import { seesTopic } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import type { Chain } from '../../domain/timeline/chain.js';

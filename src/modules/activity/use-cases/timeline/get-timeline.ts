@@ -1,8 +1,8 @@
 import { Injectable } from '@nestjs/common';
 
 import { decodePageCursor, encodePageCursor } from '#common/collections/paging.js';
-import { causeOf } from '#common/events/correlation.js';
 import { CursorInvalid } from '#common/http/request-errors.js';
+import { causeOf } from '#model/events/correlation.js';
 import { requireAnyScope, withVisibleDebugInfo } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { excerptOf } from '../../domain/fate/event-text.js';

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 
-import type { Gap } from '#kafka/client/position.js';
+import type { Gap } from '#model/log/position.js';
 import { TooManySlices } from './job.errors.js';
 import { secondsLeft } from './job.js';
 import { MAX_SLICES, planSlices, withGaps, type Slice } from './slice.js';

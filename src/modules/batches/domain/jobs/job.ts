@@ -1,6 +1,6 @@
-import { compileFilter, type EventPredicate } from '#common/events/filter/compile-filter.js';
-import { batchLimits, type FilesSettings } from '#kafka/contracts/batch-settings.js';
-import type { FilterExpression } from '#kafka/contracts/subscriptions.contracts.js';
+import { compileFilter, type EventPredicate } from '#model/events/filter/compile-filter.js';
+import { batchLimits, type FilesSettings } from '#model/subscriptions/batch-settings.js';
+import type { FilterExpression } from '#model/subscriptions/subscription-state.js';
 import type { StartPosition } from '#shared/subscriptions/positions/start-position.js';
 import type { FolderOwner } from '../ports.js';
 

@@ -1,7 +1,7 @@
-import { PositionInvalid } from '#common/events/topic.errors.js';
 import { FieldInvalid } from '#common/http/request-errors.js';
 import { stringifyKeepingDigits } from '#common/json/long-numbers.js';
-import type { Gap } from '#kafka/client/position.js';
+import { PositionInvalid } from '#model/events/topic.errors.js';
+import type { Gap } from '#model/log/position.js';
 import {
   JobCancelled,
   LeaseLost,

@@ -4,13 +4,14 @@ import { DataSource, MoreThan, type EntityManager } from 'typeorm';
 
 import { queryEntities, rowOf } from '#common/database/entities.js';
 import type { AuditEntry } from '#kafka/contracts/audit.contracts.js';
-import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
+import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
 import { TransportRegistry } from '#kafka/transport/transport-registry.js';
-import { recording } from '#shared/telemetry/audit/record-action.js';
+import type { TopicState } from '#model/topics/topic-state.js';
 import { TenantFence } from '#shared/auth/tenant-fence/tenant-fence.js';
+import { recording } from '#shared/telemetry/audit/record-action.js';
 import { JobCancelled, JobNotFound } from '../../domain/jobs/job.errors.js';
 import type { Job, JobProgress, JobStatus } from '../../domain/jobs/job.js';
 import type { PartitionRange } from '../../domain/jobs/slice.js';

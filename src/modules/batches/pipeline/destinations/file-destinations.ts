@@ -5,7 +5,7 @@ import { MachineCredentials } from '#common/aws/machine-credentials.js';
 import { filesConfig } from '#common/config/files.config.js';
 import { AddressGuard } from '#common/net/address-guard.js';
 import { Quotas } from '#common/quota/quotas.js';
-import type { FilesSettings } from '#kafka/contracts/batch-settings.js';
+import type { FilesSettings } from '#model/subscriptions/batch-settings.js';
 import { FilesDefinitions } from '#shared/subscriptions/file-settings/files-definitions.js';
 import type { Destination, Destinations, FolderOwner } from '../../domain/ports.js';
 import { storeHolderOf } from '../../domain/store-holder.js';

@@ -1,8 +1,8 @@
 import { Inject, Injectable } from '@nestjs/common';
 
 import { ownedBy } from '#common/quota/quota.js';
-import type { Gap } from '#kafka/client/position.js';
-import type { FilesSettings } from '#kafka/contracts/batch-settings.js';
+import type { Gap } from '#model/log/position.js';
+import type { FilesSettings } from '#model/subscriptions/batch-settings.js';
 import { FilePeriod } from '../../domain/file-period.js';
 import type { Job } from '../../domain/jobs/job.js';
 import { exported, withGaps, type ExportFile, type Slice } from '../../domain/jobs/slice.js';

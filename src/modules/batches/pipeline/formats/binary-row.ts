@@ -3,13 +3,13 @@
  * in the order of the schema. A cell is its length and its bytes. The cell of a map or a list holds
  * a cell for each field of each entry. Integers are little-endian.
  */
-import { ByteRange } from '#common/events/byte-range.js';
-import { knownAttributes, type CloudEvent } from '#common/events/cloud-event.js';
-import type { KafkaHeader } from '#common/events/codec/kafka-binding.js';
-import { writeAttributeText, writeMessageId } from '#common/events/codec/write-event.js';
-import { headersNamed } from '#common/events/record-headers.js';
-import { millisecondsOf } from '#common/events/record-time.js';
 import type { JsonWriter } from '#common/json/json-writer.js';
+import { ByteRange } from '#model/events/byte-range.js';
+import { knownAttributes, type CloudEvent } from '#model/events/cloud-event.js';
+import type { KafkaHeader } from '#model/events/codec/kafka-binding.js';
+import { writeAttributeText, writeMessageId } from '#model/events/codec/write-event.js';
+import { headersNamed } from '#model/events/record-headers.js';
+import { millisecondsOf } from '#model/events/record-time.js';
 import type { FileEvent } from '../../domain/ports.js';
 import { LENGTH_BYTES, NULL } from './cells.js';
 import { hasTextPayload, isKeyText, isText, keyOf, payloadOf } from './row-values.js';

@@ -1,4 +1,4 @@
-import type { FileFormat } from '#kafka/contracts/batch-settings.js';
+import type { FileFormat } from '#model/subscriptions/batch-settings.js';
 
 /** The encoded part of a file. It is all that a format needs to continue the file. */
 export interface Encoded {

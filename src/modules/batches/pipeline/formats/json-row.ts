@@ -1,12 +1,12 @@
 /** An event as a line of an NDJSON file, in the columns of docs/reference/files.md. */
-import { ByteRange } from '#common/events/byte-range.js';
-import { knownAttributes, type CloudEvent } from '#common/events/cloud-event.js';
-import type { KafkaHeader } from '#common/events/codec/kafka-binding.js';
-import { writeAttribute, writeMessageId } from '#common/events/codec/write-event.js';
-import { headersNamed } from '#common/events/record-headers.js';
-import { recordTime } from '#common/events/record-time.js';
 import { Fragment, type JsonWriter } from '#common/json/json-writer.js';
-import type { LogRecord } from '#kafka/client/event-log.js';
+import { ByteRange } from '#model/events/byte-range.js';
+import { knownAttributes, type CloudEvent } from '#model/events/cloud-event.js';
+import type { KafkaHeader } from '#model/events/codec/kafka-binding.js';
+import { writeAttribute, writeMessageId } from '#model/events/codec/write-event.js';
+import { headersNamed } from '#model/events/record-headers.js';
+import { recordTime } from '#model/events/record-time.js';
+import type { LogRecord } from '#model/log/log-record.js';
 import type { FileEvent } from '../../domain/ports.js';
 import { hasTextPayload, isKeyText, isText, keyOf, payloadOf } from './row-values.js';
 

@@ -1,7 +1,7 @@
 /** The rules that decide between the text column and the binary column of a pair. */
-import { ByteRange } from '#common/events/byte-range.js';
-import { keyRange } from '#common/events/codec/record-bytes.js';
-import { isTextKey, keyBytesOf } from '#common/events/event-key.js';
+import { ByteRange } from '#model/events/byte-range.js';
+import { keyRange } from '#model/events/codec/record-bytes.js';
+import { isTextKey, keyBytesOf } from '#model/events/event-key.js';
 import type { FileEvent } from '../../domain/ports.js';
 
 /** JSON needs up to six characters for a byte of text, and readers limit the length of a string. */

@@ -2,12 +2,12 @@ import * as fc from 'fast-check';
 import { parquetMetadata } from 'hyparquet';
 
 import { encodeBatch } from '@millrace/kafka-protocol/records/encode-batch.js';
-import { fromRecord, type ReadRecord } from '#common/events/codec/kafka-binding.js';
-import { hostileRecord } from '#common/events/testing/hostile-records.js';
-import { referenceEvent } from '#common/events/testing/reference-reader.js';
 import { JsonWriter } from '#common/json/json-writer.js';
 import { decodeRecords } from '#kafka/client/protocol/decode-records.js';
 import { intactBatches } from '#kafka/client/protocol/split-batches.js';
+import { fromRecord, type ReadRecord } from '#model/events/codec/kafka-binding.js';
+import { hostileRecord } from '#model/events/testing/hostile-records.js';
+import { referenceEvent } from '#model/events/testing/reference-reader.js';
 import { parquetRowsOf } from '../../../../../test/support/file-rows.js';
 import { headerOf, place } from '../../../../../test/support/foreign-record.js';
 import { cases } from '../../../../../test/support/property-cases.js';

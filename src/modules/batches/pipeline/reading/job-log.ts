@@ -1,16 +1,18 @@
 import { Inject, Injectable } from '@nestjs/common';
 
 import { unlessAborted } from '#common/async/wait.js';
-import type { CloudEvent } from '#common/events/cloud-event.js';
-import { positionOf, writeEnvelope } from '#common/events/event-envelope.js';
-import { compileMightPass } from '#common/events/filter/compile-filter.js';
 import { JsonWriter } from '#common/json/json-writer.js';
-import { EVENT_LOG, type EventLog, type LogRecord } from '#kafka/client/event-log.js';
+import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import { LogUnavailable } from '#kafka/client/log.errors.js';
-import type { Gap } from '#kafka/client/position.js';
-import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
+import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import type { CloudEvent } from '#model/events/cloud-event.js';
+import { positionOf, writeEnvelope } from '#model/events/event-envelope.js';
+import { compileMightPass } from '#model/events/filter/compile-filter.js';
+import type { LogRecord } from '#model/log/log-record.js';
+import type { Gap } from '#model/log/position.js';
+import type { TopicState } from '#model/topics/topic-state.js';
 import { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
 import { RegistryUnavailable } from '#shared/schema-registry/registry.errors.js';
 import { matcherOf, type Job } from '../../domain/jobs/job.js';

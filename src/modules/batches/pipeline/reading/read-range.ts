@@ -1,11 +1,13 @@
-import type { EventLog, LogAdmin, LogRecord } from '#kafka/client/event-log.js';
+import type { EventLog, LogAdmin } from '#kafka/client/event-log.js';
 import {
   LogOffsetOutOfRange,
   LogTopicGone,
   LogUnavailable,
   LogUnreadable,
 } from '#kafka/client/log.errors.js';
-import { skippedAfter, type Gap } from '#kafka/client/position.js';
+import { skippedAfter } from '#kafka/client/skipped-after.js';
+import type { LogRecord } from '#model/log/log-record.js';
+import type { Gap } from '#model/log/position.js';
 
 /** Small, because a hundred partitions may each hold a slice. */
 export const SLICE_BYTES = 128 * 1024;

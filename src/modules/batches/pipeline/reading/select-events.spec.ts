@@ -1,7 +1,7 @@
-import { plainEvent } from '#common/events/cloud-event.js';
-import { fromRecord, type ReadRecord } from '#common/events/codec/kafka-binding.js';
-import { EventData } from '#common/events/event-data.js';
 import { recordAt } from '#kafka/client/testing/log-record.js';
+import { plainEvent } from '#model/events/cloud-event.js';
+import { fromRecord, type ReadRecord } from '#model/events/codec/kafka-binding.js';
+import { EventData } from '#model/events/event-data.js';
 import { selectEvents, type Decoder } from './select-events.js';
 
 it('decodes records with large JSON in pieces, and only when these are needed', () => {

@@ -1,7 +1,7 @@
 /** Turns records into the events of files and jobs, with or without a schema registry. */
-import type { CloudEvent } from '#common/events/cloud-event.js';
-import { fromRecord, type ReadRecord } from '#common/events/codec/kafka-binding.js';
-import type { LogRecord } from '#kafka/client/event-log.js';
+import type { CloudEvent } from '#model/events/cloud-event.js';
+import { fromRecord, type ReadRecord } from '#model/events/codec/kafka-binding.js';
+import type { LogRecord } from '#model/log/log-record.js';
 import { isOfTenant } from '#shared/schema-registry/is-of-tenant.js';
 import type { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
 import { RegistryUnavailable } from '#shared/schema-registry/registry.errors.js';

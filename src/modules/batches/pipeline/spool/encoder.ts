@@ -1,7 +1,7 @@
 import { Worker } from 'node:worker_threads';
 import pLimit from 'p-limit';
 
-import type { FileEncoding } from '#kafka/contracts/batch-settings.js';
+import type { FileEncoding } from '#model/subscriptions/batch-settings.js';
 import type { LocalFile } from '../../domain/ports.js';
 import type { Encoded, Fit } from '../formats/format.js';
 

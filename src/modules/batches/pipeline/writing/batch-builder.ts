@@ -1,5 +1,6 @@
-import type { LogRecord, LogSlice } from '#kafka/client/event-log.js';
+import type { LogSlice } from '#kafka/client/event-log.js';
 import { FRESH_MS } from '#kafka/client/read/chunk-cache.js';
+import type { LogRecord } from '#model/log/log-record.js';
 import { SubscriptionMatcher } from '#shared/subscriptions/domain/subscription-matcher.js';
 import { FilePeriod } from '../../domain/file-period.js';
 import type { FileEvent } from '../../domain/ports.js';

@@ -1,6 +1,7 @@
 import { LogOffsetOutOfRange, LogTopicGone } from '#kafka/client/log.errors.js';
 import type { PositionLost } from '#kafka/client/partition-loop.js';
-import { reconcile, skippedAfter, type Reconciled } from '#kafka/client/position.js';
+import { skippedAfter } from '#kafka/client/skipped-after.js';
+import { reconcile, type Reconciled } from '#model/log/position.js';
 import {
   newestRevision,
   rematchOffset,

@@ -5,13 +5,9 @@ import { forEachYielding } from '#common/async/for-each-yielding.js';
 import { Semaphore } from '#common/async/semaphore.js';
 import { groupBy } from '#common/collections/group-by.js';
 import { throttledWarning } from '#common/logging/throttled-warning.js';
-import type {
-  EventLog,
-  PartitionGroup,
-  PartitionGroupListener,
-  TopicPartition,
-} from '#kafka/client/event-log.js';
+import type { EventLog, PartitionGroup, PartitionGroupListener } from '#kafka/client/event-log.js';
 import { isSurelyMember } from '#kafka/client/group/is-surely-member.js';
+import type { TopicPartition } from '#model/log/log-record.js';
 import { outsideGroup, type UnservedPartition } from '#shared/subscriptions/domain/unserved.js';
 import type { Destinations } from '../../domain/ports.js';
 import { PartitionWriter } from './partition-writer.js';

@@ -1,9 +1,9 @@
-import type { LogRecord } from '#kafka/client/event-log.js';
-import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
-import { shapeFor } from '#shared/subscriptions/domain/shape-for.js';
-import type { OffsetRange } from '#shared/telemetry/attempt-log/attempt-ranges.js';
+import type { AttemptFault } from '#model/deliveries/delivery-shapes.js';
+import type { LogRecord } from '#model/log/log-record.js';
 import type { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
+import { shapeFor } from '#shared/subscriptions/domain/shape-for.js';
 import type { SubscriptionMatcher } from '#shared/subscriptions/domain/subscription-matcher.js';
+import type { OffsetRange } from '#shared/telemetry/attempt-log/attempt-ranges.js';
 import type { FileEvent } from '../../domain/ports.js';
 import {
   countUndecodable,

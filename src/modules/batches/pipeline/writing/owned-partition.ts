@@ -1,5 +1,5 @@
-import type { LogRecord } from '#kafka/client/event-log.js';
 import { LogUnavailable } from '#kafka/client/log.errors.js';
+import type { LogRecord } from '#model/log/log-record.js';
 import { batchWaitMs } from '#shared/subscriptions/domain/batch-wait.js';
 import type { Progress } from '../../domain/progress.js';
 import type { Retention } from '../../domain/retention-risk.js';

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 
-import type { LogRecord } from '#kafka/client/event-log.js';
+import type { LogRecord } from '#model/log/log-record.js';
 import { unpackRanges } from '#shared/telemetry/attempt-log/attempt-ranges.js';
 import { cases } from '../../../../../test/support/property-cases.js';
 import { folderOf, HOUR_MS } from '../../domain/layout.js';

@@ -7,8 +7,8 @@ import { randomBytes } from 'node:crypto';
 
 import { sleep } from '#common/async/wait.js';
 import { LogError } from '#kafka/client/log.errors.js';
-import type { Gap } from '#kafka/client/position.js';
 import { FRESH_MS } from '#kafka/client/read/chunk-cache.js';
+import type { Gap } from '#model/log/position.js';
 import { SubscriptionMatcher } from '#shared/subscriptions/domain/subscription-matcher.js';
 import type { FilePeriod } from '../../domain/file-period.js';
 import { fileNameOf, folderOf } from '../../domain/layout.js';

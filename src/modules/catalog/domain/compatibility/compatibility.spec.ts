@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
-import { compileSchema } from '#common/events/schema/compile-schema.js';
-import type { CompatibilityMode } from '#kafka/contracts/catalog.contracts.js';
+import { compileSchema } from '#model/events/schema/compile-schema.js';
+import type { CompatibilityMode } from '#model/topics/topic-state.js';
 import { cases } from '../../../../../test/support/property-cases.js';
 import type { SchemaDocument } from '../event-schema.js';
 import { compatibilityFaults, requireCompatible } from './compatibility.js';

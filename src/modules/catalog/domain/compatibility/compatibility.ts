@@ -1,4 +1,4 @@
-import type { CompatibilityMode } from '#kafka/contracts/catalog.contracts.js';
+import type { CompatibilityMode } from '#model/topics/topic-state.js';
 import { CompatibilityUndecidable, SchemaIncompatible } from '../catalog.errors.js';
 import type { SchemaDocument } from '../event-schema.js';
 import { Inclusion, type Fits, type InclusionFault } from './inclusion.js';

@@ -1,4 +1,4 @@
-import { compileSchema } from '#common/events/schema/compile-schema.js';
+import { compileSchema } from '#model/events/schema/compile-schema.js';
 import { compatibilityFaults, requireCompatible } from './compatibility.js';
 import type { Fits } from './inclusion.js';
 

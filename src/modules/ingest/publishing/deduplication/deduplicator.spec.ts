@@ -1,17 +1,17 @@
 import * as fc from 'fast-check';
 
-import { toRecord } from '#common/events/codec/to-record.js';
 import { LogDiskFull, LogOverloaded } from '#kafka/client/log.errors.js';
+import { toRecord } from '#model/events/codec/to-record.js';
+import type { AcceptedEvent } from '#shared/publishing/domain/accept-event.js';
+import { RepeatUndecided } from '#shared/publishing/domain/ingest.errors.js';
+import type { Position, PublishOutcome } from '#shared/publishing/domain/stored-events.js';
 import { IdempotencyKeyReused } from '#shared/publishing/idempotency-key.js';
 import { cases } from '../../../../../test/support/property-cases.js';
 import { randomNumbers } from '../../../../../test/support/random-numbers.js';
-import type { AcceptedEvent } from '#shared/publishing/domain/accept-event.js';
 import { identitiesOf, type Deduplication } from '../../domain/deduplication.js';
-import { RepeatUndecided } from '#shared/publishing/domain/ingest.errors.js';
-import type { Position, PublishOutcome } from '#shared/publishing/domain/stored-events.js';
-import { LEASE_MS } from './reservation-terms.js';
 import { Deduplicator, type Send } from './deduplicator.js';
 import type { ReservationStore, TopicLog } from './ports.js';
+import { LEASE_MS } from './reservation-terms.js';
 import { SimulatedWorld, type Fate, type Step } from './testing/simulated-world.js';
 
 const HOUR = 3_600;

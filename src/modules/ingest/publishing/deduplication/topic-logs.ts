@@ -8,10 +8,10 @@ import { CLOCK, type Clock } from '#common/time/clock.js';
 import { BoundedScan } from '#kafka/client/bounded-scan.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import { LogOffsetOutOfRange, LogTopicGone, LogUnavailable } from '#kafka/client/log.errors.js';
-import type { TopicState } from '#kafka/contracts/catalog.contracts.js';
+import type { TopicState } from '#model/topics/topic-state.js';
 import type { Place } from '../../domain/deduplication.js';
-import { RESERVATION_HEADER } from './reservation-terms.js';
 import type { PartitionEnd, SearchRange, TopicLog } from './ports.js';
+import { RESERVATION_HEADER } from './reservation-terms.js';
 
 /** An older end is still a lower bound of new offsets, but makes a search longer. */
 const FRESH_MS = 1_000;

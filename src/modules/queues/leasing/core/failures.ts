@@ -1,6 +1,6 @@
 /** The ways in which a queue's delivery fails. Pure. */
-import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
-import type { Settlement } from '#kafka/contracts/lease-shapes.js';
+import type { AttemptFault } from '#model/deliveries/delivery-shapes.js';
+import type { Settlement } from '#model/deliveries/lease-shapes.js';
 
 /**
  * In dead letters. The worker did not settle the message before its lease ended. The error's

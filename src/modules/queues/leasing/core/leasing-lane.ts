@@ -1,5 +1,5 @@
-import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
-import type { AckResult } from '#kafka/contracts/lease-shapes.js';
+import type { AttemptFault } from '#model/deliveries/delivery-shapes.js';
+import type { AckResult } from '#model/deliveries/lease-shapes.js';
 import type {
   EndedLease,
   KeptRecord,

@@ -1,4 +1,4 @@
-import { isUnfinished, type DeliveryStatus } from '#kafka/contracts/delivery-status.js';
+import { isUnfinished, type DeliveryStatus } from '#model/deliveries/delivery-status.js';
 
 /** An unfinished job in the memory of its owner. */
 export type LiveStatus = Pick<

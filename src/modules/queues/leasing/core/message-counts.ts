@@ -1,4 +1,4 @@
-import type { MessageCounts } from '#kafka/contracts/lease-shapes.js';
+import type { MessageCounts } from '#model/deliveries/lease-shapes.js';
 import type { Delivery } from '#shared/delivery/core/delivery.js';
 import type { LaneLimiter } from '#shared/delivery/core/limits/lane-limiter.js';
 

@@ -1,5 +1,5 @@
-import type { RetryOptions } from '#common/events/retry-options.js';
-import type { AttemptFault, DebugInfo } from '#kafka/contracts/delivery-shapes.js';
+import type { AttemptFault, DebugInfo } from '#model/deliveries/delivery-shapes.js';
+import type { RetryOptions } from '#model/events/retry-options.js';
 import type {
   EndedLease,
   LeaseId,

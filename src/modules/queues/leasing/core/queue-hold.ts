@@ -1,4 +1,4 @@
-import type { Hold } from '#kafka/contracts/lease-shapes.js';
+import type { Hold } from '#model/deliveries/lease-shapes.js';
 import {
   storageMessages,
   type StorageLevel,

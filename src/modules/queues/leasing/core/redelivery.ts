@@ -1,5 +1,5 @@
 /** When and how a message returns to the workers of a queue. Pure. */
-import { maxAttemptsOf } from '#common/events/retry-options.js';
+import { maxAttemptsOf } from '#model/events/retry-options.js';
 import type { RetrySchedule } from '#shared/delivery/core/retry-schedule.js';
 import type { QueueDelivery } from './queue-delivery.js';
 

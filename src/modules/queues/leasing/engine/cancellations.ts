@@ -1,4 +1,4 @@
-import type { Cancellation, CancelResult } from '#kafka/contracts/lease-shapes.js';
+import type { Cancellation, CancelResult } from '#model/deliveries/lease-shapes.js';
 import { topicIdOf } from '#shared/delivery/core/delivery.js';
 import type { GroupedEvent } from '#shared/delivery/core/order-key.js';
 import type { DelayedEvents } from '#shared/delivery/engine/delayed-events.js';

@@ -1,4 +1,4 @@
-import type { Settlement } from '#kafka/contracts/lease-shapes.js';
+import type { Settlement } from '#model/deliveries/lease-shapes.js';
 import { eventsOf, runsOf, type LeasedEvent } from './testing/leased-event.js';
 import { QueueSimulation } from './testing/queue-simulation.js';
 

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 
-import type { Settlement } from '#kafka/contracts/lease-shapes.js';
+import type { Settlement } from '#model/deliveries/lease-shapes.js';
 import { PARTITION } from '#shared/delivery/core/testing/store-model.js';
 import { cases } from '../../../../../test/support/property-cases.js';
 import { eventsOf, runsOf, type LeasedEvent } from './testing/leased-event.js';

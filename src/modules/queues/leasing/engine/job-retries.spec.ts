@@ -1,4 +1,4 @@
-import type { Demand, Settlement } from '#kafka/contracts/lease-shapes.js';
+import type { Demand, Settlement } from '#model/deliveries/lease-shapes.js';
 import { TOPIC_ID } from '#shared/delivery/engine/testing/engine-simulation.js';
 import { eventually } from '../../../../../test/support/eventually.js';
 import type { LeasedRun } from './lane-leases.js';

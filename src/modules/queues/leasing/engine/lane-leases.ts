@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
 
 import type { Clock } from '#common/time/clock.js';
-import type { TopicOffsets } from '#kafka/client/event-log.js';
-import { debugInfoOf } from '#kafka/contracts/delivery-shapes.js';
-import type { AckResult, Demand, LeaseName, SettleResult } from '#kafka/contracts/lease-shapes.js';
+import { debugInfoOf } from '#model/deliveries/delivery-shapes.js';
+import type { AckResult, Demand, LeaseName, SettleResult } from '#model/deliveries/lease-shapes.js';
+import type { TopicOffsets } from '#model/log/log-record.js';
 import type { LeaseId } from '#shared/delivery/core/checkpoint.js';
 import { AttemptEntry, countDelivered } from '#shared/delivery/engine/attempt-entry.js';
 import type { DeliverableEvent, LoggedEvent } from '#shared/delivery/engine/ports.js';

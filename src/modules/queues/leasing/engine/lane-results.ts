@@ -1,4 +1,4 @@
-import type { AckResult } from '#kafka/contracts/lease-shapes.js';
+import type { AckResult } from '#model/deliveries/lease-shapes.js';
 import type { Delivery } from '#shared/delivery/core/delivery.js';
 import { ReadEvent } from '#shared/delivery/engine/read-event.js';
 import { RecordMissing, type RecordLoader } from '#shared/delivery/engine/record-loader.js';

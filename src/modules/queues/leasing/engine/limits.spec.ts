@@ -1,6 +1,6 @@
 import { setImmediate as turn } from 'node:timers/promises';
 
-import type { Settlement } from '#kafka/contracts/lease-shapes.js';
+import type { Settlement } from '#model/deliveries/lease-shapes.js';
 import { TOPIC_ID } from '#shared/delivery/engine/testing/engine-simulation.js';
 import type { WriteOutcome } from '#shared/delivery/engine/testing/memory-store.js';
 import { runsOf } from './testing/leased-event.js';

@@ -1,6 +1,6 @@
-import type { LogRecord } from '#kafka/client/event-log.js';
-import type { EventPosition } from '#kafka/contracts/delivery-status.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { EventPosition } from '#model/deliveries/delivery-status.js';
+import type { LogRecord } from '#model/log/log-record.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import type { KeptRecord } from '#shared/delivery/core/checkpoint.js';
 import { waitsIn, type StoredFloods } from '#shared/delivery/core/floods/flood.js';
 import { withoutSeek } from '#shared/delivery/core/stored-states.js';

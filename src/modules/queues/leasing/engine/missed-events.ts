@@ -6,8 +6,8 @@ import {
   type PositionLost,
   type ReadFrom,
 } from '#kafka/client/partition-loop.js';
-import { skippedAfter } from '#kafka/client/position.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import { skippedAfter } from '#kafka/client/skipped-after.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { nameOf } from '#shared/delivery/core/checkpoint.js';
 import { LaneDecoding, type DecodingLane } from '#shared/delivery/engine/lane-decoding.js';
 import type { LaneOwner } from '#shared/delivery/engine/lane-owner.js';

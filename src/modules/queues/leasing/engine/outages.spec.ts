@@ -1,7 +1,7 @@
 import { setImmediate as turn } from 'node:timers/promises';
 
 import { LogTopicGone, LogUnavailable } from '#kafka/client/log.errors.js';
-import type { Settlement } from '#kafka/contracts/lease-shapes.js';
+import type { Settlement } from '#model/deliveries/lease-shapes.js';
 import { TOPIC_ID } from '#shared/delivery/engine/testing/engine-simulation.js';
 import { UID } from '#shared/delivery/engine/testing/memory-store.js';
 import { eventually } from '../../../../../test/support/eventually.js';

@@ -1,11 +1,12 @@
 /** Finds the candidates for a queue's list, in the list's order. See ADR 276. */
 import { BoundedScan } from '#kafka/client/bounded-scan.js';
-import type { EventLog, LogRecord } from '#kafka/client/event-log.js';
+import type { EventLog } from '#kafka/client/event-log.js';
 import { LogUnavailable } from '#kafka/client/log.errors.js';
 import type { PartitionAddress } from '#kafka/client/protocol/partition-address.js';
 import { isLost, readRecords } from '#kafka/client/read-record.js';
 import { ReverseScan } from '#kafka/client/reverse-scan.js';
-import type { ListQuestion } from '#kafka/contracts/lease-shapes.js';
+import type { ListQuestion } from '#model/deliveries/lease-shapes.js';
+import type { LogRecord } from '#model/log/log-record.js';
 import type { KeptRecord } from '#shared/delivery/core/checkpoint.js';
 import { rangeOf } from '#shared/delivery/core/floods/flood.js';
 import { ReadEvent } from '#shared/delivery/engine/read-event.js';

@@ -1,7 +1,7 @@
 import { Inject, Injectable } from '@nestjs/common';
 import { TaskRunner } from '#common/async/task-runner.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { defaultLaneLimits } from '#shared/delivery/core/lane/lane-options.js';
 import { DELIVERY_POLICIES, type DeliveryMode } from '#shared/delivery/delivery-module.options.js';
 import {

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 
-import type { Settlement } from '#kafka/contracts/lease-shapes.js';
+import type { Settlement } from '#model/deliveries/lease-shapes.js';
 import { cases } from '../../../../../test/support/property-cases.js';
 import { runsOf } from './testing/leased-event.js';
 import { QueueRun, type RunOptions } from './testing/queue-run.js';

@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 
 import { WaitQueue } from '#common/async/wait-queue.js';
-import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
+import type { AttemptFault } from '#model/deliveries/delivery-shapes.js';
 import type {
   QueueCounts,
   Demand,
@@ -11,12 +11,12 @@ import type {
   ListQuestion,
   Settlement,
   SettleResult,
-} from '#kafka/contracts/lease-shapes.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+} from '#model/deliveries/lease-shapes.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { Gate } from '#shared/delivery/core/gate.js';
 import type { Lane, LaneSetup } from '#shared/delivery/core/lane.js';
-import { isUnique } from '#shared/delivery/core/order-key.js';
 import type { OutcomeOf } from '#shared/delivery/core/lane/lane-journal.js';
+import { isUnique } from '#shared/delivery/core/order-key.js';
 import type { LaneOwner } from '#shared/delivery/engine/lane-owner.js';
 import type { DeliverableEvent, DeliveryPolicies } from '#shared/delivery/engine/ports.js';
 import type { ReadEvent } from '#shared/delivery/engine/read-event.js';

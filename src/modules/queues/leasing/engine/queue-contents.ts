@@ -1,14 +1,14 @@
 /** Counts and lists the messages of a queue, without leasing them. */
 import { waitAtMost } from '#common/async/wait.js';
-import type { JobPosition, ListQuestion, QueueCounts } from '#kafka/contracts/lease-shapes.js';
+import type { JobPosition, ListQuestion, QueueCounts } from '#model/deliveries/lease-shapes.js';
 import type { Delivery } from '#shared/delivery/core/delivery.js';
 import type { PendingBudget } from '#shared/delivery/core/lane/pending-budget.js';
 import { isUnique } from '#shared/delivery/core/order-key.js';
 import { ReadEvent } from '#shared/delivery/engine/read-event.js';
 import { RecordMissing, type RecordLoader } from '#shared/delivery/engine/record-loader.js';
 import { limitWaitsOf } from '#shared/delivery/status/limit-waits.js';
-import type { LiveStatus } from '../core/live-status.js';
 import { listLane, liveStatusOf, type LaneListing } from '../core/lane-listing.js';
+import type { LiveStatus } from '../core/live-status.js';
 import { countMessages } from '../core/message-counts.js';
 import type { QueueFacts } from '../core/queue-hold.js';
 import type { LaneLeases } from './lane-leases.js';

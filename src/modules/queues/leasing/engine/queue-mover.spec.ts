@@ -1,6 +1,6 @@
-import { toRecord } from '#common/events/codec/to-record.js';
-import { AttributeInvalid } from '#common/events/event.errors.js';
-import { TopicNotFound } from '#common/events/topic.errors.js';
+import { toRecord } from '#model/events/codec/to-record.js';
+import { AttributeInvalid } from '#model/events/event.errors.js';
+import { TopicNotFound } from '#model/events/topic.errors.js';
 import type { StoredDeadLetter } from '#shared/delivery/persistence/dead-letter.store.js';
 import { QueueMover } from './queue-mover.js';
 

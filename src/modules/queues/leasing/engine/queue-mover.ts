@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
 
 import { messageOf } from '#common/errors/message-of.js';
-import type { CloudEvent } from '#common/events/cloud-event.js';
 import { problemOf } from '#common/http/problem.js';
-import type { AttemptFault, DeadLetterSummary } from '#kafka/contracts/delivery-shapes.js';
+import type { AttemptFault, DeadLetterSummary } from '#model/deliveries/delivery-shapes.js';
+import type { CloudEvent } from '#model/events/cloud-event.js';
 import { ReadEvent } from '#shared/delivery/engine/read-event.js';
 import {
   FIRST_DEAD,

@@ -1,11 +1,11 @@
-import { markOf } from '#common/events/message-id.js';
 import type {
   AckResult,
   LeasedOffsets,
   LeaseName,
   Settlement,
   SettleResult,
-} from '#kafka/contracts/lease-shapes.js';
+} from '#model/deliveries/lease-shapes.js';
+import { markOf } from '#model/events/message-id.js';
 import type { EndedLease, LeaseId, PendingRecord } from '#shared/delivery/core/checkpoint.js';
 import type { GroupedEvent } from '#shared/delivery/core/order-key.js';
 import type { DelayedEvents } from '#shared/delivery/engine/delayed-events.js';

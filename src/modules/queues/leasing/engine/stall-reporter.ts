@@ -1,5 +1,5 @@
-import type { Hold } from '#kafka/contracts/lease-shapes.js';
-import type { Stall } from '#kafka/contracts/stall.js';
+import type { Hold } from '#model/deliveries/lease-shapes.js';
+import type { Stall } from '#model/deliveries/stall.js';
 import type { StallReport } from '../../persistence/stall.store.js';
 
 /** A stall is stored again after this many reports, so that readers know that it goes on. */

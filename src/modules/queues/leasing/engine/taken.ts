@@ -1,4 +1,4 @@
-import { retryOptionsOf } from '#common/events/retry-options.js';
+import { retryOptionsOf } from '#model/events/retry-options.js';
 import type { QueueDelivery } from '../core/queue-delivery.js';
 import { comesAlone, mayPrefetch } from '../core/redelivery.js';
 import type { LaneLeases } from './lane-leases.js';

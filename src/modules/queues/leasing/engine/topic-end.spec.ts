@@ -1,6 +1,6 @@
 import pDefer from 'p-defer';
 
-import type { TopicOffsets } from '#kafka/client/event-log.js';
+import type { TopicOffsets } from '#model/log/log-record.js';
 import { TopicEnd } from './topic-end.js';
 
 describe("a topic's end", () => {

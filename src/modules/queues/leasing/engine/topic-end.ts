@@ -1,8 +1,9 @@
 import { GroupCommit } from '#common/async/group-commit.js';
 import { within } from '#common/async/wait.js';
 import { messageOf } from '#common/errors/message-of.js';
-import type { LogAdmin, TopicOffsets } from '#kafka/client/event-log.js';
+import type { LogAdmin } from '#kafka/client/event-log.js';
 import { LogUnavailable } from '#kafka/client/log.errors.js';
+import type { TopicOffsets } from '#model/log/log-record.js';
 import type { DeliveryLog } from '#shared/delivery/engine/ports.js';
 
 /** The services that finding a topic's end needs. */

@@ -1,8 +1,8 @@
 import { jest } from '@jest/globals';
 
-import type { Settlement } from '#kafka/contracts/lease-shapes.js';
-import { TOPIC_ID } from '#shared/delivery/engine/testing/engine-simulation.js';
+import type { Settlement } from '#model/deliveries/lease-shapes.js';
 import { RecordLoader } from '#shared/delivery/engine/record-loader.js';
+import { TOPIC_ID } from '#shared/delivery/engine/testing/engine-simulation.js';
 import { eventually } from '../../../../../test/support/eventually.js';
 import { eventsOf, runsOf } from './testing/leased-event.js';
 import { QueueSimulation } from './testing/queue-simulation.js';

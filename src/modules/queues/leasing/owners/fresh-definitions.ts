@@ -1,5 +1,5 @@
 import { waitAtMost } from '#common/async/wait.js';
-import { DEFINITION_MAX_AGE_MS } from '#kafka/contracts/queue-settings.js';
+import { DEFINITION_MAX_AGE_MS } from '#model/subscriptions/queue-settings.js';
 
 /** After this time, workers go on with the known definitions, until Kafka responds again. */
 const CONFIRMED_WITHIN_MS = 1_000;

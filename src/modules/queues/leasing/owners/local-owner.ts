@@ -1,8 +1,6 @@
 import { setImmediate as nextTurn, setTimeout as pause } from 'node:timers/promises';
 import type { Counter } from 'prom-client';
 
-import { TransformFailed } from '#common/events/transform/transform.errors.js';
-import { transformFailureOf } from '#common/events/transform/transform.js';
 import type {
   Cancellation,
   CancelResult,
@@ -16,8 +14,10 @@ import type {
   OwnerStatus,
   Settlement,
   SettleResult,
-} from '#kafka/contracts/lease-shapes.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+} from '#model/deliveries/lease-shapes.js';
+import { TransformFailed } from '#model/events/transform/transform.errors.js';
+import { transformFailureOf } from '#model/events/transform/transform.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import type { LoggedEvent } from '#shared/delivery/engine/ports.js';
 import { shapeFor, type ShapeListener } from '#shared/subscriptions/domain/shape-for.js';
 import {

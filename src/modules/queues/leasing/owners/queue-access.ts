@@ -1,10 +1,11 @@
 import { Inject, Injectable } from '@nestjs/common';
 
 import { CLOCK, type Clock } from '#common/time/clock.js';
-import { keysState, type KeyState } from '#kafka/contracts/access.contracts.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import { keysState } from '#kafka/contracts/access.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import type { KeyState } from '#model/access/key-state.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { KeyInvalid } from '#shared/auth/auth.errors.js';
 import { requireUnexpired } from '#shared/auth/expiry.js';
 import { OpenTopics } from '#shared/auth/open-topics.js';

@@ -4,15 +4,15 @@ import { Counter } from 'prom-client';
 import { newUid } from '#common/entities/ids.js';
 import { JsonWriter } from '#common/json/json-writer.js';
 import { MetricsRegistry } from '#common/metrics/metrics-registry.js';
+import type { RequestClient } from '#kafka/transport/client/request-client.js';
+import { InjectRequestClient } from '#kafka/transport/tokens.js';
 import type {
   Demand,
   LeasedOffsets,
   Settlement,
   SettleResult,
   QueueCounts,
-} from '#kafka/contracts/lease-shapes.js';
-import type { RequestClient } from '#kafka/transport/client/request-client.js';
-import { InjectRequestClient } from '#kafka/transport/tokens.js';
+} from '#model/deliveries/lease-shapes.js';
 import { DecodingReports } from '#shared/subscriptions/health/decoding-reports.js';
 import { OwnerDirectory } from '#shared/subscriptions/queue-owners/owner-directory.js';
 import { OwnerUnavailable } from '#shared/subscriptions/queue-owners/owner.js';

@@ -1,4 +1,4 @@
-import type { Settlement, SettleResult } from '#kafka/contracts/lease-shapes.js';
+import type { Settlement, SettleResult } from '#model/deliveries/lease-shapes.js';
 import {
   recordedSpans,
   SAMPLED,

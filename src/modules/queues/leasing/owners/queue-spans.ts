@@ -4,8 +4,8 @@ import type {
   LeaseName,
   Settlement,
   SettleResult,
-} from '#kafka/contracts/lease-shapes.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+} from '#model/deliveries/lease-shapes.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import {
   tracedEvent,
   type EventTracer,

@@ -1,9 +1,9 @@
 /** Requests and receptions for the specs of providers. */
-import type { PlainEvent } from '#common/events/cloud-event.js';
+import type { PlainEvent } from '#model/events/cloud-event.js';
 import { settingsFault } from '../check-settings.js';
+import type { SourceSettings } from '../providers.js';
 import { receiverOf } from '../receiver.js';
 import type { InboundRequest, Reception } from '../reception.js';
-import type { SourceSettings } from '../providers.js';
 
 export const NOW_SECONDS = 1_800_000_000;
 export const NOW_MS = NOW_SECONDS * 1_000;

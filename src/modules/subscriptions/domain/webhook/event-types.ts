@@ -1,6 +1,6 @@
 /** The filters that customers can write and read: lists of event types. */
 import { isJsonObject } from '#common/json/json-object.js';
-import type { FilterExpression } from '#kafka/contracts/subscriptions.contracts.js';
+import type { FilterExpression } from '#model/subscriptions/subscription-state.js';
 
 /** Whether a text is a pattern such as `order.*`, which matches the types that start with `order.`. */
 const isPrefixPattern = (type: string): boolean => /^[^*]+[./:_-]\*$/.test(type);

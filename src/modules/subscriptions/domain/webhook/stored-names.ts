@@ -1,7 +1,7 @@
 /** Converts `retry` and `concurrency` to the form in which a webhook is stored, and back. */
 import { isDeepStrictEqual } from 'node:util';
 
-import type { WebhookSettings } from '#kafka/contracts/webhook-settings.js';
+import type { WebhookSettings } from '#model/subscriptions/webhook-settings.js';
 import type { WebhookDefinition } from './webhook-definition.js';
 
 type Shown = Pick<WebhookDefinition, 'retry' | 'concurrency'>;

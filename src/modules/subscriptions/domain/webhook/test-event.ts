@@ -1,6 +1,6 @@
-import { parseJsonEvent } from '#common/events/codec/json-format.js';
-import { requireUnreserved } from '#common/events/reserved-sources.js';
-import type { JsonCloudEvent } from '#kafka/contracts/ingest.contracts.js';
+import { parseJsonEvent } from '#model/events/codec/json-format.js';
+import { requireUnreserved } from '#model/events/reserved-sources.js';
+import type { JsonCloudEvent } from '#model/publishing/published-event.js';
 import { TestEventTooLarge } from '../subscription.errors.js';
 
 /** The default limit of a topic's events, which leaves room for the rest of the message. */

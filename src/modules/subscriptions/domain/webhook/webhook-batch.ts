@@ -1,11 +1,11 @@
 import * as s from '#common/json/schema.js';
-import { flowOf, type FlowSettings, type Ordering } from '#kafka/contracts/flow-settings.js';
-import type { KindAndSettings } from '#kafka/contracts/subscriptions.contracts.js';
+import { flowOf, type FlowSettings, type Ordering } from '#model/subscriptions/flow-settings.js';
+import type { KindAndSettings } from '#model/subscriptions/subscription-state.js';
 import {
   webhookBatchLimits,
   webhookBatchSchema,
   type WebhookBatch,
-} from '#kafka/contracts/webhook-settings.js';
+} from '#model/subscriptions/webhook-settings.js';
 import { WebhookBatchConflict, WebhookBatchInvalid } from './webhook.errors.js';
 
 /** `webhook.batch` in a request; null and undefined: the default. */

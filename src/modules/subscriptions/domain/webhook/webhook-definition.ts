@@ -1,11 +1,11 @@
 import * as s from '#common/json/schema.js';
-import type { SubscriptionInput } from '#kafka/contracts/subscription-shapes.js';
+import type { SubscriptionInput } from '#model/subscriptions/subscription-shapes.js';
 import {
   webhookFields,
   webhookLimits,
   webhookRetrySchema,
   type webhookDefinitionSchema,
-} from '#kafka/contracts/webhook-settings.js';
+} from '#model/subscriptions/webhook-settings.js';
 import { designFlow } from '../flow-definition.js';
 import { mergePatch } from '../merge-patch.js';
 import { requirePauses } from '../pauses.js';

@@ -1,4 +1,4 @@
-import { HIDDEN_VALUE } from '#kafka/contracts/webhook-settings.js';
+import { HIDDEN_VALUE } from '#model/subscriptions/webhook-settings.js';
 import { WebhookHeadersInvalid } from './webhook.errors.js';
 
 /** Limits of one webhook's extra headers: their number, and their bytes in total. */

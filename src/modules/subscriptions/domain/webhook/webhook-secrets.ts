@@ -4,8 +4,8 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 
-import { HIDDEN_PATH, hideUrl } from '#kafka/contracts/stored-url.js';
-import { HIDDEN_VALUE } from '#kafka/contracts/webhook-settings.js';
+import { HIDDEN_PATH, hideUrl } from '#model/subscriptions/stored-url.js';
+import { HIDDEN_VALUE } from '#model/subscriptions/webhook-settings.js';
 import { requireUsable } from './client-certificate.js';
 import type { WebhookDefinition } from './webhook-definition.js';
 import { hideValues, restoreValues } from './webhook-headers.js';

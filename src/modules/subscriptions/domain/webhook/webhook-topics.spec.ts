@@ -1,6 +1,6 @@
-import type { CloudEvent } from '#common/events/cloud-event.js';
-import { inTopic } from '#kafka/contracts/subscription-topics.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { CloudEvent } from '#model/events/cloud-event.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
+import { inTopic } from '#model/subscriptions/subscription-topics.js';
 import {
   rematchOffset,
   SubscriptionMatcher,

@@ -1,11 +1,8 @@
 /** The rules of a webhook with `topics` (ADR 245). Pure. */
-import { TOPIC_NAME } from '#kafka/contracts/catalog.contracts.js';
-import type { SubscriptionInput } from '#kafka/contracts/subscription-shapes.js';
-import { MAX_TOPICS } from '#kafka/contracts/subscription-topics.js';
-import type {
-  FilterExpression,
-  SubscribedTopic,
-} from '#kafka/contracts/subscriptions.contracts.js';
+import type { SubscriptionInput } from '#model/subscriptions/subscription-shapes.js';
+import type { FilterExpression, SubscribedTopic } from '#model/subscriptions/subscription-state.js';
+import { MAX_TOPICS } from '#model/subscriptions/subscription-topics.js';
+import { TOPIC_NAME } from '#model/topics/topic-state.js';
 import { TopicsInvalid } from '../subscription.errors.js';
 import {
   appendRevision,

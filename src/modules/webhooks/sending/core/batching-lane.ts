@@ -1,4 +1,4 @@
-import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
+import type { AttemptFault } from '#model/deliveries/delivery-shapes.js';
 import type { LaneRow, StoredBatch } from '#shared/delivery/core/checkpoint.js';
 import { Lane, type LaneSetup } from '#shared/delivery/core/lane.js';
 import type { LaneChanges, LaneJournal } from '#shared/delivery/core/lane/lane-journal.js';

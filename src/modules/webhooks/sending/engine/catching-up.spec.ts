@@ -2,7 +2,7 @@ import { setImmediate as turn } from 'node:timers/promises';
 
 import { jest } from '@jest/globals';
 
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import type { PartitionCheckpoint } from '#shared/delivery/core/checkpoint.js';
 import { OwnedLane } from '#shared/delivery/engine/owned-lane.js';
 import { RecordLoader } from '#shared/delivery/engine/record-loader.js';

@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { promise } from '#shared/delivery/core/testing/ledger.js';
 import { UID } from '#shared/delivery/engine/testing/memory-store.js';
 import { DECODED, UNKNOWN_SCHEMA } from '#shared/delivery/engine/testing/simulated-registry.js';

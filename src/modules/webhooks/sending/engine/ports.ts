@@ -1,6 +1,6 @@
 /** Webhook subscribers send events and report the results through these interfaces. */
-import type { AttemptFault, RejectedEvents } from '#kafka/contracts/delivery-shapes.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { AttemptFault, RejectedEvents } from '#model/deliveries/delivery-shapes.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import type {
   DeliveryPolicy,
   DeliveryPolicies,

@@ -5,7 +5,7 @@ import { MetricsRegistry, showGauge } from '#common/metrics/metrics-registry.js'
 import { EgressProxy } from '#common/net/egress-proxy.js';
 import { Quotas } from '#common/quota/quotas.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import type { DeliveryMode } from '#shared/delivery/delivery-module.options.js';
 import type { DeliveryEngine } from '#shared/delivery/engine/delivery-engine.js';
 import type { Subscriber, SubscriberServices } from '#shared/delivery/engine/subscriber.js';

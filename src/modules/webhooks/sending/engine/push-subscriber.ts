@@ -1,5 +1,5 @@
 import { ownedBy, type Holder } from '#common/quota/quota.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import type { Delivery } from '#shared/delivery/core/delivery.js';
 import { Gate } from '#shared/delivery/core/gate.js';
 import { notBeforeOf, pauseAfter } from '#shared/delivery/core/retry-schedule.js';

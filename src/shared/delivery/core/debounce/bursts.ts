@@ -1,4 +1,4 @@
-import type { Debounce } from '#kafka/contracts/flow-settings.js';
+import type { Debounce } from '#model/subscriptions/flow-settings.js';
 import type { Burst } from '../checkpoint.js';
 import type { Delivery } from '../delivery.js';
 import type { LaneOptions } from '../lane/lane-options.js';

@@ -1,4 +1,4 @@
-import type { FlowSettings } from '#kafka/contracts/flow-settings.js';
+import type { FlowSettings } from '#model/subscriptions/flow-settings.js';
 import type { Delivery } from '../delivery.js';
 
 /** How many recalled events of one tenant, and of one key, may wait in memory. */

@@ -1,4 +1,4 @@
-import type { FlowSettings } from '#kafka/contracts/flow-settings.js';
+import type { FlowSettings } from '#model/subscriptions/flow-settings.js';
 import type { PendingRecord } from '../checkpoint.js';
 import type { Delivery } from '../delivery.js';
 import type { LaneChanges } from '../lane/lane-journal.js';

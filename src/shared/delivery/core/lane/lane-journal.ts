@@ -1,6 +1,6 @@
-import type { Gap } from '#kafka/client/position.js';
-import type { EventSummary } from '#kafka/contracts/delivery-shapes.js';
-import type { AckResult } from '#kafka/contracts/lease-shapes.js';
+import type { EventSummary } from '#model/deliveries/delivery-shapes.js';
+import type { AckResult } from '#model/deliveries/lease-shapes.js';
+import type { Gap } from '#model/log/position.js';
 import type { OperationStep } from '#shared/subscriptions/domain/operation.js';
 import type {
   CountedOnce,

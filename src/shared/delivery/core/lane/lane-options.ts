@@ -1,4 +1,4 @@
-import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
+import type { AttemptFault } from '#model/deliveries/delivery-shapes.js';
 import type { KeptRecord, LaneRow } from '../checkpoint.js';
 import { Delivery, type DeliveryOrigin } from '../delivery.js';
 import type { FailureShare } from '../failure-shares.js';

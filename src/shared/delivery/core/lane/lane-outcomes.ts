@@ -1,4 +1,4 @@
-import type { AttemptFault, GapReason } from '#kafka/contracts/delivery-shapes.js';
+import type { AttemptFault, GapReason } from '#model/deliveries/delivery-shapes.js';
 import { OF_LANE, type EarlyCause } from '../checkpoint.js';
 import { topicIdOf, type Delivery } from '../delivery.js';
 import type { PauseWithEnd } from '../retry-schedule.js';

@@ -1,4 +1,4 @@
-import type { BehindReason } from '#kafka/contracts/delivery-shapes.js';
+import type { BehindReason } from '#model/deliveries/delivery-shapes.js';
 import { Floor } from '../floor.js';
 import type { FormerlySettled, SettledOffsets } from '../settled-offsets.js';
 

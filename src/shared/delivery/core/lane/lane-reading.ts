@@ -1,4 +1,4 @@
-import type { BehindReason } from '#kafka/contracts/delivery-shapes.js';
+import type { BehindReason } from '#model/deliveries/delivery-shapes.js';
 import type { Delivery } from '../delivery.js';
 import { FormerlySettled } from '../settled-offsets.js';
 import type { LaneContents } from './lane-contents.js';

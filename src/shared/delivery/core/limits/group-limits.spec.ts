@@ -1,4 +1,4 @@
-import type { FlowSettings } from '#kafka/contracts/flow-settings.js';
+import type { FlowSettings } from '#model/subscriptions/flow-settings.js';
 import { Delivery } from '../delivery.js';
 import { LaneOrder } from '../lane/lane-order.js';
 import { LaneRules } from '../lane/lane-rules.js';

@@ -1,4 +1,4 @@
-import type { FlowSettings } from '#kafka/contracts/flow-settings.js';
+import type { FlowSettings } from '#model/subscriptions/flow-settings.js';
 import { DueHeap } from '../due-heap.js';
 import { Group, type Permit, type Scope } from './limit-group.js';
 

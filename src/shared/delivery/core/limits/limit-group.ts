@@ -1,4 +1,4 @@
-import type { GroupLimit } from '#kafka/contracts/flow-settings.js';
+import type { GroupLimit } from '#model/subscriptions/flow-settings.js';
 import { RateLimit } from './rate-limit.js';
 
 /** The setting that limits a group. */

@@ -1,5 +1,5 @@
 /** Plays the whole engine around one lane: reader, sender, checkpoints and owners. */
-import type { BehindReason } from '#kafka/contracts/delivery-shapes.js';
+import type { BehindReason } from '#model/deliveries/delivery-shapes.js';
 import type { LaneRow, PartitionCheckpoint, PendingRecord } from '../checkpoint.js';
 import type { Delivery } from '../delivery.js';
 import { Lane } from '../lane.js';

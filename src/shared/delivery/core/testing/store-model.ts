@@ -1,5 +1,5 @@
 import { groupBy } from '#common/collections/group-by.js';
-import type { Gap } from '#kafka/client/position.js';
+import type { Gap } from '#model/log/position.js';
 import type {
   AcquiredPartition,
   CountedOnce,
@@ -13,9 +13,9 @@ import type {
   ResultWrite,
   StoredSeek,
 } from '../checkpoint.js';
+import { SlotCounts } from '../delays/slot-counts.js';
 import { postpone } from '../retry-schedule.js';
 import { coveredRow } from '../sleeping-lane.js';
-import { SlotCounts } from '../delays/slot-counts.js';
 
 /** A stored pending record with all its fields. */
 export type ModelRow = Omit<PendingWrite, 'state'> & {

@@ -1,14 +1,15 @@
 import { EventEmitter, once } from 'node:events';
 import { setImmediate as turn } from 'node:timers/promises';
 
-import type { CloudEvent } from '#common/events/cloud-event.js';
-import { toRecord } from '#common/events/codec/to-record.js';
 import { Quota } from '#common/quota/quota.js';
-import type { EventLog, LogRecord, PartitionReader } from '#kafka/client/event-log.js';
+import type { EventLog, PartitionReader } from '#kafka/client/event-log.js';
 import { LogOffsetOutOfRange } from '#kafka/client/log.errors.js';
 import { recordAt } from '#kafka/client/testing/log-record.js';
-import type { Undelivered } from '#kafka/contracts/delivery-shapes.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { Undelivered } from '#model/deliveries/delivery-shapes.js';
+import type { CloudEvent } from '#model/events/cloud-event.js';
+import { toRecord } from '#model/events/codec/to-record.js';
+import type { LogRecord } from '#model/log/log-record.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { LogCounter } from '#shared/subscriptions/counting/log-counter.js';
 import {
   UndeliveredCount,

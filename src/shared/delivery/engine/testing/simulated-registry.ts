@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 
-import type { CloudEvent } from '#common/events/cloud-event.js';
-import { fromRecord, type ReadRecord } from '#common/events/codec/kafka-binding.js';
+import type { CloudEvent } from '#model/events/cloud-event.js';
+import { fromRecord, type ReadRecord } from '#model/events/codec/kafka-binding.js';
 import { RegistryUnavailable } from '#shared/schema-registry/registry.errors.js';
 import type { Decoder, DecodingListener } from '../ports.js';
 

@@ -4,7 +4,7 @@ import {
   type FileCompression,
   type FileFormat,
   type FilesSettings,
-} from '#kafka/contracts/batch-settings.js';
+} from '#model/subscriptions/batch-settings.js';
 import { bucketPathOf, isDirectoryUrl, requireFilesUrl } from './files-url.js';
 import { CompressionUnsupported, FilesFieldInvalid } from './files.errors.js';
 import { designS3, type InputOf, type S3Definition, type S3Input } from './s3-definition.js';

@@ -1,7 +1,7 @@
 import { isAbsolute, relative, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-import { MAX_URL_BYTES } from '#kafka/contracts/batch-settings.js';
+import { MAX_URL_BYTES } from '#model/subscriptions/batch-settings.js';
 import {
   DirectoriesDisabled,
   FilesSchemeUnsupported,

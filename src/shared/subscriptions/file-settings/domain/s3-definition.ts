@@ -1,5 +1,5 @@
 import * as s from '#common/json/schema.js';
-import { s3Fields, type S3Settings } from '#kafka/contracts/batch-settings.js';
+import { s3Fields, type S3Settings } from '#model/subscriptions/batch-settings.js';
 import { CredentialsMissing, FilesFieldInvalid } from './files.errors.js';
 
 /** How to reach a bucket, without the secrets. */

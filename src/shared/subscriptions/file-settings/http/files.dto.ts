@@ -1,6 +1,10 @@
 import { OptionalObject, settingsBodyOf } from '#common/http/fields.js';
 import * as s from '#common/json/schema.js';
-import { filesInputFields, MAX_S3_TEXT, s3InputFields } from '#kafka/contracts/batch-settings.js';
+import {
+  filesInputFields,
+  MAX_S3_TEXT,
+  s3InputFields,
+} from '#model/subscriptions/batch-settings.js';
 
 const text = s.string({ maxLength: MAX_S3_TEXT });
 

@@ -1,12 +1,8 @@
 import { WaitQueue } from '#common/async/wait-queue.js';
-import type {
-  LogRecord,
-  LogSlice,
-  PartitionReader,
-  PartitionReadOptions,
-} from '#kafka/client/event-log.js';
+import type { LogSlice, PartitionReader, PartitionReadOptions } from '#kafka/client/event-log.js';
 import { LogOffsetOutOfRange, LogTopicGone } from '#kafka/client/log.errors.js';
 import { recordAt } from '#kafka/client/testing/log-record.js';
+import type { LogRecord } from '#model/log/log-record.js';
 import type { WriterServices } from '../writer-ports.js';
 
 const SLICE_RECORDS = 3;

@@ -1,5 +1,5 @@
-import type { CloudEvent } from '#common/events/cloud-event.js';
-import { fromRecord, type ReadRecord } from '#common/events/codec/kafka-binding.js';
+import type { CloudEvent } from '#model/events/cloud-event.js';
+import { fromRecord, type ReadRecord } from '#model/events/codec/kafka-binding.js';
 import { RegistryUnavailable } from '#shared/schema-registry/registry.errors.js';
 import type { Decoder } from '../../reading/select-events.js';
 

@@ -1,5 +1,5 @@
-import { markOf } from '#common/events/message-id.js';
-import type { LeasedOffsets } from '#kafka/contracts/lease-shapes.js';
+import type { LeasedOffsets } from '#model/deliveries/lease-shapes.js';
+import { markOf } from '#model/events/message-id.js';
 import type { LeasedRun } from '../lane-leases.js';
 
 /** One event of a run, as its worker knows it. */

@@ -1,4 +1,4 @@
-import type { CancelResult, Settlement, SettleResult } from '#kafka/contracts/lease-shapes.js';
+import type { CancelResult, Settlement, SettleResult } from '#model/deliveries/lease-shapes.js';
 import { promise } from '#shared/delivery/core/testing/ledger.js';
 import type { SimulatedEvent } from '#shared/delivery/engine/testing/engine-simulation.js';
 import type { LeasedEvent } from './leased-event.js';

@@ -1,7 +1,7 @@
 import { setImmediate as turn } from 'node:timers/promises';
 
-import type { FlowSettings } from '#kafka/contracts/flow-settings.js';
-import type { Settlement, SettleResult } from '#kafka/contracts/lease-shapes.js';
+import type { Settlement, SettleResult } from '#model/deliveries/lease-shapes.js';
+import type { FlowSettings } from '#model/subscriptions/flow-settings.js';
 import { promise } from '#shared/delivery/core/testing/ledger.js';
 import { PARTITION } from '#shared/delivery/core/testing/store-model.js';
 import { ReadEvent } from '#shared/delivery/engine/read-event.js';

@@ -1,5 +1,5 @@
 import type { LogAdmin } from '#kafka/client/event-log.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import type { LaneLimits } from '#shared/delivery/core/lane/lane-options.js';
 import type { SubscriberServices } from '#shared/delivery/engine/subscriber.js';
 import { EngineSimulation, TOPIC_ID } from '#shared/delivery/engine/testing/engine-simulation.js';

@@ -1,7 +1,7 @@
 import { setImmediate as turn } from 'node:timers/promises';
 
 import { Quota } from '#common/quota/quota.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import type { LaneLimits } from '#shared/delivery/core/lane/lane-options.js';
 import { defaultDeliveryLimits } from '#shared/delivery/engine/delivery-engine.js';
 import type { DeliverableEvent } from '#shared/delivery/engine/ports.js';
@@ -12,12 +12,12 @@ import {
 } from '#shared/delivery/engine/testing/engine-simulation.js';
 import { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
 import type { BatchLimits } from '../../core/batch-rules.js';
+import { Admission } from '../admission.js';
 import { BatchingSubscriber } from '../batching-subscriber.js';
 import { Handshakes } from '../handshakes.js';
 import type { AttemptOutcome, DeliveryTarget, PushPolicy, TargetOrigin } from '../ports.js';
 import { sendConditions } from '../send-conditions.js';
 import { ShareQueues } from '../share-queues.js';
-import { Admission } from '../admission.js';
 import { MemoryPlaces } from './memory-places.js';
 
 /** A status, the rejected offsets of a 200, or a promise of a status. */

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
 import { Quota } from '#common/quota/quota.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import type { Delivery } from '#shared/delivery/core/delivery.js';
 import { Lane } from '#shared/delivery/core/lane.js';
 import { defaultLaneLimits } from '#shared/delivery/core/lane/lane-options.js';

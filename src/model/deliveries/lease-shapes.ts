@@ -1,0 +1,226 @@
+/** Data types about leases, which the processes of a module send each other. */
+
+import type { PublicState } from './public-state.js';
+import type { StallReason } from './stall.js';
+
+/** Names the lease of a run: events of one partition that a worker got together. */
+export interface LeaseName {
+  /** Kafka's id of the topic at the time of the lease. */
+  readonly incarnation: string;
+  /** The id that the offsets belong to. It differs for a dead letter from before a seek or a loss. */
+  readonly topicId: string;
+  readonly partition: number;
+  /** Number of the newest seek before the lease. */
+  readonly seek: number;
+  readonly ownerEpoch: number;
+  /** Rises with each lease of one owner epoch and seek. */
+  readonly number: number;
+  /** Each of its events must run after an earlier one of its key, which the same worker has got. */
+  readonly follows?: true | undefined;
+}
+
+/** The value that a worker returns with an ack, or why that cannot be kept. */
+export interface AckResult {
+  readonly json?: string;
+  readonly error?: string;
+  /** The tenant of the event. The queue's owner sets it. */
+  readonly tenant?: string | null;
+}
+
+/** Some or all events of a run. The owner trusts that each of them was leased under this name. */
+export interface LeasedOffsets {
+  readonly lease: LeaseName;
+  readonly offsets: readonly number[];
+  /**
+   * The end of each message id. In a truncated log, an offset may name another event. Only acks
+   * need them.
+   */
+  readonly marks: readonly string[];
+  /** For acks: the result of each event; null: it has none. */
+  readonly results?: readonly (AckResult | null)[];
+  /** For failures with different errors: the settlement of each event, in place of the call's. */
+  readonly settlements?: readonly Settlement[];
+}
+
+/** A leased message for another module, which presents it in its own format. */
+export interface LeasedMessage {
+  readonly receipt: string;
+  readonly deliveryCount: number;
+  /** Unix milliseconds. */
+  readonly firstDeliveredAt: number;
+  /** Of its Kafka record, Unix milliseconds. */
+  readonly timestamp: number;
+  readonly partition: number;
+  readonly offset: number;
+  /** CloudEvents attributes, with the extensions. */
+  readonly attributes: Readonly<Record<string, unknown>>;
+  /** The exact payload; missing: the event has none. */
+  readonly data?: string | undefined;
+  readonly encoding: 'utf8' | 'base64';
+}
+
+/** The unfinished messages of a queue that its owner has read. */
+export interface MessageCounts {
+  /** They wait for a worker. */
+  readonly ready: number;
+  readonly leased: number;
+  /** They wait for a time. */
+  readonly delayed: number;
+  /** They wait for an earlier message of their key. */
+  readonly blocked: number;
+}
+
+/** The state of a queue, as its owner knows it. */
+export interface QueueCounts extends MessageCounts {
+  /** The first offset that the filter has not seen yet, by partition. */
+  readonly unreadFrom: Readonly<Record<number, number>>;
+  /** Ready and blocked messages that workers can get without waiting for a time or a limit. */
+  readonly available: number;
+  /** Ready messages that wait for `perTenant` or `perKey`; missing: the queue has neither. */
+  readonly limited?: number;
+  /** The delayed messages that have failed. */
+  readonly retrying: number;
+  /** Partitions whose unread messages workers cannot get at present. */
+  readonly stopped: readonly number[];
+  /** Since when the oldest message has been due, Unix milliseconds; null: none is due. */
+  readonly oldestAt: number | null;
+  /** Whether a worker has asked this owner in the last seconds. */
+  readonly hasWorker?: boolean;
+  /** The names of the workers that have asked this owner lately. One without a name is `''`. */
+  readonly workers?: readonly string[];
+}
+
+/** Names a list of a queue's jobs. */
+export type ListState = PublicState | 'all';
+
+/** Where a job's event is in the queue's topic. */
+export interface JobPosition extends Pick<LeaseName, 'topicId' | 'partition'> {
+  readonly offset: number;
+}
+
+/** Asks for the next messages of a list. */
+export interface ListQuestion {
+  readonly state: ListState;
+  /** By partition: the last offset of the earlier pages. */
+  readonly after: readonly number[];
+  /** The most messages of one partition. */
+  readonly count: number;
+}
+
+/** Why a queue hands out nothing although messages wait. */
+export interface Hold {
+  readonly reason: StallReason | 'rate-limit' | 'limited';
+  /** The reason why the messages wait, and its remedy. */
+  readonly message: string;
+  /** RFC 3339; null: it is no stall, or has not lasted long enough to count as one. */
+  readonly stalledSince: string | null;
+}
+
+/** A process's part of a queue. Each of its replies carries this. */
+export interface OwnerStatus {
+  readonly processId: string;
+  readonly partitions: readonly number[];
+  /** Of the whole topic. */
+  readonly partitionCount: number;
+  /** Whether it has messages for the caller's workers. */
+  readonly isReady: boolean;
+  /** See `Turns`. */
+  readonly turns: number;
+  readonly hold: Hold | null;
+  /** Whether it reads `LeasedOffsets.settlements`. 0.2.0 does not. */
+  readonly readsSettlements?: boolean;
+}
+
+/** The partition that a receipt names, or 0. Only the owner checks the receipt. */
+export const partitionOfReceipt = (receipt: string): number =>
+  Math.abs(Number.parseInt(receipt.split('~', 3)[2] ?? '', 36) | 0);
+
+/** A worker's request for events. */
+export interface Demand {
+  readonly maxEvents: number;
+  /** Further events that would wait in the worker. */
+  readonly prefetch?: number;
+  /** Further events that wait behind the given ones, and that the worker would handle in order. */
+  readonly followers?: number;
+  readonly maxBytes: number;
+  /** How long to wait for the first event. */
+  readonly waitMs: number;
+  /** The worker asks only once, so the owner first reads the events that Kafka has by now. */
+  readonly isShortPoll?: boolean;
+  /** The worker reports a failure by letting its lease expire, as in SQS. */
+  readonly failsByExpiry?: true;
+  /** Null: as the subscription says. */
+  readonly leaseMs: number | null;
+  /** The worker's name. */
+  readonly worker?: string | undefined;
+}
+
+/**
+ * A worker's verdict on a leased event. `ack`: it is finished. `nack`: deliver it again, after a
+ * pause (null: as the subscription says). `release`: deliver it again, and do not count this
+ * delivery. `extend`: the lease lasts `leaseMs` from now on (null: as the
+ * subscription says). `reject`: it becomes a dead letter.
+ */
+export type Settlement =
+  | { readonly verb: 'ack'; readonly progress?: string }
+  | {
+      readonly verb: 'release';
+      /** Set for a snooze: the event returns after this time. */
+      readonly delayMs?: number;
+      readonly progress?: string;
+    }
+  | {
+      readonly verb: 'nack';
+      /** Set if the worker has no handler: the event waits this long for one, without an attempt. */
+      readonly unhandledMs?: number;
+      readonly delayMs: number | null;
+      readonly reason?: string | undefined;
+      readonly stack?: string | undefined;
+      readonly progress?: string;
+    }
+  | {
+      readonly verb: 'extend';
+      readonly leaseMs: number | null;
+      readonly progress?: string;
+      /** The worker is stopping, so an expiry of this lease is no crash. */
+      readonly stopping?: true;
+    }
+  | {
+      readonly verb: 'reject';
+      readonly reason: string;
+      readonly stack?: string | undefined;
+      readonly progress?: string;
+      /** The error code, if Millrace itself rejects the message. */
+      readonly ownCode?: string;
+    };
+
+/**
+ * Whether a settlement counts. `done`: it does, and that is saved. `dead`: it is a
+ * dead letter. `ended`: the lease has ended. `leased-again`: another worker has the event. `outdated`: a
+ * seek, or a new topic of the same name, came after the lease. `elsewhere`: this process does not
+ * own the partition. `not-saved`: the result cannot be saved now, but may count. `cancelled`: like
+ * `done`, for the extension of a cancelled message.
+ */
+export type SettleResult =
+  | 'done'
+  | 'cancelled'
+  | 'dead'
+  | 'ended'
+  | 'leased-again'
+  | 'outdated'
+  | 'elsewhere'
+  | 'not-saved';
+
+/** An event to cancel. */
+export interface Cancellation extends JobPosition {
+  /** The number of the newest filter with which the event was found to match. */
+  readonly filterRevision: number;
+  /** The order key of a unique job, as latin1. The owner first merges the job with its duplicates. */
+  readonly uniqueOrderKey?: string | undefined;
+}
+
+/**
+ * `cancelled`: the message has ended. `cancelling`: it ends with its lease. Both are saved.
+ * `absent`: it is finished, or the owner cannot reach it at this moment. Others: see `SettleResult`.
+ */
+export type CancelResult = 'cancelled' | 'cancelling' | 'absent' | 'elsewhere' | 'not-saved';

@@ -1,0 +1,118 @@
+/** A queue's stats, and what a worker says about its jobs. */
+import * as s from '#common/json/schema.js';
+import { queueLimits } from '../subscriptions/queue-settings.js';
+import type { Settlement } from './lease-shapes.js';
+import { limitStatsFields } from './limit-stats.js';
+
+/** An optional number in a worker's request. @param usual its default */
+export const optionalInteger = (range: object, description: string, usual?: number) =>
+  s.optional(s.integer({ ...range, description, default: usual }));
+
+/** How many messages a queue has. */
+export const queueStatsFields = {
+  ready: s.integer('Messages that wait for a worker.'),
+  unread: s.integer("Offsets of the topic that the filter has not seen yet; 0 for a tenant's key."),
+  leased: s.integer('Messages that workers have.'),
+  delayed: s.integer('Messages that wait for a time.'),
+  retrying: s.optional(s.integer('Those of `delayed` that have failed.')),
+  blocked: s.integer('Messages that wait for an earlier one of their key.'),
+  backlog: s.integer('Messages that workers have or can get: the figure to scale workers by.'),
+  deadLetters: s.integer('Messages that were rejected, or have used up their deliveries.'),
+  oldestAgeSeconds: s.integer(
+    'How long the oldest unfinished message has been due; 0 if none is due.',
+  ),
+  unsentOutcomes: s.optional(s.integer('With `outcomeTopic`: outcomes that it does not have yet.')),
+  workers: s.optional(
+    s.integer(
+      'Workers that have asked for jobs in the last ten seconds, by their names. One without a free slot does not ask.',
+    ),
+  ),
+  ...limitStatsFields,
+};
+export type QueueStats = s.ObjectOf<typeof queueStatsFields>;
+
+/** The fields of a settlement, beside its verb. */
+export const settleFields = {
+  receipts: s.array(s.string(), { minItems: 1, maxItems: queueLimits.messages.maximum }),
+  progress: s.optional(
+    s.anyValue(
+      'How far the work is, as up to 1 KiB of JSON. After an `ack`, the queue keeps it for `resultSeconds`.',
+    ),
+  ),
+  result: s.optional(
+    s.anyValue(
+      'For `ack` with one receipt: up to 64 KiB of JSON, which the queue keeps for `resultSeconds`.',
+    ),
+  ),
+  results: s.optional(
+    s.array(
+      s.closed({
+        value: s.optional(s.anyValue('Like `result`.')),
+        error: s.optional(s.string('Why the worker cannot send the value.')),
+      }),
+      {
+        maxItems: queueLimits.messages.maximum,
+        description:
+          'For `ack`, instead of `result`: an entry for each receipt, which may be empty.',
+      },
+    ),
+  ),
+  delaySeconds: optionalInteger(
+    { minimum: 0 },
+    'How long the messages wait, within 7 days and their retention. For `nack`, the default is their backoff. For `release`, it is a snooze, and a longer one makes dead letters.',
+  ),
+  leaseSeconds: optionalInteger(
+    queueLimits.leaseSeconds,
+    "For `extend`: how long the leases last from now on. Default: the queue's setting.",
+  ),
+  stopping: s.optional(
+    s.boolean(
+      'For `extend`: the worker is stopping. If these leases run out, the messages return at once, and lose neither a lease nor an attempt.',
+    ),
+  ),
+  unhandledSeconds: optionalInteger(
+    queueLimits.delaySeconds,
+    'For `release`: the worker has no handler for the messages. They return after a pause. If their first such release is this long ago, they become dead letters with `reason`.',
+  ),
+  reason: s.optional(
+    s.string({
+      maxLength: queueLimits.reasonLength,
+      description:
+        'For `nack`, `reject` and `unhandledSeconds`: why the messages failed. Attempts, jobs and dead letters show it.',
+    }),
+  ),
+  stack: s.optional(
+    s.string(
+      `For \`nack\` and \`reject\`: the error's stack trace. Attempts and dead letters show its first ${queueLimits.stackLength} characters to the operator.`,
+    ),
+  ),
+  reasons: s.optional(
+    s.array(s.string({ maxLength: queueLimits.reasonLength }), {
+      maxItems: queueLimits.messages.maximum,
+      description: 'Instead of `reason`: one for each receipt.',
+    }),
+  ),
+  stacks: s.optional(
+    s.array(s.string(), {
+      maxItems: queueLimits.messages.maximum,
+      description: 'Instead of `stack`: one for each receipt, which may be empty.',
+    }),
+  ),
+};
+
+/** What a worker says about its messages; null and undefined: the default. */
+export interface SettleRequest {
+  readonly verb: Settlement['verb'];
+  readonly receipts: readonly string[];
+  readonly progress?: unknown;
+  readonly result?: unknown;
+  readonly results?: s.Infer<typeof settleFields.results>;
+  readonly delaySeconds?: number | null;
+  readonly leaseSeconds?: number | null;
+  readonly stopping?: boolean | null;
+  readonly unhandledSeconds?: number | null;
+  readonly reason?: string | null;
+  readonly stack?: string | null;
+  readonly reasons?: readonly string[];
+  readonly stacks?: readonly string[];
+}
