@@ -1,20 +1,20 @@
 import { Module, type DynamicModule, type Type } from '@nestjs/common';
-import { CommonModule } from '#common/common.module.js';
-import { ConfigurationModule } from '#common/config/configuration.module.js';
-import type { AppSettings } from '#common/config/settings.js';
-import { tracingConfig } from '#common/config/tracing.config.js';
-import { isDevMode } from '#common/config/variables.js';
-import { showModules } from '#common/metrics/show-modules.js';
 import { LogModule } from '#kafka/client/log.module.js';
 import { StateTablesModule } from '#kafka/transport/state/state-tables.module.js';
+import { AuthModule } from '#kits/auth/auth.module.js';
+import { AdoptionModule } from '#kits/publishing/adoption/adoption.module.js';
+import { ReportsModule } from '#kits/telemetry/attempt-log/reports.module.js';
+import { CommonModule } from '#lib/common.module.js';
+import { ConfigurationModule } from '#lib/config/configuration.module.js';
+import type { AppSettings } from '#lib/config/settings.js';
+import { tracingConfig } from '#lib/config/tracing.config.js';
+import { isDevMode } from '#lib/config/variables.js';
+import { showModules } from '#lib/metrics/show-modules.js';
 import type { ModuleName } from '#model/module-names.js';
 import { DocumentsModule } from '#platform/api-docs/documents.controller.js';
 import { DiskWatch } from '#platform/disk-watch.js';
 import { FailoverReport } from '#platform/failover-report.js';
 import { KeyGauge } from '#platform/key-gauge.js';
-import { AuthModule } from '#shared/auth/auth.module.js';
-import { AdoptionModule } from '#shared/publishing/adoption/adoption.module.js';
-import { ReportsModule } from '#shared/telemetry/attempt-log/reports.module.js';
 
 /** Loads the code of a domain module only in processes that run it. */
 const domainModules: Readonly<Record<ModuleName, () => Promise<Type>>> = {
@@ -42,7 +42,7 @@ async function tracingModules({
 }: AppSettings): Promise<DynamicModule[]> {
   const settings = tracingConfig(env, tracing).export;
   if (settings === undefined) return [];
-  const { TracingModule } = await import('#shared/telemetry/tracing/tracing.module.js');
+  const { TracingModule } = await import('#kits/telemetry/tracing/tracing.module.js');
   return [TracingModule.forRoot(settings, modules)];
 }
 

@@ -1,7 +1,7 @@
 import 'reflect-metadata';
 import type { Logger } from '@nestjs/common';
-import type { EnvFile } from '#common/config/env-file.js';
-import type { RequestedSettings } from '#common/config/settings.js';
+import type { EnvFile } from '#lib/config/env-file.js';
+import type { RequestedSettings } from '#lib/config/settings.js';
 import type { KafkaWatch } from '#platform/database/kafka-watch.js';
 import type { Registration } from '#platform/database/registration.js';
 import { greeting, type GreetingInfo } from '#platform/greeting.js';

@@ -15,13 +15,13 @@ const SLICES = 40;
 
 await getReadyToRun();
 const load = (path) => import(`../../dist/${path}.js`);
-const { fromRecord } = await load('common/events/codec/kafka-binding');
-const { writeEvent } = await load('common/events/codec/write-event');
-const { compileRegistered } = await load('common/events/registry/registered-schema');
-const { JsonWriter } = await load('common/json/json-writer');
+const { fromRecord } = await load('model/events/codec/kafka-binding');
+const { writeEvent } = await load('model/events/codec/write-event');
+const { compileRegistered } = await load('model/events/registry/registered-schema');
+const { JsonWriter } = await load('lib/json/json-writer');
 const { decodeRecords } = await load('kafka/client/protocol/decode-records');
-const { RecordDecoder } = await load('shared/schema-registry/record-decoder');
-const { SchemaCache } = await load('shared/schema-registry/schema-cache');
+const { RecordDecoder } = await load('kits/schema-registry/record-decoder');
+const { SchemaCache } = await load('kits/schema-registry/schema-cache');
 
 const order = {
   id: 'order-4711',

@@ -1,7 +1,7 @@
 /** Fills the attempt log with SQL, in the rows that `activity` writes for webhooks. */
 import { randomUUID } from 'node:crypto';
 import { messageId } from '../../dist/model/events/message-id.js';
-import { packRanges } from '../../dist/shared/telemetry/attempt-log/attempt-ranges.js';
+import { packRanges } from '../../dist/kits/telemetry/attempt-log/attempt-ranges.js';
 import { connect } from '../support/embedded-database.mjs';
 
 const PERIODS = 14;

@@ -1,6 +1,6 @@
 /** Multiplies the rows of real failures by SQL, because millions of real ones take too long. */
 import { startEmbeddedPostgres } from '../../dist/platform/postgres/embedded-postgres.js';
-import { slotOf } from '../../dist/shared/delivery/core/order-key.js';
+import { slotOf } from '../../dist/engine/core/order-key.js';
 import { connect } from '../support/embedded-database.mjs';
 import { keyOf, publish } from './flow.mjs';
 

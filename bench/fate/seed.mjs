@@ -1,5 +1,5 @@
 /** Fills the attempt log with SQL, in the rows that `activity` writes. */
-import { packRanges } from '../../dist/shared/telemetry/attempt-log/attempt-ranges.js';
+import { packRanges } from '../../dist/kits/telemetry/attempt-log/attempt-ranges.js';
 import { connect } from '../support/embedded-database.mjs';
 
 const SUCCESSES_PER_ROW = 20;

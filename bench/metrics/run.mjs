@@ -1,12 +1,12 @@
 /** What the metrics of 10,000 subscriptions cost, without servers: a check, a scrape and an event. */
 import 'reflect-metadata';
 
-import { MetricsRegistry } from '../../dist/common/metrics/metrics-registry.js';
-import { systemClock } from '../../dist/common/time/clock.js';
-import { figuresOf } from '../../dist/shared/subscriptions/domain/figures.js';
-import { healthySince } from '../../dist/shared/subscriptions/domain/health.js';
-import { DeliveryMetrics } from '../../dist/shared/subscriptions/metrics/delivery-metrics.js';
-import { SubscriptionGauges } from '../../dist/shared/subscriptions/metrics/subscription-gauges.js';
+import { MetricsRegistry } from '../../dist/lib/metrics/metrics-registry.js';
+import { systemClock } from '../../dist/lib/time/clock.js';
+import { figuresOf } from '../../dist/kits/subscriptions/domain/figures.js';
+import { healthySince } from '../../dist/kits/subscriptions/domain/health.js';
+import { DeliveryMetrics } from '../../dist/kits/subscriptions/metrics/delivery-metrics.js';
+import { SubscriptionGauges } from '../../dist/kits/subscriptions/metrics/subscription-gauges.js';
 
 const SUBSCRIPTIONS = 10_000;
 const ROUNDS = 40;

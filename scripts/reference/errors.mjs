@@ -15,7 +15,7 @@ const CODE_AND_KIND = /'([A-Z_]+\.[A-Z0-9_]+)'(?:,\s+'([a-z-]+)')?/;
 
 /** Reads the server's own table as text, so that the page needs no build. */
 function statusesByKind() {
-  const rows = read('src/common/http/problem.ts').matchAll(/^ +'?([a-z-]+)'?: (\d{3}),$/gm);
+  const rows = read('src/lib/http/problem.ts').matchAll(/^ +'?([a-z-]+)'?: (\d{3}),$/gm);
   return new Map([...rows].map(([, kind, status]) => [kind, status]));
 }
 

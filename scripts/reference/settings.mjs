@@ -8,7 +8,7 @@ function defaultOf({ default: value, defaultText }) {
 
 /** The page of the server's environment variables. */
 export async function settingsPage() {
-  const { variableSections } = await importSource('src/common/config/declared-variables.ts');
+  const { variableSections } = await importSource('src/lib/config/declared-variables.ts');
   return blocks(
     '# Settings (environment variables)',
     'You configure the server with environment variables or [a `.env` file](settings-details.md). All of them are optional: by default, Millrace starts its own Postgres and its own Kafka broker.',

@@ -1,5 +1,5 @@
-import { StartRefused } from '#common/config/start-refused.js';
-import { PinoLogger } from '#common/logging/pino-logger.service.js';
+import { StartRefused } from '#lib/config/start-refused.js';
+import { PinoLogger } from '#lib/logging/pino-logger.service.js';
 
 /** Contexts in which Nest logs every module, route and pattern at startup. */
 const nestContexts: ReadonlySet<unknown> = new Set([

@@ -1,9 +1,9 @@
 import { writeFile } from 'node:fs/promises';
 import { basename, join, sep } from 'node:path';
-import { StartRefused } from '#common/config/start-refused.js';
-import { errorCode } from '#common/errors/error-code.js';
-import { messageOf } from '#common/errors/message-of.js';
-import { makeDurableDirectory } from '#common/files/durable-directory.js';
+import { StartRefused } from '#lib/config/start-refused.js';
+import { errorCode } from '#lib/errors/error-code.js';
+import { messageOf } from '#lib/errors/message-of.js';
+import { makeDurableDirectory } from '#lib/files/durable-directory.js';
 import type { PlatformLog } from './supervised-process.js';
 
 /**

@@ -2,10 +2,10 @@ import { existsSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { escapeIdentifier } from 'pg';
-import { keepSecret } from '#common/config/key-files.js';
-import { StartRefused } from '#common/config/start-refused.js';
-import { FORMAT } from '#common/database/format-mark.js';
-import { describeDatabase, type Session } from '#common/database/session.js';
+import { keepSecret } from '#lib/config/key-files.js';
+import { StartRefused } from '#lib/config/start-refused.js';
+import { FORMAT } from '#lib/database/format-mark.js';
+import { describeDatabase, type Session } from '#lib/database/session.js';
 import { moduleNames } from '#model/module-names.js';
 
 /** The content of the file `format` in a data directory with embedded servers. */

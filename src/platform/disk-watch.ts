@@ -1,13 +1,13 @@
 import { Inject, Injectable, Logger, type OnApplicationBootstrap } from '@nestjs/common';
 import type { ConfigType } from '@nestjs/config';
 
-import { TaskRunner } from '#common/async/task-runner.js';
-import { storageConfig } from '#common/config/storage.config.js';
-import { messageOf } from '#common/errors/message-of.js';
-import { diskSpaceOf, diskStateOf, inMegabytes } from '#common/health/disk-space.js';
-import { HealthRegistry } from '#common/health/health-registry.js';
-import { StandingWarning } from '#common/health/standing-warning.js';
-import { MetricsRegistry, showGauge } from '#common/metrics/metrics-registry.js';
+import { TaskRunner } from '#lib/async/task-runner.js';
+import { storageConfig } from '#lib/config/storage.config.js';
+import { messageOf } from '#lib/errors/message-of.js';
+import { diskSpaceOf, diskStateOf, inMegabytes } from '#lib/health/disk-space.js';
+import { HealthRegistry } from '#lib/health/health-registry.js';
+import { StandingWarning } from '#lib/health/standing-warning.js';
+import { MetricsRegistry, showGauge } from '#lib/metrics/metrics-registry.js';
 
 const MEASURE_MS = 2_000;
 const ADVICE = "Free disk space, shorten a topic's retention, or delete a topic.";

@@ -2,10 +2,10 @@ import { fork, type ChildProcess } from 'node:child_process';
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { ExternalListener } from '#common/config/kafka.config.js';
-import { StartRefused } from '#common/config/start-refused.js';
-import { HAS_SMALL_MEMORY } from '#common/quota/small-memory.js';
 import { CLIENT_ID } from '#kafka/client/network/connection-options.js';
+import type { ExternalListener } from '#lib/config/kafka.config.js';
+import { StartRefused } from '#lib/config/start-refused.js';
+import { HAS_SMALL_MEMORY } from '#lib/quota/small-memory.js';
 import {
   checkListener,
   listenerArguments,

@@ -4,9 +4,9 @@
  */
 import type { ChildProcess } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
-import type { ExternalListener } from '#common/config/kafka.config.js';
-import { SettingInvalid } from '#common/config/start-refused.js';
-import { messageOf } from '#common/errors/message-of.js';
+import type { ExternalListener } from '#lib/config/kafka.config.js';
+import { SettingInvalid } from '#lib/config/start-refused.js';
+import { messageOf } from '#lib/errors/message-of.js';
 import { listenBriefly } from './free-port.js';
 import { portFault } from './listening.js';
 import type { PlatformLog } from './supervised-process.js';

@@ -1,10 +1,10 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import { FailoverWatch } from '#common/database/failover/failover-watch.js';
-import { HealthRegistry, type HealthState } from '#common/health/health-registry.js';
-import { defineGauge, MetricsRegistry } from '#common/metrics/metrics-registry.js';
-import { describeFailover } from '#common/text/describe-failover.js';
-import { CLOCK, type Clock } from '#common/time/clock.js';
+import { FailoverWatch } from '#lib/database/failover/failover-watch.js';
+import { HealthRegistry, type HealthState } from '#lib/health/health-registry.js';
+import { defineGauge, MetricsRegistry } from '#lib/metrics/metrics-registry.js';
+import { describeFailover } from '#lib/text/describe-failover.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 
 /** As long as the alert fires. */
 const WARNS_MS = 3_600_000;

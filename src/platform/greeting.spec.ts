@@ -1,4 +1,4 @@
-import { loadSettings } from '#common/config/load-settings.js';
+import { loadSettings } from '#lib/config/load-settings.js';
 import { moduleNames } from '#model/module-names.js';
 import { greeting } from './greeting.js';
 

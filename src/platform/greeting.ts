@@ -1,5 +1,5 @@
-import { describeEnvFile, type EnvFile } from '#common/config/env-file.js';
-import type { RequestedSettings } from '#common/config/settings.js';
+import { describeEnvFile, type EnvFile } from '#lib/config/env-file.js';
+import type { RequestedSettings } from '#lib/config/settings.js';
 
 /** The content of the greeting. */
 export interface GreetingInfo {

@@ -1,5 +1,5 @@
 import { fstatSync } from 'node:fs';
-import type { Environment } from '#common/config/variables.js';
+import type { Environment } from '#lib/config/variables.js';
 
 /**
  * Whether a file descriptor leads to systemd's journal, as systemd.exec(5) says to find out. The

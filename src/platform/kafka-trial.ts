@@ -1,6 +1,3 @@
-import { requestedKafka } from '#common/config/kafka.config.js';
-import { StartRefused } from '#common/config/start-refused.js';
-import { messageOf } from '#common/errors/message-of.js';
 import type { LogAdmin } from '#kafka/client/event-log.js';
 import { KafkaEventLog } from '#kafka/client/kafka-event-log.js';
 import { LogRequestInvalid } from '#kafka/client/log.errors.js';
@@ -12,6 +9,9 @@ import {
   type TopicPurpose,
 } from '#kafka/transport/connection/internal-topics.js';
 import { TopicNames } from '#kafka/transport/wire/topic-names.js';
+import { requestedKafka } from '#lib/config/kafka.config.js';
+import { StartRefused } from '#lib/config/start-refused.js';
+import { messageOf } from '#lib/errors/message-of.js';
 import { describeMissingPermissions } from './kafka-permissions.js';
 
 /** A line of `millrace doctor`. */

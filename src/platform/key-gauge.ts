@@ -1,9 +1,9 @@
 import { Inject, Injectable } from '@nestjs/common';
 import type { ConfigType } from '@nestjs/config';
 
-import { keysConfig } from '#common/config/keys.config.js';
-import { keyRingOf } from '#common/encryption/key-ring.js';
-import { MetricsRegistry, showGauge } from '#common/metrics/metrics-registry.js';
+import { keysConfig } from '#lib/config/keys.config.js';
+import { keyRingOf } from '#lib/encryption/key-ring.js';
+import { MetricsRegistry, showGauge } from '#lib/metrics/metrics-registry.js';
 
 /** Shows a rotation of the encryption key that nobody has finished. */
 @Injectable()

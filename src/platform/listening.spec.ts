@@ -1,4 +1,4 @@
-import { StartRefused } from '#common/config/start-refused.js';
+import { StartRefused } from '#lib/config/start-refused.js';
 import { listenFailure } from './listening.js';
 
 const failureFor = (code: string): unknown =>

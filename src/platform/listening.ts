@@ -1,6 +1,6 @@
 import type { AddressInfo } from 'node:net';
-import { StartRefused } from '#common/config/start-refused.js';
-import { errorCode } from '#common/errors/error-code.js';
+import { StartRefused } from '#lib/config/start-refused.js';
+import { errorCode } from '#lib/errors/error-code.js';
 
 /** Where an HTTP server listens; port 0: any free port. */
 export interface ListenAddress {

@@ -1,7 +1,7 @@
 import { fork, type ChildProcess } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import type { Settings } from '#common/config/settings.js';
-import { keyRingOf } from '#common/encryption/key-ring.js';
+import type { Settings } from '#lib/config/settings.js';
+import { keyRingOf } from '#lib/encryption/key-ring.js';
 import { readyMessage } from './ready-message.js';
 import { endProcess } from './running-processes.js';
 import {

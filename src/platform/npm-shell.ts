@@ -1,4 +1,4 @@
-import type { Environment } from '#common/config/variables.js';
+import type { Environment } from '#lib/config/variables.js';
 
 /** A script that ends with the command `millrace`, and does not put it in the background. */
 const WAITS_FOR_MILLRACE = /(?:^|&& *)['"]?millrace['"]?(?: [^&]*)?$/;

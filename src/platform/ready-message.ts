@@ -1,5 +1,5 @@
 import type { ChildProcess } from 'node:child_process';
-import { StartRefused } from '#common/config/start-refused.js';
+import { StartRefused } from '#lib/config/start-refused.js';
 import { ended, type PlatformLog } from './supervised-process.js';
 
 const WARN_EVERY_MS = 30_000;

@@ -1,9 +1,9 @@
 import { Logger } from '@nestjs/common';
-import { describeEnvFile, loadEnvFile, type EnvFile } from '#common/config/env-file.js';
-import { loadSettings } from '#common/config/load-settings.js';
-import type { RequestedSettings } from '#common/config/settings.js';
-import { StartRefused } from '#common/config/start-refused.js';
-import { messageOf } from '#common/errors/message-of.js';
+import { describeEnvFile, loadEnvFile, type EnvFile } from '#lib/config/env-file.js';
+import { loadSettings } from '#lib/config/load-settings.js';
+import type { RequestedSettings } from '#lib/config/settings.js';
+import { StartRefused } from '#lib/config/start-refused.js';
+import { messageOf } from '#lib/errors/message-of.js';
 import { moduleNames } from '#model/module-names.js';
 import { ApplicationLogger } from './application-logger.js';
 import { checkDatabase } from './database/prepare-database.js';

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { readFile, readlink } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { errorCode } from '#common/errors/error-code.js';
+import { errorCode } from '#lib/errors/error-code.js';
 
 const run = promisify(execFile);
 const POLL_MS = 20;

@@ -1,6 +1,6 @@
 import type { Logger } from '@nestjs/common';
-import { describeEnvFile, type EnvFile } from '#common/config/env-file.js';
-import type { RequestedSettings, Settings } from '#common/config/settings.js';
+import { describeEnvFile, type EnvFile } from '#lib/config/env-file.js';
+import type { RequestedSettings, Settings } from '#lib/config/settings.js';
 import { startGateway, type Gateway } from './gateway/gateway.js';
 import { startModuleProcess, type ModuleProcess } from './module-process.js';
 import { startPlatform, type Platform } from './platform.js';

@@ -1,7 +1,7 @@
 import type { ChildProcess } from 'node:child_process';
-import { backOffMs } from '#common/async/back-off.js';
-import { sleep } from '#common/async/wait.js';
-import { messageOf } from '#common/errors/message-of.js';
+import { backOffMs } from '#lib/async/back-off.js';
+import { sleep } from '#lib/async/wait.js';
+import { messageOf } from '#lib/errors/message-of.js';
 
 /** The platform's log; Nest's Logger is assignable to it. */
 export interface PlatformLog {

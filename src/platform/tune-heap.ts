@@ -1,6 +1,6 @@
 import { setFlagsFromString } from 'node:v8';
-import { collectBuffersEarly } from '#common/health/garbage.js';
-import { HAS_SMALL_MEMORY } from '#common/quota/small-memory.js';
+import { collectBuffersEarly } from '#lib/health/garbage.js';
+import { HAS_SMALL_MEMORY } from '#lib/quota/small-memory.js';
 
 /**
  * Keeps short-lived events out of V8's old generation: see docs/design/start.md. Call it after the

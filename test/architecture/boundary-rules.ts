@@ -8,17 +8,17 @@ const FRAMEWORKS =
 const CLIENTS =
   'node_modules/(typeorm|@nestjs/typeorm|@nestjs/microservices|pg|kafkajs|@platformatic/kafka)/';
 
-/** The common libraries that build on the others. */
-const FOUNDATIONS = '^src/common/(config|database|events)/';
+/** The folders of src/lib that build on the others. */
+const FOUNDATIONS = '^src/lib/(config|database)/';
 
 const SERVER = '^(src|packages/(broker|kafka-protocol))/';
 
-/** The shared engine, and the half of it that each kind owns. Each has a core/ and an engine/. */
-const ENGINE = '^src/(shared/delivery|modules/queues/leasing|modules/webhooks/sending)';
+/** The shared engine, and the half of it that each kind owns. Each has a core/ and a runtime/. */
+const ENGINE = '^src/(engine|modules/queues/leasing|modules/webhooks/sending)';
 
 const SPEC = '\\.spec\\.ts$';
 
-const LANE = '^src/shared/delivery/core/lane';
+const LANE = '^src/engine/core/lane';
 
 /** The parts of a lane, each in its file lane/lane-<part>.ts. A part builds on those before it. */
 const LANE_PARTS = [
@@ -50,9 +50,9 @@ export const boundaryRules: readonly IForbiddenRuleType[] = [
   },
   {
     name: 'domain-is-pure',
-    comment: 'Domain rules and the events library are tested without a framework or a server.',
+    comment: 'Domain rules and the model are tested without a framework or a server.',
     severity: 'error',
-    from: { path: '^src/(common/events|(shared|modules)/.*domain)/', pathNot: SPEC },
+    from: { path: '^src/(model|(kits|modules)/.*domain)/', pathNot: SPEC },
     to: { path: FRAMEWORKS },
   },
   {
@@ -60,19 +60,33 @@ export const boundaryRules: readonly IForbiddenRuleType[] = [
     comment: 'The laws of delivery are tested without a framework, a server or a clock.',
     severity: 'error',
     from: { path: `${ENGINE}/core/`, pathNot: SPEC },
-    to: { path: [FRAMEWORKS, '^src/(shared/delivery|modules)/'], pathNot: `${ENGINE}/core/` },
+    to: { path: [FRAMEWORKS, '^src/(engine|modules)/'], pathNot: `${ENGINE}/core/` },
+  },
+  {
+    name: 'model-knows-no-transport',
+    comment: 'Events, settings and states mean the same over REST, over Kafka and in Postgres.',
+    severity: 'error',
+    from: { path: '^src/model/', pathNot: SPEC },
+    to: { path: '^src/', pathNot: '^src/(model|lib/(errors|json|time))/' },
+  },
+  {
+    name: 'pure-code-knows-no-kafka',
+    comment: 'Pure rules take their shapes from src/model, not from the messages that carry them.',
+    severity: 'error',
+    from: { path: '^src/.*/(domain|core)/', pathNot: [SPEC, '/testing/'] },
+    to: { path: '^src/kafka/' },
   },
   {
     name: 'plain-lane-knows-no-rule',
     comment: "A lane's parts and its rules meet in LaneRule. Only the class Lane names a rule.",
     severity: 'error',
     from: {
-      path: '^src/shared/delivery/core/(delivery|lane/|limits/|floods/|debounce/)',
+      path: '^src/engine/core/(delivery|lane/|limits/|floods/|debounce/)',
       pathNot: SPEC,
     },
     to: {
-      path: '^src/shared/delivery/core/(floods|debounce)/',
-      pathNot: '^src/shared/delivery/core/$1',
+      path: '^src/engine/core/(floods|debounce)/',
+      pathNot: '^src/engine/core/$1',
     },
   },
   ...LANE_PARTS.map((part, at): IForbiddenRuleType => ({
@@ -87,45 +101,45 @@ export const boundaryRules: readonly IForbiddenRuleType[] = [
   })),
   {
     name: 'only-webhooks-and-queues-use-the-engine',
-    comment: 'What other code needs of delivery belongs in the kit, src/shared/subscriptions.',
+    comment: 'What other code needs of delivery belongs in the kit, src/kits/subscriptions.',
     severity: 'error',
     from: {
       path: '^src/',
-      pathNot: '^src/(modules/(webhooks|queues)|shared/(delivery|subscriptions))/',
+      pathNot: '^src/(modules/(webhooks|queues)|engine|kits/subscriptions)/',
     },
-    to: { path: '^src/shared/delivery/' },
+    to: { path: '^src/engine/' },
   },
   {
     name: 'kit-knows-no-engine',
     comment: 'The subscription kit serves all kinds alike. The engine builds on it, like a kind.',
     severity: 'error',
-    from: { path: '^src/shared/subscriptions/' },
-    to: { path: '^src/shared/delivery/' },
+    from: { path: '^src/kits/subscriptions/' },
+    to: { path: '^src/engine/' },
   },
   {
-    name: 'shared-middle-imports-downwards',
+    name: 'upper-kits-import-downwards',
     comment:
-      'The layers of src/shared: delivery, then subscriptions and publishing, then the rest.',
+      'The kits for subscriptions and publishing build on the other kits, not on each other.',
     severity: 'error',
-    from: { path: '^src/shared/(subscriptions|publishing)/' },
-    to: { path: '^src/shared/', pathNot: '^src/shared/($1|auth|telemetry|schema-registry)/' },
+    from: { path: '^src/kits/(subscriptions|publishing)/' },
+    to: { path: '^src/kits/', pathNot: '^src/kits/($1|auth|telemetry|schema-registry)/' },
   },
   {
-    name: 'shared-bottom-imports-no-sibling',
-    comment: 'The lowest folders of src/shared, and any new one, import no other folder of it.',
+    name: 'lower-kits-import-no-sibling',
+    comment: 'The other kits, and any new one, import no kit.',
     severity: 'error',
     from: {
-      path: '^src/shared/([^/]+)/',
-      pathNot: '^src/shared/(delivery|subscriptions|publishing)/',
+      path: '^src/kits/([^/]+)/',
+      pathNot: '^src/kits/(subscriptions|publishing)/',
     },
-    to: { path: '^src/shared/', pathNot: '^src/shared/$1/' },
+    to: { path: '^src/kits/', pathNot: '^src/kits/$1/' },
   },
   {
     name: 'modules-leave-delivery-rules-alone',
     comment: "Only a kind's own half of the engine builds on the shared half, which may change.",
     severity: 'error',
-    from: { path: '^src/modules/', pathNot: `${ENGINE}/(core|engine)/` },
-    to: { path: '^src/shared/delivery/(core|engine)/', dependencyTypesNot: ['type-only'] },
+    from: { path: '^src/modules/', pathNot: `${ENGINE}/(core|runtime)/` },
+    to: { path: '^src/engine/(core|runtime)/', dependencyTypesNot: ['type-only'] },
   },
   {
     name: 'domain-knows-no-outer-layer',
@@ -133,7 +147,7 @@ export const boundaryRules: readonly IForbiddenRuleType[] = [
     severity: 'error',
     from: { path: '^src/modules/([^/]+)/.*domain/', pathNot: SPEC },
     to: {
-      path: '^src/(modules/$1/.*(http|kafka|use-cases|persistence)|common/database|platform|shared/auth|kafka/transport)/',
+      path: '^src/(modules/$1/.*(http|kafka|use-cases|persistence)|lib/database|platform|kits/auth|kafka/transport)/',
     },
   },
   {
@@ -170,36 +184,37 @@ export const boundaryRules: readonly IForbiddenRuleType[] = [
     severity: 'error',
     from: {
       path: '^src/',
-      pathNot: ['/(kafka|persistence)/', '^src/(common/database|platform)/', SPEC],
+      pathNot: ['/(kafka|persistence)/', '^src/(lib/database|platform)/', SPEC],
     },
     to: { path: CLIENTS, dependencyTypesNot: ['type-only'] },
   },
   {
-    name: 'contracts-import-nothing',
+    name: 'contracts-import-only-the-model',
     comment: 'Contracts are what another program could be given.',
     severity: 'error',
     from: { path: '^src/kafka/contracts/', pathNot: SPEC },
-    to: { pathNot: ['^src/kafka/contracts/', '^src/common/json/schema\\.ts$'] },
+    to: { pathNot: ['^src/(kafka/contracts|model)/', '^src/lib/json/schema\\.ts$'] },
   },
   {
-    name: 'common-knows-no-business',
-    comment: 'The rest of the common code knows neither events, nor settings, nor the database.',
+    name: 'lib-knows-no-business',
+    comment: 'The rest of src/lib knows neither events, nor settings, nor the database.',
     severity: 'error',
-    from: { path: '^src/common/', pathNot: FOUNDATIONS },
-    to: { path: ['^src/(modules|shared|platform|kafka)/', FOUNDATIONS] },
+    from: { path: '^src/lib/', pathNot: FOUNDATIONS },
+    to: { path: ['^src/(modules|kits|engine|model|platform|kafka)/', FOUNDATIONS] },
   },
   {
-    name: 'foundations-know-no-kafka',
-    comment: 'The libraries at the bottom know neither the messages nor what is built on Kafka.',
+    name: 'lib-knows-no-kafka',
+    comment:
+      'The libraries at the bottom know neither the model, nor Kafka, nor what is built on Kafka.',
     severity: 'error',
-    from: { path: '^src/common/', pathNot: SPEC },
-    to: { path: '^src/(kafka|shared|platform)/' },
+    from: { path: '^src/lib/', pathNot: SPEC },
+    to: { path: '^src/(kafka|kits|engine|model|platform)/' },
   },
   {
     name: 'libraries-know-no-module',
     comment: 'A library serves modules; only the composition of the application names them.',
     severity: 'error',
-    from: { path: '^src/(common|shared|kafka)/' },
+    from: { path: '^src/(lib|model|kafka|kits|engine)/' },
     to: { path: '^src/(modules/|platform/|app\\.|main\\.)' },
   },
   {
@@ -248,7 +263,7 @@ export const boundaryRules: readonly IForbiddenRuleType[] = [
     name: 'no-circles',
     comment: 'A circle of files cannot be understood one file at a time.',
     severity: 'error',
-    from: { path: SERVER },
+    from: { path: '^(src|packages|web)/' },
     to: { circular: true },
   },
 ];

@@ -1,10 +1,10 @@
 import { resolve } from 'node:path';
 
-import * as s from '#common/json/schema.js';
 import type { RequestContract } from '#kafka/contracts/contract.js';
 import { CONTRACT_EXTRA } from '#kafka/transport/server/handles.decorators.js';
-import { OPEN_TO, type Opening } from '#shared/auth/auth.guard.js';
-import { fields, WHOLE, type Fields } from '#shared/auth/narrow-scopes/masks.js';
+import { OPEN_TO, type Opening } from '#kits/auth/auth.guard.js';
+import { fields, WHOLE, type Fields } from '#kits/auth/narrow-scopes/masks.js';
+import * as s from '#lib/json/schema.js';
 import { readSources } from './support/sources.js';
 
 const root = resolve(import.meta.dirname, '../..');
@@ -63,7 +63,7 @@ async function openHandlers() {
 }
 
 describe('the fields that a narrow scope could get', () => {
-  it('each have a decision in src/shared/auth/narrow-scopes/decided-fields.ts', async () => {
+  it('each have a decision in src/kits/auth/narrow-scopes/decided-fields.ts', async () => {
     const handlers = await openHandlers();
     expect(handlers).toHaveLength(sources.flatMap(({ text }) => text.match(OPENED) ?? []).length);
     const missing = handlers.flatMap(({ name, handler }) => {

@@ -1,9 +1,9 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 
-import { ENTITY_ID } from '#common/entities/ids.js';
-import * as s from '#common/json/schema.js';
 import { commandDefinitionSchema } from '#kafka/contracts/subscription-command-shapes.js';
+import { ENTITY_ID } from '#lib/entities/ids.js';
+import * as s from '#lib/json/schema.js';
 import { tenantLimitsSchema } from '#model/access/tenant-state.js';
 import { scheduleFields } from '#model/publishing/scheduler-shapes.js';
 import { compatibilityModes, TOPIC_NAME, topicInputSchema } from '#model/topics/topic-state.js';

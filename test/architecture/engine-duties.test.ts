@@ -4,7 +4,7 @@ import { readSources } from './support/sources.js';
 
 const engine = readSources(
   resolve(import.meta.dirname, '../..'),
-  'src/shared/delivery',
+  'src/engine',
   'src/modules/queues/leasing',
   'src/modules/webhooks/sending',
 )

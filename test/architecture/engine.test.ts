@@ -4,15 +4,11 @@ import { readSources, type Source } from './support/sources.js';
 
 const root = resolve(import.meta.dirname, '../..');
 /** The shared engine, and the half of it that each kind owns. */
-const HALVES = [
-  'src/shared/delivery',
-  'src/modules/queues/leasing',
-  'src/modules/webhooks/sending',
-];
+const HALVES = ['src/engine', 'src/modules/queues/leasing', 'src/modules/webhooks/sending'];
 const isProduction = ({ path }: Source): boolean => !/\.spec\.ts$|\/testing\//.test(path);
 const sources = readSources(
   root,
-  ...HALVES.flatMap((half) => [`${half}/core`, `${half}/engine`]),
+  ...HALVES.flatMap((half) => [`${half}/core`, `${half}/runtime`]),
 ).filter(isProduction);
 
 const found = (text: string, pattern: RegExp): string[] =>

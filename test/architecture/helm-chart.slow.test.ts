@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parse, parseAllDocuments } from 'yaml';
 
-import { loadSettings } from '#common/config/load-settings.js';
-import { FORMAT } from '#common/database/format-mark.js';
+import { loadSettings } from '#lib/config/load-settings.js';
+import { FORMAT } from '#lib/database/format-mark.js';
 import { moduleNames } from '#model/module-names.js';
 import { readPages } from '../docs/support/blocks.js';
 import { environmentWith, hasPython, npmPackages } from '../kafka/cached-tools.mjs';

@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import { readSources, type Source } from './support/sources.js';
 
 const root = resolve(import.meta.dirname, '../..');
-const sources = readSources(root, 'src/modules', 'src/shared');
+const sources = readSources(root, 'src/modules', 'src/kits', 'src/engine');
 const violations = readSources(resolve(import.meta.dirname, 'support/one-layout'), 'src');
 
 /** The suffixes of Nest that each entry folder may have. The first one is for `@Controller`. */
@@ -30,12 +30,18 @@ function misnamed(files: readonly Source[]): readonly string[] {
 
 const LAYERS = ['http', 'kafka', 'use-cases', 'domain', 'persistence'];
 
-/** Modules with more than one folder beside the layers, or with a layer inside another folder. */
+/** These modules have several features. Each feature's folder is laid out like a module. */
+const WITH_FEATURES = ['activity'];
+
+/** Modules or features with more than one folder beside the layers, or with a layer inside another folder. */
 function folderFaults(files: readonly Source[]): readonly string[] {
   const machinery = new Map<string, Set<string>>();
   const faults = new Set<string>();
   for (const { path } of files.filter((file) => file.path.startsWith('src/modules/'))) {
-    const [module = '', folder, ...inner] = path.split('/').slice(2, -1);
+    const folders = path.split('/').slice(2, -1);
+    const hasFeature = WITH_FEATURES.includes(folders[0]!) && !LAYERS.includes(folders[1]!);
+    const module = folders.splice(0, hasFeature ? 2 : 1).join('/');
+    const [folder, ...inner] = folders;
     if (folder !== undefined && !LAYERS.includes(folder))
       machinery.set(module, (machinery.get(module) ?? new Set<string>()).add(folder));
     const nested = inner.find((name) => LAYERS.includes(name));

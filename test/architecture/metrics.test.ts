@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
-import { MetricsRegistry } from '#common/metrics/metrics-registry.js';
+import { MetricsRegistry } from '#lib/metrics/metrics-registry.js';
 import { readSources } from './support/sources.js';
 
 const root = resolve(import.meta.dirname, '../..');

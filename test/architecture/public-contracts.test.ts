@@ -2,10 +2,10 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 
-import * as s from '#common/json/schema.js';
 import { commandErrors } from '#kafka/contracts/contract.js';
 import { domainEvents, publicCommands } from '#kafka/contracts/index.js';
 import { formerCodes } from '#kafka/transport/wire/former-codes.js';
+import * as s from '#lib/json/schema.js';
 import { asyncApiDocument } from '#platform/api-docs/asyncapi-document.js';
 import { headerSchemas } from '#platform/api-docs/asyncapi-headers.js';
 import {

@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 
-import { declared } from '#common/config/declared-variables.js';
+import { declared } from '#lib/config/declared-variables.js';
 import { readSources } from './support/sources.js';
 
 const root = resolve(import.meta.dirname, '../..');
@@ -37,7 +37,7 @@ describe('the generated reference', () => {
   });
 
   it('has every variable that the configuration names', () => {
-    const named = readSources(root, 'src/common/config')
+    const named = readSources(root, 'src/lib/config')
       .filter(({ path }) => !path.endsWith('.spec.ts'))
       .flatMap(({ text }) => text.match(VARIABLE) ?? []);
     expect(new Set(named.filter((name) => !(name in declared)))).toEqual(new Set(OF_THE_CLIENT));

@@ -5,7 +5,7 @@ import { json } from 'node:stream/consumers';
 import { setTimeout as pause } from 'node:timers/promises';
 import { Millrace } from '@millrace/client';
 
-import { messageOf } from '#common/errors/message-of.js';
+import { messageOf } from '#lib/errors/message-of.js';
 import { eventually } from '../support/eventually.js';
 import type { Deployment } from './deployment.js';
 

@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { availableParallelism, cpus } from 'node:os';
 
-import { messageOf } from '#common/errors/message-of.js';
+import { messageOf } from '#lib/errors/message-of.js';
 import { tableOf, tabulate, toMarkdown } from '../crash/checker/chaos-table.js';
 import { version } from '../kafka/apache-kafka.mjs';
 import { ClientProbe, STEP_COLUMNS } from './client-probe.js';

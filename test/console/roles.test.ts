@@ -1,6 +1,6 @@
 import type { Page, Request } from 'playwright-core';
 
-import { ROLE_SCOPES, type Role } from '#shared/auth/roles.js';
+import { ROLE_SCOPES, type Role } from '#kits/auth/roles.js';
 import { eventually } from '../support/eventually.js';
 import { S3StandIn } from '../support/s3-stand-in.js';
 import { chooseAction, expectText, useConsole } from './support/index.js';

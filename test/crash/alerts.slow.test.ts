@@ -1,8 +1,8 @@
 import { jest } from '@jest/globals';
 
+import { healthLimits } from '#kits/subscriptions/domain/assess-health.js';
 import { moduleNames } from '#model/module-names.js';
 import { urlOf } from '#platform/application.js';
-import { healthLimits } from '#shared/subscriptions/domain/assess-health.js';
 import { QueueWorker } from '../e2e/support/queue-worker.js';
 import { publishLabels } from '../e2e/support/webhooks.js';
 import { expire } from '../support/expire.js';

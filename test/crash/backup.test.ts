@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { finished } from 'node:stream/promises';
 
-import { withSession } from '#common/database/session.js';
+import { withSession } from '#lib/database/session.js';
 import { Copier } from '#platform/backup/copier.js';
 import { PostgresBackup } from '#platform/backup/postgres-backup.js';
 import { startCommand } from '../support/command-line.js';

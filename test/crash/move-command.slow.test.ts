@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 
-import { withSession } from '#common/database/session.js';
+import { withSession } from '#lib/database/session.js';
 import { startCommand } from '../support/command-line.js';
 import { eventually } from '../support/eventually.js';
 import { newDatabaseName, privateDatabase, type TestDatabase } from '../support/fresh-database.js';

@@ -5,9 +5,9 @@
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import { Test } from '@nestjs/testing';
 
-import { configureHttp } from '#common/http/configure-http.js';
-import { httpAdapter } from '#common/http/http-adapter.js';
 import { connectTransports, startTransports } from '#kafka/transport/connect-transports.js';
+import { configureHttp } from '#lib/http/configure-http.js';
+import { httpAdapter } from '#lib/http/http-adapter.js';
 import { moduleNames } from '#model/module-names.js';
 import { stopApp } from '#platform/application.js';
 import { AppModule } from '../../src/app.module.js';

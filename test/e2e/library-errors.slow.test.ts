@@ -4,8 +4,8 @@ import { cp, mkdir, mkdtemp, rm, symlink } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 
-import { groupBy } from '#common/collections/group-by.js';
-import type { Page } from '#common/collections/paging.js';
+import { groupBy } from '#lib/collections/group-by.js';
+import type { Page } from '#lib/collections/paging.js';
 import type { FailureGroup } from '#model/deliveries/delivery-shapes.js';
 import { npmPackages } from '../kafka/cached-tools.mjs';
 import { downloadEnvironment } from '../support/certificates.mjs';

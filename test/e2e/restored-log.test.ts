@@ -1,8 +1,8 @@
 import { Kafka, logLevel } from 'kafkajs';
 import { startBroker, type RunningBroker } from 'millrace-broker';
 
-import { withSession } from '#common/database/session.js';
 import { FRESH_MS } from '#kafka/client/read/chunk-cache.js';
+import { withSession } from '#lib/database/session.js';
 import { subscriptionKinds } from '#model/subscriptions/subscription-state.js';
 import { readMarks } from '#platform/database/stored-marks.js';
 import { MillraceClient, uniqueName } from '../support/client.js';

@@ -1,5 +1,5 @@
+import { ROLE_SCOPES } from '#kits/auth/roles.js';
 import type { Scope } from '#model/access/key-state.js';
-import { ROLE_SCOPES } from '#shared/auth/roles.js';
 import { commands, routes, sqsActions } from '../support/access-table.js';
 import { ForeignProgram } from '../support/foreign-program.js';
 import { narrowScopeOf, openedBy } from '../support/narrow-scopes.js';

@@ -1,5 +1,5 @@
-import { withSession } from '#common/database/session.js';
-import { problemOf } from '#common/http/problem.js';
+import { withSession } from '#lib/database/session.js';
+import { problemOf } from '#lib/http/problem.js';
 import { moduleNames } from '#model/module-names.js';
 import { modulesWithSchema } from '#platform/database/pool-sizes.js';
 import { ModuleAway } from '#platform/gateway/forward.js';

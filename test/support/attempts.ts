@@ -1,4 +1,4 @@
-import type { Page } from '#common/collections/paging.js';
+import type { Page } from '#lib/collections/paging.js';
 import type { Attempt } from '#modules/activity/domain/attempts/attempt.js';
 import type { MillraceClient } from './client.js';
 import { eventually } from './eventually.js';

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { gunzipSync } from 'node:zlib';
 
-import type { Page } from '#common/collections/paging.js';
+import type { Page } from '#lib/collections/paging.js';
 import type { ExportFileView, JobView } from '#modules/batches/http/job.dto.js';
 import type { ClaimView, SliceView } from '#modules/batches/http/slice.dto.js';
 import type { MillraceClient } from './client.js';

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 
-import type { Infer } from '#common/json/schema.js';
+import type { Infer } from '#lib/json/schema.js';
 import type {
   eventDeliveriesSchema,
   waitAnswersSchema,

@@ -1,4 +1,4 @@
-import type { CheckResult } from '#common/health/health-registry.js';
+import type { CheckResult } from '#lib/health/health-registry.js';
 import { eventually } from './eventually.js';
 
 type Checks = { readonly checks: readonly CheckResult[] };

@@ -2,7 +2,7 @@
  * The oracle of the JSON format's reader: the plain way, which parses the whole body with
  * `JSON.parse` and then looks for the bytes of each payload.
  */
-import { isJsonObject, type JsonObject } from '#common/json/json-object.js';
+import { isJsonObject, type JsonObject } from '#lib/json/json-object.js';
 import type { CloudEvent } from '#model/events/cloud-event.js';
 import { parseJsonBytes } from '#model/events/codec/json-body.js';
 import { elementStarts, memberRange } from '#model/events/codec/json-scan.js';

@@ -2,6 +2,8 @@
 import { setImmediate as turn } from 'node:timers/promises';
 
 import type { EventLog, LogSlice, PartitionReadOptions } from '#kafka/client/event-log.js';
+import { DeliveryCounts } from '#kits/subscriptions/domain/delivery-counts.js';
+import type { MatchedPosition } from '#kits/subscriptions/domain/subscription-matcher.js';
 import { fromRecord, type ReadRecord } from '#model/events/codec/kafka-binding.js';
 import type { EventPosition } from '#model/events/event-envelope.js';
 import type { FilterRevision, SubscriptionState } from '#model/subscriptions/subscription-state.js';
@@ -15,8 +17,6 @@ import type { Decoder } from '#modules/streams/reading/record-events.js';
 import { startAtCursor, type StartingPoint } from '#modules/streams/reading/starting-point.js';
 import { defaultStreamLimits } from '#modules/streams/reading/stream-limits.js';
 import type { TopicWatch } from '#modules/streams/reading/topic-watch.js';
-import { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
-import type { MatchedPosition } from '#shared/subscriptions/domain/subscription-matcher.js';
 import {
   FakePartition,
   SLICE_RECORDS,

@@ -1,4 +1,4 @@
-import { MillraceError, type ErrorKind } from '#common/errors/millrace-error.js';
+import { MillraceError, type ErrorKind } from '#lib/errors/millrace-error.js';
 
 /** Base of the errors between Millrace and Kafka's log. */
 export abstract class LogError extends MillraceError {}

@@ -10,9 +10,9 @@ import {
 import type { ConfigType } from '@nestjs/config';
 import type { Registry } from 'prom-client';
 
-import { kafkaConfig } from '#common/config/kafka.config.js';
-import { HealthRegistry } from '#common/health/health-registry.js';
-import { MetricsRegistry, showGauge } from '#common/metrics/metrics-registry.js';
+import { kafkaConfig } from '#lib/config/kafka.config.js';
+import { HealthRegistry } from '#lib/health/health-registry.js';
+import { MetricsRegistry, showGauge } from '#lib/metrics/metrics-registry.js';
 import { EVENT_LOG, MESSAGE_LOG, type EventLog } from './event-log.js';
 import { KafkaEventLog } from './kafka-event-log.js';
 import { SignInWatch } from './network/sign-in-watch.js';

@@ -1,6 +1,6 @@
 import { setImmediate as yieldToOthers } from 'node:timers/promises';
-import { backOffMs } from '#common/async/back-off.js';
-import { sleep } from '#common/async/wait.js';
+import { backOffMs } from '#lib/async/back-off.js';
+import { sleep } from '#lib/async/wait.js';
 import type { EventLog, LogAdmin, LogSlice, PartitionReader } from './event-log.js';
 import { LogOffsetOutOfRange, LogTopicGone, LogUnreadable } from './log.errors.js';
 

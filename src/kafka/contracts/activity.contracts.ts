@@ -1,4 +1,4 @@
-import * as s from '#common/json/schema.js';
+import * as s from '#lib/json/schema.js';
 import { activityReportSchema } from '#model/deliveries/attempt-report.js';
 import { positionFields, topicField } from '#model/deliveries/delivery-shapes.js';
 import { defineReport, defineRequest } from './contract.js';

@@ -1,4 +1,4 @@
-import * as s from '#common/json/schema.js';
+import * as s from '#lib/json/schema.js';
 import type { ModuleName } from '#model/module-names.js';
 import { defineRequest } from './contract.js';
 

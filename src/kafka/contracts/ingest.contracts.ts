@@ -1,4 +1,4 @@
-import * as s from '#common/json/schema.js';
+import * as s from '#lib/json/schema.js';
 import { entrySchema, publishedEventSchema } from '#model/publishing/published-event.js';
 import * as sample from '#model/samples.js';
 import { defineCommand, defineRequest } from './contract.js';

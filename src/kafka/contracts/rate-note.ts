@@ -1,4 +1,4 @@
-import * as s from '#common/json/schema.js';
+import * as s from '#lib/json/schema.js';
 
 const schema = s.closed({
   processId: s.string(),

@@ -1,5 +1,5 @@
 /** Schemas that requests and commands share. */
-import * as s from '#common/json/schema.js';
+import * as s from '#lib/json/schema.js';
 
 /** The schema of a request about one subscription, with further fields. */
 export const aboutSubscription = <More extends s.Fields>(more: More) =>

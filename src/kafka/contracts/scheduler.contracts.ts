@@ -1,4 +1,4 @@
-import * as s from '#common/json/schema.js';
+import * as s from '#lib/json/schema.js';
 import { reminder } from '#model/publishing/reminder.js';
 import * as shapes from '#model/publishing/scheduler-shapes.js';
 import * as sample from '#model/samples.js';

@@ -1,5 +1,5 @@
 /** The broadcasts with which a process waits for delivery statuses (ADR 273). Nobody replies. */
-import * as s from '#common/json/schema.js';
+import * as s from '#lib/json/schema.js';
 import type { ModuleName } from '#model/module-names.js';
 import { defineRequest } from './contract.js';
 import { follows, statusAddressFields } from './status-requests.js';

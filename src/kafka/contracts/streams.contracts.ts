@@ -1,4 +1,4 @@
-import * as s from '#common/json/schema.js';
+import * as s from '#lib/json/schema.js';
 import { offlineFields, progressSchema } from '#model/deliveries/delivery-shapes.js';
 import * as sample from '#model/samples.js';
 import { defineCommand } from './contract.js';

@@ -3,7 +3,7 @@
  * command takes both names. A reply has only the former, so a program can change it and send it
  * back (ADR 314).
  */
-import * as s from '#common/json/schema.js';
+import * as s from '#lib/json/schema.js';
 import { formerQueueFields, queueSettingsSchema } from '#model/subscriptions/queue-settings.js';
 import {
   definitionSchema,

@@ -1,4 +1,4 @@
-import * as s from '#common/json/schema.js';
+import * as s from '#lib/json/schema.js';
 import * as sample from '#model/samples.js';
 import {
   lifecycleSchema,

@@ -1,4 +1,4 @@
-import * as s from '#common/json/schema.js';
+import * as s from '#lib/json/schema.js';
 import { moduleNames, type ModuleName } from '#model/module-names.js';
 import { auditActorSchema } from './audit.contracts.js';
 import { defineRequest } from './contract.js';

@@ -1,4 +1,4 @@
-import * as s from '#common/json/schema.js';
+import * as s from '#lib/json/schema.js';
 import { subscriptionTallySchema, tenantStateSchema } from '#model/access/tenant-state.js';
 import { defineRequest, defineState } from './contract.js';
 import { naturalNumber } from './request-schemas.js';

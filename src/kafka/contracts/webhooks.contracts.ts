@@ -1,4 +1,4 @@
-import * as s from '#common/json/schema.js';
+import * as s from '#lib/json/schema.js';
 import { testDeliverySchema, topicField } from '#model/deliveries/delivery-shapes.js';
 import { deliveryStatsFields, type DeliveryStats } from '#model/deliveries/delivery-stats.js';
 import { rebuiltRequestSchema } from '#model/deliveries/rebuilt-request.js';

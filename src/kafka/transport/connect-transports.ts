@@ -1,6 +1,6 @@
 import { Logger, type INestApplication } from '@nestjs/common';
-import { waitAtMost } from '#common/async/wait.js';
-import { StartRefused } from '#common/config/start-refused.js';
+import { waitAtMost } from '#lib/async/wait.js';
+import { StartRefused } from '#lib/config/start-refused.js';
 import { StateTables } from './state/state-tables.js';
 import { TransportCore } from './transport-core.js';
 import { TransportRegistry } from './transport-registry.js';

@@ -1,8 +1,8 @@
 import type { DataSource } from 'typeorm';
 
-import type { TaskRunner } from '#common/async/task-runner.js';
-import type { FailoverWatch } from '#common/database/failover/failover-watch.js';
-import type { HealthState } from '#common/health/health-registry.js';
+import type { TaskRunner } from '#lib/async/task-runner.js';
+import type { FailoverWatch } from '#lib/database/failover/failover-watch.js';
+import type { HealthState } from '#lib/health/health-registry.js';
 import type { ModuleName } from '#model/module-names.js';
 import { RequestClient } from './client/request-client.js';
 import { DeadLetterLog } from './dead-letters/dead-letter-log.js';

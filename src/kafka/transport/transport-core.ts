@@ -1,11 +1,11 @@
 import { Inject, Injectable, Optional } from '@nestjs/common';
 import type { ConfigType } from '@nestjs/config';
-import { kafkaConfig } from '#common/config/kafka.config.js';
-import { keysConfig } from '#common/config/keys.config.js';
-import { keyRingOf } from '#common/encryption/key-ring.js';
-import { CallTracer } from '#common/tracing/call-tracer.js';
 import { MESSAGE_LOG, type EventLog } from '#kafka/client/event-log.js';
 import type { ClusterOptions } from '#kafka/client/network/connection-options.js';
+import { kafkaConfig } from '#lib/config/kafka.config.js';
+import { keysConfig } from '#lib/config/keys.config.js';
+import { keyRingOf } from '#lib/encryption/key-ring.js';
+import { CallTracer } from '#lib/tracing/call-tracer.js';
 import { InternalTopics } from './connection/internal-topics.js';
 import { RecordSender } from './connection/record-sender.js';
 import { TransportMetrics } from './metrics/transport-metrics.js';

@@ -1,6 +1,6 @@
 import { Injectable, type OnApplicationShutdown } from '@nestjs/common';
-import { TaskRunner } from '#common/async/task-runner.js';
-import { mayHaveRows } from '#common/database/row-probe.js';
+import { TaskRunner } from '#lib/async/task-runner.js';
+import { mayHaveRows } from '#lib/database/row-probe.js';
 import type { ModuleName } from '#model/module-names.js';
 import type { ModuleTransport } from './module-transport.js';
 

@@ -3,7 +3,7 @@ import {
   MillraceError,
   type ErrorDetails,
   type ErrorKind,
-} from '#common/errors/millrace-error.js';
+} from '#lib/errors/millrace-error.js';
 
 /**
  * Another module did not respond in time. The request was _possibly_ executed.

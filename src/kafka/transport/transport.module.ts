@@ -1,9 +1,9 @@
 import { Module, type DynamicModule, type Provider } from '@nestjs/common';
 import { getDataSourceToken } from '@nestjs/typeorm';
 import type { DataSource } from 'typeorm';
-import { TaskRunner } from '#common/async/task-runner.js';
-import { FailoverWatch } from '#common/database/failover/failover-watch.js';
-import { HealthRegistry } from '#common/health/health-registry.js';
+import { TaskRunner } from '#lib/async/task-runner.js';
+import { FailoverWatch } from '#lib/database/failover/failover-watch.js';
+import { HealthRegistry } from '#lib/health/health-registry.js';
 import type { ModuleName } from '#model/module-names.js';
 import { ModuleTransport } from './module-transport.js';
 import { StateTables } from './state/state-tables.js';

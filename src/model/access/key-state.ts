@@ -1,5 +1,5 @@
 /** An API key as every module knows it: its scopes and its limits. */
-import * as s from '#common/json/schema.js';
+import * as s from '#lib/json/schema.js';
 
 /** The scopes of an API key. `admin` includes all others; `browse` and `operate` include `inspect`. */
 export const scopes = [

@@ -1,5 +1,5 @@
 /** A registered tenant as every module knows it. */
-import * as s from '#common/json/schema.js';
+import * as s from '#lib/json/schema.js';
 import { healthStates, type HealthState } from '../subscriptions/health.js';
 
 /** A tenant that is `deleting` or `deleted` keeps its id until the operator releases it. */

@@ -1,5 +1,5 @@
 /** What a process reports about its attempts, for the attempt log and the counters. */
-import * as s from '#common/json/schema.js';
+import * as s from '#lib/json/schema.js';
 import { attemptFaultSchema, debugInfoSchema } from './delivery-shapes.js';
 
 /**

@@ -1,5 +1,5 @@
 /** What waits for a subscription, and news of its dead letters. */
-import * as s from '#common/json/schema.js';
+import * as s from '#lib/json/schema.js';
 import type { DeliveryHealth } from '../subscriptions/health.js';
 import type { Undelivered } from './delivery-shapes.js';
 

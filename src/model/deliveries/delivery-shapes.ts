@@ -1,5 +1,5 @@
 /** Data types that the messages of several delivery kinds share. */
-import * as s from '#common/json/schema.js';
+import * as s from '#lib/json/schema.js';
 import type { JsonCloudEvent } from '../publishing/published-event.js';
 
 /** Why a subscription did not get events: they were gone before it read them, or unreadable. */

@@ -1,5 +1,5 @@
 /** The stats of a subscription whose events Millrace sends. */
-import * as s from '#common/json/schema.js';
+import * as s from '#lib/json/schema.js';
 import {
   healthFields,
   offlineFields,

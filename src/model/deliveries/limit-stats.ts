@@ -1,5 +1,5 @@
 /** How stats say who waits for which limit. */
-import * as s from '#common/json/schema.js';
+import * as s from '#lib/json/schema.js';
 
 /** The limits that an event can wait for, named like their settings. */
 export const limitSettings = [

@@ -1,5 +1,5 @@
 /** The states of jobs and deliveries as users see them (ADR 311). Pure. */
-import * as s from '#common/json/schema.js';
+import * as s from '#lib/json/schema.js';
 import type { SubscriptionStatus } from '../subscriptions/subscription-state.js';
 import { holds, type DeliveryStatus } from './delivery-status.js';
 

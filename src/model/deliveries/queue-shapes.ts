@@ -1,5 +1,5 @@
 /** A queue's stats, and what a worker says about its jobs. */
-import * as s from '#common/json/schema.js';
+import * as s from '#lib/json/schema.js';
 import { queueLimits } from '../subscriptions/queue-settings.js';
 import type { Settlement } from './lease-shapes.js';
 import { limitStatsFields } from './limit-stats.js';

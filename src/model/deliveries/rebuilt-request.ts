@@ -1,5 +1,5 @@
 /** A webhook's request, rebuilt for somebody who asks what was sent. */
-import * as s from '#common/json/schema.js';
+import * as s from '#lib/json/schema.js';
 
 /** The request that carries an event to a webhook. Millrace does not keep those that it has sent. */
 export const rebuiltRequestSchema = s.named('RebuiltRequestView', {

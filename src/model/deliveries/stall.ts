@@ -1,5 +1,5 @@
 /** How a delivery kind reports that it has stopped. */
-import * as s from '#common/json/schema.js';
+import * as s from '#lib/json/schema.js';
 
 /** Why a subscription delivers nothing although events wait. */
 export const stallReasons = [

@@ -1,5 +1,5 @@
 /** How many jobs or deliveries are in each public state. Pure. */
-import * as s from '#common/json/schema.js';
+import * as s from '#lib/json/schema.js';
 import type { Counted, DeliveryStats } from './delivery-stats.js';
 import type { QueueStats } from './queue-shapes.js';
 

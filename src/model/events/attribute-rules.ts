@@ -1,4 +1,4 @@
-import { isTimestamp } from '#common/time/timestamp.js';
+import { isTimestamp } from '#lib/time/timestamp.js';
 import {
   hasUriCharacters,
   isInteger,

@@ -1,4 +1,4 @@
-import { isTimestamp } from '#common/time/timestamp.js';
+import { isTimestamp } from '#lib/time/timestamp.js';
 import type { CloudEvent } from './cloud-event.js';
 
 /** The longest time for which a queue holds back a message: 7 days. */

@@ -1,4 +1,4 @@
-import { checkJson } from '#common/json/json-check.js';
+import { checkJson } from '#lib/json/json-check.js';
 import { ByteRange } from './byte-range.js';
 import { skipSpace } from './codec/json-scan.js';
 import { contentClassOf } from './content-type.js';

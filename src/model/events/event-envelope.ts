@@ -1,4 +1,4 @@
-import { Fragment, type JsonWriter } from '#common/json/json-writer.js';
+import { Fragment, type JsonWriter } from '#lib/json/json-writer.js';
 import type { CloudEvent } from './cloud-event.js';
 import type { KafkaHeader } from './codec/kafka-binding.js';
 import { isLineBreak, writeEvent, writeMessageId, type DataOptions } from './codec/write-event.js';

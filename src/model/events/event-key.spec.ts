@@ -1,4 +1,4 @@
-import { JsonWriter } from '#common/json/json-writer.js';
+import { JsonWriter } from '#lib/json/json-writer.js';
 import { headerOf, readForeign } from '../../../test/support/foreign-record.js';
 import type { CloudEvent } from './cloud-event.js';
 import { parseHttpEvents, toHttpBinary } from './codec/http-binding.js';

@@ -2,7 +2,7 @@
  * An event's key, and the mark of a tombstone. `partitionkey` holds only text, so two extensions
  * carry the rest through every format of CloudEvents. See ADR 193.
  */
-import { Fragment, type JsonWriter } from '#common/json/json-writer.js';
+import { Fragment, type JsonWriter } from '#lib/json/json-writer.js';
 import { ByteRange } from './byte-range.js';
 import { noExtensions, plainEvent, type CloudEvent } from './cloud-event.js';
 import { indexOf, storedAt, storedExtensionsOf } from './codec/event-view.js';

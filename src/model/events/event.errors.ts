@@ -3,7 +3,7 @@ import {
   MillraceError,
   type ErrorDetails,
   type ErrorKind,
-} from '#common/errors/millrace-error.js';
+} from '#lib/errors/millrace-error.js';
 
 /** Base of the errors in one event. Subclasses must keep MillraceError's constructor. */
 export abstract class EventError extends MillraceError {

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 
-import { isTimestamp } from '#common/time/timestamp.js';
+import { isTimestamp } from '#lib/time/timestamp.js';
 import { recordTime } from './record-time.js';
 
 describe('the time of a record', () => {

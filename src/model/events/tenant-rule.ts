@@ -1,5 +1,5 @@
 /** The rule of a topic with `requireTenant` (ADR 185). Pure. */
-import { errorClass } from '#common/errors/millrace-error.js';
+import { errorClass } from '#lib/errors/millrace-error.js';
 import { eventErrorClass } from './event.errors.js';
 
 /**

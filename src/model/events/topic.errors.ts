@@ -1,4 +1,4 @@
-import { errorClass, MillraceError, type ErrorDetails } from '#common/errors/millrace-error.js';
+import { errorClass, MillraceError, type ErrorDetails } from '#lib/errors/millrace-error.js';
 
 /**
  * No topic of this name is registered. A request that needs its events also gets this if Kafka no

@@ -1,5 +1,5 @@
 /** Trouble with scheduled events, a schedule, a source or a topic. */
-import * as s from '#common/json/schema.js';
+import * as s from '#lib/json/schema.js';
 
 /** It is complete by itself, because `activity` has no table of schedules or sources. */
 export const reportedIncident = s.object({

@@ -1,5 +1,5 @@
 /** An event on its way into a topic, and where it was stored. */
-import * as s from '#common/json/schema.js';
+import * as s from '#lib/json/schema.js';
 import { MAX_DEDUPLICATION_SECONDS } from '../topics/topic-state.js';
 
 /** An event in CloudEvents' JSON format. */

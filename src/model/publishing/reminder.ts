@@ -1,5 +1,5 @@
 /** A scheduled event as a timeline shows it. */
-import * as s from '#common/json/schema.js';
+import * as s from '#lib/json/schema.js';
 import * as shapes from './scheduler-shapes.js';
 
 const text = s.nullable(s.string());

@@ -1,5 +1,5 @@
 /** Schemas that the scheduler's routes and commands share. */
-import * as s from '#common/json/schema.js';
+import * as s from '#lib/json/schema.js';
 import * as sample from '../samples.js';
 
 /** Ten years, with their leap days. */

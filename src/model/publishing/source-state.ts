@@ -1,5 +1,5 @@
 /** A source as every process of its module knows it. */
-import * as s from '#common/json/schema.js';
+import * as s from '#lib/json/schema.js';
 
 /** The settings with which a process receives the requests of a source. */
 export const sourceStateSchema = s.object({

@@ -1,5 +1,5 @@
 /** The settings in the definition of a batch subscription. */
-import * as s from '#common/json/schema.js';
+import * as s from '#lib/json/schema.js';
 
 export const fileFormats = ['ndjson', 'parquet'] as const;
 export type FileFormat = (typeof fileFormats)[number];

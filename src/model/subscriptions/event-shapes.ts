@@ -1,5 +1,5 @@
 /** Schemas that routes and commands about events share. */
-import * as s from '#common/json/schema.js';
+import * as s from '#lib/json/schema.js';
 import { keyFields, positionFields } from '../deliveries/delivery-shapes.js';
 
 /** An event with its position, as streams, queues and jobs return it. */

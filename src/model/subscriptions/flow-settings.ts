@@ -1,5 +1,5 @@
 /** Flow control: the limits and the debounce that queues and webhooks share. */
-import * as s from '#common/json/schema.js';
+import * as s from '#lib/json/schema.js';
 
 /** The values of `ordering`. */
 export const orderings = ['none', 'key', 'partition', 'key-or-partition'] as const;

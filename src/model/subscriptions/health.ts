@@ -1,5 +1,5 @@
 /** A subscription's health, and the alerts about it. */
-import * as s from '#common/json/schema.js';
+import * as s from '#lib/json/schema.js';
 import { gapReasons, undeliveredSchema } from '../deliveries/delivery-shapes.js';
 import { stallReasons } from '../deliveries/stall.js';
 import { cutOverReasons } from './subscription-state.js';

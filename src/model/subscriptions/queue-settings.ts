@@ -1,5 +1,5 @@
 /** The settings in a queue's definition. */
-import * as s from '#common/json/schema.js';
+import * as s from '#lib/json/schema.js';
 import { TOPIC_NAME } from '../topics/topic-state.js';
 import { groupIdField } from './event-shapes.js';
 import { flowFields, orderingField } from './flow-settings.js';

@@ -1,5 +1,5 @@
 /** What the SQS interface keeps about a queue. */
-import * as s from '#common/json/schema.js';
+import * as s from '#lib/json/schema.js';
 
 /** The facts about an SQS queue that neither its subscription nor its topic has. */
 export const queueMetadataSchema = s.object({

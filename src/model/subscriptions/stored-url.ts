@@ -2,7 +2,7 @@
  * The URLs of a webhook in Postgres and Kafka. A path or a query may hold a token, so only the
  * origin is readable (ADR 217).
  */
-import * as s from '#common/json/schema.js';
+import * as s from '#lib/json/schema.js';
 
 /** A URL, encrypted for its subscription's uid. */
 export const storedUrlSchema = s.oneOf([

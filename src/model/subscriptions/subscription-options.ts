@@ -1,5 +1,5 @@
 /** The plain settings that subscriptions of every kind have. */
-import * as s from '#common/json/schema.js';
+import * as s from '#lib/json/schema.js';
 import { transformSchema } from './transform-settings.js';
 
 /**

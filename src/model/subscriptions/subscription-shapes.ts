@@ -1,5 +1,5 @@
 /** Subscriptions as REST and commands take and show them. */
-import * as s from '#common/json/schema.js';
+import * as s from '#lib/json/schema.js';
 import * as sample from '../samples.js';
 import { batchFields, batchViewSchema, filesInputFields, s3InputFields } from './batch-settings.js';
 import { filterSchema, startSchema, subscriptionStartSchema } from './event-shapes.js';

@@ -1,5 +1,5 @@
 /** A subscription as every module knows it: its kind, settings, filters and status. */
-import * as s from '#common/json/schema.js';
+import * as s from '#lib/json/schema.js';
 import type { CustomerTransform } from '../topics/topic-state.js';
 import { batchSettingsSchema, type BatchSettings } from './batch-settings.js';
 import type { FlowSettings } from './flow-settings.js';

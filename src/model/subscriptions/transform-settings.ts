@@ -1,5 +1,5 @@
 /** The fields of a transform. `compileTransform` checks their values. */
-import * as s from '#common/json/schema.js';
+import * as s from '#lib/json/schema.js';
 
 /** The fields that remove parts of the data. */
 export const cutFields = s.settings({

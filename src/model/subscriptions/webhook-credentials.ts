@@ -1,5 +1,5 @@
 /** How a webhook proves its identity to the receiver, apart from the signature. */
-import * as s from '#common/json/schema.js';
+import * as s from '#lib/json/schema.js';
 import { decryptUrl, storedUrlSchema } from './stored-url.js';
 
 const KEPT = 'Stored encrypted and never shown again. The value `[hidden]` keeps the stored one.';

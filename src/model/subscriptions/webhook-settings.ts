@@ -1,5 +1,5 @@
 /** The delivery settings in a webhook subscription's definition. */
-import * as s from '#common/json/schema.js';
+import * as s from '#lib/json/schema.js';
 import { flowFields, orderingField } from './flow-settings.js';
 import { storedUrlSchema, type StoredUrl } from './stored-url.js';
 import { credentialFields, storedCredentialFields } from './webhook-credentials.js';

@@ -1,5 +1,5 @@
 /** A registered topic and its schemas, as every module knows them. */
-import * as s from '#common/json/schema.js';
+import * as s from '#lib/json/schema.js';
 import { cutFields } from '../subscriptions/transform-settings.js';
 
 /** Kafka's rule for topic names: the catalog can adopt any topic. */

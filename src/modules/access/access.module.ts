@@ -1,17 +1,17 @@
 import { Module } from '@nestjs/common';
 import type { ConfigType } from '@nestjs/config';
 
-import { keysConfig } from '#common/config/keys.config.js';
-import { DatabaseModule } from '#common/database/database.module.js';
-import { Cipher } from '#common/encryption/cipher.js';
-import { keyRingOf } from '#common/encryption/key-ring.js';
 import { keysState } from '#kafka/contracts/access.contracts.js';
 import { tenantsState } from '#kafka/contracts/tenants.contracts.js';
 import { CreateTransport1798588800001 } from '#kafka/transport/persistence/migrations/1798588800001-create-transport.js';
 import { tableSource } from '#kafka/transport/state/table-source.js';
 import { TransportModule } from '#kafka/transport/transport.module.js';
-import { tenantSubject } from '#shared/telemetry/audit/audit-entry.js';
-import { recordLostChange } from '#shared/telemetry/audit/lost-changes.js';
+import { tenantSubject } from '#kits/telemetry/audit/audit-entry.js';
+import { recordLostChange } from '#kits/telemetry/audit/lost-changes.js';
+import { keysConfig } from '#lib/config/keys.config.js';
+import { DatabaseModule } from '#lib/database/database.module.js';
+import { Cipher } from '#lib/encryption/cipher.js';
+import { keyRingOf } from '#lib/encryption/key-ring.js';
 import { keyStateOf } from './domain/api-key-record.js';
 import { tenantStateOf } from './domain/tenant.js';
 import { EncryptionController } from './http/encryption.controller.js';

@@ -1,17 +1,17 @@
 import { Module } from '@nestjs/common';
-import { raiseEpochsIn } from '#common/database/failover/heartbeat-table.js';
 import { batchRequests } from '#kafka/contracts/batches.contracts.js';
 import { batchHealthReported } from '#kafka/contracts/health.contracts.js';
-import { SchemaRegistryModule } from '#shared/schema-registry/schema-registry.module.js';
-import { SubscriptionKitModule } from '#shared/subscriptions/subscription-kit.module.js';
-import { CreateTenantFence1798588800004 } from '#shared/auth/tenant-fence/persistence/migrations/1798588800004-create-tenant-fence.js';
+import { CreateTenantFence1798588800004 } from '#kits/auth/tenant-fence/persistence/migrations/1798588800004-create-tenant-fence.js';
+import { SchemaRegistryModule } from '#kits/schema-registry/schema-registry.module.js';
+import { SubscriptionKitModule } from '#kits/subscriptions/subscription-kit.module.js';
+import { raiseEpochsIn } from '#lib/database/failover/heartbeat-table.js';
 import { batchTables } from './persistence/batch-tables.js';
 import { FileEntity, SubscriptionEntity } from './persistence/batch.entity.js';
 import { jobEntities } from './persistence/jobs/job.entity.js';
 import { freeSlices } from './persistence/jobs/slice.store.js';
 import { BatchAdapter } from './pipeline/batch-adapter.js';
 
-import { storeOf } from '#shared/subscriptions/persistence/kind.store.js';
+import { storeOf } from '#kits/subscriptions/persistence/kind.store.js';
 import { JobsModule } from './jobs.module.js';
 import { BatchesHandlers } from './kafka/batches.handlers.js';
 import { FileStore } from './persistence/file.store.js';

@@ -1,9 +1,9 @@
 import { Module } from '@nestjs/common';
 
 import { clearJobs } from '#kafka/contracts/tenant-deletion.contracts.js';
-import { tenantDeletionHandlers } from '#shared/auth/tenant-fence/kafka/tenant-deletion.handlers.js';
-import { SchemaRegistryModule } from '#shared/schema-registry/schema-registry.module.js';
-import { LogPositions } from '#shared/subscriptions/positions/log-positions.js';
+import { tenantDeletionHandlers } from '#kits/auth/tenant-fence/kafka/tenant-deletion.handlers.js';
+import { SchemaRegistryModule } from '#kits/schema-registry/schema-registry.module.js';
+import { LogPositions } from '#kits/subscriptions/positions/log-positions.js';
 import { JobsController } from './http/jobs.controller.js';
 import { JobWorkersController } from './http/workers.controller.js';
 import { JobsHandlers } from './kafka/jobs.handlers.js';

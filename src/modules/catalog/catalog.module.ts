@@ -1,17 +1,17 @@
 import { Module } from '@nestjs/common';
 
-import { DatabaseModule } from '#common/database/database.module.js';
 import { schemasState, topicsState } from '#kafka/contracts/catalog.contracts.js';
 import { CreateTransport1798588800001 } from '#kafka/transport/persistence/migrations/1798588800001-create-transport.js';
 import { tableSource } from '#kafka/transport/state/table-source.js';
 import { TransportModule } from '#kafka/transport/transport.module.js';
-import { LogPositions } from '#shared/subscriptions/positions/log-positions.js';
+import { LogPositions } from '#kits/subscriptions/positions/log-positions.js';
 import {
   SUBSCRIPTION_KIND,
   SubscriptionDirectory,
-} from '#shared/subscriptions/subscription-directory.js';
-import { topicSubject } from '#shared/telemetry/audit/audit-entry.js';
-import { recordLostChange } from '#shared/telemetry/audit/lost-changes.js';
+} from '#kits/subscriptions/subscription-directory.js';
+import { topicSubject } from '#kits/telemetry/audit/audit-entry.js';
+import { recordLostChange } from '#kits/telemetry/audit/lost-changes.js';
+import { DatabaseModule } from '#lib/database/database.module.js';
 import { schemaStateOf } from './domain/event-schema.js';
 import { topicStateOf } from './domain/topic.js';
 import { AdoptableTopicsController } from './http/adoptable-topics.controller.js';

@@ -1,14 +1,14 @@
 import { Module } from '@nestjs/common';
 
-import { DatabaseModule } from '#common/database/database.module.js';
 import { sqsQueuesState } from '#kafka/contracts/sqs.contracts.js';
 import { CreateTransport1798588800001 } from '#kafka/transport/persistence/migrations/1798588800001-create-transport.js';
 import { tableSource } from '#kafka/transport/state/table-source.js';
 import { TransportModule } from '#kafka/transport/transport.module.js';
-import { ingestClientFor } from '#shared/publishing/ingest-client.js';
-import { WritingModule } from '#shared/publishing/writing/writing.module.js';
-import { subjectOf } from '#shared/telemetry/audit/audit-entry.js';
-import { recordLostChange } from '#shared/telemetry/audit/lost-changes.js';
+import { ingestClientFor } from '#kits/publishing/ingest-client.js';
+import { WritingModule } from '#kits/publishing/writing/writing.module.js';
+import { subjectOf } from '#kits/telemetry/audit/audit-entry.js';
+import { recordLostChange } from '#kits/telemetry/audit/lost-changes.js';
+import { DatabaseModule } from '#lib/database/database.module.js';
 import { AccessKeys } from './front/access-keys.js';
 import { Commands } from './front/commands.js';
 import { QueueDirectory } from './front/queue-directory.js';

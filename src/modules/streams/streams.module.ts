@@ -1,11 +1,11 @@
 import { Module } from '@nestjs/common';
 
-import { raiseEpochsIn } from '#common/database/failover/heartbeat-table.js';
-import { readSilentPeers } from '#common/net/silent-peers.js';
 import { streamHealthReported } from '#kafka/contracts/health.contracts.js';
 import { streamRequests } from '#kafka/contracts/streams.contracts.js';
-import { SchemaRegistryModule } from '#shared/schema-registry/schema-registry.module.js';
-import { SubscriptionKitModule } from '#shared/subscriptions/subscription-kit.module.js';
+import { SchemaRegistryModule } from '#kits/schema-registry/schema-registry.module.js';
+import { SubscriptionKitModule } from '#kits/subscriptions/subscription-kit.module.js';
+import { raiseEpochsIn } from '#lib/database/failover/heartbeat-table.js';
+import { readSilentPeers } from '#lib/net/silent-peers.js';
 import { BrowseController } from './http/browse.controller.js';
 import { ReadTokensController } from './http/read-tokens.controller.js';
 import { StreamResponder } from './http/stream-responder.js';

@@ -1,20 +1,20 @@
 import { Module, type Provider } from '@nestjs/common';
 import type { ConfigType } from '@nestjs/config';
 
-import { keysConfig } from '#common/config/keys.config.js';
-import { DatabaseModule } from '#common/database/database.module.js';
-import { Cipher } from '#common/encryption/cipher.js';
-import { keyRingOf } from '#common/encryption/key-ring.js';
 import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
 import { clearSubscriptions } from '#kafka/contracts/tenant-deletion.contracts.js';
 import { CreateTransport1798588800001 } from '#kafka/transport/persistence/migrations/1798588800001-create-transport.js';
 import { tableSource } from '#kafka/transport/state/table-source.js';
 import { TransportModule } from '#kafka/transport/transport.module.js';
-import { OpaqueIds } from '#shared/auth/portal/opaque-ids.js';
-import { tenantDeletionHandlers } from '#shared/auth/tenant-fence/kafka/tenant-deletion.handlers.js';
-import { CreateTenantFence1798588800004 } from '#shared/auth/tenant-fence/persistence/migrations/1798588800004-create-tenant-fence.js';
-import { FilesDefinitions } from '#shared/subscriptions/file-settings/files-definitions.js';
-import { LogPositions } from '#shared/subscriptions/positions/log-positions.js';
+import { OpaqueIds } from '#kits/auth/portal/opaque-ids.js';
+import { tenantDeletionHandlers } from '#kits/auth/tenant-fence/kafka/tenant-deletion.handlers.js';
+import { CreateTenantFence1798588800004 } from '#kits/auth/tenant-fence/persistence/migrations/1798588800004-create-tenant-fence.js';
+import { FilesDefinitions } from '#kits/subscriptions/file-settings/files-definitions.js';
+import { LogPositions } from '#kits/subscriptions/positions/log-positions.js';
+import { keysConfig } from '#lib/config/keys.config.js';
+import { DatabaseModule } from '#lib/database/database.module.js';
+import { Cipher } from '#lib/encryption/cipher.js';
+import { keyRingOf } from '#lib/encryption/key-ring.js';
 import { subscriptionStateOf, type Subscription } from './domain/subscription.js';
 import { SubscriptionDeadLettersController } from './http/dead-letters.controller.js';
 import { DeliveriesController } from './http/deliveries.controller.js';
@@ -61,9 +61,9 @@ import { ManageSecrets } from './use-cases/manage-secrets.js';
 import { pauseAfterFailover } from './use-cases/pause-after-failover.js';
 import { ReadSubscriptions } from './use-cases/read-subscriptions.js';
 import { ReencryptSubscriptions } from './use-cases/reencrypt-subscriptions.js';
+import { ResendDeliveries } from './use-cases/resend-deliveries.js';
 import { RetryFailures } from './use-cases/retry-failures.js';
 import { SeekSubscription } from './use-cases/seek-subscription.js';
-import { ResendDeliveries } from './use-cases/resend-deliveries.js';
 import { SendAgain } from './use-cases/send-again.js';
 
 const useCases = [

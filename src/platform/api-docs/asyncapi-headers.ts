@@ -1,8 +1,8 @@
 /** The record headers of public messages, as /asyncapi.json shows them. Each value is text. */
-import * as s from '#common/json/schema.js';
 import { headerNames } from '#kafka/transport/wire/headers.js';
 import { toErrorOnWire } from '#kafka/transport/wire/wire-error.js';
-import { KeyMissing } from '#shared/auth/auth.errors.js';
+import { KeyMissing } from '#kits/auth/auth.errors.js';
+import * as s from '#lib/json/schema.js';
 
 const digits = (description: string) => s.optional(s.string({ pattern: '^\\d+$', description }));
 

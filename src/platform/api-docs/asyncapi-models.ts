@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 
-import { isJsonObject } from '#common/json/json-object.js';
 import type { JsonSchema } from '#kafka/contracts/contract.js';
+import { isJsonObject } from '#lib/json/json-object.js';
 
 const pascalCase = (text: string): string =>
   text.replaceAll(/(?:^|[^a-zA-Z\d]+)(.)/g, (_, first: string) => first.toUpperCase());

@@ -2,11 +2,11 @@ import { Controller, Get, Inject, Module } from '@nestjs/common';
 import type { ConfigType } from '@nestjs/config';
 import { ApiOkResponse, ApiTags, type OpenAPIObject } from '@nestjs/swagger';
 
-import { kafkaConfig } from '#common/config/kafka.config.js';
-import { PublicRoute } from '#common/http/route-access.js';
-import * as s from '#common/json/schema.js';
-import { Explain } from '#common/openapi/explain.decorator.js';
-import { OpenApiDocument } from '#common/openapi/openapi-document.js';
+import { kafkaConfig } from '#lib/config/kafka.config.js';
+import { PublicRoute } from '#lib/http/route-access.js';
+import * as s from '#lib/json/schema.js';
+import { Explain } from '#lib/openapi/explain.decorator.js';
+import { OpenApiDocument } from '#lib/openapi/openapi-document.js';
 import { asyncApiDocument, type AsyncApiDocument } from './asyncapi-document.js';
 
 /** The response to `GET /`. Its links are relative, so they also work behind a proxy. */

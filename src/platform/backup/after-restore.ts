@@ -2,9 +2,9 @@ import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 
-import { raiseEpochsIn } from '#common/database/failover/heartbeat-table.js';
-import { epochAt } from '#common/database/failover/heartbeat.js';
-import { withSession, DATA_FORMAT, type Session } from '#common/database/session.js';
+import { raiseEpochsIn } from '#lib/database/failover/heartbeat-table.js';
+import { epochAt } from '#lib/database/failover/heartbeat.js';
+import { withSession, DATA_FORMAT, type Session } from '#lib/database/session.js';
 import { moduleNames } from '#model/module-names.js';
 import type { PlatformLog } from '../supervised-process.js';
 

@@ -5,11 +5,11 @@ import { hostname } from 'node:os';
 import { basename, dirname, join, resolve, sep } from 'node:path';
 import type { Writable } from 'node:stream';
 
-import { unlessAborted } from '#common/async/wait.js';
-import type { StorageSettings } from '#common/config/storage.config.js';
-import { errorCode } from '#common/errors/error-code.js';
-import { syncDirectory } from '#common/files/durable-directory.js';
-import { defaultReserveOf, diskSpaceOf, inMegabytes } from '#common/health/disk-space.js';
+import { unlessAborted } from '#lib/async/wait.js';
+import type { StorageSettings } from '#lib/config/storage.config.js';
+import { errorCode } from '#lib/errors/error-code.js';
+import { syncDirectory } from '#lib/files/durable-directory.js';
+import { defaultReserveOf, diskSpaceOf, inMegabytes } from '#lib/health/disk-space.js';
 import { BackupFailed } from './backup.errors.js';
 import { unlessMissing } from './copier.js';
 

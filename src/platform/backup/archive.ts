@@ -9,8 +9,8 @@ import { pipeline } from 'node:stream/promises';
 import { createGunzip, createGzip } from 'node:zlib';
 import tar from 'tar-stream';
 
-import { errorCode } from '#common/errors/error-code.js';
-import { messageOf } from '#common/errors/message-of.js';
+import { errorCode } from '#lib/errors/error-code.js';
+import { messageOf } from '#lib/errors/message-of.js';
 import { READABLE_FORMATS } from '../data-format.js';
 import { ArchiveDamaged, BackupFailed } from './backup.errors.js';
 

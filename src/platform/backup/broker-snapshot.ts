@@ -3,8 +3,8 @@ import { readFile } from 'node:fs/promises';
 import { connect, type Socket } from 'node:net';
 import { join } from 'node:path';
 
-import { unlessAborted, within } from '#common/async/wait.js';
-import { messageOf } from '#common/errors/message-of.js';
+import { unlessAborted, within } from '#lib/async/wait.js';
+import { messageOf } from '#lib/errors/message-of.js';
 import { BackupFailed } from './backup.errors.js';
 import type { Source } from './copier.js';
 

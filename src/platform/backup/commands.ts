@@ -4,10 +4,10 @@ import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import type { Readable, Writable } from 'node:stream';
 
-import { loadEnvFile } from '#common/config/env-file.js';
-import { storageConfig, type StorageSettings } from '#common/config/storage.config.js';
-import { errorCode } from '#common/errors/error-code.js';
-import { messageOf } from '#common/errors/message-of.js';
+import { loadEnvFile } from '#lib/config/env-file.js';
+import { storageConfig, type StorageSettings } from '#lib/config/storage.config.js';
+import { errorCode } from '#lib/errors/error-code.js';
+import { messageOf } from '#lib/errors/message-of.js';
 import type { MigrateRequest } from '../migrate/migrate.js';
 import { RESTORE_WARNING } from './after-restore.js';
 import { backUp, type Backup, type Watch } from './back-up.js';

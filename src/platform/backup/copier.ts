@@ -2,7 +2,7 @@ import { constants, type Stats } from 'node:fs';
 import { open, readdir, stat, type FileHandle } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 
-import { errorCode } from '#common/errors/error-code.js';
+import { errorCode } from '#lib/errors/error-code.js';
 import type { EntrySink } from './archive.js';
 import { BackupFailed } from './backup.errors.js';
 

@@ -1,14 +1,10 @@
 import { readFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 
-import { sleep, unlessAborted } from '#common/async/wait.js';
-import {
-  CONNECT_TIMEOUT_MS,
-  STATEMENT_TIMEOUT_MS,
-  TimelyClient,
-} from '#common/database/session.js';
-import { errorCode } from '#common/errors/error-code.js';
-import { messageOf } from '#common/errors/message-of.js';
+import { sleep, unlessAborted } from '#lib/async/wait.js';
+import { CONNECT_TIMEOUT_MS, STATEMENT_TIMEOUT_MS, TimelyClient } from '#lib/database/session.js';
+import { errorCode } from '#lib/errors/error-code.js';
+import { messageOf } from '#lib/errors/message-of.js';
 import { moduleNames } from '#model/module-names.js';
 import { CLUSTER_USER } from '../postgres/initialise-cluster.js';
 import { entryOf } from './archive.js';

@@ -15,8 +15,8 @@ import { dirname, join, resolve, sep } from 'node:path';
 import { addAbortSignal, Readable } from 'node:stream';
 import { finished } from 'node:stream/promises';
 
-import { errorCode } from '#common/errors/error-code.js';
-import { syncDirectory } from '#common/files/durable-directory.js';
+import { errorCode } from '#lib/errors/error-code.js';
+import { syncDirectory } from '#lib/files/durable-directory.js';
 import { RESTORING } from '../data-format.js';
 import { unprivilegedUser, type SystemUser } from '../postgres/unprivileged-user.js';
 import { RESTORED } from './after-restore.js';

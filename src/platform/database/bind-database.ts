@@ -1,19 +1,19 @@
 import { escapeIdentifier } from 'pg';
-import type { PoolPlan } from '#common/config/database.config.js';
-import type { KafkaRestore, MovedPartition } from '#common/config/kafka.config.js';
-import type { Settings } from '#common/config/settings.js';
-import { acceptRestore } from '#common/database/failover/heartbeat-table.js';
-import { EPOCH_STEP, isPlausible, type Heartbeat } from '#common/database/failover/heartbeat.js';
-import { ForeignSchema, NO_PRIVILEGE } from '#common/database/migrate-schema.js';
-import { describeDatabase, type Session } from '#common/database/session.js';
-import { newUid } from '#common/entities/ids.js';
-import { errorCode } from '#common/errors/error-code.js';
-import { messageOf } from '#common/errors/message-of.js';
 import type {
   InstallationChange,
   InstallationFacts,
   SharedKeys,
 } from '#kafka/transport/installation/installation-log.js';
+import type { PoolPlan } from '#lib/config/database.config.js';
+import type { KafkaRestore, MovedPartition } from '#lib/config/kafka.config.js';
+import type { Settings } from '#lib/config/settings.js';
+import { acceptRestore } from '#lib/database/failover/heartbeat-table.js';
+import { EPOCH_STEP, isPlausible, type Heartbeat } from '#lib/database/failover/heartbeat.js';
+import { ForeignSchema, NO_PRIVILEGE } from '#lib/database/migrate-schema.js';
+import { describeDatabase, type Session } from '#lib/database/session.js';
+import { newUid } from '#lib/entities/ids.js';
+import { errorCode } from '#lib/errors/error-code.js';
+import { messageOf } from '#lib/errors/message-of.js';
 import { isRestored, raiseOwnerEpochs, RESTORE_WARNING } from '../backup/after-restore.js';
 import { moveInto, requireOpen } from '../migrate/gates.js';
 import type { PlatformLog } from '../supervised-process.js';

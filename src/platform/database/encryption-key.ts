@@ -1,11 +1,11 @@
 import { escapeLiteral } from 'pg';
-import type { KeySettings } from '#common/config/keys.config.js';
-import { KEY_MARK, LOCK_KEY_MARKS } from '#common/database/key-mark.js';
-import type { Session } from '#common/database/session.js';
-import { Cipher } from '#common/encryption/cipher.js';
-import { fingerprintOf, keyRingOf } from '#common/encryption/key-ring.js';
-import { modulesWithSchema } from './pool-sizes.js';
+import type { KeySettings } from '#lib/config/keys.config.js';
+import { KEY_MARK, LOCK_KEY_MARKS } from '#lib/database/key-mark.js';
+import type { Session } from '#lib/database/session.js';
+import { Cipher } from '#lib/encryption/cipher.js';
+import { fingerprintOf, keyRingOf } from '#lib/encryption/key-ring.js';
 import { OwnKeys } from './own-keys.js';
+import { modulesWithSchema } from './pool-sizes.js';
 
 /** Stands for the fingerprint of a key that only its encrypted secrets show. */
 const UNKNOWN = 'unknown';

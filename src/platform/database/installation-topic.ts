@@ -1,8 +1,3 @@
-import { retryUntilAborted } from '#common/async/back-off.js';
-import { unlessAborted, within } from '#common/async/wait.js';
-import type { ClusterEpochs } from '#common/config/kafka.config.js';
-import { StartRefused } from '#common/config/start-refused.js';
-import { messageOf } from '#common/errors/message-of.js';
 import { KafkaEventLog } from '#kafka/client/kafka-event-log.js';
 import { LogTooOld, LogTopicGone } from '#kafka/client/log.errors.js';
 import type { ClusterOptions } from '#kafka/client/network/connection-options.js';
@@ -16,6 +11,11 @@ import {
 } from '#kafka/transport/installation/installation-log.js';
 import { InternalTopicMisshapen } from '#kafka/transport/transport.errors.js';
 import { TopicNames } from '#kafka/transport/wire/topic-names.js';
+import { retryUntilAborted } from '#lib/async/back-off.js';
+import { unlessAborted, within } from '#lib/async/wait.js';
+import type { ClusterEpochs } from '#lib/config/kafka.config.js';
+import { StartRefused } from '#lib/config/start-refused.js';
+import { messageOf } from '#lib/errors/message-of.js';
 import { kafkaGate, type Gate } from '../migrate/gates.js';
 import type { PlatformLog } from '../supervised-process.js';
 import { KafkaRefused } from './kafka-marks.js';

@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { KafkaRestore } from '#common/config/kafka.config.js';
-import type { Settings } from '#common/config/settings.js';
-import { withSession } from '#common/database/session.js';
 import type { InstallationFacts } from '#kafka/transport/installation/installation-log.js';
+import type { KafkaRestore } from '#lib/config/kafka.config.js';
+import type { Settings } from '#lib/config/settings.js';
+import { withSession } from '#lib/database/session.js';
 import type { PlatformLog } from '../supervised-process.js';
 import type { InstallationTopic, Leaders } from './installation-topic.js';
 import { isLost, requireAbandoned, restoreOf, shiftOf, type StoredMark } from './kafka-marks.js';

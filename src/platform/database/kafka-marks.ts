@@ -1,8 +1,8 @@
 /** The rules that detect another Kafka, and one that has gone back in time (ADR 136). Pure. */
 import { createHash } from 'node:crypto';
-import type { KafkaRestore, KafkaSettings } from '#common/config/kafka.config.js';
-import { StartRefused } from '#common/config/start-refused.js';
 import type { InstallationFacts } from '#kafka/transport/installation/installation-log.js';
+import type { KafkaRestore, KafkaSettings } from '#lib/config/kafka.config.js';
+import { StartRefused } from '#lib/config/start-refused.js';
 
 /** Where Kafka has stored a module's latest mark, as the module's schema remembers it. */
 export interface StoredMark {

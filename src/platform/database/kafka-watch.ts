@@ -1,11 +1,11 @@
 import { isDeepStrictEqual } from 'node:util';
-import { PeriodicTask } from '#common/async/periodic-task.js';
-import { unlessAborted, waitAtMost } from '#common/async/wait.js';
-import type { KafkaRestore } from '#common/config/kafka.config.js';
-import type { Settings } from '#common/config/settings.js';
-import type { Heartbeat } from '#common/database/failover/heartbeat.js';
-import { withSession } from '#common/database/session.js';
-import { messageOf } from '#common/errors/message-of.js';
+import { PeriodicTask } from '#lib/async/periodic-task.js';
+import { unlessAborted, waitAtMost } from '#lib/async/wait.js';
+import type { KafkaRestore } from '#lib/config/kafka.config.js';
+import type { Settings } from '#lib/config/settings.js';
+import type { Heartbeat } from '#lib/database/failover/heartbeat.js';
+import { withSession } from '#lib/database/session.js';
+import { messageOf } from '#lib/errors/message-of.js';
 import type { PlatformLog } from '../supervised-process.js';
 import { InstallationTopic, type Leaders } from './installation-topic.js';
 import { KafkaCheck } from './kafka-check.js';

@@ -1,6 +1,6 @@
 /** The rule that keeps a module from starting without its rows (docs/design/start.md). Pure. */
 import { createHash } from 'node:crypto';
-import { StartRefused } from '#common/config/start-refused.js';
+import { StartRefused } from '#lib/config/start-refused.js';
 
 /** Where Kafka says that a module keeps its rows. */
 export interface Home {

@@ -1,8 +1,8 @@
 /** Keeps this build from starting beside one with an older format of the data (ADR 282). */
-import { sleep } from '#common/async/wait.js';
-import { FORMAT } from '#common/database/format-mark.js';
-import type { Session } from '#common/database/session.js';
 import type { InstallationFacts } from '#kafka/transport/installation/installation-log.js';
+import { sleep } from '#lib/async/wait.js';
+import { FORMAT } from '#lib/database/format-mark.js';
+import type { Session } from '#lib/database/session.js';
 import type { PlatformLog } from '../supervised-process.js';
 import type { InstallationTopic } from './installation-topic.js';
 import { modulesWithSchema } from './pool-sizes.js';

@@ -1,11 +1,11 @@
 /** The rules that keep a process from running with the wrong encryption keys (ADR 173). Pure. */
-import type { KeySettings } from '#common/config/keys.config.js';
-import { StartRefused } from '#common/config/start-refused.js';
-import { fingerprintOf, keyRingOf } from '#common/encryption/key-ring.js';
 import type {
   RegisteredProcess,
   SharedKeys,
 } from '#kafka/transport/installation/installation-log.js';
+import type { KeySettings } from '#lib/config/keys.config.js';
+import { StartRefused } from '#lib/config/start-refused.js';
+import { fingerprintOf, keyRingOf } from '#lib/encryption/key-ring.js';
 
 /** The process's encryption keys do not fit the database, the installation or another process. */
 export class EncryptionKeyRefused extends StartRefused {}

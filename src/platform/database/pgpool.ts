@@ -1,7 +1,7 @@
 import { DatabaseError } from 'pg';
-import { StartRefused } from '#common/config/start-refused.js';
-import { meansDatabaseUnavailable } from '#common/database/database.errors.js';
-import { describeDatabase, type Session } from '#common/database/session.js';
+import { StartRefused } from '#lib/config/start-refused.js';
+import { meansDatabaseUnavailable } from '#lib/database/database.errors.js';
+import { describeDatabase, type Session } from '#lib/database/session.js';
 
 /** The settings that must be off, and what Pgpool-II does otherwise. */
 const HARMFUL = {

@@ -1,5 +1,5 @@
-import { MIN_DATABASE_CONNECTIONS, type PoolPlan } from '#common/config/database.config.js';
-import { StartRefused } from '#common/config/start-refused.js';
+import { MIN_DATABASE_CONNECTIONS, type PoolPlan } from '#lib/config/database.config.js';
+import { StartRefused } from '#lib/config/start-refused.js';
 import { moduleNames, type ModuleName } from '#model/module-names.js';
 
 /** The modules that store nothing. */

@@ -1,15 +1,15 @@
-import type { PoolPlan } from '#common/config/database.config.js';
-import type { Settings } from '#common/config/settings.js';
-import { StartRefused } from '#common/config/start-refused.js';
-import { requireSchema } from '#common/database/migrate-schema.js';
-import { refuseMixedSchema } from '#common/database/mixed-schema.js';
+import type { PoolPlan } from '#lib/config/database.config.js';
+import type { Settings } from '#lib/config/settings.js';
+import { StartRefused } from '#lib/config/start-refused.js';
+import { requireSchema } from '#lib/database/migrate-schema.js';
+import { refuseMixedSchema } from '#lib/database/mixed-schema.js';
 import {
   withSession,
   type Session,
   type StartupSession,
   describeDatabase,
-} from '#common/database/session.js';
-import { waitForPostgres } from '#common/database/wait-for-postgres.js';
+} from '#lib/database/session.js';
+import { waitForPostgres } from '#lib/database/wait-for-postgres.js';
 import { requireDatabaseFormat } from '../data-format.js';
 import type { PlatformLog } from '../supervised-process.js';
 import { checkEncryptionKey, storeEncryptionKey } from './encryption-key.js';

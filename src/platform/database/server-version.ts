@@ -1,4 +1,4 @@
-import { StartRefused } from '#common/config/start-refused.js';
+import { StartRefused } from '#lib/config/start-refused.js';
 
 /** The scheduler's tables have multiranges. */
 const OLDEST_MAJOR = 14;

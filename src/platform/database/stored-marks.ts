@@ -3,8 +3,8 @@
  * starts, so no migration creates it.
  */
 import { escapeIdentifier, escapeLiteral } from 'pg';
-import { ForeignSchema } from '#common/database/migrate-schema.js';
-import type { Session } from '#common/database/session.js';
+import { ForeignSchema } from '#lib/database/migrate-schema.js';
+import type { Session } from '#lib/database/session.js';
 import type { StoredMark } from './kafka-marks.js';
 
 const tableOf = (module: string): string => `${escapeIdentifier(module)}.kafka_mark`;

@@ -3,13 +3,13 @@ import { ApiExcludeController } from '@nestjs/swagger';
 import type { FastifyReply } from 'fastify';
 import { randomUUID } from 'node:crypto';
 
-import { KeyMissing } from '#shared/auth/auth.errors.js';
-import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { PublicRoute, RequireScope } from '#shared/auth/require-scope.decorator.js';
-import { originOf } from '#shared/auth/sessions/browser-request.js';
-import { MAX_SECONDS } from '#shared/auth/sessions/session.dto.js';
-import { Sessions } from '#shared/auth/sessions/sessions.js';
+import { KeyMissing } from '#kits/auth/auth.errors.js';
+import { CurrentPrincipal } from '#kits/auth/current-principal.decorator.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { PublicRoute, RequireScope } from '#kits/auth/require-scope.decorator.js';
+import { originOf } from '#kits/auth/sessions/browser-request.js';
+import { MAX_SECONDS } from '#kits/auth/sessions/session.dto.js';
+import { Sessions } from '#kits/auth/sessions/sessions.js';
 
 const USED = 'This link works only once. For a new one, run: millrace dev --link\n';
 

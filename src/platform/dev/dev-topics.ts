@@ -3,18 +3,18 @@ import type { ConfigType } from '@nestjs/config';
 import { HttpAdapterHost } from '@nestjs/core';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { TaskRunner } from '#common/async/task-runner.js';
-import { kafkaConfig } from '#common/config/kafka.config.js';
-import { keysConfig } from '#common/config/keys.config.js';
-import { messageOf } from '#common/errors/message-of.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import type { TopicCreator } from '#kits/publishing/topic-creator.js';
+import { TaskRunner } from '#lib/async/task-runner.js';
+import { kafkaConfig } from '#lib/config/kafka.config.js';
+import { keysConfig } from '#lib/config/keys.config.js';
+import { messageOf } from '#lib/errors/message-of.js';
 import { isOfferedName } from '#model/topics/topic-name-rules.js';
 import { TOPIC_NAME, type TopicState } from '#model/topics/topic-state.js';
-import type { TopicCreator } from '#shared/publishing/topic-creator.js';
 import { urlOfAddress } from '../listening.js';
 
 const ADOPT_EVERY_MS = 1_000;

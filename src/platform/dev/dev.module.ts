@@ -1,12 +1,12 @@
 import { Global, Module } from '@nestjs/common';
 
-import { DEV_MODE } from '#common/config/dev-mode.js';
 import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import { TopicCreator } from '#kits/publishing/topic-creator.js';
+import { Reporter } from '#kits/telemetry/attempt-log/reporter.js';
+import { DEV_MODE } from '#lib/config/dev-mode.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
-import { TopicCreator } from '#shared/publishing/topic-creator.js';
-import { Reporter } from '#shared/telemetry/attempt-log/reporter.js';
 import { ConsoleLinksController } from './console-links.controller.js';
 import { DevTopics } from './dev-topics.js';
 

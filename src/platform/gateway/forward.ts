@@ -6,8 +6,8 @@ import {
   type ServerResponse,
 } from 'node:http';
 
-import { errorClass } from '#common/errors/millrace-error.js';
-import { problemOf } from '#common/http/problem.js';
+import { errorClass } from '#lib/errors/millrace-error.js';
+import { problemOf } from '#lib/http/problem.js';
 import type { Upstream } from './upstreams.js';
 
 /**

@@ -2,8 +2,8 @@ import { once } from 'node:events';
 import { Agent, createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
-import { AcceptQueue, LISTEN_BACKLOG } from '#common/http/accept-queue.js';
-import { DEFAULT_HTTP_LIMITS } from '#common/http/http-limits.js';
+import { AcceptQueue, LISTEN_BACKLOG } from '#lib/http/accept-queue.js';
+import { DEFAULT_HTTP_LIMITS } from '#lib/http/http-limits.js';
 import { listenFailure, urlOfAddress, type ListenAddress } from '../listening.js';
 import { forward } from './forward.js';
 import { routerFor, type Upstream } from './upstreams.js';

@@ -1,4 +1,4 @@
-import { patternOf, SQS_ROUTES } from '#common/http/route-table.js';
+import { patternOf, SQS_ROUTES } from '#lib/http/route-table.js';
 
 /** The process of one module. */
 export interface Upstream {

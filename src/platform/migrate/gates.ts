@@ -1,9 +1,9 @@
 import { escapeLiteral } from 'pg';
 
-import { StartRefused } from '#common/config/start-refused.js';
-import { requireSchema } from '#common/database/migrate-schema.js';
-import { withSession, type Session } from '#common/database/session.js';
 import type { LogAdmin } from '#kafka/client/event-log.js';
+import { StartRefused } from '#lib/config/start-refused.js';
+import { requireSchema } from '#lib/database/migrate-schema.js';
+import { withSession, type Session } from '#lib/database/session.js';
 
 /**
  * Keeps Millrace from starting on a server that has half of a move. A closed gate also shows that

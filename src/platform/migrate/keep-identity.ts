@@ -1,4 +1,3 @@
-import type { KafkaSettings, MovedPartition } from '#common/config/kafka.config.js';
 import type {
   EpochEnd,
   LogAdmin,
@@ -7,6 +6,7 @@ import type {
 } from '#kafka/client/event-log.js';
 import { KafkaEventLog } from '#kafka/client/kafka-event-log.js';
 import { LogUnavailable } from '#kafka/client/log.errors.js';
+import type { KafkaSettings, MovedPartition } from '#lib/config/kafka.config.js';
 import { InstallationTopic } from '../database/installation-topic.js';
 import type { PlatformLog } from '../supervised-process.js';
 

@@ -4,12 +4,12 @@ import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { Logger } from '@nestjs/common';
 
-import { unlessAborted } from '#common/async/wait.js';
-import { requestedDatabase } from '#common/config/database.config.js';
-import { requestedKafka, WITHOUT_LISTENER } from '#common/config/kafka.config.js';
-import type { Environment } from '#common/config/variables.js';
-import { describeDatabase } from '#common/database/session.js';
-import { newUid } from '#common/entities/ids.js';
+import { unlessAborted } from '#lib/async/wait.js';
+import { requestedDatabase } from '#lib/config/database.config.js';
+import { requestedKafka, WITHOUT_LISTENER } from '#lib/config/kafka.config.js';
+import type { Environment } from '#lib/config/variables.js';
+import { describeDatabase } from '#lib/database/session.js';
+import { newUid } from '#lib/entities/ids.js';
 import { isRestored } from '../backup/after-restore.js';
 import type { Watch } from '../backup/back-up.js';
 import { unlessMissing } from '../backup/copier.js';

@@ -3,10 +3,10 @@ import { existsSync, renameSync, writeFileSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 
-import { keepSecret, readIfThere } from '#common/config/key-files.js';
-import type { RequestedSettings } from '#common/config/settings.js';
-import { StartRefused } from '#common/config/start-refused.js';
-import { syncDirectory } from '#common/files/durable-directory.js';
+import { keepSecret, readIfThere } from '#lib/config/key-files.js';
+import type { RequestedSettings } from '#lib/config/settings.js';
+import { StartRefused } from '#lib/config/start-refused.js';
+import { syncDirectory } from '#lib/files/durable-directory.js';
 import type { LogNotes } from './log/log-move.js';
 
 /** An embedded server, by the name of its folder. */

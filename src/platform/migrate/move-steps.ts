@@ -1,5 +1,5 @@
-import type { KafkaSettings } from '#common/config/kafka.config.js';
-import { describeDatabase, withSession } from '#common/database/session.js';
+import type { KafkaSettings } from '#lib/config/kafka.config.js';
+import { describeDatabase, withSession } from '#lib/database/session.js';
 import type { Watch } from '../backup/back-up.js';
 import { changedHomes, schemasIn } from '../database/bind-database.js';
 import { InstallationTopic } from '../database/installation-topic.js';

@@ -2,12 +2,12 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { readFile, realpath, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 
-import { keepSecret } from '#common/config/key-files.js';
-import { newEncryptionKey } from '#common/config/key-format.js';
-import { StartRefused } from '#common/config/start-refused.js';
-import { HAS_SMALL_MEMORY } from '#common/quota/small-memory.js';
-import { withSession } from '#common/database/session.js';
-import { waitForPostgres } from '#common/database/wait-for-postgres.js';
+import { keepSecret } from '#lib/config/key-files.js';
+import { newEncryptionKey } from '#lib/config/key-format.js';
+import { StartRefused } from '#lib/config/start-refused.js';
+import { withSession } from '#lib/database/session.js';
+import { waitForPostgres } from '#lib/database/wait-for-postgres.js';
+import { HAS_SMALL_MEMORY } from '#lib/quota/small-memory.js';
 import { freePort } from '../free-port.js';
 import { lastLines, openLogFile } from '../log-file.js';
 import {

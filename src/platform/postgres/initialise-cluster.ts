@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { chown, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { StartRefused } from '#common/config/start-refused.js';
+import { StartRefused } from '#lib/config/start-refused.js';
 import { ended } from '../supervised-process.js';
 import { cannotRun, type PostgresBinaries } from './postgres-binaries.js';
 import { makeOwned, openForChild } from './reachable-directory.js';

@@ -1,7 +1,7 @@
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
-import { StartRefused } from '#common/config/start-refused.js';
-import { errorCode } from '#common/errors/error-code.js';
+import { StartRefused } from '#lib/config/start-refused.js';
+import { errorCode } from '#lib/errors/error-code.js';
 
 /** Paths of the PostgreSQL programs in the npm package for this platform. */
 export interface PostgresBinaries {

@@ -14,9 +14,9 @@ import {
 } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join, relative, resolve } from 'node:path';
-import { StartRefused } from '#common/config/start-refused.js';
-import { errorCode } from '#common/errors/error-code.js';
-import { messageOf } from '#common/errors/message-of.js';
+import { StartRefused } from '#lib/config/start-refused.js';
+import { errorCode } from '#lib/errors/error-code.js';
+import { messageOf } from '#lib/errors/message-of.js';
 import { binariesIn, type PostgresBinaries } from './postgres-binaries.js';
 import { canReach } from './reachable-directory.js';
 import type { SystemUser } from './unprivileged-user.js';

@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import { StartRefused } from '#common/config/start-refused.js';
+import { StartRefused } from '#lib/config/start-refused.js';
 
 const run = promisify(execFile);
 

@@ -2,7 +2,7 @@
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { isDeepStrictEqual } from 'node:util';
 
-import { isJsonObject, type JsonObject } from '#common/json/json-object.js';
+import { isJsonObject, type JsonObject } from '#lib/json/json-object.js';
 import { Inclusion } from '#modules/catalog/domain/compatibility/inclusion.js';
 import { decidedKeywords } from '#modules/catalog/domain/compatibility/keywords.js';
 

@@ -1,5 +1,5 @@
-import { MillraceError, type ErrorKind } from '#common/errors/millrace-error.js';
-import { problemOf } from '#common/http/problem.js';
+import { MillraceError, type ErrorKind } from '#lib/errors/millrace-error.js';
+import { problemOf } from '#lib/http/problem.js';
 import type { Source } from './sources.js';
 
 /** A whole string literal that looks like an error code: `RESOURCE.WHAT_HAPPENED`. */

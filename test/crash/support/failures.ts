@@ -11,7 +11,7 @@ export const MIXED_PAUSES = [0, 7, 1, 7, ...Array.from({ length: 20 }, () => 0)]
 
 /** Lets a small load reach `maxPending`, which has no setting. */
 export const smallMaxPending: Plant = {
-  file: 'shared/delivery/engine/delivery-engine.js',
+  file: 'engine/runtime/delivery-engine.js',
   text: 'maxPending: 1e4',
   becomes: 'maxPending: 40',
 };

@@ -2,7 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-import { withSession } from '#common/database/session.js';
+import { withSession } from '#lib/database/session.js';
 import { databaseUrlAt, ReplicatedPostgres } from '../../support/replicated-postgres.js';
 import { TcpProxy } from './tcp-proxy.js';
 

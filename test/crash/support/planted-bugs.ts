@@ -15,7 +15,7 @@ export const webhookBugs: readonly Bug[] = [
   {
     name: 'a floor that passes what is not settled',
     plant: {
-      file: 'shared/delivery/engine/partition-owner.js',
+      file: 'engine/runtime/partition-owner.js',
       text: 'if (bound !== undefined && bound < floor) floor = bound;',
       becomes: '',
     },
@@ -24,7 +24,7 @@ export const webhookBugs: readonly Bug[] = [
   {
     name: 'a restart at the end of the log',
     plant: {
-      file: 'shared/delivery/core/reconcile.js',
+      file: 'engine/core/reconcile.js',
       text: 'if (stored === undefined)',
       becomes: 'if (stored !== null)',
     },
@@ -33,7 +33,7 @@ export const webhookBugs: readonly Bug[] = [
   {
     name: 'a position behind the others that is forgotten at a restart',
     plant: {
-      file: 'shared/delivery/core/lane.js',
+      file: 'engine/core/lane.js',
       text: 'row === undefined ? startOffset : row.fromOffset',
       becomes: 'row === undefined ? startOffset : null',
     },
@@ -43,7 +43,7 @@ export const webhookBugs: readonly Bug[] = [
   {
     name: 'parked events that are forgotten at a restart',
     plant: {
-      file: 'shared/delivery/persistence/pending-records.js',
+      file: 'engine/persistence/pending-records.js',
       text: 'PENDING_IN_RANGE}) AS e',
       becomes: `PENDING_IN_RANGE}) AS e WHERE e.state <> 'parked'`,
     },
@@ -52,7 +52,7 @@ export const webhookBugs: readonly Bug[] = [
   {
     name: 'parked events that do not wait for their key after a restart',
     plant: {
-      file: 'shared/delivery/core/lane/lane-contents.js',
+      file: 'engine/core/lane/lane-contents.js',
       text: '&& wantsOrder;',
       becomes: '&& false;',
     },
@@ -62,7 +62,7 @@ export const webhookBugs: readonly Bug[] = [
   {
     name: 'dead letters that are dropped',
     plant: {
-      file: 'shared/delivery/core/lane/lane-outcomes.js',
+      file: 'engine/core/lane/lane-outcomes.js',
       text: 'delivery.deadLetter(error);',
       becomes: 'return this.contents.close(delivery);',
     },
@@ -73,7 +73,7 @@ export const webhookBugs: readonly Bug[] = [
 
 /** A queue that answers an ack before the ack is stored. */
 export const answerBeforeCommit: Plant = {
-  file: 'modules/queues/leasing/engine/settling.js',
+  file: 'modules/queues/leasing/runtime/settling.js',
   text: 'await this.services.save(names)',
   becomes: '(void this.services.save(names), true)',
 };

@@ -1,11 +1,11 @@
 import { Kafka, logLevel } from 'kafkajs';
 
-import type { Page } from '#common/collections/paging.js';
 import {
   fileWritten,
   type BatchStats,
   type WrittenFile,
 } from '#kafka/contracts/batches.contracts.js';
+import type { Page } from '#lib/collections/paging.js';
 import { BatchJob } from '../../support/batch-job.js';
 import { uniqueName, type MillraceClient } from '../../support/client.js';
 import { eventually } from '../../support/eventually.js';

@@ -1,4 +1,4 @@
-import type { Page } from '#common/collections/paging.js';
+import type { Page } from '#lib/collections/paging.js';
 import { subscriptionKinds } from '#model/subscriptions/subscription-state.js';
 import { BatchJob } from '../../support/batch-job.js';
 import { uniqueName } from '../../support/client.js';

@@ -1,6 +1,6 @@
 import { gunzipSync } from 'node:zlib';
 
-import type { Page } from '#common/collections/paging.js';
+import type { Page } from '#lib/collections/paging.js';
 import type { Target } from '../../support/access-table.js';
 import { BatchJob } from '../../support/batch-job.js';
 import { uniqueName, type MillraceClient } from '../../support/client.js';

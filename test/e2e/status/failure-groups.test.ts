@@ -1,4 +1,4 @@
-import type { Page } from '#common/collections/paging.js';
+import type { Page } from '#lib/collections/paging.js';
 import type { FailureGroup } from '#model/deliveries/delivery-shapes.js';
 import { labels } from '../../support/labelled-receiver.js';
 import { untilMatches } from '../../support/until-passes.js';

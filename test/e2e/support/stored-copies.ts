@@ -1,5 +1,5 @@
-import { withSession } from '#common/database/session.js';
 import { KafkaEventLog } from '#kafka/client/kafka-event-log.js';
+import { withSession } from '#lib/database/session.js';
 import { moduleNames } from '#model/module-names.js';
 import type { Installation } from '../../support/installation.js';
 import { notificationsTopicOf } from '../../support/notifications.js';

@@ -1,5 +1,5 @@
 /** Webhook subscriptions of a test, each with a scripted receiver. */
-import type { Page } from '#common/collections/paging.js';
+import type { Page } from '#lib/collections/paging.js';
 import type {
   DeadLetterSummary,
   DeliveryGap,

@@ -3,10 +3,10 @@ import { promisify } from 'node:util';
 
 import { jest } from '@jest/globals';
 
-import { MachineCredentials, type AwsCredentials } from '#common/aws/machine-credentials.js';
-import { kafkaConfig } from '#common/config/kafka.config.js';
 import { signMskToken } from '#kafka/client/network/bearer-tokens.js';
 import { credentialsOf } from '#kafka/client/network/connection-options.js';
+import { MachineCredentials, type AwsCredentials } from '#lib/aws/machine-credentials.js';
+import { kafkaConfig } from '#lib/config/kafka.config.js';
 import { npmPackages } from '../cached-tools.mjs';
 
 const KEYS = { accessKeyId: 'AKIDEXAMPLE', secretAccessKey: 'wJalr/K7MDENG+bPxRfiCYEXAMPLEKEY' };

@@ -6,12 +6,12 @@ import { metadataV12 } from '@platformatic/kafka';
 
 import { ZERO_UUID } from '@millrace/kafka-protocol/grammar/types.js';
 import { fetchApi } from '@millrace/kafka-protocol/messages/fetch.js';
-import { kafkaConfig, type KafkaSettings } from '#common/config/kafka.config.js';
 import { KafkaEventLog } from '#kafka/client/kafka-event-log.js';
 import { SIGN_IN_TROUBLE } from '#kafka/client/log.errors.js';
 import { BrokerConnection } from '#kafka/client/network/broker-connection.js';
 import { credentialsOf } from '#kafka/client/network/connection-options.js';
 import { OutboxProducer } from '#kafka/transport/outbox/outbox-producer.js';
+import { kafkaConfig, type KafkaSettings } from '#lib/config/kafka.config.js';
 import { MillraceClient, uniqueName } from '../../support/client.js';
 import { eventually } from '../../support/eventually.js';
 import { startInstallation } from '../../support/installation.js';

@@ -1,9 +1,9 @@
 import { Kafka, logLevel } from 'kafkajs';
 import { Client } from 'pg';
 
-import { newUid } from '#common/entities/ids.js';
+import { hashOf, newApiKey } from '#kits/auth/api-key.js';
+import { newUid } from '#lib/entities/ids.js';
 import type { KeyState } from '#model/access/key-state.js';
-import { hashOf, newApiKey } from '#shared/auth/api-key.js';
 import type { MillraceClient } from '../../support/client.js';
 import { eventually } from '../../support/eventually.js';
 import { AccessBed } from './access-app.js';

@@ -1,8 +1,8 @@
 import { jest } from '@jest/globals';
 import { Client } from 'pg';
 
-import { systemClock } from '#common/time/clock.js';
 import { revokeKey } from '#kafka/contracts/access.contracts.js';
+import { systemClock } from '#lib/time/clock.js';
 import { uniqueName, type MillraceClient } from '../../support/client.js';
 import { eventually } from '../../support/eventually.js';
 import { ForeignProgram } from '../../support/foreign-program.js';

@@ -1,8 +1,8 @@
 import { jest } from '@jest/globals';
 
-import { systemClock } from '#common/time/clock.js';
 import { keysState } from '#kafka/contracts/access.contracts.js';
 import type { AuditEntry } from '#kafka/contracts/audit.contracts.js';
+import { systemClock } from '#lib/time/clock.js';
 import type { ModuleName } from '#model/module-names.js';
 import type { PersonView } from '#modules/access/http/sign-in.dto.js';
 import { EndSignIns } from '#modules/access/use-cases/end-sign-ins.js';

@@ -1,17 +1,17 @@
 import { getDataSourceToken } from '@nestjs/typeorm';
 import type { DataSource } from 'typeorm';
 
-import type { AppSettings } from '#common/config/settings.js';
-import { newUid } from '#common/entities/ids.js';
 import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
+import { packRanges, type AttemptRange } from '#kits/telemetry/attempt-log/attempt-ranges.js';
+import { ReportTopic } from '#kits/telemetry/attempt-log/report-topic.js';
+import type { AppSettings } from '#lib/config/settings.js';
+import { newUid } from '#lib/entities/ids.js';
 import type {
   ActivityReport,
   AttemptFacts,
   AttemptGroup,
 } from '#model/deliveries/attempt-report.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
-import { packRanges, type AttemptRange } from '#shared/telemetry/attempt-log/attempt-ranges.js';
-import { ReportTopic } from '#shared/telemetry/attempt-log/report-topic.js';
 import { uniqueName } from '../../support/client.js';
 import { ModuleApp, startModules, type TestBed } from '../../support/module-app.js';
 

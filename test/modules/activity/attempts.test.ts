@@ -1,18 +1,18 @@
 import { randomUUID } from 'node:crypto';
 import * as fc from 'fast-check';
 
-import { encodePageCursor, type Page } from '#common/collections/paging.js';
-import { attemptsConfig } from '#common/config/attempts.config.js';
-import { MetricsRegistry } from '#common/metrics/metrics-registry.js';
 import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
+import { namesOf } from '#kits/telemetry/attempt-log/event-names.js';
+import { Reporter } from '#kits/telemetry/attempt-log/reporter.js';
+import { encodePageCursor, type Page } from '#lib/collections/paging.js';
+import { attemptsConfig } from '#lib/config/attempts.config.js';
+import { MetricsRegistry } from '#lib/metrics/metrics-registry.js';
 import { attemptStatuses } from '#model/deliveries/attempt-report.js';
 import { messageId } from '#model/events/message-id.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { AttemptLog, RESULTS, type Attempt } from '#modules/activity/domain/attempts/attempt.js';
 import { PeriodStore } from '#modules/activity/persistence/period.store.js';
 import { ReportListeners } from '#modules/activity/persistence/report-listeners.js';
-import { namesOf } from '#shared/telemetry/attempt-log/event-names.js';
-import { Reporter } from '#shared/telemetry/attempt-log/reporter.js';
 import { attemptsOf, waitForAttempts } from '../../support/attempts.js';
 import { uniqueName } from '../../support/client.js';
 import { eventually } from '../../support/eventually.js';

@@ -2,8 +2,6 @@ import { jest } from '@jest/globals';
 import { getDataSourceToken } from '@nestjs/typeorm';
 import type { DataSource } from 'typeorm';
 
-import { encodePageCursor } from '#common/collections/paging.js';
-import { newUid } from '#common/entities/ids.js';
 import {
   actionRecorded,
   type AuditAction,
@@ -12,10 +10,12 @@ import {
 } from '#kafka/contracts/audit.contracts.js';
 import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { unitOfWorkOf } from '#kafka/transport/tokens.js';
+import { recordAction } from '#kits/telemetry/audit/record-action.js';
+import { encodePageCursor } from '#lib/collections/paging.js';
+import { newUid } from '#lib/entities/ids.js';
 import type { KeyState } from '#model/access/key-state.js';
 import { AuditStore } from '#modules/activity/persistence/audit.store.js';
 import { ExpireAuditEntries } from '#modules/activity/use-cases/audit/expire-audit-entries.js';
-import { recordAction } from '#shared/telemetry/audit/record-action.js';
 import { eventually } from '../../support/eventually.js';
 import type { ModuleApp } from '../../support/module-app.js';
 

@@ -3,7 +3,6 @@ import { getDataSourceToken } from '@nestjs/typeorm';
 import { Kafka, logLevel, type Message } from 'kafkajs';
 import type { DataSource } from 'typeorm';
 
-import { chunksOf } from '#common/collections/chunks-of.js';
 import { BoundedScan } from '#kafka/client/bounded-scan.js';
 import { LogUnreadable } from '#kafka/client/log.errors.js';
 import { NewestRecordSearch } from '#kafka/client/newest-record-search.js';
@@ -11,6 +10,7 @@ import { offsetsIn } from '#kafka/client/offset-ranges.js';
 import { PulledReader } from '#kafka/client/read/pulled-reader.js';
 import { ReverseScan } from '#kafka/client/reverse-scan.js';
 import { topicsState } from '#kafka/contracts/catalog.contracts.js';
+import { chunksOf } from '#lib/collections/chunks-of.js';
 import { messageId } from '#model/events/message-id.js';
 import type { TopicState } from '#model/topics/topic-state.js';
 import '#modules/activity/activity.module.js';

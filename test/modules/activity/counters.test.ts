@@ -2,11 +2,14 @@ import { jest } from '@jest/globals';
 import { getDataSourceToken } from '@nestjs/typeorm';
 import type { DataSource } from 'typeorm';
 
-import type { ReportLists } from '#model/deliveries/attempt-report.js';
 import type { RequestClient } from '#kafka/transport/client/request-client.js';
 import { requestClientOf } from '#kafka/transport/tokens.js';
 import { RequestTimedOut } from '#kafka/transport/transport.errors.js';
+import { CheckHealth } from '#kits/subscriptions/use-cases/check-health.js';
+import { CountUndelivered } from '#kits/subscriptions/use-cases/count-undelivered.js';
+import { ReadBacklogs } from '#kits/subscriptions/use-cases/read-backlogs.js';
 import type { KeyState } from '#model/access/key-state.js';
+import type { ReportLists } from '#model/deliveries/attempt-report.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import type { TopicState } from '#model/topics/topic-state.js';
 import { ReportListeners } from '#modules/activity/persistence/report-listeners.js';
@@ -16,9 +19,6 @@ import type { SubscriptionList } from '#modules/activity/use-cases/counters/list
 import type { TopicList } from '#modules/activity/use-cases/counters/list-topic-figures.js';
 import { SampleEachMinute } from '#modules/activity/use-cases/counters/sample-each-minute.js';
 import { SampleTopics } from '#modules/activity/use-cases/counters/sample-topics.js';
-import { CheckHealth } from '#shared/subscriptions/use-cases/check-health.js';
-import { CountUndelivered } from '#shared/subscriptions/use-cases/count-undelivered.js';
-import { ReadBacklogs } from '#shared/subscriptions/use-cases/read-backlogs.js';
 import type { MillraceClient } from '../../support/client.js';
 import { eventually } from '../../support/eventually.js';
 import { ModuleApp, startModules, testBed } from '../../support/module-app.js';

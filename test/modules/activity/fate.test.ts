@@ -1,17 +1,17 @@
 import { jest } from '@jest/globals';
 import { Kafka, logLevel, Partitioners } from 'kafkajs';
 
-import { newUid } from '#common/entities/ids.js';
-import { Quotas } from '#common/quota/quotas.js';
 import { LogUnavailable } from '#kafka/client/log.errors.js';
 import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
+import { subscriptionState } from '#kits/subscriptions/testing/subscription-state.js';
+import { StatusWaiter } from '#kits/subscriptions/waits/status-waiter.js';
+import { newUid } from '#lib/entities/ids.js';
+import { Quotas } from '#lib/quota/quotas.js';
 import { messageId } from '#model/events/message-id.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import type { TopicState } from '#model/topics/topic-state.js';
 import { GetFate, type Fate } from '#modules/activity/use-cases/fate/get-fate.js';
 import type { EventList } from '#modules/activity/use-cases/fate/list-events.js';
-import { subscriptionState } from '#shared/subscriptions/testing/subscription-state.js';
-import { StatusWaiter } from '#shared/subscriptions/waits/status-waiter.js';
 import { eventually } from '../../support/eventually.js';
 import { expire } from '../../support/expire.js';
 import { fateOf, fatePath, waitOnce } from '../../support/fate.js';

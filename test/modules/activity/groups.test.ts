@@ -1,11 +1,11 @@
 import { jest } from '@jest/globals';
 import type { Admin, Consumer } from 'kafkajs';
 
-import { MetricsRegistry } from '#common/metrics/metrics-registry.js';
 import { ClusterInspector } from '#kafka/client/inspect/cluster-inspector.js';
 import { LogUnavailable } from '#kafka/client/log.errors.js';
 import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
+import { MetricsRegistry } from '#lib/metrics/metrics-registry.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import type { TopicState } from '#model/topics/topic-state.js';
 import type { GroupView } from '#modules/activity/domain/groups/group-view.js';

@@ -1,15 +1,15 @@
 import { jest } from '@jest/globals';
 
+import { holderOf } from '#kits/auth/holder.js';
+import { ADMIN } from '#kits/auth/principal.js';
+import { InspectSubscriptions } from '#kits/subscriptions/use-cases/inspect-subscriptions.js';
+import { StatusWaiter } from '#kits/subscriptions/waits/status-waiter.js';
 import {
   subscriptionKinds,
   type SubscriptionState,
 } from '#model/subscriptions/subscription-state.js';
 import { GetFate } from '#modules/activity/use-cases/fate/get-fate.js';
 import { OpenWaits } from '#modules/activity/use-cases/fate/open-waits.js';
-import { holderOf } from '#shared/auth/holder.js';
-import { ADMIN } from '#shared/auth/principal.js';
-import { InspectSubscriptions } from '#shared/subscriptions/use-cases/inspect-subscriptions.js';
-import { StatusWaiter } from '#shared/subscriptions/waits/status-waiter.js';
 import { consumers } from '../../e2e/support/consumers.js';
 import { publishLabels } from '../../e2e/support/webhooks.js';
 import { eventually } from '../../support/eventually.js';

@@ -1,5 +1,5 @@
-import { newUid } from '#common/entities/ids.js';
 import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
+import { newUid } from '#lib/entities/ids.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import type { TopicState } from '#model/topics/topic-state.js';
 // Imported here in one piece: Jest's loader cannot import two modules' graphs concurrently.

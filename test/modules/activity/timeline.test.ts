@@ -1,16 +1,16 @@
 import { jest } from '@jest/globals';
 import { Kafka, logLevel, Partitioners } from 'kafkajs';
 
-import { encodePageCursor } from '#common/collections/paging.js';
-import { newUid } from '#common/entities/ids.js';
 import { LogUnavailable } from '#kafka/client/log.errors.js';
 import type { StatusAddress } from '#kafka/contracts/status-requests.js';
 import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
 import { RequestClient } from '#kafka/transport/client/request-client.js';
+import { subscriptionState } from '#kits/subscriptions/testing/subscription-state.js';
+import { encodePageCursor } from '#lib/collections/paging.js';
+import { newUid } from '#lib/entities/ids.js';
 import { messageId } from '#model/events/message-id.js';
 import type { TopicState } from '#model/topics/topic-state.js';
 import { BlockFilters } from '#modules/activity/reading/block-filters.js';
-import { subscriptionState } from '#shared/subscriptions/testing/subscription-state.js';
 import { expire } from '../../support/expire.js';
 import { ModuleApp, startModules, testBed } from '../../support/module-app.js';
 

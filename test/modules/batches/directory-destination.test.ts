@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { DataSource } from 'typeorm';
 
-import { newUid } from '#common/entities/ids.js';
+import { newUid } from '#lib/entities/ids.js';
 import { forgetMarkers, MarkerStore } from '#modules/batches/persistence/marker.store.js';
 import { CreateBatches1798588800015 } from '#modules/batches/persistence/migrations/1798588800015-create-batches.js';
 import {

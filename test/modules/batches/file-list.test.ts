@@ -1,7 +1,7 @@
 import { DataSource } from 'typeorm';
 
-import { SnakeCaseColumns } from '#common/database/entities.js';
-import { newUid } from '#common/entities/ids.js';
+import { SnakeCaseColumns } from '#lib/database/entities.js';
+import { newUid } from '#lib/entities/ids.js';
 import { FileEntity } from '#modules/batches/persistence/batch.entity.js';
 import { FileStore, LISTED_FILES } from '#modules/batches/persistence/file.store.js';
 import { CreateBatches1798588800015 } from '#modules/batches/persistence/migrations/1798588800015-create-batches.js';

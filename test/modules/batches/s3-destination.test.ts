@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 
-import { AddressGuard } from '#common/net/address-guard.js';
+import { AddressGuard } from '#lib/net/address-guard.js';
 import { ProbedDestination } from '#modules/batches/pipeline/destinations/probed-destination.js';
 import { S3Client } from '#modules/batches/pipeline/destinations/s3-client.js';
 import { S3Folder } from '#modules/batches/pipeline/destinations/s3-folder.js';

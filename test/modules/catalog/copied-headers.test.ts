@@ -1,8 +1,8 @@
 import { Logger } from '@nestjs/common';
 import { jest } from '@jest/globals';
 
-import { HealthRegistry } from '#common/health/health-registry.js';
 import type { TopicView } from '#kafka/contracts/catalog.contracts.js';
+import { HealthRegistry } from '#lib/health/health-registry.js';
 import { signOfCopiedHeaders } from '#model/events/copied-headers.js';
 import { FindCopiedHeaders } from '#modules/catalog/use-cases/find-copied-headers.js';
 import { uniqueName } from '../../support/client.js';

@@ -1,7 +1,7 @@
 import { jest } from '@jest/globals';
-import { withSession } from '#common/database/session.js';
-import { errorCode } from '#common/errors/error-code.js';
 import { LogRequestInvalid, LogUnavailable } from '#kafka/client/log.errors.js';
+import { withSession } from '#lib/database/session.js';
+import { errorCode } from '#lib/errors/error-code.js';
 import { uniqueName } from '../../support/client.js';
 import { eventually } from '../../support/eventually.js';
 import { CatalogApp } from './catalog-app.js';

@@ -1,6 +1,6 @@
 import { DataSource } from 'typeorm';
 
-import { lockKey, takeLock, tryLock } from '#common/database/advisory-lock.js';
+import { lockKey, takeLock, tryLock } from '#lib/database/advisory-lock.js';
 import { freshDatabase, type TestDatabase } from '../../support/fresh-database.js';
 
 describe('an advisory lock', () => {

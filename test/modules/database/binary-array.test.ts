@@ -1,5 +1,5 @@
-import { binaryArray, type ArrayItems } from '#common/database/binary-array.js';
-import { withSession } from '#common/database/session.js';
+import { binaryArray, type ArrayItems } from '#lib/database/binary-array.js';
+import { withSession } from '#lib/database/session.js';
 import { createScratchDatabase, type ScratchDatabase } from './scratch-database.js';
 
 let database: ScratchDatabase;

@@ -3,14 +3,14 @@ import { once } from 'node:events';
 import { createServer, Socket, type AddressInfo } from 'node:net';
 import { Duplex } from 'node:stream';
 import { DatabaseError, type ClientBase } from 'pg';
-import { ConnectionPool, type ConnectionPoolConfig } from '#common/database/connection-pool.js';
+import { ConnectionPool, type ConnectionPoolConfig } from '#lib/database/connection-pool.js';
 import {
   DatabaseBusy,
   DatabaseReadOnly,
   meansDatabaseUnavailable,
-} from '#common/database/database.errors.js';
-import { configureSession, TimelyClient } from '#common/database/session.js';
-import { SharedConnections } from '#common/database/shared-connections.js';
+} from '#lib/database/database.errors.js';
+import { configureSession, TimelyClient } from '#lib/database/session.js';
+import { SharedConnections } from '#lib/database/shared-connections.js';
 import { eventually } from '../../support/eventually.js';
 
 const borrow = (pool: ConnectionPool) =>

@@ -3,12 +3,12 @@ import { ConsoleLogger } from '@nestjs/common';
 import { getDataSourceToken, getRepositoryToken } from '@nestjs/typeorm';
 import { Test, type TestingModule } from '@nestjs/testing';
 import type { DataSource, QueryRunner, Repository } from 'typeorm';
-import { ConfigurationModule } from '#common/config/configuration.module.js';
-import { poolOf } from '#common/database/connection-pool.js';
-import { DatabaseUnavailable, translateDatabaseError } from '#common/database/database.errors.js';
-import { DatabaseModule } from '#common/database/database.module.js';
-import { mayHaveRows } from '#common/database/row-probe.js';
-import { HealthRegistry } from '#common/health/health-registry.js';
+import { ConfigurationModule } from '#lib/config/configuration.module.js';
+import { poolOf } from '#lib/database/connection-pool.js';
+import { DatabaseUnavailable, translateDatabaseError } from '#lib/database/database.errors.js';
+import { DatabaseModule } from '#lib/database/database.module.js';
+import { mayHaveRows } from '#lib/database/row-probe.js';
+import { HealthRegistry } from '#lib/health/health-registry.js';
 import { createScratchDatabase, type ScratchDatabase } from './scratch-database.js';
 import { NoteEntity, toySchema } from './toy-schema.js';
 

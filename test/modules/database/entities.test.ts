@@ -2,10 +2,10 @@ import { resolve } from 'node:path';
 import { Logger } from '@nestjs/common';
 import { DataSource, type EntityManager } from 'typeorm';
 
-import { dataSourceOptions } from '#common/database/data-source-options.js';
-import { DatabaseModule } from '#common/database/database.module.js';
-import { asNumber, queryEntities } from '#common/database/entities.js';
-import { migrateSchema } from '#common/database/migrate-schema.js';
+import { dataSourceOptions } from '#lib/database/data-source-options.js';
+import { DatabaseModule } from '#lib/database/database.module.js';
+import { asNumber, queryEntities } from '#lib/database/entities.js';
+import { migrateSchema } from '#lib/database/migrate-schema.js';
 import { JobEntity, SliceEntity } from '#modules/batches/persistence/jobs/job.entity.js';
 import { modulesWithSchema } from '#platform/database/pool-sizes.js';
 import { AppModule } from '../../../src/app.module.js';

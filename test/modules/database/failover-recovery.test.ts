@@ -1,9 +1,9 @@
 import { jest } from '@jest/globals';
 
-import { TaskRunner } from '#common/async/task-runner.js';
-import { FailoverWatch } from '#common/database/failover/failover-watch.js';
-import { withSession } from '#common/database/session.js';
 import { Reconciliation } from '#kafka/transport/state/reconciliation.js';
+import { TaskRunner } from '#lib/async/task-runner.js';
+import { FailoverWatch } from '#lib/database/failover/failover-watch.js';
+import { withSession } from '#lib/database/session.js';
 import { moduleNames } from '#model/module-names.js';
 import { BatchJob } from '../../support/batch-job.js';
 import { eventually } from '../../support/eventually.js';

@@ -4,17 +4,17 @@ import { Test, type TestingModule } from '@nestjs/testing';
 import { getDataSourceToken } from '@nestjs/typeorm';
 import type { DataSource } from 'typeorm';
 
-import { ConfigurationModule } from '#common/config/configuration.module.js';
-import type { PoolPlan } from '#common/config/database.config.js';
-import { DatabaseModule } from '#common/database/database.module.js';
-import { FailoverWatch } from '#common/database/failover/failover-watch.js';
+import { ConfigurationModule } from '#lib/config/configuration.module.js';
+import type { PoolPlan } from '#lib/config/database.config.js';
+import { DatabaseModule } from '#lib/database/database.module.js';
+import { FailoverWatch } from '#lib/database/failover/failover-watch.js';
 import {
   acceptRestore,
   markCompared,
   raiseEpochsIn,
-} from '#common/database/failover/heartbeat-table.js';
-import { expendable } from '#common/database/failover/writes.js';
-import { withSession } from '#common/database/session.js';
+} from '#lib/database/failover/heartbeat-table.js';
+import { expendable } from '#lib/database/failover/writes.js';
+import { withSession } from '#lib/database/session.js';
 import { eventually } from '../../support/eventually.js';
 import { createScratchDatabase, type ScratchDatabase } from './scratch-database.js';
 

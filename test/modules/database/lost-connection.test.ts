@@ -1,5 +1,5 @@
-import { DatabaseUnavailable, translateDatabaseError } from '#common/database/database.errors.js';
-import { TimelyClient } from '#common/database/session.js';
+import { DatabaseUnavailable, translateDatabaseError } from '#lib/database/database.errors.js';
+import { TimelyClient } from '#lib/database/session.js';
 
 describe('a connection that is lost while nobody listens to it', () => {
   it('fails its next query, and does not end the process', async () => {

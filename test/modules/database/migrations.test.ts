@@ -1,9 +1,9 @@
 import { Logger } from '@nestjs/common';
 import type { Client } from 'pg';
 import type { QueryRunner } from 'typeorm';
-import { migrateSchema } from '#common/database/migrate-schema.js';
-import { withSession } from '#common/database/session.js';
-import { waitForPostgres } from '#common/database/wait-for-postgres.js';
+import { migrateSchema } from '#lib/database/migrate-schema.js';
+import { withSession } from '#lib/database/session.js';
+import { waitForPostgres } from '#lib/database/wait-for-postgres.js';
 import { eventually } from '../../support/eventually.js';
 import { keptLog } from '../platform/scratch-directory.js';
 import { createScratchDatabase, type ScratchDatabase } from './scratch-database.js';

@@ -1,8 +1,8 @@
 import { Logger } from '@nestjs/common';
-import { loadSettings } from '#common/config/load-settings.js';
-import type { Settings } from '#common/config/settings.js';
 import { KafkaEventLog } from '#kafka/client/kafka-event-log.js';
 import { readRecord } from '#kafka/client/read-record.js';
+import { loadSettings } from '#lib/config/load-settings.js';
+import type { Settings } from '#lib/config/settings.js';
 import { moduleNames } from '#model/module-names.js';
 import { KafkaWatch } from '#platform/database/kafka-watch.js';
 import { keepIdentity } from '#platform/migrate/keep-identity.js';

@@ -2,10 +2,10 @@ import { ConsoleLogger } from '@nestjs/common';
 import { Test, type TestingModule } from '@nestjs/testing';
 import { getDataSourceToken } from '@nestjs/typeorm';
 import type { DataSource, QueryRunner } from 'typeorm';
-import { ConfigurationModule } from '#common/config/configuration.module.js';
-import { whileWaitingForKafka } from '#common/database/connection-pool.js';
-import { DatabaseModule } from '#common/database/database.module.js';
-import { prepared } from '#common/database/session.js';
+import { ConfigurationModule } from '#lib/config/configuration.module.js';
+import { whileWaitingForKafka } from '#lib/database/connection-pool.js';
+import { DatabaseModule } from '#lib/database/database.module.js';
+import { prepared } from '#lib/database/session.js';
 import { createScratchDatabase, type ScratchDatabase } from './scratch-database.js';
 import { CreateNotes1700000000000 } from './toy-schema.js';
 

@@ -3,10 +3,10 @@ import { Test, type TestingModule } from '@nestjs/testing';
 import { getDataSourceToken } from '@nestjs/typeorm';
 import type { DataSource } from 'typeorm';
 
-import { ConfigurationModule } from '#common/config/configuration.module.js';
-import { DatabaseModule } from '#common/database/database.module.js';
-import { FailoverWatch } from '#common/database/failover/failover-watch.js';
-import { markCompared } from '#common/database/failover/heartbeat-table.js';
+import { ConfigurationModule } from '#lib/config/configuration.module.js';
+import { DatabaseModule } from '#lib/database/database.module.js';
+import { FailoverWatch } from '#lib/database/failover/failover-watch.js';
+import { markCompared } from '#lib/database/failover/heartbeat-table.js';
 import { HostedPostgres } from '../../crash/support/hosted-postgres.js';
 import { uniqueName } from '../../support/client.js';
 import { untilPasses } from '../../support/until-passes.js';

@@ -1,4 +1,4 @@
-import { HealthRegistry } from '#common/health/health-registry.js';
+import { HealthRegistry } from '#lib/health/health-registry.js';
 import { releaseClients } from '#platform/application.js';
 import { startEdgeApp, type EdgeApp } from './support/edge-app.js';
 import { firstAnswer, RawConnection } from './support/raw-connection.js';

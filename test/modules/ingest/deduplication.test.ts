@@ -2,9 +2,9 @@ import { jest } from '@jest/globals';
 import { getDataSourceToken } from '@nestjs/typeorm';
 import type { DataSource } from 'typeorm';
 
-import { newUid } from '#common/entities/ids.js';
 import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import { tenantsState } from '#kafka/contracts/tenants.contracts.js';
+import { newUid } from '#lib/entities/ids.js';
 import { toRecord } from '#model/events/codec/to-record.js';
 import type { PublishedEvent } from '#model/publishing/published-event.js';
 import { stopApp } from '#platform/application.js';

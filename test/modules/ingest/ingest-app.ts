@@ -1,5 +1,5 @@
-import { newUid } from '#common/entities/ids.js';
 import { schemasState } from '#kafka/contracts/catalog.contracts.js';
+import { newUid } from '#lib/entities/ids.js';
 import type { SchemaState, TopicState } from '#model/topics/topic-state.js';
 import { urlOf } from '#platform/application.js';
 import { ModuleApp, startModules, testBed } from '../../support/module-app.js';

@@ -2,9 +2,9 @@ import { outbox } from '@millrace/client/outbox';
 import type { NewEvent } from '@millrace/client';
 import * as fc from 'fast-check';
 
+import { acceptAll } from '#kits/publishing/domain/accept-event.js';
+import { MAX_BODY_BYTES } from '#kits/publishing/event-routes.js';
 import { parseJsonEventBytes } from '#model/events/codec/json-format.js';
-import { acceptAll } from '#shared/publishing/domain/accept-event.js';
-import { MAX_BODY_BYTES } from '#shared/publishing/event-routes.js';
 import { encodeEvent } from '../../../packages/client/src/events.js';
 import { cases } from '../../support/property-cases.js';
 

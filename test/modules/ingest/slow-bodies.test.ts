@@ -1,8 +1,8 @@
 import { jest } from '@jest/globals';
 
-import { MetricsRegistry } from '#common/metrics/metrics-registry.js';
-import { Quotas } from '#common/quota/quotas.js';
-import { MAX_BODY_BYTES } from '#shared/publishing/event-routes.js';
+import { MAX_BODY_BYTES } from '#kits/publishing/event-routes.js';
+import { MetricsRegistry } from '#lib/metrics/metrics-registry.js';
+import { Quotas } from '#lib/quota/quotas.js';
 import { eventually } from '../../support/eventually.js';
 import { RawConnection } from '../http/support/raw-connection.js';
 import { IngestApp } from './ingest-app.js';

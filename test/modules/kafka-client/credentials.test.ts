@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { jest } from '@jest/globals';
 
-import { problemOf } from '#common/http/problem.js';
 import { Sasl } from '#kafka/client/network/sasl.js';
 import { TlsFiles } from '#kafka/client/network/tls-files.js';
+import { problemOf } from '#lib/http/problem.js';
 import * as pem from '../../support/certificate.js';
 import { untilPasses } from '../../support/until-passes.js';
 

@@ -1,6 +1,6 @@
+import { withSession } from '#lib/database/session.js';
 import { copySchema } from '#platform/migrate/postgres/copy-schema.js';
 import { CopySession } from '#platform/migrate/postgres/copy-session.js';
-import { withSession } from '#common/database/session.js';
 import { TcpProxy } from '../../crash/support/tcp-proxy.js';
 import {
   freshDatabase,

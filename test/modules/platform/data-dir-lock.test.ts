@@ -1,7 +1,7 @@
 import { fork, type ChildProcess } from 'node:child_process';
 import { mkdir, readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { StartRefused } from '#common/config/start-refused.js';
+import { StartRefused } from '#lib/config/start-refused.js';
 import { lockDataDir, type DataDirLock } from '#platform/data-dir-lock.js';
 import { withScratchDirectory } from './scratch-directory.js';
 

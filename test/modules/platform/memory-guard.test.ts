@@ -1,10 +1,10 @@
 import { jest } from '@jest/globals';
 
-import { TaskRunner } from '#common/async/task-runner.js';
-import { HealthRegistry } from '#common/health/health-registry.js';
-import { MemoryGuard } from '#common/health/memory-guard.js';
-import { MemoryHistory } from '#common/health/memory-history.js';
-import { MetricsRegistry } from '#common/metrics/metrics-registry.js';
+import { TaskRunner } from '#lib/async/task-runner.js';
+import { HealthRegistry } from '#lib/health/health-registry.js';
+import { MemoryGuard } from '#lib/health/memory-guard.js';
+import { MemoryHistory } from '#lib/health/memory-history.js';
+import { MetricsRegistry } from '#lib/metrics/metrics-registry.js';
 import { startModules, testBed } from '../../support/module-app.js';
 import { IngestApp } from '../ingest/ingest-app.js';
 

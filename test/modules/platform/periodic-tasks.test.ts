@@ -2,11 +2,11 @@ import { jest } from '@jest/globals';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import pDefer from 'p-defer';
 
-import { TaskRunner } from '#common/async/task-runner.js';
 import { MESSAGE_LOG, type EventLog } from '#kafka/client/event-log.js';
-import { StateTables } from '#kafka/transport/state/state-tables.js';
 import { startTransports } from '#kafka/transport/connect-transports.js';
+import { StateTables } from '#kafka/transport/state/state-tables.js';
 import { TransportRegistry } from '#kafka/transport/transport-registry.js';
+import { TaskRunner } from '#lib/async/task-runner.js';
 import { createApp, stopApp, urlOf } from '#platform/application.js';
 import { settingsOf, testBed, type TestBed } from '../../support/module-app.js';
 

@@ -1,5 +1,5 @@
-import { withSession } from '#common/database/session.js';
-import { HealthRegistry } from '#common/health/health-registry.js';
+import { withSession } from '#lib/database/session.js';
+import { HealthRegistry } from '#lib/health/health-registry.js';
 import { eventually } from '../../support/eventually.js';
 import { testBed, type TestBed } from '../../support/module-app.js';
 import { idsOf, QueuesApp } from './queues-app.js';

@@ -1,11 +1,11 @@
 import { jest } from '@jest/globals';
 
-import type { Page } from '#common/collections/paging.js';
 import { ReverseScan } from '#kafka/client/reverse-scan.js';
+import { KindStore } from '#kits/subscriptions/persistence/kind.store.js';
+import type { Page } from '#lib/collections/paging.js';
 import type { JobView } from '#modules/queues/domain/job-view.js';
-import { PartitionWalk } from '#modules/queues/leasing/engine/partition-walk.js';
+import { PartitionWalk } from '#modules/queues/leasing/runtime/partition-walk.js';
 import { ListingStore } from '#modules/queues/persistence/listing.store.js';
-import { KindStore } from '#shared/subscriptions/persistence/kind.store.js';
 import { eventually } from '../../support/eventually.js';
 import { expire } from '../../support/expire.js';
 import { testBed, type TestBed } from '../../support/module-app.js';

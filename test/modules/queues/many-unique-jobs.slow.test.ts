@@ -1,9 +1,9 @@
 import { setImmediate as turn, setTimeout as pause } from 'node:timers/promises';
 
-import { pullLimits } from '#modules/queues/leasing/engine/pull-delivery.js';
-import { eventsOf, runsOf } from '#modules/queues/leasing/engine/testing/leased-event.js';
-import { QueueRun } from '#modules/queues/leasing/engine/testing/queue-run.js';
-import { QueueSimulation } from '#modules/queues/leasing/engine/testing/queue-simulation.js';
+import { pullLimits } from '#modules/queues/leasing/runtime/pull-delivery.js';
+import { eventsOf, runsOf } from '#modules/queues/leasing/runtime/testing/leased-event.js';
+import { QueueRun } from '#modules/queues/leasing/runtime/testing/queue-run.js';
+import { QueueSimulation } from '#modules/queues/leasing/runtime/testing/queue-simulation.js';
 
 const KEYS = 20_000;
 const JOB = { type: 'a', delayMs: 60_000, bytes: 100, isUnique: true };

@@ -1,4 +1,4 @@
-import { HealthStore } from '#shared/subscriptions/persistence/health.store.js';
+import { HealthStore } from '#kits/subscriptions/persistence/health.store.js';
 import { uniqueName } from '../../support/client.js';
 import { eventually } from '../../support/eventually.js';
 import { testBed } from '../../support/module-app.js';

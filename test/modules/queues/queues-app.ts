@@ -1,20 +1,20 @@
-import { newUid } from '#common/entities/ids.js';
 import type {
   QueueMessage,
   ReceiveRequest,
   SettleReply,
 } from '#kafka/contracts/queues.contracts.js';
 import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
+import { newUid } from '#lib/entities/ids.js';
 import type { QueueStats } from '#model/deliveries/queue-shapes.js';
 import type { CloudEvent } from '#model/events/cloud-event.js';
 import { toRecord } from '#model/events/codec/to-record.js';
 import type { QueueSettings } from '#model/subscriptions/queue-settings.js';
 import type { SubscriptionOf } from '#model/subscriptions/subscription-state.js';
-import { PullDelivery } from '#modules/queues/leasing/engine/pull-delivery.js';
+import { PullDelivery } from '#modules/queues/leasing/runtime/pull-delivery.js';
 // Imported here in one piece: Jest's loader cannot import two modules' graphs concurrently.
 import '#modules/queues/queues.module.js';
+import { InspectSubscriptions } from '#kits/subscriptions/use-cases/inspect-subscriptions.js';
 import { queueDefaults } from '#modules/subscriptions/domain/queue-definition.js';
-import { InspectSubscriptions } from '#shared/subscriptions/use-cases/inspect-subscriptions.js';
 import { uniqueName } from '../../support/client.js';
 import { eventually } from '../../support/eventually.js';
 import { ModuleApp, startModules, type TestBed } from '../../support/module-app.js';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { Kafka, logLevel } from 'kafkajs';
 
 import { startBroker, type RunningBroker } from 'millrace-broker';
-import { GapList } from '#shared/subscriptions/persistence/gaps.js';
+import { GapList } from '#kits/subscriptions/persistence/gaps.js';
 import { segmentOf } from '../../support/damaged-batch.js';
 import { eventually } from '../../support/eventually.js';
 import { testBed, type TestBed } from '../../support/module-app.js';

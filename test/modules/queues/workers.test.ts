@@ -1,4 +1,6 @@
-import { Quotas } from '#common/quota/quotas.js';
+import { DeliverAgain } from '#engine/use-cases/deliver-again.js';
+import { ListWaitingEvents } from '#engine/use-cases/list-waiting-events.js';
+import { ManageDeadLetters } from '#engine/use-cases/manage-dead-letters.js';
 import {
   receiveMessages,
   settleMessages,
@@ -8,19 +10,17 @@ import {
 import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
 import { tenantsState } from '#kafka/contracts/tenants.contracts.js';
 import { MessageContext } from '#kafka/transport/server/message-context.js';
+import { holderOf } from '#kits/auth/holder.js';
+import { ADMIN } from '#kits/auth/principal.js';
+import { newOperationId } from '#kits/subscriptions/domain/operation.js';
+import { HealthStore } from '#kits/subscriptions/persistence/health.store.js';
+import { KindStore } from '#kits/subscriptions/persistence/kind.store.js';
+import { InspectSubscriptions } from '#kits/subscriptions/use-cases/inspect-subscriptions.js';
+import { Quotas } from '#lib/quota/quotas.js';
 import { EventData } from '#model/events/event-data.js';
 import type { QueueSettings } from '#model/subscriptions/queue-settings.js';
 import { QueuesHandlers } from '#modules/queues/kafka/queues.handlers.js';
 import { SweepResults } from '#modules/queues/use-cases/sweep-results.js';
-import { holderOf } from '#shared/auth/holder.js';
-import { ADMIN } from '#shared/auth/principal.js';
-import { DeliverAgain } from '#shared/delivery/use-cases/deliver-again.js';
-import { ListWaitingEvents } from '#shared/delivery/use-cases/list-waiting-events.js';
-import { ManageDeadLetters } from '#shared/delivery/use-cases/manage-dead-letters.js';
-import { newOperationId } from '#shared/subscriptions/domain/operation.js';
-import { HealthStore } from '#shared/subscriptions/persistence/health.store.js';
-import { KindStore } from '#shared/subscriptions/persistence/kind.store.js';
-import { InspectSubscriptions } from '#shared/subscriptions/use-cases/inspect-subscriptions.js';
 import { eventually } from '../../support/eventually.js';
 import { ForeignProgram } from '../../support/foreign-program.js';
 import { testBed, type TestBed } from '../../support/module-app.js';

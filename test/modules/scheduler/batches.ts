@@ -1,7 +1,8 @@
 import { jest } from '@jest/globals';
 
-import { newUid } from '#common/entities/ids.js';
 import { LogUnavailable } from '#kafka/client/log.errors.js';
+import { ADMIN } from '#kits/auth/principal.js';
+import { newUid } from '#lib/entities/ids.js';
 import { parseJsonEvent } from '#model/events/codec/json-format.js';
 import { isTraceExtension } from '#model/events/correlation.js';
 import { fingerprintOf, MAX_DAILY_BYTES } from '#modules/scheduler/domain/scheduled-event.js';
@@ -9,7 +10,6 @@ import { DueEventStore } from '#modules/scheduler/persistence/due-event.store.js
 import { insertEvents, rowOf } from '#modules/scheduler/persistence/insert-events.js';
 import { ScheduledEventStore } from '#modules/scheduler/persistence/scheduled-event.store.js';
 import { ScheduleEvents } from '#modules/scheduler/use-cases/schedule-events.js';
-import { ADMIN } from '#shared/auth/principal.js';
 import { eventually } from '../../support/eventually.js';
 import { eventOf, FAR, NOW, type SchedulerApp } from './scheduler-app.js';
 

@@ -1,8 +1,8 @@
 import { jest } from '@jest/globals';
 
-import { newUid } from '#common/entities/ids.js';
 import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import { OutgoingMessages } from '#kafka/transport/outbox/outgoing-messages.js';
+import { newUid } from '#lib/entities/ids.js';
 import { ForgetOldEvents } from '#modules/scheduler/use-cases/forget-old-events.js';
 import { eventually } from '../../support/eventually.js';
 import { FAR, NOW, type SchedulerApp } from './scheduler-app.js';

@@ -4,6 +4,7 @@ import { LogUnavailable } from '#kafka/client/log.errors.js';
 import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import { incidentReported } from '#kafka/contracts/incidents.contracts.js';
 import { OutgoingMessages } from '#kafka/transport/outbox/outgoing-messages.js';
+import { ADMIN } from '#kits/auth/principal.js';
 import { parseJsonEvent } from '#model/events/codec/json-format.js';
 import { MAX_DAILY_BYTES, tenantLimits } from '#modules/scheduler/domain/scheduled-event.js';
 import { DueEventStore } from '#modules/scheduler/persistence/due-event.store.js';
@@ -15,7 +16,6 @@ import { ForgetOldEvents } from '#modules/scheduler/use-cases/forget-old-events.
 import { PublishDueEvents } from '#modules/scheduler/use-cases/publish-due-events.js';
 import { ScheduleEvents } from '#modules/scheduler/use-cases/schedule-events.js';
 import type { Accepted } from '#modules/scheduler/use-cases/store-scheduled-events.js';
-import { ADMIN } from '#shared/auth/principal.js';
 import { eventually } from '../../support/eventually.js';
 import { describeBatches } from './batches.js';
 import { describeCommands } from './commands.js';

@@ -1,10 +1,9 @@
 import { jest } from '@jest/globals';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 
-import type { Page } from '#common/collections/paging.js';
-import { newUid } from '#common/entities/ids.js';
 import { topicsState } from '#kafka/contracts/catalog.contracts.js';
-import { stopApp } from '#platform/application.js';
+import type { Page } from '#lib/collections/paging.js';
+import { newUid } from '#lib/entities/ids.js';
 import { runId } from '#modules/scheduler/domain/run-event.js';
 import type { ScheduleView } from '#modules/scheduler/http/schedule.dto.js';
 import { DueEventStore } from '#modules/scheduler/persistence/due-event.store.js';
@@ -12,6 +11,7 @@ import { DispatchEvents } from '#modules/scheduler/use-cases/dispatch-events.js'
 import { FollowClock } from '#modules/scheduler/use-cases/follow-clock.js';
 import { ForgetOldEvents } from '#modules/scheduler/use-cases/forget-old-events.js';
 import { RunSchedules } from '#modules/scheduler/use-cases/run-schedules.js';
+import { stopApp } from '#platform/application.js';
 import { uniqueName, type CallOptions } from '../../support/client.js';
 import { eventually } from '../../support/eventually.js';
 import { ModuleApp, startModules } from '../../support/module-app.js';

@@ -1,5 +1,5 @@
-import { newUid } from '#common/entities/ids.js';
 import { tenantsState } from '#kafka/contracts/tenants.contracts.js';
+import { newUid } from '#lib/entities/ids.js';
 import { DueEventStore } from '#modules/scheduler/persistence/due-event.store.js';
 import { uniqueName } from '../../support/client.js';
 import { eventually } from '../../support/eventually.js';

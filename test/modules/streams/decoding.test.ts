@@ -2,7 +2,7 @@ import { jest } from '@jest/globals';
 import { Kafka, logLevel, Partitioners, type Message } from 'kafkajs';
 
 import '#modules/activity/activity.module.js';
-import { DecodingReports } from '#shared/subscriptions/health/decoding-reports.js';
+import { DecodingReports } from '#kits/subscriptions/health/decoding-reports.js';
 import { fateOf } from '../../support/fate.js';
 import { ModuleApp, startModules } from '../../support/module-app.js';
 import { framed, RegistryStandIn } from '../../support/registry-stand-in.js';

@@ -1,6 +1,6 @@
 import { jest } from '@jest/globals';
 
-import { KindStore } from '#shared/subscriptions/persistence/kind.store.js';
+import { KindStore } from '#kits/subscriptions/persistence/kind.store.js';
 import { eventually } from '../../support/eventually.js';
 import { envelopes, SseConnection, type Envelope } from '../../support/sse.js';
 import { StreamsApp, testBed, type TestBed } from './streams-app.js';

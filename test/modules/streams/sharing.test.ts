@@ -1,6 +1,6 @@
 import { Client } from 'pg';
 
-import { newUid } from '#common/entities/ids.js';
+import { newUid } from '#lib/entities/ids.js';
 import { GapStore } from '#modules/streams/persistence/gap.store.js';
 import { LeaseStore } from '#modules/streams/persistence/lease.store.js';
 import { eventually } from '../../support/eventually.js';

@@ -1,7 +1,7 @@
+import { DeliveryProcess } from '#engine/delivery-process.js';
 import { WritingProcess } from '#modules/batches/pipeline/writing/writing-process.js';
 import { Readers } from '#modules/streams/reading/readers.js';
 import { startApp, stopApp } from '#platform/application.js';
-import { DeliveryProcess } from '#shared/delivery/delivery-process.js';
 import { settingsOf, testBed } from '../../support/module-app.js';
 
 describe('a shutdown', () => {

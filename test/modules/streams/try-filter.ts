@@ -1,7 +1,7 @@
-import { Quotas } from '#common/quota/quotas.js';
+import { holderOf } from '#kits/auth/holder.js';
+import { ADMIN } from '#kits/auth/principal.js';
+import { Quotas } from '#lib/quota/quotas.js';
 import { EventData } from '#model/events/event-data.js';
-import { holderOf } from '#shared/auth/holder.js';
-import { ADMIN } from '#shared/auth/principal.js';
 import type { CallOptions } from '../../support/client.js';
 import type { StreamsApp } from './streams-app.js';
 

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { EventSource } from 'undici';
 
-import { Quotas } from '#common/quota/quotas.js';
+import { Quotas } from '#lib/quota/quotas.js';
 import { eventually } from '../../support/eventually.js';
 import { envelopes, SseConnection, type SseMessage } from '../../support/sse.js';
 import { StreamsApp, testBed, type TestBed } from './streams-app.js';

@@ -1,8 +1,8 @@
 import zlib from 'node:zlib';
 
 import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
+import { FilesDefinitions } from '#kits/subscriptions/file-settings/files-definitions.js';
 import type { BatchSettings } from '#model/subscriptions/batch-settings.js';
-import { FilesDefinitions } from '#shared/subscriptions/file-settings/files-definitions.js';
 import { uniqueName } from '../../support/client.js';
 import { PlainKafka } from '../transport/support/plain-kafka.js';
 import { SubscriptionsApp } from './subscriptions-app.js';

@@ -1,8 +1,8 @@
 import { jest } from '@jest/globals';
 
-import { TaskRunner } from '#common/async/task-runner.js';
 import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { unitOfWorkOf } from '#kafka/transport/tokens.js';
+import { TaskRunner } from '#lib/async/task-runner.js';
 import { DeletedTopics } from '#modules/subscriptions/persistence/deleted-topics.js';
 import { SubscriptionStore } from '#modules/subscriptions/persistence/subscription.store.js';
 import { DropTopic } from '#modules/subscriptions/use-cases/drop-topic.js';

@@ -1,9 +1,9 @@
 import { jest } from '@jest/globals';
 
-import * as s from '#common/json/schema.js';
 import { actionRecorded } from '#kafka/contracts/audit.contracts.js';
 import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
 import { Reconciliation } from '#kafka/transport/state/reconciliation.js';
+import * as s from '#lib/json/schema.js';
 import { optionFields } from '#model/subscriptions/subscription-options.js';
 import type { SubscriptionView } from '#model/subscriptions/subscription-shapes.js';
 import { SubscriptionStore } from '#modules/subscriptions/persistence/subscription.store.js';

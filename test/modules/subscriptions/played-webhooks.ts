@@ -3,12 +3,6 @@ import { NestFactory } from '@nestjs/core';
 import { Ctx, Payload } from '@nestjs/microservices';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 
-import { CommonModule } from '#common/common.module.js';
-import { ConfigurationModule } from '#common/config/configuration.module.js';
-import type { AppSettings } from '#common/config/settings.js';
-import { DatabaseModule } from '#common/database/database.module.js';
-import { configureHttp } from '#common/http/configure-http.js';
-import { httpAdapter } from '#common/http/http-adapter.js';
 import { LogModule } from '#kafka/client/log.module.js';
 import {
   contractsIn,
@@ -25,6 +19,12 @@ import type { MessageContext } from '#kafka/transport/server/message-context.js'
 import { StateTablesModule } from '#kafka/transport/state/state-tables.module.js';
 import { unitOfWorkOf } from '#kafka/transport/tokens.js';
 import { TransportModule } from '#kafka/transport/transport.module.js';
+import { CommonModule } from '#lib/common.module.js';
+import { ConfigurationModule } from '#lib/config/configuration.module.js';
+import type { AppSettings } from '#lib/config/settings.js';
+import { DatabaseModule } from '#lib/database/database.module.js';
+import { configureHttp } from '#lib/http/configure-http.js';
+import { httpAdapter } from '#lib/http/http-adapter.js';
 
 type Answer = (question: never, patienceMs: number) => unknown;
 type AnyRequest = RequestContract<unknown, unknown>;

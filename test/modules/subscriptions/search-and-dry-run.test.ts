@@ -1,7 +1,7 @@
 import { jest } from '@jest/globals';
 
+import { healthySince } from '#kits/subscriptions/domain/health.js';
 import { SubscriptionStore } from '#modules/subscriptions/persistence/subscription.store.js';
-import { healthySince } from '#shared/subscriptions/domain/health.js';
 import { SubscriptionsApp } from './subscriptions-app.js';
 
 const LIST = '/v1/subscriptions';

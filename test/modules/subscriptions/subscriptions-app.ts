@@ -3,7 +3,7 @@ import { getDataSourceToken } from '@nestjs/typeorm';
 import { randomBytes } from 'node:crypto';
 import type { DataSource } from 'typeorm';
 
-import type { AppSettings } from '#common/config/settings.js';
+import type { AppSettings } from '#lib/config/settings.js';
 import type { KeyState } from '#model/access/key-state.js';
 import { startApp } from '#platform/application.js';
 import '#modules/subscriptions/subscriptions.module.js';

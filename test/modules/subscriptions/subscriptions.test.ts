@@ -1,7 +1,7 @@
-import { newUid } from '#common/entities/ids.js';
 import { topicDeleted } from '#kafka/contracts/catalog.contracts.js';
 import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { unitOfWorkOf } from '#kafka/transport/tokens.js';
+import { newUid } from '#lib/entities/ids.js';
 import { EventData } from '#model/events/event-data.js';
 import { DropTopic } from '#modules/subscriptions/use-cases/drop-topic.js';
 import { uniqueName } from '../../support/client.js';

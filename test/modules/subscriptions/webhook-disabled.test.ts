@@ -1,13 +1,13 @@
 import { isDeepStrictEqual } from 'node:util';
 
-import { newUid } from '#common/entities/ids.js';
 import { webhookHealthReported } from '#kafka/contracts/health.contracts.js';
 import {
   subscriptionDisabled,
   subscriptionResumed,
 } from '#kafka/contracts/subscriptions.contracts.js';
 import { webhookEndpointDisabled } from '#kafka/contracts/webhook-endpoints.contracts.js';
-import { healthySince } from '#shared/subscriptions/domain/health.js';
+import { healthySince } from '#kits/subscriptions/domain/health.js';
+import { newUid } from '#lib/entities/ids.js';
 import { uniqueName } from '../../support/client.js';
 import { eventually } from '../../support/eventually.js';
 import { ForeignProgram } from '../../support/foreign-program.js';

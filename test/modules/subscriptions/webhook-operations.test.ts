@@ -1,5 +1,5 @@
-import { MillraceError, type ErrorKind } from '#common/errors/millrace-error.js';
 import { webhookRequests } from '#kafka/contracts/webhooks.contracts.js';
+import { MillraceError, type ErrorKind } from '#lib/errors/millrace-error.js';
 import type { OperationState } from '#model/deliveries/delivery-shapes.js';
 import { uniqueName } from '../../support/client.js';
 import { SubscriptionsApp } from './subscriptions-app.js';

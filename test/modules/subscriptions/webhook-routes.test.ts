@@ -1,5 +1,5 @@
-import { MillraceError, type ErrorKind } from '#common/errors/millrace-error.js';
 import { testWebhook, webhookRequests } from '#kafka/contracts/webhooks.contracts.js';
+import { MillraceError, type ErrorKind } from '#lib/errors/millrace-error.js';
 import type { DeadLetterSummary } from '#model/deliveries/delivery-shapes.js';
 import { uniqueName } from '../../support/client.js';
 import { SubscriptionsApp } from './subscriptions-app.js';

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import kafkajs, { type IHeaders } from 'kafkajs';
 
-import { MetricsRegistry } from '#common/metrics/metrics-registry.js';
+import { MetricsRegistry } from '#lib/metrics/metrics-registry.js';
 import { eventually } from '../../support/eventually.js';
 import { freshDatabase, type TestDatabase } from '../../support/fresh-database.js';
 import { PlainKafka } from './support/plain-kafka.js';

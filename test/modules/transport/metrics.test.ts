@@ -1,4 +1,4 @@
-import { MetricsRegistry } from '#common/metrics/metrics-registry.js';
+import { MetricsRegistry } from '#lib/metrics/metrics-registry.js';
 import { eventually } from '../../support/eventually.js';
 import { freshDatabase, type TestDatabase } from '../../support/fresh-database.js';
 import { ToyApp } from './support/toy-app.js';

@@ -2,10 +2,10 @@ import { jest } from '@jest/globals';
 import { startBroker, type RunningBroker } from 'millrace-broker';
 import { join } from 'node:path';
 
-import { storageConfig } from '#common/config/storage.config.js';
-import { errorCode } from '#common/errors/error-code.js';
 import { tenantsState } from '#kafka/contracts/tenants.contracts.js';
-import { IngestClient } from '#shared/publishing/ingest-client.js';
+import { IngestClient } from '#kits/publishing/ingest-client.js';
+import { storageConfig } from '#lib/config/storage.config.js';
+import { errorCode } from '#lib/errors/error-code.js';
 import { readSources } from '../../architecture/support/sources.js';
 import { uniqueName } from '../../support/client.js';
 import { eventually } from '../../support/eventually.js';

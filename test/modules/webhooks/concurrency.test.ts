@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 
-import { Quotas } from '#common/quota/quotas.js';
+import { Quotas } from '#lib/quota/quotas.js';
 import { toRecord } from '#model/events/codec/to-record.js';
 import { EventData } from '#model/events/event-data.js';
 import type { WebhookSettings } from '#model/subscriptions/webhook-settings.js';

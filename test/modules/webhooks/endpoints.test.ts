@@ -1,13 +1,13 @@
 import { jest } from '@jest/globals';
 import { Logger } from '@nestjs/common';
 
-import { MetricsRegistry } from '#common/metrics/metrics-registry.js';
 import { webhookHealthReported } from '#kafka/contracts/health.contracts.js';
 import { webhookEndpointDisabled } from '#kafka/contracts/webhook-endpoints.contracts.js';
+import { InspectSubscriptions } from '#kits/subscriptions/use-cases/inspect-subscriptions.js';
+import { MetricsRegistry } from '#lib/metrics/metrics-registry.js';
 import type { Counted, DeliveryStats } from '#model/deliveries/delivery-stats.js';
 import type { HealthAlert } from '#model/subscriptions/health.js';
 import { EndpointStore } from '#modules/webhooks/persistence/endpoint.store.js';
-import { InspectSubscriptions } from '#shared/subscriptions/use-cases/inspect-subscriptions.js';
 import { eventually } from '../../support/eventually.js';
 import { ForeignProgram } from '../../support/foreign-program.js';
 import { failing, LabelledReceiver } from '../../support/labelled-receiver.js';

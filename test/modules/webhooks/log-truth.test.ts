@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { Kafka, logLevel } from 'kafkajs';
 import { startBroker, type RunningBroker } from 'millrace-broker';
 
-import { DeliverAgain } from '#shared/delivery/use-cases/deliver-again.js';
+import { DeliverAgain } from '#engine/use-cases/deliver-again.js';
 import { damageBatch, segmentOf } from '../../support/damaged-batch.js';
 import { eventually } from '../../support/eventually.js';
 import { failing, labels, LabelledReceiver } from '../../support/labelled-receiver.js';

@@ -2,12 +2,12 @@ import { jest } from '@jest/globals';
 import { getDataSourceToken } from '@nestjs/typeorm';
 import type { DataSource } from 'typeorm';
 
-import { newUid } from '#common/entities/ids.js';
-import { MetricsRegistry } from '#common/metrics/metrics-registry.js';
-import { QuietSubscriptions } from '#shared/subscriptions/health/quiet-subscriptions.js';
-import { KindStore } from '#shared/subscriptions/persistence/kind.store.js';
-import { InspectSubscriptions } from '#shared/subscriptions/use-cases/inspect-subscriptions.js';
-import { ReadBacklogs } from '#shared/subscriptions/use-cases/read-backlogs.js';
+import { QuietSubscriptions } from '#kits/subscriptions/health/quiet-subscriptions.js';
+import { KindStore } from '#kits/subscriptions/persistence/kind.store.js';
+import { InspectSubscriptions } from '#kits/subscriptions/use-cases/inspect-subscriptions.js';
+import { ReadBacklogs } from '#kits/subscriptions/use-cases/read-backlogs.js';
+import { newUid } from '#lib/entities/ids.js';
+import { MetricsRegistry } from '#lib/metrics/metrics-registry.js';
 import { failing, LabelledReceiver } from '../../support/labelled-receiver.js';
 import { untilPasses } from '../../support/until-passes.js';
 import { testBed, webhookState, WebhooksApp, type TestBed } from './webhooks-app.js';

@@ -1,7 +1,7 @@
 import { jest } from '@jest/globals';
 
+import { LanePosition } from '#engine/core/lane/lane-position.js';
 import type { WebhookSettings } from '#model/subscriptions/webhook-settings.js';
-import { LanePosition } from '#shared/delivery/core/lane/lane-position.js';
 import { eventually } from '../../support/eventually.js';
 import { inOrderByKey, labels, LabelledReceiver } from '../../support/labelled-receiver.js';
 import { StoredRows } from './stored-rows.js';

@@ -1,6 +1,6 @@
+import { ListWaitingEvents } from '#engine/use-cases/list-waiting-events.js';
+import { InspectSubscriptions } from '#kits/subscriptions/use-cases/inspect-subscriptions.js';
 import type { DeliveryStats } from '#model/deliveries/delivery-stats.js';
-import { ListWaitingEvents } from '#shared/delivery/use-cases/list-waiting-events.js';
-import { InspectSubscriptions } from '#shared/subscriptions/use-cases/inspect-subscriptions.js';
 import { eventually } from '../../support/eventually.js';
 import { failing, LabelledReceiver, labels, latch } from '../../support/labelled-receiver.js';
 import { openTransaction } from '../../support/open-transaction.js';

@@ -1,10 +1,10 @@
 import { jest } from '@jest/globals';
 
+import { PostgresCheckpointStore } from '#engine/persistence/checkpoint.store.js';
 import type { SeekRequest } from '#kafka/contracts/delivery-requests.js';
+import { newOperationId } from '#kits/subscriptions/domain/operation.js';
+import { SeekSubscription } from '#kits/subscriptions/use-cases/seek-subscription.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
-import { PostgresCheckpointStore } from '#shared/delivery/persistence/checkpoint.store.js';
-import { newOperationId } from '#shared/subscriptions/domain/operation.js';
-import { SeekSubscription } from '#shared/subscriptions/use-cases/seek-subscription.js';
 import { eventually } from '../../support/eventually.js';
 import { failing, labels, latch, LabelledReceiver } from '../../support/labelled-receiver.js';
 import { StoredRows } from './stored-rows.js';

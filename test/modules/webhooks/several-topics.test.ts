@@ -1,17 +1,17 @@
-import { newUid } from '#common/entities/ids.js';
+import { DeliverAgain } from '#engine/use-cases/deliver-again.js';
+import { ListWaitingEvents } from '#engine/use-cases/list-waiting-events.js';
+import { ManageDeadLetters } from '#engine/use-cases/manage-dead-letters.js';
+import { newOperationId } from '#kits/subscriptions/domain/operation.js';
+import { GapList } from '#kits/subscriptions/persistence/gaps.js';
+import { TopicRequired } from '#kits/subscriptions/subscription.errors.js';
+import { InspectSubscriptions } from '#kits/subscriptions/use-cases/inspect-subscriptions.js';
+import { SeekSubscription } from '#kits/subscriptions/use-cases/seek-subscription.js';
+import { newUid } from '#lib/entities/ids.js';
 import type { OperationState } from '#model/deliveries/delivery-shapes.js';
 import { EventNotFound } from '#model/events/topic.errors.js';
 import type { SubscribedTopic, SubscriptionOf } from '#model/subscriptions/subscription-state.js';
 import type { WebhookSettings } from '#model/subscriptions/webhook-settings.js';
 import { EndDeletedTopics } from '#modules/webhooks/use-cases/end-deleted-topics.js';
-import { DeliverAgain } from '#shared/delivery/use-cases/deliver-again.js';
-import { ListWaitingEvents } from '#shared/delivery/use-cases/list-waiting-events.js';
-import { ManageDeadLetters } from '#shared/delivery/use-cases/manage-dead-letters.js';
-import { newOperationId } from '#shared/subscriptions/domain/operation.js';
-import { GapList } from '#shared/subscriptions/persistence/gaps.js';
-import { TopicRequired } from '#shared/subscriptions/subscription.errors.js';
-import { InspectSubscriptions } from '#shared/subscriptions/use-cases/inspect-subscriptions.js';
-import { SeekSubscription } from '#shared/subscriptions/use-cases/seek-subscription.js';
 import { eventually } from '../../support/eventually.js';
 import {
   failing,

@@ -1,8 +1,8 @@
 import { Client } from 'pg';
 
-import { DATA_FORMAT } from '#common/database/session.js';
+import { ALL_LANES } from '#engine/persistence/lane-positions.js';
+import { DATA_FORMAT } from '#lib/database/session.js';
 import type { AttemptFault } from '#model/deliveries/delivery-shapes.js';
-import { ALL_LANES } from '#shared/delivery/persistence/lane-positions.js';
 import { eventually } from '../../support/eventually.js';
 import type { TestBed } from './webhooks-app.js';
 

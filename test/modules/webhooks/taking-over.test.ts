@@ -1,9 +1,9 @@
 import { setTimeout as latency } from 'node:timers/promises';
 
-import { HealthRegistry } from '#common/health/health-registry.js';
-import { MetricsRegistry } from '#common/metrics/metrics-registry.js';
-import { defaultDeliveryLimits } from '#shared/delivery/engine/delivery-engine.js';
-import { PostgresCheckpointStore } from '#shared/delivery/persistence/checkpoint.store.js';
+import { PostgresCheckpointStore } from '#engine/persistence/checkpoint.store.js';
+import { defaultDeliveryLimits } from '#engine/runtime/delivery-engine.js';
+import { HealthRegistry } from '#lib/health/health-registry.js';
+import { MetricsRegistry } from '#lib/metrics/metrics-registry.js';
 import { eventually } from '../../support/eventually.js';
 import { inOrderByKey, labels, latch, LabelledReceiver } from '../../support/labelled-receiver.js';
 import { StoredRows } from './stored-rows.js';

@@ -1,7 +1,7 @@
 import { setTimeout as latency } from 'node:timers/promises';
 
+import { defaultDeliveryLimits } from '#engine/runtime/delivery-engine.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
-import { defaultDeliveryLimits } from '#shared/delivery/engine/delivery-engine.js';
 import { eventually } from '../../support/eventually.js';
 import { inOrderByKey, labels, LabelledReceiver } from '../../support/labelled-receiver.js';
 import { StoredRows } from './stored-rows.js';

@@ -2,25 +2,22 @@ import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import { Test } from '@nestjs/testing';
 import { randomBytes } from 'node:crypto';
 
-import { logConfig } from '#common/config/log.config.js';
-import type { WebhooksSettings } from '#common/config/webhooks.config.js';
-import { Cipher } from '#common/encryption/cipher.js';
-import { newUid } from '#common/entities/ids.js';
-import { configureHttp } from '#common/http/configure-http.js';
-import { httpAdapter } from '#common/http/http-adapter.js';
+import { DELIVERY_LIMITS } from '#engine/delivery-module.options.js';
+import { defaultDeliveryLimits, type DeliveryLimits } from '#engine/runtime/delivery-engine.js';
 import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
 import { connectTransports, startTransports } from '#kafka/transport/connect-transports.js';
+import { healthLimits, type HealthLimits } from '#kits/subscriptions/domain/assess-health.js';
+import { HEALTH_LIMITS } from '#kits/subscriptions/health/health-limits.js';
+import { logConfig } from '#lib/config/log.config.js';
+import type { WebhooksSettings } from '#lib/config/webhooks.config.js';
+import { Cipher } from '#lib/encryption/cipher.js';
+import { newUid } from '#lib/entities/ids.js';
+import { configureHttp } from '#lib/http/configure-http.js';
+import { httpAdapter } from '#lib/http/http-adapter.js';
 import { toRecord } from '#model/events/codec/to-record.js';
 import { EventData } from '#model/events/event-data.js';
 import type { SubscriptionOf, SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import type { WebhookSettings } from '#model/subscriptions/webhook-settings.js';
-import { DELIVERY_LIMITS } from '#shared/delivery/delivery-module.options.js';
-import {
-  defaultDeliveryLimits,
-  type DeliveryLimits,
-} from '#shared/delivery/engine/delivery-engine.js';
-import { healthLimits, type HealthLimits } from '#shared/subscriptions/domain/assess-health.js';
-import { HEALTH_LIMITS } from '#shared/subscriptions/health/health-limits.js';
 import { AppModule } from '../../../src/app.module.js';
 // Imported here in one piece: Jest's loader cannot import two modules' graphs concurrently.
 import '#modules/webhooks/webhooks.module.js';

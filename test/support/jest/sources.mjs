@@ -8,7 +8,7 @@ export const swcOptions = { ...swcrc, $schema: undefined, exclude: [], swcrc: fa
 
 /** Patterns of imports, and their sources below the root, without the extension. */
 export const aliases = {
-  '^#((?:common|kafka|modules|platform|shared)/.*)\\.js$': 'src/$1',
+  '^#((?:engine|kafka|kits|lib|model|modules|platform)/.*)\\.js$': 'src/$1',
   '^@millrace/kafka-protocol/(.*)\\.js$': 'packages/kafka-protocol/src/$1',
   '^millrace-broker$': 'packages/broker/src/index',
   '^@millrace/client$': 'packages/client/src/index',

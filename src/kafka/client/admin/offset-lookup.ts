@@ -2,7 +2,7 @@ import { listOffsetsV7 } from '@platformatic/kafka';
 
 import { errorName, ErrorCode } from '@millrace/kafka-protocol/error-codes.js';
 import { Isolation } from '@millrace/kafka-protocol/messages/constants.js';
-import { groupBy } from '#common/collections/group-by.js';
+import { groupBy } from '#lib/collections/group-by.js';
 import type { TopicOffsets } from '#model/log/log-record.js';
 import type { Cluster } from '../cluster/cluster.js';
 import type { TopicDirectory } from '../cluster/topic-directory.js';

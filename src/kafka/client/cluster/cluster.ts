@@ -4,7 +4,7 @@ import { errorName, ErrorCode } from '@millrace/kafka-protocol/error-codes.js';
 import type { Decoded, Encodable, Fields } from '@millrace/kafka-protocol/grammar/field.js';
 import { ZERO_UUID } from '@millrace/kafka-protocol/grammar/types.js';
 import { Isolation } from '@millrace/kafka-protocol/messages/constants.js';
-import { waitAtMost } from '#common/async/wait.js';
+import { waitAtMost } from '#lib/async/wait.js';
 import type { TopicDescription } from '../event-log.js';
 import { LogForbidden, LogRequestInvalid, LogTooOld, LogUnavailable } from '../log.errors.js';
 import {

@@ -1,5 +1,5 @@
 import { batchLayout, batchSizeAt } from '@millrace/kafka-protocol/records/batch-header.js';
-import type { KafkaRestore, MovedPartition } from '#common/config/kafka.config.js';
+import type { KafkaRestore, MovedPartition } from '#lib/config/kafka.config.js';
 import type { EpochEnd } from '../event-log.js';
 import { wireIdOf } from '../protocol/fetch.js';
 

@@ -1,4 +1,4 @@
-import type { KafkaRestore, MovedPartition } from '#common/config/kafka.config.js';
+import type { KafkaRestore, MovedPartition } from '#lib/config/kafka.config.js';
 import { wireIdOf } from '../protocol/fetch.js';
 import { EpochShifts } from './epoch-shifts.js';
 

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 
-import { backOffMs } from '#common/async/back-off.js';
+import { backOffMs } from '#lib/async/back-off.js';
 import { LogForbidden, LogPartitionOffline, LogTooOld, LogUnavailable } from '../log.errors.js';
 
 const BACK_OFF = { firstMs: 25, longestMs: 500 };

@@ -1,4 +1,4 @@
-import { sleep, untilNextTick } from '#common/async/wait.js';
+import { sleep, untilNextTick } from '#lib/async/wait.js';
 import type { Cluster } from '../cluster/cluster.js';
 import { LogError } from '../log.errors.js';
 import { assign, type PartitionCounts } from './assign.js';

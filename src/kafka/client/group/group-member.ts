@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 
-import { sleep, unlessAborted, within } from '#common/async/wait.js';
-import { WakeUp } from '#common/async/wake-up.js';
+import { sleep, unlessAborted, within } from '#lib/async/wait.js';
+import { WakeUp } from '#lib/async/wake-up.js';
 import type { TopicPartition } from '#model/log/log-record.js';
 import type { Cluster } from '../cluster/cluster.js';
 import { pauseBeforeAttempt, retrying } from '../cluster/retrying.js';

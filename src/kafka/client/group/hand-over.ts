@@ -1,6 +1,6 @@
 import pLimit from 'p-limit';
 
-import { waitAtMost } from '#common/async/wait.js';
+import { waitAtMost } from '#lib/async/wait.js';
 import type { TopicPartition } from '#model/log/log-record.js';
 import type { PartitionGroupListener } from '../event-log.js';
 import type { MemberState } from './member-state.js';

@@ -1,5 +1,5 @@
-import { untilNextTick } from '#common/async/wait.js';
-import { WakeUp } from '#common/async/wake-up.js';
+import { untilNextTick } from '#lib/async/wait.js';
+import { WakeUp } from '#lib/async/wake-up.js';
 import { pauseBeforeAttempt } from '../cluster/retrying.js';
 import { LogError } from '../log.errors.js';
 import type { CoordinatorClient } from './coordinator-client.js';

@@ -7,7 +7,7 @@ import {
   METADATA_TOPIC,
 } from '@millrace/kafka-protocol/messages/describe-quorum.js';
 import { metadataApi } from '@millrace/kafka-protocol/messages/metadata.js';
-import { unlessAborted, within } from '#common/async/wait.js';
+import { unlessAborted, within } from '#lib/async/wait.js';
 import {
   ifKnown,
   partitionName,

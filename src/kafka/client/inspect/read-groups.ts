@@ -2,7 +2,7 @@ import { byTopic } from '@millrace/kafka-protocol/messages/by-topic.js';
 import { Isolation } from '@millrace/kafka-protocol/messages/constants.js';
 import { listGroupsApi } from '@millrace/kafka-protocol/messages/list-groups.js';
 import { listOffsetsApi } from '@millrace/kafka-protocol/messages/list-offsets.js';
-import { groupBy } from '#common/collections/group-by.js';
+import { groupBy } from '#lib/collections/group-by.js';
 import {
   partitionName,
   type GroupInfo,

@@ -3,7 +3,7 @@ import { CONSUMER_PROTOCOL } from '@millrace/kafka-protocol/messages/constants.j
 import { consumerGroupDescribeApi } from '@millrace/kafka-protocol/messages/consumer-group-describe.js';
 import { describeGroupsApi } from '@millrace/kafka-protocol/messages/describe-groups.js';
 import { shareGroupDescribeApi } from '@millrace/kafka-protocol/messages/share-group-describe.js';
-import { groupBy } from '#common/collections/group-by.js';
+import { groupBy } from '#lib/collections/group-by.js';
 import type { GroupInfo, MemberInfo } from '#model/log/cluster-info.js';
 import { decodeAssignment, decodeSubscription } from '../group/member-metadata.js';
 import { LogUnavailable } from '../log.errors.js';

@@ -1,13 +1,13 @@
 /** The two sources of tokens for OAUTHBEARER. */
-import type { AwsCredentials } from '#common/aws/machine-credentials.js';
-import { messageOf } from '#common/errors/message-of.js';
-import { certificateAdvice } from '#common/net/certificate-advice.js';
+import type { AwsCredentials } from '#lib/aws/machine-credentials.js';
+import { messageOf } from '#lib/errors/message-of.js';
+import { certificateAdvice } from '#lib/net/certificate-advice.js';
 import {
   grantIn,
   tokenRequestOf,
   type ClientCredentials,
   type TokenGrant,
-} from '#common/oauth2/client-credentials.js';
+} from '#lib/oauth2/client-credentials.js';
 
 const ISSUER_TIMEOUT_MS = 10_000;
 /** As in AWS's own signers. */

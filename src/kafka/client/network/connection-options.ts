@@ -1,7 +1,7 @@
 import type { ConnectionOptions } from 'node:tls';
 
-import type { SignInSettings } from '#common/config/kafka-sign-in.js';
-import type { KafkaRestore, MovedPartition } from '#common/config/kafka.config.js';
+import type { SignInSettings } from '#lib/config/kafka-sign-in.js';
+import type { KafkaRestore, MovedPartition } from '#lib/config/kafka.config.js';
 import { Sasl } from './sasl.js';
 import { TlsFiles } from './tls-files.js';
 

@@ -1,10 +1,10 @@
-import { MachineCredentials } from '#common/aws/machine-credentials.js';
-import type { SaslSettings } from '#common/config/kafka-sign-in.js';
-import { quoteWithout } from '#common/errors/hide-secrets.js';
-import { messageOf } from '#common/errors/message-of.js';
-import { AccessTokens, type AccessToken } from '#common/oauth2/access-tokens.js';
-import type { TokenGrant } from '#common/oauth2/client-credentials.js';
-import { systemClock } from '#common/time/clock.js';
+import { MachineCredentials } from '#lib/aws/machine-credentials.js';
+import type { SaslSettings } from '#lib/config/kafka-sign-in.js';
+import { quoteWithout } from '#lib/errors/hide-secrets.js';
+import { messageOf } from '#lib/errors/message-of.js';
+import { AccessTokens, type AccessToken } from '#lib/oauth2/access-tokens.js';
+import type { TokenGrant } from '#lib/oauth2/client-credentials.js';
+import { systemClock } from '#lib/time/clock.js';
 import { LogSignInFailed, type LogUnavailable } from '../log.errors.js';
 import { requestToken, signMskToken } from './bearer-tokens.js';
 

@@ -9,9 +9,9 @@ import {
   type Callback,
 } from '@platformatic/kafka';
 
-import { within } from '#common/async/wait.js';
-import { certificateAdvice } from '#common/net/certificate-advice.js';
-import type { AccessToken } from '#common/oauth2/access-tokens.js';
+import { within } from '#lib/async/wait.js';
+import { certificateAdvice } from '#lib/net/certificate-advice.js';
+import type { AccessToken } from '#lib/oauth2/access-tokens.js';
 import { LogSignInFailed, LogUnavailable } from '../log.errors.js';
 import {
   CLIENT_ID,

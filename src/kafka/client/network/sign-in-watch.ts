@@ -1,15 +1,15 @@
 import { Inject, Injectable, Logger, type OnApplicationBootstrap } from '@nestjs/common';
 import type { ConfigType } from '@nestjs/config';
 
-import { TaskRunner } from '#common/async/task-runner.js';
-import { kafkaConfig } from '#common/config/kafka.config.js';
-import { HealthRegistry } from '#common/health/health-registry.js';
+import { TaskRunner } from '#lib/async/task-runner.js';
+import { kafkaConfig } from '#lib/config/kafka.config.js';
+import { HealthRegistry } from '#lib/health/health-registry.js';
 import {
   defineCounter,
   defineGauge,
   MetricsRegistry,
   type Sample,
-} from '#common/metrics/metrics-registry.js';
+} from '#lib/metrics/metrics-registry.js';
 import { SIGN_IN_TROUBLE } from '../log.errors.js';
 import { credentialsOf, type Credentials } from './connection-options.js';
 

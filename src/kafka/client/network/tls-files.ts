@@ -2,10 +2,10 @@ import { createPrivateKey, X509Certificate, type KeyObject } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { createSecureContext, type SecureContext } from 'node:tls';
 
-import { tlsVariables, type TlsFileSettings } from '#common/config/kafka-sign-in.js';
-import { SettingInvalid } from '#common/config/start-refused.js';
-import { errorCode } from '#common/errors/error-code.js';
-import { messageOf } from '#common/errors/message-of.js';
+import { tlsVariables, type TlsFileSettings } from '#lib/config/kafka-sign-in.js';
+import { SettingInvalid } from '#lib/config/start-refused.js';
+import { errorCode } from '#lib/errors/error-code.js';
+import { messageOf } from '#lib/errors/message-of.js';
 
 type Part = 'ca' | 'cert' | 'key';
 type Texts = Partial<Record<Part, string>>;

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 
-import { collectGarbage } from '#common/health/garbage.js';
+import { collectGarbage } from '#lib/health/garbage.js';
 import { ChunkCache, FRESH_MS, type Chunk } from './chunk-cache.js';
 
 const chunk = (from: number, next: number, bytes = 10): Chunk => ({

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 
-import { unlessAborted } from '#common/async/wait.js';
+import { unlessAborted } from '#lib/async/wait.js';
 import type { LogRecord } from '#model/log/log-record.js';
 import type { LogSlice, PartitionReader, PartitionReadOptions } from '../event-log.js';
 import { LogUnavailable, LogUnreadable } from '../log.errors.js';

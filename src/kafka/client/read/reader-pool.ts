@@ -1,4 +1,4 @@
-import { HAS_SMALL_MEMORY } from '#common/quota/small-memory.js';
+import { HAS_SMALL_MEMORY } from '#lib/quota/small-memory.js';
 import type { OffsetLookup } from '../admin/offset-lookup.js';
 import type { LogAdmin, PartitionReader, PartitionReadOptions } from '../event-log.js';
 import { LogTopicGone, LogUnavailable, type LogUnreadable } from '../log.errors.js';

@@ -1,7 +1,7 @@
 import { jest } from '@jest/globals';
 
-import { errorCode } from '#common/errors/error-code.js';
 import { defineRequest } from '#kafka/contracts/contract.js';
+import { errorCode } from '#lib/errors/error-code.js';
 import type { LogRecord } from '#model/log/log-record.js';
 import type { ModuleName } from '#model/module-names.js';
 import type { TransportCore } from '../transport-core.js';

@@ -1,11 +1,11 @@
-import { Patience, SLOW_WITHIN_MS } from '#common/async/patience.js';
-import { chunksOf } from '#common/collections/chunks-of.js';
-import { newUid } from '#common/entities/ids.js';
-import { errorCode } from '#common/errors/error-code.js';
-import type { HealthState } from '#common/health/health-registry.js';
-import { parseKeepingDigits } from '#common/json/long-numbers.js';
 import { LogRecordTooLarge } from '#kafka/client/log.errors.js';
 import type { RequestContract } from '#kafka/contracts/contract.js';
+import { Patience, SLOW_WITHIN_MS } from '#lib/async/patience.js';
+import { chunksOf } from '#lib/collections/chunks-of.js';
+import { newUid } from '#lib/entities/ids.js';
+import { errorCode } from '#lib/errors/error-code.js';
+import type { HealthState } from '#lib/health/health-registry.js';
+import { parseKeepingDigits } from '#lib/json/long-numbers.js';
 import type { LogRecord } from '#model/log/log-record.js';
 import type { ModuleName } from '#model/module-names.js';
 import { purposeOf, type InternalTopics } from '../connection/internal-topics.js';

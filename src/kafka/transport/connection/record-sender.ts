@@ -1,6 +1,6 @@
-import { within } from '#common/async/wait.js';
 import type { LogPublisher, OutgoingRecord } from '#kafka/client/event-log.js';
 import { LogError } from '#kafka/client/log.errors.js';
+import { within } from '#lib/async/wait.js';
 import { TransportUnavailable } from '../transport.errors.js';
 
 const SEND_WITHIN_MS = 6_000;

@@ -1,9 +1,9 @@
 import { Logger } from '@nestjs/common';
 import { setTimeout as pause } from 'node:timers/promises';
-import { backOffMs } from '#common/async/back-off.js';
-import { messageOf } from '#common/errors/message-of.js';
 import type { OutgoingRecord } from '#kafka/client/event-log.js';
 import { LogRecordTooLarge } from '#kafka/client/log.errors.js';
+import { backOffMs } from '#lib/async/back-off.js';
+import { messageOf } from '#lib/errors/message-of.js';
 import type { InternalTopics } from '../connection/internal-topics.js';
 import type { RecordSender } from '../connection/record-sender.js';
 import type { ConsumedRecord } from '../server/consumed-record.js';

@@ -1,5 +1,5 @@
-import { bodyOf } from '#common/http/fields.js';
-import * as s from '#common/json/schema.js';
+import { bodyOf } from '#lib/http/fields.js';
+import * as s from '#lib/json/schema.js';
 import type { ModuleDeadLetter } from './dead-letter.js';
 import type { RedriveResult } from './redrive-module-dead-letters.js';
 

@@ -1,11 +1,11 @@
 import { Body, Controller, Get, HttpCode, Param, Post, Query } from '@nestjs/common';
 import { ApiOkResponse, ApiTags } from '@nestjs/swagger';
 
-import { mapPage, type Page } from '#common/collections/paging.js';
-import { PageQuery } from '#common/http/page-query.js';
-import { DeclareScope } from '#common/http/route-access.js';
-import * as s from '#common/json/schema.js';
-import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
+import { mapPage, type Page } from '#lib/collections/paging.js';
+import { PageQuery } from '#lib/http/page-query.js';
+import { DeclareScope } from '#lib/http/route-access.js';
+import * as s from '#lib/json/schema.js';
+import { Explain, PathExamples } from '#lib/openapi/explain.decorator.js';
 import {
   moduleDeadLetterSchema,
   RedriveInput,

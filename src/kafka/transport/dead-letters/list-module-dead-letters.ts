@@ -1,5 +1,5 @@
 import { Injectable } from '@nestjs/common';
-import { decodePageCursor, pageOf, type Page } from '#common/collections/paging.js';
+import { decodePageCursor, pageOf, type Page } from '#lib/collections/paging.js';
 import { TransportRegistry } from '../transport-registry.js';
 import { ModuleNotHere } from '../transport.errors.js';
 import type { StoredLetter } from './dead-letter-log.js';

@@ -2,18 +2,18 @@ import { createHash } from 'node:crypto';
 import { Inject, Injectable } from '@nestjs/common';
 import type { ConfigType } from '@nestjs/config';
 
-import { TaskRunner } from '#common/async/task-runner.js';
-import { unlessAborted } from '#common/async/wait.js';
-import { databaseConfig } from '#common/config/database.config.js';
-import { FailoverWatch, type Reading } from '#common/database/failover/failover-watch.js';
-import { markCompared, markReplayed } from '#common/database/failover/heartbeat-table.js';
-import type { StoredHeartbeat } from '#common/database/failover/heartbeat.js';
-import { newUid } from '#common/entities/ids.js';
 import {
   actionRecorded,
   FAILOVER_ACTOR,
   type AuditEntry,
 } from '#kafka/contracts/audit.contracts.js';
+import { TaskRunner } from '#lib/async/task-runner.js';
+import { unlessAborted } from '#lib/async/wait.js';
+import { databaseConfig } from '#lib/config/database.config.js';
+import { FailoverWatch, type Reading } from '#lib/database/failover/failover-watch.js';
+import { markCompared, markReplayed } from '#lib/database/failover/heartbeat-table.js';
+import type { StoredHeartbeat } from '#lib/database/failover/heartbeat.js';
+import { newUid } from '#lib/entities/ids.js';
 import type { ModuleTransport } from '../module-transport.js';
 import { Reconciliation } from '../state/reconciliation.js';
 import { TopicAhead } from '../state/state-reconciler.js';

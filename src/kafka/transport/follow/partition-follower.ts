@@ -1,7 +1,6 @@
 import { Logger } from '@nestjs/common';
 import pDefer from 'p-defer';
 
-import { messageOf } from '#common/errors/message-of.js';
 import type { EventLog, LogAdmin, LogSlice } from '#kafka/client/event-log.js';
 import { LogOffsetOutOfRange, LogTopicGone, LogUnreadable } from '#kafka/client/log.errors.js';
 import {
@@ -10,6 +9,7 @@ import {
   type PositionLost,
   type ReadFrom,
 } from '#kafka/client/partition-loop.js';
+import { messageOf } from '#lib/errors/message-of.js';
 import type { LogRecord } from '#model/log/log-record.js';
 import { TransportUnavailable } from '../transport.errors.js';
 

@@ -1,5 +1,5 @@
-import { retryUntilAborted } from '#common/async/back-off.js';
-import type { HealthState } from '#common/health/health-registry.js';
+import { retryUntilAborted } from '#lib/async/back-off.js';
+import type { HealthState } from '#lib/health/health-registry.js';
 import type { LogRecord } from '#model/log/log-record.js';
 import type { InternalTopics } from '../connection/internal-topics.js';
 import { PartitionFollower, type TopicLog } from './partition-follower.js';

@@ -1,9 +1,9 @@
-import { sleep } from '#common/async/wait.js';
-import type { ClusterEpochs, KafkaRestore, MovedPartition } from '#common/config/kafka.config.js';
-import type { Heartbeat } from '#common/database/failover/heartbeat.js';
-import { newUid } from '#common/entities/ids.js';
-import * as s from '#common/json/schema.js';
 import type { EventLog } from '#kafka/client/event-log.js';
+import { sleep } from '#lib/async/wait.js';
+import type { ClusterEpochs, KafkaRestore, MovedPartition } from '#lib/config/kafka.config.js';
+import type { Heartbeat } from '#lib/database/failover/heartbeat.js';
+import { newUid } from '#lib/entities/ids.js';
+import * as s from '#lib/json/schema.js';
 import type { LogRecord } from '#model/log/log-record.js';
 import type { InternalTopics } from '../connection/internal-topics.js';
 import { keyedRecord, RecordSender } from '../connection/record-sender.js';

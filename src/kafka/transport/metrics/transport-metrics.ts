@@ -2,9 +2,9 @@ import { Injectable, Logger } from '@nestjs/common';
 import { Counter, Histogram } from 'prom-client';
 import type { DataSource } from 'typeorm';
 
-import { CachedReading } from '#common/async/cached-reading.js';
-import { mayHaveRows } from '#common/database/row-probe.js';
-import { MetricsRegistry, defineGauge, type Sample } from '#common/metrics/metrics-registry.js';
+import { CachedReading } from '#lib/async/cached-reading.js';
+import { mayHaveRows } from '#lib/database/row-probe.js';
+import { MetricsRegistry, defineGauge, type Sample } from '#lib/metrics/metrics-registry.js';
 import { outboxBacklog } from '../outbox/outbox-store.js';
 
 const rows = defineGauge(

@@ -1,11 +1,11 @@
 import { ErrorCode } from '@millrace/kafka-protocol/error-codes.js';
-import { within } from '#common/async/wait.js';
-import { groupBy } from '#common/collections/group-by.js';
-import { messageOf } from '#common/errors/message-of.js';
 import { LogRecordTooLarge, LogUnavailable } from '#kafka/client/log.errors.js';
 import type { BrokerAddress } from '#kafka/client/network/broker-connection.js';
 import type { ClusterOptions } from '#kafka/client/network/connection-options.js';
 import { outcomeOf } from '#kafka/client/publish/produce-outcome.js';
+import { within } from '#lib/async/wait.js';
+import { groupBy } from '#lib/collections/group-by.js';
+import { messageOf } from '#lib/errors/message-of.js';
 import { TransportUnavailable } from '../transport.errors.js';
 import type { OutgoingMessage } from './outgoing-messages.js';
 import { ProducerConnection } from './producer-connection.js';

@@ -1,13 +1,13 @@
 import { Logger } from '@nestjs/common';
 import type { DataSource } from 'typeorm';
 
-import { backOffMs } from '#common/async/back-off.js';
-import { waitAtMost, within } from '#common/async/wait.js';
-import { WakeUp } from '#common/async/wake-up.js';
-import { whileWaitingForKafka } from '#common/database/connection-pool.js';
-import { messageOf } from '#common/errors/message-of.js';
-import type { HealthState } from '#common/health/health-registry.js';
 import { retrying } from '#kafka/client/cluster/retrying.js';
+import { backOffMs } from '#lib/async/back-off.js';
+import { waitAtMost, within } from '#lib/async/wait.js';
+import { WakeUp } from '#lib/async/wake-up.js';
+import { whileWaitingForKafka } from '#lib/database/connection-pool.js';
+import { messageOf } from '#lib/errors/message-of.js';
+import type { HealthState } from '#lib/health/health-registry.js';
 import type { InternalTopics, TopicPurpose } from '../connection/internal-topics.js';
 import { TransportUnavailable } from '../transport.errors.js';
 import type { OutboxProducer } from './outbox-producer.js';

@@ -1,5 +1,5 @@
 import type { EntityManager } from 'typeorm';
-import { lockKey, lockSql } from '#common/database/advisory-lock.js';
+import { lockKey, lockSql } from '#lib/database/advisory-lock.js';
 import type { OutgoingMessage } from './outgoing-messages.js';
 
 const RELAY_LOCK = lockSql(lockKey.schema('millrace.outbox'));

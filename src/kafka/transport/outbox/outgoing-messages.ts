@@ -1,5 +1,5 @@
-import { newUid } from '#common/entities/ids.js';
 import type { EventContract, StateContract } from '#kafka/contracts/contract.js';
+import { newUid } from '#lib/entities/ids.js';
 import { OutboxRecordTooLarge } from '../transport.errors.js';
 import { assertFits } from '../wire/contract-schemas.js';
 import { headerNames } from '../wire/headers.js';

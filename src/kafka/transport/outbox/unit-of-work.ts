@@ -1,7 +1,7 @@
 import type { DataSource, EntityManager } from 'typeorm';
-import { waitAtMost } from '#common/async/wait.js';
-import { DatabaseUnavailable } from '#common/database/database.errors.js';
 import type { EventContract, StateContract } from '#kafka/contracts/contract.js';
+import { waitAtMost } from '#lib/async/wait.js';
+import { DatabaseUnavailable } from '#lib/database/database.errors.js';
 import type { StateTables } from '../state/state-tables.js';
 import type { OutboxRelay } from './outbox-relay.js';
 import { appendToOutbox, lockOutboxForRelay, unsentIds } from './outbox-store.js';

@@ -1,6 +1,6 @@
-import { GroupCommit } from '#common/async/group-commit.js';
-import { sleep } from '#common/async/wait.js';
 import type { Contract } from '#kafka/contracts/contract.js';
+import { GroupCommit } from '#lib/async/group-commit.js';
+import { sleep } from '#lib/async/wait.js';
 import type { TopicPartition } from '#model/log/log-record.js';
 import type { TransportCore } from '../transport-core.js';
 import { TransportUnavailable } from '../transport.errors.js';

@@ -1,11 +1,11 @@
 import { Logger } from '@nestjs/common';
 import pDefer from 'p-defer';
 
-import { retryUntilAborted } from '#common/async/back-off.js';
-import { PeriodicTask } from '#common/async/periodic-task.js';
-import { waitAtMost, within } from '#common/async/wait.js';
-import type { HealthState } from '#common/health/health-registry.js';
 import type { EventLog, PartitionGroup } from '#kafka/client/event-log.js';
+import { retryUntilAborted } from '#lib/async/back-off.js';
+import { PeriodicTask } from '#lib/async/periodic-task.js';
+import { waitAtMost, within } from '#lib/async/wait.js';
+import type { HealthState } from '#lib/health/health-registry.js';
 import type { TopicPartition } from '#model/log/log-record.js';
 import { PartitionFollower, type TopicLog } from '../follow/partition-follower.js';
 import { toConsumedRecord, withoutContent, type RecordHandler } from './consumed-record.js';

@@ -1,5 +1,5 @@
-import { backOffMs } from '#common/async/back-off.js';
-import { DatabaseUnavailable } from '#common/database/database.errors.js';
+import { backOffMs } from '#lib/async/back-off.js';
+import { DatabaseUnavailable } from '#lib/database/database.errors.js';
 import { ContractViolated } from '../transport.errors.js';
 import { afterFailure, EVENT_RETRIES_MS } from './handler-retries.js';
 

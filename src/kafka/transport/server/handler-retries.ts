@@ -1,5 +1,5 @@
-import { backOffMs } from '#common/async/back-off.js';
-import { translateDatabaseError, DatabaseUnavailable } from '#common/database/database.errors.js';
+import { backOffMs } from '#lib/async/back-off.js';
+import { translateDatabaseError, DatabaseUnavailable } from '#lib/database/database.errors.js';
 import { ContractViolated, MessageNotAuthentic } from '../transport.errors.js';
 
 /** Pauses between the attempts of an event, in ms. After the last attempt it is a dead letter. */

@@ -1,9 +1,9 @@
 import { Server, type MessageHandler } from '@nestjs/microservices';
 
-import { waitAtMost } from '#common/async/wait.js';
-import type { HealthState } from '#common/health/health-registry.js';
 import type { EventContract, RequestContract } from '#kafka/contracts/contract.js';
 import { allContracts } from '#kafka/contracts/index.js';
+import { waitAtMost } from '#lib/async/wait.js';
+import type { HealthState } from '#lib/health/health-registry.js';
 import type { ModuleName } from '#model/module-names.js';
 import { purposeOf } from '../connection/internal-topics.js';
 import { TopicListener } from '../follow/topic-listener.js';

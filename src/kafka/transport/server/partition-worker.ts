@@ -1,8 +1,8 @@
 import { Logger } from '@nestjs/common';
 import { setMaxListeners } from 'node:events';
 
-import { backOffMs } from '#common/async/back-off.js';
-import { sleep } from '#common/async/wait.js';
+import { backOffMs } from '#lib/async/back-off.js';
+import { sleep } from '#lib/async/wait.js';
 import { copyOf, sizeOf, type ConsumedRecord, type RecordHandler } from './consumed-record.js';
 
 /**

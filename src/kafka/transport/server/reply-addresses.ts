@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 
-import { boundedMap } from '#common/collections/bounded-map.js';
 import type { RequestContract } from '#kafka/contracts/contract.js';
+import { boundedMap } from '#lib/collections/bounded-map.js';
 import { TOPIC_NAME } from '#model/topics/topic-state.js';
 import type { TransportCore } from '../transport-core.js';
 import { ReplyAddressInvalid } from '../transport.errors.js';

@@ -1,8 +1,8 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { backOffMs } from '#common/async/back-off.js';
-import { stringifyKeepingDigits } from '#common/json/long-numbers.js';
 import type { OutgoingRecord } from '#kafka/client/event-log.js';
 import { LogRecordTooLarge, LogRequestInvalid, LogTopicGone } from '#kafka/client/log.errors.js';
+import { backOffMs } from '#lib/async/back-off.js';
+import { stringifyKeepingDigits } from '#lib/json/long-numbers.js';
 import type { RecordSender } from '../connection/record-sender.js';
 import { ReplyTooLarge } from '../transport.errors.js';
 import { headerNames, recordHeaders } from '../wire/headers.js';

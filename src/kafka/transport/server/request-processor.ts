@@ -2,10 +2,10 @@ import { Logger } from '@nestjs/common';
 import type { MessageHandler } from '@nestjs/microservices';
 import type { DataSource } from 'typeorm';
 
-import { within } from '#common/async/wait.js';
-import { messageOf } from '#common/errors/message-of.js';
-import type { CallTracer } from '#common/tracing/call-tracer.js';
 import type { RequestContract } from '#kafka/contracts/contract.js';
+import { within } from '#lib/async/wait.js';
+import { messageOf } from '#lib/errors/message-of.js';
+import type { CallTracer } from '#lib/tracing/call-tracer.js';
 import { enterInInbox, positionIdOf } from '../inbox/inbox.js';
 import {
   CommandRepeated,

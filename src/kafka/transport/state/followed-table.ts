@@ -1,11 +1,11 @@
 import { Logger } from '@nestjs/common';
 
-import { backOffMs } from '#common/async/back-off.js';
-import { Patience } from '#common/async/patience.js';
-import { sleep, waitAtMost } from '#common/async/wait.js';
-import type { HealthState } from '#common/health/health-registry.js';
-import { shareEqualParts } from '#common/json/share-equal-parts.js';
 import type { StateContract } from '#kafka/contracts/contract.js';
+import { backOffMs } from '#lib/async/back-off.js';
+import { Patience } from '#lib/async/patience.js';
+import { sleep, waitAtMost } from '#lib/async/wait.js';
+import type { HealthState } from '#lib/health/health-registry.js';
+import { shareEqualParts } from '#lib/json/share-equal-parts.js';
 import type { LogRecord } from '#model/log/log-record.js';
 import { PartitionFollower, type TopicLog } from '../follow/partition-follower.js';
 import { MessageNotAuthentic, TransportUnavailable } from '../transport.errors.js';

@@ -1,11 +1,11 @@
 import { Injectable, Logger, type OnApplicationBootstrap } from '@nestjs/common';
 import { ModuleRef } from '@nestjs/core';
 
-import type { PeriodicTask } from '#common/async/periodic-task.js';
-import { TaskRunner } from '#common/async/task-runner.js';
-import { within } from '#common/async/wait.js';
-import { FailoverWatch } from '#common/database/failover/failover-watch.js';
 import type { StateContract } from '#kafka/contracts/contract.js';
+import type { PeriodicTask } from '#lib/async/periodic-task.js';
+import { TaskRunner } from '#lib/async/task-runner.js';
+import { within } from '#lib/async/wait.js';
+import { FailoverWatch } from '#lib/database/failover/failover-watch.js';
 import { keyedRecord } from '../connection/record-sender.js';
 import { statesWithSource, stateSourceOf } from '../tokens.js';
 import { TransportCore } from '../transport-core.js';

@@ -1,4 +1,4 @@
-import { boundedMap } from '#common/collections/bounded-map.js';
+import { boundedMap } from '#lib/collections/bounded-map.js';
 import { TransportUnavailable } from '../transport.errors.js';
 import type { Applied, VersionedStates } from './versioned-states.js';
 

@@ -2,10 +2,10 @@ import { randomInt } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import type { DataSource, EntityManager } from 'typeorm';
 
-import { forEachYielding } from '#common/async/for-each-yielding.js';
-import { within } from '#common/async/wait.js';
-import { chunksOf } from '#common/collections/chunks-of.js';
-import type { Standing } from '#common/database/failover/heartbeat.js';
+import { forEachYielding } from '#lib/async/for-each-yielding.js';
+import { within } from '#lib/async/wait.js';
+import { chunksOf } from '#lib/collections/chunks-of.js';
+import type { Standing } from '#lib/database/failover/heartbeat.js';
 import {
   appendToOutbox,
   lockOutboxForReconciliation,

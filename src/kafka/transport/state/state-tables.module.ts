@@ -1,6 +1,6 @@
 import { Module, type DynamicModule, type Provider } from '@nestjs/common';
-import { SharedDatabaseModule } from '#common/database/database.module.js';
 import type { StateContract } from '#kafka/contracts/contract.js';
+import { SharedDatabaseModule } from '#lib/database/database.module.js';
 import { FailoverRecovery } from '../failover/failover-recovery.js';
 import { statesWithSource, stateTableOf, wantedStateTables } from '../tokens.js';
 import { TransportCoreModule } from '../transport-core.module.js';

@@ -7,10 +7,10 @@ import {
   type OnApplicationShutdown,
 } from '@nestjs/common';
 
-import { retryUntilAborted } from '#common/async/back-off.js';
-import { HealthRegistry } from '#common/health/health-registry.js';
-import { MemoryGuard } from '#common/health/memory-guard.js';
 import type { StateContract } from '#kafka/contracts/contract.js';
+import { retryUntilAborted } from '#lib/async/back-off.js';
+import { HealthRegistry } from '#lib/health/health-registry.js';
+import { MemoryGuard } from '#lib/health/memory-guard.js';
 import { keyedRecord } from '../connection/record-sender.js';
 import { TransportCore } from '../transport-core.js';
 import { InternalTopicMisshapen } from '../transport.errors.js';

@@ -3,9 +3,9 @@ import { getDataSourceToken } from '@nestjs/typeorm';
 import { isUUID } from 'class-validator';
 import type { DataSource, EntityManager } from 'typeorm';
 
-import { ROWS_PER_STATEMENT } from '#common/collections/chunks-of.js';
-import { allRows, type RowSelection } from '#common/database/all-rows.js';
 import type { StateContract } from '#kafka/contracts/contract.js';
+import { ROWS_PER_STATEMENT } from '#lib/collections/chunks-of.js';
+import { allRows, type RowSelection } from '#lib/database/all-rows.js';
 import type { UnitOfWorkTransaction } from '../outbox/transaction.js';
 import { stateSourceOf } from '../tokens.js';
 

@@ -1,4 +1,4 @@
-import { boundedMap } from '#common/collections/bounded-map.js';
+import { boundedMap } from '#lib/collections/bounded-map.js';
 import type { StateChange } from './state-record.js';
 
 interface Versioned<State> {

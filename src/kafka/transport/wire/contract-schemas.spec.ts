@@ -1,7 +1,7 @@
-import { stringifyKeepingDigits } from '#common/json/long-numbers.js';
+import { publishEvents } from '#kafka/contracts/ingest.contracts.js';
 import { settleMessages } from '#kafka/contracts/queues.contracts.js';
 import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
-import { publishEvents } from '#kafka/contracts/ingest.contracts.js';
+import { stringifyKeepingDigits } from '#lib/json/long-numbers.js';
 import { assertFits, payloadOf } from './contract-schemas.js';
 
 const state = {

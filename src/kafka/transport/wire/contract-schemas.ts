@@ -1,17 +1,17 @@
 import { isUtf8 } from 'node:buffer';
 import type { ErrorObject } from 'ajv/dist/2020.js';
 
-import { parseJsonBody } from '#common/http/body-parsers.js';
+import type { JsonSchema, RequestContract } from '#kafka/contracts/contract.js';
+import { parseJsonBody } from '#lib/http/body-parsers.js';
 import {
   BodyNotJson,
   BodyNotUtf8,
   RequestInvalid,
   UnknownField,
-} from '#common/http/request-errors.js';
-import { parseKeepingDigits } from '#common/json/long-numbers.js';
-import { validatorOf } from '#common/json/schema-validator.js';
-import { membersOf } from '#common/json/json-members.js';
-import type { JsonSchema, RequestContract } from '#kafka/contracts/contract.js';
+} from '#lib/http/request-errors.js';
+import { membersOf } from '#lib/json/json-members.js';
+import { parseKeepingDigits } from '#lib/json/long-numbers.js';
+import { validatorOf } from '#lib/json/schema-validator.js';
 import { ContractViolated } from '../transport.errors.js';
 
 /**

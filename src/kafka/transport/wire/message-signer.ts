@@ -1,6 +1,6 @@
 import { createHmac, hash, timingSafeEqual } from 'node:crypto';
 
-import type { KeyRing } from '#common/encryption/key-ring.js';
+import type { KeyRing } from '#lib/encryption/key-ring.js';
 import { headerNames } from './headers.js';
 
 /** The signed parts of a message, in this order. Undefined and null differ from empty text. */

@@ -1,4 +1,4 @@
-import type { Attributes } from '#common/tracing/tracer.js';
+import type { Attributes } from '#lib/tracing/tracer.js';
 
 /** The attributes of a request's span on either side, by OpenTelemetry's messaging conventions. */
 export const spanAttributes = (operation: 'send' | 'process', contract: string): Attributes => ({

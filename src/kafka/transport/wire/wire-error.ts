@@ -1,6 +1,6 @@
-import type { ErrorKind } from '#common/errors/millrace-error.js';
-import { visibleError } from '#common/http/problem.js';
-import { FieldInvalid } from '#common/http/request-errors.js';
+import type { ErrorKind } from '#lib/errors/millrace-error.js';
+import { visibleError } from '#lib/http/problem.js';
+import { FieldInvalid } from '#lib/http/request-errors.js';
 import { RemoteError, type ErrorOnWire } from '../transport.errors.js';
 import { formerCodeOf } from './former-codes.js';
 

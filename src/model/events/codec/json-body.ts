@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer';
-import { checkJson } from '#common/json/json-check.js';
+import { checkJson } from '#lib/json/json-check.js';
 import { contentClassOf } from '../content-type.js';
 import { EventData } from '../event-data.js';
 import { InvalidUtf8, MalformedJson } from '../event.errors.js';

@@ -1,8 +1,8 @@
 /**
  * CloudEvents JSON event format 1.0.2: structured mode and batches. See docs/design/publishing.md.
  */
-import { spaceEnd } from '#common/json/json-check.js';
-import { JsonMembers, membersOf, type JsonMember } from '#common/json/json-members.js';
+import { spaceEnd } from '#lib/json/json-check.js';
+import { JsonMembers, membersOf, type JsonMember } from '#lib/json/json-members.js';
 import { knownAttributes, type CloudEvent, type ExtensionValue } from '../cloud-event.js';
 import { contentClassOf } from '../content-type.js';
 import { EventBuilder } from '../event-builder.js';

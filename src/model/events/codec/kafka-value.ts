@@ -1,5 +1,5 @@
 /** Values that other producers write: a whole event, or a payload in a frame. */
-import { isJsonObject, type JsonObject } from '#common/json/json-object.js';
+import { isJsonObject, type JsonObject } from '#lib/json/json-object.js';
 import { isInteger } from '../attribute-values.js';
 import type { ByteRange } from '../byte-range.js';
 import { contentClassOf } from '../content-type.js';

@@ -1,4 +1,4 @@
-import { wordsOf } from '#common/json/words.js';
+import { wordsOf } from '#lib/json/words.js';
 
 const WORD_BYTES = 4;
 const SLOT_BITS = 8;

@@ -3,9 +3,9 @@
 import { BATCH_HEADER_BYTES } from '@millrace/kafka-protocol/records/batch-header.js';
 import { encodeBatch } from '@millrace/kafka-protocol/records/encode-batch.js';
 import * as fc from 'fast-check';
-import { JsonWriter } from '#common/json/json-writer.js';
 import { decodeRecords } from '#kafka/client/protocol/decode-records.js';
 import { intactBatches } from '#kafka/client/protocol/split-batches.js';
+import { JsonWriter } from '#lib/json/json-writer.js';
 import { anyEvent, essence } from '../../../../test/support/event-arbitraries.js';
 import { headerOf, place, readForeign } from '../../../../test/support/foreign-record.js';
 import { cases } from '../../../../test/support/property-cases.js';

@@ -1,5 +1,5 @@
 /** Writes the CloudEvents JSON event format into a buffer. */
-import { Fragment, type JsonWriter } from '#common/json/json-writer.js';
+import { Fragment, type JsonWriter } from '#lib/json/json-writer.js';
 import type { ByteRange } from '../byte-range.js';
 import { knownAttributes, noExtensions, type CloudEvent } from '../cloud-event.js';
 import { messageIdBytes } from '../message-id.js';

@@ -1,7 +1,7 @@
 import { jest } from '@jest/globals';
 import * as fc from 'fast-check';
 
-import { parseExactly } from '#common/json/exact-numbers.js';
+import { parseExactly } from '#lib/json/exact-numbers.js';
 import type { CloudEvent } from '../cloud-event.js';
 import { EventData } from '../event-data.js';
 import { compileFilter } from './compile-filter.js';

@@ -2,7 +2,7 @@
  * Tests fields of a payload. Numbers are compared as doubles, whose order is that of their exact
  * values. Only equal doubles may hide a difference, and then the payload's digits decide.
  */
-import { compareDecimals, decimalOf, fitsDouble } from '#common/json/exact-numbers.js';
+import { compareDecimals, decimalOf, fitsDouble } from '#lib/json/exact-numbers.js';
 import type { CloudEvent } from '../cloud-event.js';
 import { replaceNumbers } from '../codec/json-scan.js';
 import type { EventData } from '../event-data.js';

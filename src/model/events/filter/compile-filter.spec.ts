@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 
-import { parseExactly } from '#common/json/exact-numbers.js';
+import { parseExactly } from '#lib/json/exact-numbers.js';
 import { textData } from '../../../../test/support/event-arbitraries.js';
 import {
   anyFilter as tree,

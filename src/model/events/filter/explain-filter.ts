@@ -1,4 +1,4 @@
-import { decimalOf } from '#common/json/exact-numbers.js';
+import { decimalOf } from '#lib/json/exact-numbers.js';
 import { attributeOf, type CloudEvent } from '../cloud-event.js';
 import { textAt } from '../codec/json-scan.js';
 import { predicateOf } from './compile-filter.js';

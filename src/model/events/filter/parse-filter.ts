@@ -1,5 +1,5 @@
-import { decimalOf } from '#common/json/exact-numbers.js';
-import { isJsonObject } from '#common/json/json-object.js';
+import { decimalOf } from '#lib/json/exact-numbers.js';
+import { isJsonObject } from '#lib/json/json-object.js';
 import { isAttributeName } from '../attribute-rules.js';
 import { parseDataPath } from './data-path.js';
 import {

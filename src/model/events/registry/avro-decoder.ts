@@ -1,6 +1,6 @@
 /** Converts Avro's binary encoding to JSON, by the writer's schema. */
 import type { Type, types } from 'avsc';
-import { Fragment } from '#common/json/json-writer.js';
+import { Fragment } from '#lib/json/json-writer.js';
 import { logicalStep } from './avro-logical-types.js';
 import { AvroSchema } from './avro-schema.js';
 import { RecordDoesNotFit } from './decoding.errors.js';

@@ -1,6 +1,6 @@
 /** Avro's logical types (specification 1.12), and those that Kafka Connect and Debezium name. */
 import type { Type, types } from 'avsc';
-import { isJsonObject, type JsonObject } from '#common/json/json-object.js';
+import { isJsonObject, type JsonObject } from '#lib/json/json-object.js';
 import { RecordDoesNotFit } from './decoding.errors.js';
 import type { Step, Transcoder } from './transcoder.js';
 import {

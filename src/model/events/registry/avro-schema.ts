@@ -3,8 +3,8 @@
  * a stand-in: the same structure, with names of our making, and no other text of the schema.
  */
 import avsc, { type Schema, type Type } from 'avsc';
-import { messageOf } from '#common/errors/message-of.js';
-import { isJsonObject, type JsonObject } from '#common/json/json-object.js';
+import { messageOf } from '#lib/errors/message-of.js';
+import { isJsonObject, type JsonObject } from '#lib/json/json-object.js';
 import { SchemaUnusable } from './decoding.errors.js';
 import { LIMITS } from './limits.js';
 

@@ -3,7 +3,7 @@
  * decodes or converts a message, and we ask for none of that.
  */
 import protobuf, { type Enum, type FieldBase, type NamespaceBase, type Type } from 'protobufjs';
-import { Fragment } from '#common/json/json-writer.js';
+import { Fragment } from '#lib/json/json-writer.js';
 import { RecordDoesNotFit, SchemaUnusable } from './decoding.errors.js';
 import { BUILT_IN_FILES } from './protobuf-built-in.js';
 import {

@@ -1,5 +1,5 @@
 /** Converts a Protobuf message to JSON: https://protobuf.dev/programming-guides/encoding/. */
-import { Fragment } from '#common/json/json-writer.js';
+import { Fragment } from '#lib/json/json-writer.js';
 import type { Range } from '../codec/json-scan.js';
 import { RecordDoesNotFit } from './decoding.errors.js';
 import { LIMITS } from './limits.js';

@@ -1,7 +1,7 @@
 /** Turns a registry's schema into a function that decodes its records: docs/reference/decoding.md. */
-import { messageOf } from '#common/errors/message-of.js';
-import { checkJson, spaceEnd, stringEnd } from '#common/json/json-check.js';
-import { JsonWriter } from '#common/json/json-writer.js';
+import { messageOf } from '#lib/errors/message-of.js';
+import { checkJson, spaceEnd, stringEnd } from '#lib/json/json-check.js';
+import { JsonWriter } from '#lib/json/json-writer.js';
 import { SchemaUnusable, RecordDoesNotFit } from './decoding.errors.js';
 import { LIMITS } from './limits.js';
 

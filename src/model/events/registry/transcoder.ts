@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer';
-import { JsonWriter } from '#common/json/json-writer.js';
+import { JsonWriter } from '#lib/json/json-writer.js';
 import { RecordDoesNotFit } from './decoding.errors.js';
 import { LIMITS } from './limits.js';
 import type { Long } from './value-text.js';

@@ -1,4 +1,4 @@
-import { JsonWriter } from '#common/json/json-writer.js';
+import { JsonWriter } from '#lib/json/json-writer.js';
 import type { CloudEvent } from '../cloud-event.js';
 import { writeEvent, type EventOptions } from '../codec/write-event.js';
 

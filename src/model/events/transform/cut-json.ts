@@ -1,5 +1,5 @@
 /** Removes members and elements from JSON text in one pass. All other bytes stay as they are. */
-import { checkJson, spaceEnd, stringEnd, valueEnd } from '#common/json/json-check.js';
+import { checkJson, spaceEnd, stringEnd, valueEnd } from '#lib/json/json-check.js';
 import { ByteRange } from '../byte-range.js';
 import type { EventData } from '../event-data.js';
 import { arrayIndex } from '../filter/data-path.js';

@@ -1,7 +1,7 @@
 /** JSON templates. Placeholders stand only inside strings, so no value can break the JSON. */
-import { spaceEnd, valueEnd } from '#common/json/json-check.js';
-import { membersOf } from '#common/json/json-members.js';
-import { JsonWriter } from '#common/json/json-writer.js';
+import { spaceEnd, valueEnd } from '#lib/json/json-check.js';
+import { membersOf } from '#lib/json/json-members.js';
+import { JsonWriter } from '#lib/json/json-writer.js';
 import { attributeOf, isKnownAttribute, type CloudEvent } from '../cloud-event.js';
 import type { DataPath } from '../filter/filter-node.js';
 import { isDocument, isNull } from './cut-json.js';

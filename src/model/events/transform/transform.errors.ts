@@ -1,4 +1,4 @@
-import { errorClass } from '#common/errors/millrace-error.js';
+import { errorClass } from '#lib/errors/millrace-error.js';
 
 /**
  * The [transform](docs/events/transforms.md) is not valid, or has [a near

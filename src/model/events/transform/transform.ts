@@ -1,5 +1,5 @@
 /** Shapes the payload of an event. See ADR 246. */
-import { isJsonObject } from '#common/json/json-object.js';
+import { isJsonObject } from '#lib/json/json-object.js';
 import { plainEvent, type CloudEvent } from '../cloud-event.js';
 import { EventView, storedExtensionsOf } from '../codec/event-view.js';
 import { EventData } from '../event-data.js';

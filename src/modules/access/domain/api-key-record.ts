@@ -1,4 +1,4 @@
-import * as s from '#common/json/schema.js';
+import * as s from '#lib/json/schema.js';
 import { keyStateSchema, type KeyState, type Person } from '#model/access/key-state.js';
 
 /** A stored key, without the key itself. Its rights and its expiry never change. */

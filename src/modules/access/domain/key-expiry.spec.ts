@@ -1,4 +1,4 @@
-import { FieldInvalid } from '#common/http/request-errors.js';
+import { FieldInvalid } from '#lib/http/request-errors.js';
 import { KeyOutlivesCreator } from './access.errors.js';
 import { checkedExpiry, statusOf } from './key-expiry.js';
 

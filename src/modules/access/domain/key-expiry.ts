@@ -1,5 +1,5 @@
-import { FieldInvalid } from '#common/http/request-errors.js';
-import { parseTimestamp } from '#common/time/timestamp.js';
+import { FieldInvalid } from '#lib/http/request-errors.js';
+import { parseTimestamp } from '#lib/time/timestamp.js';
 import { KeyOutlivesCreator } from './access.errors.js';
 import type { ApiKeyRecord } from './api-key-record.js';
 

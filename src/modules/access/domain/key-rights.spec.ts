@@ -1,4 +1,4 @@
-import { FieldInvalid } from '#common/http/request-errors.js';
+import { FieldInvalid } from '#lib/http/request-errors.js';
 import { checkedRights, type KeyRights } from './key-rights.js';
 
 const rights = (more: Partial<KeyRights> = {}): KeyRights => ({

@@ -1,5 +1,5 @@
-import { ENTITY_ID } from '#common/entities/ids.js';
-import { FieldInvalid } from '#common/http/request-errors.js';
+import { ENTITY_ID } from '#lib/entities/ids.js';
+import { FieldInvalid } from '#lib/http/request-errors.js';
 import type { KeyState } from '#model/access/key-state.js';
 import { TOPIC_NAME } from '#model/topics/topic-state.js';
 import { TENANT_ID } from './tenant.js';

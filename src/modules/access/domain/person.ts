@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 
-import type { OidcSettings, RoleRule } from '#common/config/sign-in.config.js';
+import type { OidcSettings, RoleRule } from '#lib/config/sign-in.config.js';
 import type { Person } from '#model/access/key-state.js';
 import { NoRole } from './access.errors.js';
 import type { ApiKeyRecord } from './api-key-record.js';

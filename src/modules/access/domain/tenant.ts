@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 
-import { FieldInvalid } from '#common/http/request-errors.js';
-import * as s from '#common/json/schema.js';
+import { FieldInvalid } from '#lib/http/request-errors.js';
+import * as s from '#lib/json/schema.js';
 import {
   tenantStateSchema,
   type SubscriptionTally,

@@ -1,11 +1,11 @@
 import { Body, Controller, Get, HttpCode, Post } from '@nestjs/common';
 import { ApiBody, ApiOkResponse, ApiTags } from '@nestjs/swagger';
 
-import { Explain } from '#common/openapi/explain.decorator.js';
+import { CurrentPrincipal } from '#kits/auth/current-principal.decorator.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { RequireScope } from '#kits/auth/require-scope.decorator.js';
+import { Explain } from '#lib/openapi/explain.decorator.js';
 import * as sample from '#model/samples.js';
-import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { Reencrypt } from '../use-cases/reencrypt.js';
 import { SurveyRotation } from '../use-cases/survey-rotation.js';
 import {

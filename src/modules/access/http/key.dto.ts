@@ -1,6 +1,6 @@
-import { IsEntityId } from '#common/http/entity-id.js';
-import { Field, OptionalField, OptionalText } from '#common/http/fields.js';
-import * as s from '#common/json/schema.js';
+import { IsEntityId } from '#lib/http/entity-id.js';
+import { Field, OptionalField, OptionalText } from '#lib/http/fields.js';
+import * as s from '#lib/json/schema.js';
 import { scopes, type Scope } from '#model/access/key-state.js';
 import type { ApiKeyRecord } from '../domain/api-key-record.js';
 import { keyStatuses, statusOf } from '../domain/key-expiry.js';

@@ -12,13 +12,13 @@ import {
 } from '@nestjs/common';
 import { ApiCreatedResponse, ApiNoContentResponse, ApiOkResponse, ApiTags } from '@nestjs/swagger';
 
-import { mapPage, type Page } from '#common/collections/paging.js';
-import { PageQuery } from '#common/http/page-query.js';
-import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
-import { CLOCK, type Clock } from '#common/time/clock.js';
-import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { RequireScope } from '#shared/auth/require-scope.decorator.js';
+import { CurrentPrincipal } from '#kits/auth/current-principal.decorator.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { RequireScope } from '#kits/auth/require-scope.decorator.js';
+import { mapPage, type Page } from '#lib/collections/paging.js';
+import { PageQuery } from '#lib/http/page-query.js';
+import { Explain, PathExamples } from '#lib/openapi/explain.decorator.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 import { KeyStore } from '../persistence/key.store.js';
 import { ManageKeys } from '../use-cases/manage-keys.js';
 import {
@@ -30,7 +30,7 @@ import {
   type KeyView,
 } from './key.dto.js';
 
-import * as s from '#common/json/schema.js';
+import * as s from '#lib/json/schema.js';
 import * as sample from '#model/samples.js';
 
 const rights = { id: 'shop', scopes: ['publish'], topics: ['orders'] };

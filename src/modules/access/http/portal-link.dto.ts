@@ -1,8 +1,8 @@
 import { Matches } from 'class-validator';
 
-import { EntityName } from '#common/http/entity-id.js';
-import { bodyOf, OptionalField, OptionalObject } from '#common/http/fields.js';
-import * as s from '#common/json/schema.js';
+import { EntityName } from '#lib/http/entity-id.js';
+import { bodyOf, OptionalField, OptionalObject } from '#lib/http/fields.js';
+import * as s from '#lib/json/schema.js';
 import { linkSeconds } from '../domain/portal-link.js';
 import type { LinkRequest } from '../use-cases/portal-links.js';
 

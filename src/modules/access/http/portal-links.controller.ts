@@ -3,14 +3,14 @@ import type { ConfigType } from '@nestjs/config';
 import { ApiBody, ApiResponse, ApiTags } from '@nestjs/swagger';
 import type { FastifyReply } from 'fastify';
 
-import { portalConfig } from '#common/config/portal.config.js';
-import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
+import { CurrentPrincipal } from '#kits/auth/current-principal.decorator.js';
+import { PortalFilter } from '#kits/auth/portal/portal.filter.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { PublicRoute, RequireScope } from '#kits/auth/require-scope.decorator.js';
+import { originOf } from '#kits/auth/sessions/browser-request.js';
+import { portalConfig } from '#lib/config/portal.config.js';
+import { Explain, PathExamples } from '#lib/openapi/explain.decorator.js';
 import * as sample from '#model/samples.js';
-import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
-import { PortalFilter } from '#shared/auth/portal/portal.filter.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { PublicRoute, RequireScope } from '#shared/auth/require-scope.decorator.js';
-import { originOf } from '#shared/auth/sessions/browser-request.js';
 import { PortalLinks } from '../use-cases/portal-links.js';
 import {
   linkRequestOf,

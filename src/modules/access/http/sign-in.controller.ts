@@ -3,14 +3,14 @@ import type { ConfigType } from '@nestjs/config';
 import { ApiOkResponse, ApiTags } from '@nestjs/swagger';
 import type { FastifyReply } from 'fastify';
 
-import { signInConfig } from '#common/config/sign-in.config.js';
-import * as s from '#common/json/schema.js';
-import { Explain } from '#common/openapi/explain.decorator.js';
-import { hashOf } from '#shared/auth/api-key.js';
-import { PublicRoute, RequireScope } from '#shared/auth/require-scope.decorator.js';
-import { cookieOf, isOverTls } from '#shared/auth/sessions/browser-request.js';
-import { MAX_SECONDS } from '#shared/auth/sessions/session.dto.js';
-import { Sessions } from '#shared/auth/sessions/sessions.js';
+import { hashOf } from '#kits/auth/api-key.js';
+import { PublicRoute, RequireScope } from '#kits/auth/require-scope.decorator.js';
+import { cookieOf, isOverTls } from '#kits/auth/sessions/browser-request.js';
+import { MAX_SECONDS } from '#kits/auth/sessions/session.dto.js';
+import { Sessions } from '#kits/auth/sessions/sessions.js';
+import { signInConfig } from '#lib/config/sign-in.config.js';
+import * as s from '#lib/json/schema.js';
+import { Explain } from '#lib/openapi/explain.decorator.js';
 import { ATTEMPT_SECONDS, SignIn } from '../use-cases/sign-in.js';
 import { FinishSignInBody, StartSignInBody } from './sign-in.dto.js';
 

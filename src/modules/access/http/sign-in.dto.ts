@@ -1,7 +1,7 @@
 import { Matches } from 'class-validator';
 
-import { Field, OptionalField } from '#common/http/fields.js';
-import * as s from '#common/json/schema.js';
+import { Field, OptionalField } from '#lib/http/fields.js';
+import * as s from '#lib/json/schema.js';
 import { roles } from '#model/access/key-state.js';
 import type { PersonKey } from '../domain/person.js';
 

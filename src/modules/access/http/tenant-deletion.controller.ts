@@ -8,13 +8,13 @@ import {
 } from '@nestjs/swagger';
 import type { FastifyReply } from 'fastify';
 
-import { setLocation } from '#common/http/set-location.js';
-import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
+import { CurrentPrincipal } from '#kits/auth/current-principal.decorator.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { RequireScope } from '#kits/auth/require-scope.decorator.js';
+import { acceptedHeaders } from '#kits/subscriptions/http/operation.dto.js';
+import { setLocation } from '#lib/http/set-location.js';
+import { Explain, PathExamples } from '#lib/openapi/explain.decorator.js';
 import * as sample from '#model/samples.js';
-import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { RequireScope } from '#shared/auth/require-scope.decorator.js';
-import { acceptedHeaders } from '#shared/subscriptions/http/operation.dto.js';
 import { DeleteTenant } from '../use-cases/delete-tenant.js';
 import { ReleaseTenant } from '../use-cases/release-tenant.js';
 import {

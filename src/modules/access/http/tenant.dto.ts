@@ -1,13 +1,9 @@
-import { EntityName } from '#common/http/entity-id.js';
-import {
-  OptionalField,
-  OptionalObject,
-  OptionalText,
-  settingsBodyOf,
-} from '#common/http/fields.js';
-import { PageQuery } from '#common/http/page-query.js';
-import * as s from '#common/json/schema.js';
 import { tenantActivitySchema } from '#kafka/contracts/tenants.contracts.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { EntityName } from '#lib/http/entity-id.js';
+import { OptionalField, OptionalObject, OptionalText, settingsBodyOf } from '#lib/http/fields.js';
+import { PageQuery } from '#lib/http/page-query.js';
+import * as s from '#lib/json/schema.js';
 import {
   subscriptionTallySchema,
   tenantLimitsSchema,
@@ -16,7 +12,6 @@ import {
 } from '#model/access/tenant-state.js';
 import * as sample from '#model/samples.js';
 import { healthStates } from '#model/subscriptions/health.js';
-import type { Principal } from '#shared/auth/principal.js';
 import {
   metadataLimits,
   worstState,

@@ -3,9 +3,9 @@ import { Payload } from '@nestjs/microservices';
 
 import { noteKeyUses, revokeKey, type KeyUse } from '#kafka/contracts/access.contracts.js';
 import { HandlesRequest } from '#kafka/transport/server/handles.decorators.js';
-import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { RequireScope } from '#shared/auth/require-scope.decorator.js';
+import { CurrentPrincipal } from '#kits/auth/current-principal.decorator.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { RequireScope } from '#kits/auth/require-scope.decorator.js';
 import { KeyStore } from '../persistence/key.store.js';
 import { SaveKeyUses } from '../use-cases/save-key-uses.js';
 

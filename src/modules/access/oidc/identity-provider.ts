@@ -3,8 +3,8 @@ import type { ConfigType } from '@nestjs/config';
 import { randomBytes } from 'node:crypto';
 import type { Configuration, ServerMetadata } from 'openid-client';
 
-import { signInConfig, type OidcSettings } from '#common/config/sign-in.config.js';
-import { quoteWithout } from '#common/errors/hide-secrets.js';
+import { signInConfig, type OidcSettings } from '#lib/config/sign-in.config.js';
+import { quoteWithout } from '#lib/errors/hide-secrets.js';
 import { ProviderUnavailable, SignInFailed, SignInNotConfigured } from '../domain/access.errors.js';
 import { lacks, needsUserInfo, withUserInfo, type Claims } from '../domain/person.js';
 

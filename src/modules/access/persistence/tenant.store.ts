@@ -2,9 +2,9 @@ import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource, type EntityManager } from 'typeorm';
 
-import { lockKey, takeLock } from '#common/database/advisory-lock.js';
 import { tenantsState } from '#kafka/contracts/tenants.contracts.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
+import { lockKey, takeLock } from '#lib/database/advisory-lock.js';
 import type { TenantStatus } from '#model/access/tenant-state.js';
 import { tenantStateOf, type Tenant } from '../domain/tenant.js';
 import { TenantEntity } from './tenant.entity.js';

@@ -1,12 +1,12 @@
 import { Inject, Injectable, Logger } from '@nestjs/common';
 import { Gauge } from 'prom-client';
 
-import { TaskRunner } from '#common/async/task-runner.js';
-import { MetricsRegistry } from '#common/metrics/metrics-registry.js';
-import { CLOCK, type Clock } from '#common/time/clock.js';
 import { keysState } from '#kafka/contracts/access.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import { TaskRunner } from '#lib/async/task-runner.js';
+import { MetricsRegistry } from '#lib/metrics/metrics-registry.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 import type { KeyState } from '#model/access/key-state.js';
 import type { ApiKeyRecord } from '../domain/api-key-record.js';
 import { LONGEST_NOTICE_MS, statusOf } from '../domain/key-expiry.js';

@@ -1,11 +1,7 @@
 import { Inject, Injectable } from '@nestjs/common';
 import { Gauge } from 'prom-client';
 
-import { TaskRunner } from '#common/async/task-runner.js';
-import { messageOf } from '#common/errors/message-of.js';
-import { MetricsRegistry } from '#common/metrics/metrics-registry.js';
-import { CLOCK, type Clock } from '#common/time/clock.js';
-import type { Cleared } from '#kafka/contracts/tenant-deletion.contracts.js';
+import { clearRequests, type Cleared } from '#kafka/contracts/tenant-deletion.contracts.js';
 import { tenantsState } from '#kafka/contracts/tenants.contracts.js';
 import { RequestClient } from '#kafka/transport/client/request-client.js';
 import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
@@ -17,9 +13,12 @@ import {
   InjectUnitOfWork,
 } from '#kafka/transport/tokens.js';
 import { TransportUnavailable } from '#kafka/transport/transport.errors.js';
+import { TaskRunner } from '#lib/async/task-runner.js';
+import { messageOf } from '#lib/errors/message-of.js';
+import { MetricsRegistry } from '#lib/metrics/metrics-registry.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 import type { TenantState } from '#model/access/tenant-state.js';
 import { moduleNames, type ModuleName } from '#model/module-names.js';
-import { clearRequests } from '#kafka/contracts/tenant-deletion.contracts.js';
 import { finishOf } from '../domain/tenant-deletion.js';
 import { TenantDeletionStore, type DuePart } from '../persistence/tenant-deletion.store.js';
 import { TenantStore } from '../persistence/tenant.store.js';

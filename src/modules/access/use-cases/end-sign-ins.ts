@@ -1,12 +1,12 @@
 import { Inject, Injectable } from '@nestjs/common';
 import type { ConfigType } from '@nestjs/config';
 
-import { TaskRunner } from '#common/async/task-runner.js';
-import { signInConfig } from '#common/config/sign-in.config.js';
-import { CLOCK, type Clock } from '#common/time/clock.js';
 import { keysState } from '#kafka/contracts/access.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import { TaskRunner } from '#lib/async/task-runner.js';
+import { signInConfig } from '#lib/config/sign-in.config.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 import type { KeyState, Person } from '#model/access/key-state.js';
 import { isOver, mappingOf } from '../domain/person.js';
 import { PersonStore } from '../persistence/person.store.js';

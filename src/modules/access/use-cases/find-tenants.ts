@@ -1,8 +1,5 @@
 import { Injectable, Logger } from '@nestjs/common';
 
-import { byText, decodePageCursor, readPage, type Page } from '#common/collections/paging.js';
-import { MillraceError } from '#common/errors/millrace-error.js';
-import { CursorInvalid } from '#common/http/request-errors.js';
 import type { RequestContract } from '#kafka/contracts/contract.js';
 import {
   assessTenants,
@@ -12,9 +9,12 @@ import {
 } from '#kafka/contracts/tenants.contracts.js';
 import { RequestClient } from '#kafka/transport/client/request-client.js';
 import { InjectRequestClient } from '#kafka/transport/tokens.js';
+import { requireUnlimited, seesTenant } from '#kits/auth/permissions.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { byText, decodePageCursor, readPage, type Page } from '#lib/collections/paging.js';
+import { MillraceError } from '#lib/errors/millrace-error.js';
+import { CursorInvalid } from '#lib/http/request-errors.js';
 import type { SubscriptionTally } from '#model/access/tenant-state.js';
-import { requireUnlimited, seesTenant } from '#shared/auth/permissions.js';
-import type { Principal } from '#shared/auth/principal.js';
 import { TenantNotFound } from '../domain/access.errors.js';
 import type { Tenant } from '../domain/tenant.js';
 import { TenantStore, type TenantSearch } from '../persistence/tenant.store.js';

@@ -1,12 +1,12 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import { byText, readPage, type Page } from '#common/collections/paging.js';
-import { Cipher } from '#common/encryption/cipher.js';
-import { newUid } from '#common/entities/ids.js';
-import { CLOCK, type Clock } from '#common/time/clock.js';
-import { hashOf, newApiKey } from '#shared/auth/api-key.js';
-import { ADMIN, type Principal } from '#shared/auth/principal.js';
-import { newSecretAccessKey } from '#shared/auth/secret-access-key.js';
+import { hashOf, newApiKey } from '#kits/auth/api-key.js';
+import { ADMIN, type Principal } from '#kits/auth/principal.js';
+import { newSecretAccessKey } from '#kits/auth/secret-access-key.js';
+import { byText, readPage, type Page } from '#lib/collections/paging.js';
+import { Cipher } from '#lib/encryption/cipher.js';
+import { newUid } from '#lib/entities/ids.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 import { KeyExists, KeyNotFound } from '../domain/access.errors.js';
 import type { ApiKeyRecord } from '../domain/api-key-record.js';
 import { checkedExpiry } from '../domain/key-expiry.js';

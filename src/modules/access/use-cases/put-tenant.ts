@@ -1,16 +1,16 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import { requireIfMatch } from '#common/entities/etag.js';
-import { newUid } from '#common/entities/ids.js';
-import { MemoryGuard } from '#common/health/memory-guard.js';
-import { CLOCK, type Clock } from '#common/time/clock.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
 import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
-import { auditEntry, tenantSubject } from '#shared/telemetry/audit/audit-entry.js';
-import { recordAction } from '#shared/telemetry/audit/record-action.js';
-import { requireUnlimited } from '#shared/auth/permissions.js';
-import type { Principal } from '#shared/auth/principal.js';
+import { requireUnlimited } from '#kits/auth/permissions.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { auditEntry, tenantSubject } from '#kits/telemetry/audit/audit-entry.js';
+import { recordAction } from '#kits/telemetry/audit/record-action.js';
+import { requireIfMatch } from '#lib/entities/etag.js';
+import { newUid } from '#lib/entities/ids.js';
+import { MemoryGuard } from '#lib/health/memory-guard.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 import { requireNotDeleted } from '../domain/tenant-deletion.js';
 import {
   changedFields,

@@ -1,9 +1,9 @@
 import { Injectable } from '@nestjs/common';
 
-import { Cipher, type Reencrypted } from '#common/encryption/cipher.js';
-import { reencryptRows, type EncryptedRows } from '#common/encryption/reencrypt-rows.js';
 import { keysState } from '#kafka/contracts/access.contracts.js';
 import { Reconciliation } from '#kafka/transport/state/reconciliation.js';
+import { Cipher, type Reencrypted } from '#lib/encryption/cipher.js';
+import { reencryptRows, type EncryptedRows } from '#lib/encryption/reencrypt-rows.js';
 import type { KeyState } from '#model/access/key-state.js';
 import type { ApiKeyRecord } from '../domain/api-key-record.js';
 import type { ModuleProgress } from '../domain/key-rotation.js';

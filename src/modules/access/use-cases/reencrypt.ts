@@ -1,13 +1,13 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import { CLOCK, type Clock } from '#common/time/clock.js';
 import type { AuditAction, AuditDetails } from '#kafka/contracts/audit.contracts.js';
 import type { InstallationLog } from '#kafka/transport/installation/installation-log.js';
 import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
-import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
-import { recordAction } from '#shared/telemetry/audit/record-action.js';
-import type { Principal } from '#shared/auth/principal.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { auditEntry, subjectOf } from '#kits/telemetry/audit/audit-entry.js';
+import { recordAction } from '#kits/telemetry/audit/record-action.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 import { RotationNotReady } from '../domain/access.errors.js';
 import { verdictOf, mayRetire, type Rotation } from '../domain/key-rotation.js';
 import { SurveyRotation, timely } from './survey-rotation.js';

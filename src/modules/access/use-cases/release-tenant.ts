@@ -7,10 +7,10 @@ import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable, InjectUnitOfWork } from '#kafka/transport/tokens.js';
 import { TransportUnavailable } from '#kafka/transport/transport.errors.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { auditEntry, tenantSubject } from '#kits/telemetry/audit/audit-entry.js';
+import { recordAction } from '#kits/telemetry/audit/record-action.js';
 import type { TopicState } from '#model/topics/topic-state.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { auditEntry, tenantSubject } from '#shared/telemetry/audit/audit-entry.js';
-import { recordAction } from '#shared/telemetry/audit/record-action.js';
 import {
   DeletionUnfinished,
   TenantEventsRemain,

@@ -1,7 +1,7 @@
 import { Injectable } from '@nestjs/common';
 
-import { TaskRunner } from '#common/async/task-runner.js';
 import type { KeyUse } from '#kafka/contracts/access.contracts.js';
+import { TaskRunner } from '#lib/async/task-runner.js';
 import { KeyStore } from '../persistence/key.store.js';
 import { AnnounceExpiries } from './announce-expiries.js';
 

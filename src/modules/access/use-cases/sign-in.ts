@@ -1,13 +1,13 @@
 import { Inject, Injectable, Logger } from '@nestjs/common';
 import { randomBytes } from 'node:crypto';
 
-import { Cipher } from '#common/encryption/cipher.js';
-import { newUid } from '#common/entities/ids.js';
-import { messageOf } from '#common/errors/message-of.js';
-import { CLOCK, type Clock } from '#common/time/clock.js';
-import { principalOf, type Principal } from '#shared/auth/principal.js';
-import { ROLE_SCOPES } from '#shared/auth/roles.js';
-import { MAX_SECONDS } from '#shared/auth/sessions/session.dto.js';
+import { principalOf, type Principal } from '#kits/auth/principal.js';
+import { ROLE_SCOPES } from '#kits/auth/roles.js';
+import { MAX_SECONDS } from '#kits/auth/sessions/session.dto.js';
+import { Cipher } from '#lib/encryption/cipher.js';
+import { newUid } from '#lib/entities/ids.js';
+import { messageOf } from '#lib/errors/message-of.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 import { NoRole, ProviderUnavailable, SignInFailed } from '../domain/access.errors.js';
 import { keyStateOf } from '../domain/api-key-record.js';
 import {

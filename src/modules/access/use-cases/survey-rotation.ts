@@ -1,9 +1,6 @@
 import { Inject, Injectable } from '@nestjs/common';
 import type { ConfigType } from '@nestjs/config';
 
-import { within } from '#common/async/wait.js';
-import { keysConfig } from '#common/config/keys.config.js';
-import { fingerprintOf, keyRingOf } from '#common/encryption/key-ring.js';
 import {
   awaitMessages,
   reencryptJobs,
@@ -18,6 +15,9 @@ import {
 import { InjectRequestClient } from '#kafka/transport/tokens.js';
 import { TransportCore } from '#kafka/transport/transport-core.js';
 import { TransportUnavailable } from '#kafka/transport/transport.errors.js';
+import { within } from '#lib/async/wait.js';
+import { keysConfig } from '#lib/config/keys.config.js';
+import { fingerprintOf, keyRingOf } from '#lib/encryption/key-ring.js';
 import { RotationNotReady } from '../domain/access.errors.js';
 import { verdictOf, type ModuleProgress, type Rotation } from '../domain/key-rotation.js';
 import { ReencryptKeys } from './reencrypt-keys.js';

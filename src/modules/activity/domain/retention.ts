@@ -1,12 +1,12 @@
 /** For how long a payload can stay in the installation. Pure. See docs/operations/personal-data.md. */
-import { groupBy } from '#common/collections/group-by.js';
-import * as s from '#common/json/schema.js';
-import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
-import { readTopics } from '#model/subscriptions/subscription-topics.js';
 import {
   deadLetterSecondsOf,
   overdueSeconds,
-} from '#shared/subscriptions/domain/failure-retention.js';
+} from '#kits/subscriptions/domain/failure-retention.js';
+import { groupBy } from '#lib/collections/group-by.js';
+import * as s from '#lib/json/schema.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
+import { readTopics } from '#model/subscriptions/subscription-topics.js';
 
 /** The response of GET /v1/activity/retention. */
 export const retentionSchema = s.object({

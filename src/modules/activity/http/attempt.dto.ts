@@ -1,7 +1,7 @@
-import { OptionalField, OptionalText, QueryInteger } from '#common/http/fields.js';
-import { PageQuery } from '#common/http/page-query.js';
-import { RequestInvalid } from '#common/http/request-errors.js';
-import * as s from '#common/json/schema.js';
+import { OptionalField, OptionalText, QueryInteger } from '#lib/http/fields.js';
+import { PageQuery } from '#lib/http/page-query.js';
+import { RequestInvalid } from '#lib/http/request-errors.js';
+import * as s from '#lib/json/schema.js';
 import type { ChosenEvent } from '#model/deliveries/delivery-shapes.js';
 import { isMessageId } from '#model/events/message-id.js';
 import * as sample from '#model/samples.js';

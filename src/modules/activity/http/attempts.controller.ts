@@ -1,15 +1,15 @@
 import { Controller, Get, Param, Query } from '@nestjs/common';
 import { ApiResponse, ApiTags } from '@nestjs/swagger';
 
-import { ClientGone } from '#common/http/client-gone.decorator.js';
-import { RequestInvalid } from '#common/http/request-errors.js';
-import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
+import { CurrentPrincipal } from '#kits/auth/current-principal.decorator.js';
+import { OpenTo, pageOf } from '#kits/auth/narrow-scopes/open-to.decorator.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { RequireScope } from '#kits/auth/require-scope.decorator.js';
+import { ClientGone } from '#lib/http/client-gone.decorator.js';
+import { RequestInvalid } from '#lib/http/request-errors.js';
+import { Explain, PathExamples } from '#lib/openapi/explain.decorator.js';
 import type { EventInTopic } from '#model/deliveries/delivery-shapes.js';
 import * as sample from '#model/samples.js';
-import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
-import { OpenTo, pageOf } from '#shared/auth/narrow-scopes/open-to.decorator.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { ListAttempts, type AttemptPage } from '../use-cases/attempts/list-attempts.js';
 import {
   attemptExample,

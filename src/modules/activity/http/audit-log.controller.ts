@@ -1,14 +1,14 @@
 import { Controller, Get, Query } from '@nestjs/common';
 import { ApiOkResponse, ApiTags } from '@nestjs/swagger';
 
-import type { Page } from '#common/collections/paging.js';
-import * as s from '#common/json/schema.js';
-import { Explain } from '#common/openapi/explain.decorator.js';
 import { actionRecorded } from '#kafka/contracts/audit.contracts.js';
+import { CurrentPrincipal } from '#kits/auth/current-principal.decorator.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { RequireScope } from '#kits/auth/require-scope.decorator.js';
+import type { Page } from '#lib/collections/paging.js';
+import * as s from '#lib/json/schema.js';
+import { Explain } from '#lib/openapi/explain.decorator.js';
 import * as sample from '#model/samples.js';
-import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { ListAuditEntries, type VisibleEntry } from '../use-cases/audit/list-audit-entries.js';
 import { auditEntryView, AuditQuery } from './audit.dto.js';
 import { timeOf } from './time-range.js';

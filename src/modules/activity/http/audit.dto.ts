@@ -1,12 +1,12 @@
-import { OptionalField, OptionalText } from '#common/http/fields.js';
-import { PageQuery } from '#common/http/page-query.js';
-import * as s from '#common/json/schema.js';
 import {
   auditActions,
   auditActorSchema,
   auditEntrySchema,
   type AuditAction,
 } from '#kafka/contracts/audit.contracts.js';
+import { OptionalField, OptionalText } from '#lib/http/fields.js';
+import { PageQuery } from '#lib/http/page-query.js';
+import * as s from '#lib/json/schema.js';
 
 /** Query of GET /v1/activity/audit. */
 export class AuditQuery extends PageQuery {

@@ -1,5 +1,5 @@
-import { OptionalText, QueryInteger } from '#common/http/fields.js';
-import * as s from '#common/json/schema.js';
+import { OptionalText, QueryInteger } from '#lib/http/fields.js';
+import * as s from '#lib/json/schema.js';
 import { undeliveredSchema } from '#model/deliveries/delivery-shapes.js';
 import { stateCountFields } from '#model/deliveries/state-counts.js';
 import { healthSchema } from '#model/subscriptions/health.js';

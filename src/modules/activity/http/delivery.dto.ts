@@ -1,9 +1,9 @@
 import { IntersectionType, PickType } from '@nestjs/swagger';
 
-import { OptionalField, OptionalText } from '#common/http/fields.js';
-import { PageQuery } from '#common/http/page-query.js';
-import { JsonWriter } from '#common/json/json-writer.js';
-import * as s from '#common/json/schema.js';
+import { OptionalField, OptionalText } from '#lib/http/fields.js';
+import { PageQuery } from '#lib/http/page-query.js';
+import { JsonWriter } from '#lib/json/json-writer.js';
+import * as s from '#lib/json/schema.js';
 import { groupIdSchema } from '#model/deliveries/delivery-shapes.js';
 import { publicStates, type PublicState } from '#model/deliveries/public-state.js';
 import { rebuiltRequestSchema, type RebuiltRequest } from '#model/deliveries/rebuilt-request.js';

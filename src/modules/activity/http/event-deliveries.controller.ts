@@ -1,26 +1,26 @@
 import { Body, Controller, Get, HttpCode, Param, Post, Query } from '@nestjs/common';
 import { ApiOkResponse, ApiTags } from '@nestjs/swagger';
 
-import { ClientGone } from '#common/http/client-gone.decorator.js';
-import { parseFilterText } from '#common/http/filter-text.js';
-import { problemOf } from '#common/http/problem.js';
-import { RequestInvalid } from '#common/http/request-errors.js';
-import type * as s from '#common/json/schema.js';
-import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
-import { Quotas } from '#common/quota/quotas.js';
-import { parseTimestamp } from '#common/time/timestamp.js';
-import { isMessageId, messageId as messageIdOf } from '#model/events/message-id.js';
-import * as sample from '#model/samples.js';
-import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
-import { holderOf } from '#shared/auth/holder.js';
+import { CurrentPrincipal } from '#kits/auth/current-principal.decorator.js';
+import { holderOf } from '#kits/auth/holder.js';
 import {
   OpenTo,
   pageOf,
   ShowsPayloads,
   viewOf,
-} from '#shared/auth/narrow-scopes/open-to.decorator.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { RequireScope } from '#shared/auth/require-scope.decorator.js';
+} from '#kits/auth/narrow-scopes/open-to.decorator.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { RequireScope } from '#kits/auth/require-scope.decorator.js';
+import { ClientGone } from '#lib/http/client-gone.decorator.js';
+import { parseFilterText } from '#lib/http/filter-text.js';
+import { problemOf } from '#lib/http/problem.js';
+import { RequestInvalid } from '#lib/http/request-errors.js';
+import type * as s from '#lib/json/schema.js';
+import { Explain, PathExamples } from '#lib/openapi/explain.decorator.js';
+import { Quotas } from '#lib/quota/quotas.js';
+import { parseTimestamp } from '#lib/time/timestamp.js';
+import { isMessageId, messageId as messageIdOf } from '#model/events/message-id.js';
+import * as sample from '#model/samples.js';
 import { AwaitEvents } from '../use-cases/fate/await-events.js';
 import { GetFate } from '../use-cases/fate/get-fate.js';
 import { ListEvents, type EventList } from '../use-cases/fate/list-events.js';

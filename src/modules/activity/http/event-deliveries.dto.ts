@@ -1,9 +1,9 @@
-import { DEFAULT_PAGE_LIMIT } from '#common/collections/paging.js';
-import { bulkBodyOf, OptionalField, OptionalText, QueryInteger } from '#common/http/fields.js';
-import { PageQuery } from '#common/http/page-query.js';
-import * as s from '#common/json/schema.js';
-import { problemSchema } from '#common/openapi/problem-schema.js';
 import { MAX_STATUSES } from '#kafka/contracts/status-requests.js';
+import { DEFAULT_PAGE_LIMIT } from '#lib/collections/paging.js';
+import { bulkBodyOf, OptionalField, OptionalText, QueryInteger } from '#lib/http/fields.js';
+import { PageQuery } from '#lib/http/page-query.js';
+import * as s from '#lib/json/schema.js';
+import { problemSchema } from '#lib/openapi/problem-schema.js';
 import {
   attemptFaultSchema,
   eventSummaryFields,

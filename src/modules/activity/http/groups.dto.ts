@@ -1,6 +1,6 @@
-import { OptionalField, OptionalText } from '#common/http/fields.js';
-import { SortedQuery } from '#common/http/page-query.js';
-import * as s from '#common/json/schema.js';
+import { OptionalField, OptionalText } from '#lib/http/fields.js';
+import { SortedQuery } from '#lib/http/page-query.js';
+import * as s from '#lib/json/schema.js';
 import * as sample from '#model/samples.js';
 import { groupStates, type GroupState } from '../domain/groups/group-progress.js';
 import {

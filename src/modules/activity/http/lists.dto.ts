@@ -1,6 +1,6 @@
-import { OptionalField, OptionalText } from '#common/http/fields.js';
-import { SortedQuery } from '#common/http/page-query.js';
-import * as s from '#common/json/schema.js';
+import { OptionalField, OptionalText } from '#lib/http/fields.js';
+import { SortedQuery } from '#lib/http/page-query.js';
+import * as s from '#lib/json/schema.js';
 import { undeliveredSchema } from '#model/deliveries/delivery-shapes.js';
 import { healthSchema, type HealthState } from '#model/subscriptions/health.js';
 import { MAX_NAME, searchChoices, searchTexts } from '#model/subscriptions/subscription-shapes.js';

@@ -1,15 +1,15 @@
 import { Controller, Get, Param, Query } from '@nestjs/common';
 import { ApiResponse, ApiTags } from '@nestjs/swagger';
 
-import { ClientGone } from '#common/http/client-gone.decorator.js';
-import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
-import { Quotas } from '#common/quota/quotas.js';
+import { CurrentPrincipal } from '#kits/auth/current-principal.decorator.js';
+import { holderOf } from '#kits/auth/holder.js';
+import { OpaqueIds } from '#kits/auth/portal/opaque-ids.js';
+import { PortalRoute } from '#kits/auth/portal/portal-route.decorator.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { ClientGone } from '#lib/http/client-gone.decorator.js';
+import { Explain, PathExamples } from '#lib/openapi/explain.decorator.js';
+import { Quotas } from '#lib/quota/quotas.js';
 import * as sample from '#model/samples.js';
-import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
-import { holderOf } from '#shared/auth/holder.js';
-import { OpaqueIds } from '#shared/auth/portal/opaque-ids.js';
-import { PortalRoute } from '#shared/auth/portal/portal-route.decorator.js';
-import type { Principal } from '#shared/auth/principal.js';
 import { GetDelivery } from '../use-cases/attempts/get-delivery.js';
 import { ListAttempts } from '../use-cases/attempts/list-attempts.js';
 import { ListDeliveries } from '../use-cases/attempts/list-deliveries.js';

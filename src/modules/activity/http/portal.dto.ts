@@ -1,9 +1,9 @@
 /** Attempts and deliveries as customers see them: without positions, and in their words. */
-import { OptionalText } from '#common/http/fields.js';
-import * as s from '#common/json/schema.js';
+import { failureSchema, failureView } from '#kits/auth/portal/failure.dto.js';
+import { OptionalText } from '#lib/http/fields.js';
+import * as s from '#lib/json/schema.js';
 import { stateFields } from '#model/deliveries/public-state.js';
 import { rebuiltRequestSchema } from '#model/deliveries/rebuilt-request.js';
-import { failureSchema, failureView } from '#shared/auth/portal/failure.dto.js';
 import type { Attempt } from '../domain/attempts/attempt.js';
 import type { Delivery } from '../use-cases/attempts/describe-deliveries.js';
 import { attemptPageSchema, AttemptsQuery } from './attempt.dto.js';

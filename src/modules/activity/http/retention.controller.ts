@@ -1,8 +1,8 @@
 import { Controller, Get } from '@nestjs/common';
 import { ApiOkResponse, ApiTags } from '@nestjs/swagger';
 
-import { Explain } from '#common/openapi/explain.decorator.js';
-import { RequireScope } from '#shared/auth/require-scope.decorator.js';
+import { RequireScope } from '#kits/auth/require-scope.decorator.js';
+import { Explain } from '#lib/openapi/explain.decorator.js';
 import { retentionSchema, type Retention } from '../domain/retention.js';
 import { GetRetention } from '../use-cases/get-retention.js';
 

@@ -1,5 +1,5 @@
-import { RequestInvalid } from '#common/http/request-errors.js';
-import { parseTimestamp } from '#common/time/timestamp.js';
+import { RequestInvalid } from '#lib/http/request-errors.js';
+import { parseTimestamp } from '#lib/time/timestamp.js';
 
 type Limit = 'since' | 'until';
 

@@ -1,6 +1,6 @@
-import { OptionalField, OptionalText, QueryInteger } from '#common/http/fields.js';
-import { PageQuery } from '#common/http/page-query.js';
-import * as s from '#common/json/schema.js';
+import { OptionalField, OptionalText, QueryInteger } from '#lib/http/fields.js';
+import { PageQuery } from '#lib/http/page-query.js';
+import * as s from '#lib/json/schema.js';
 import { positionFields } from '#model/deliveries/delivery-shapes.js';
 import { attemptSchema } from '../domain/attempts/attempt.js';
 import { groupLineSchema } from '../domain/groups/group-view.js';

@@ -1,16 +1,16 @@
 import { Controller, Get, Param, Query } from '@nestjs/common';
 import { ApiOkResponse, ApiTags } from '@nestjs/swagger';
 
-import { ClientGone } from '#common/http/client-gone.decorator.js';
-import type * as s from '#common/json/schema.js';
-import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
-import { Quotas } from '#common/quota/quotas.js';
+import { CurrentPrincipal } from '#kits/auth/current-principal.decorator.js';
+import { holderOf } from '#kits/auth/holder.js';
+import { OpenTo, pageOf, ShowsPayloads } from '#kits/auth/narrow-scopes/open-to.decorator.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { RequireScope } from '#kits/auth/require-scope.decorator.js';
+import { ClientGone } from '#lib/http/client-gone.decorator.js';
+import type * as s from '#lib/json/schema.js';
+import { Explain, PathExamples } from '#lib/openapi/explain.decorator.js';
+import { Quotas } from '#lib/quota/quotas.js';
 import * as sample from '#model/samples.js';
-import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
-import { holderOf } from '#shared/auth/holder.js';
-import { OpenTo, pageOf, ShowsPayloads } from '#shared/auth/narrow-scopes/open-to.decorator.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { noTotals } from '../domain/timeline/event-state.js';
 import { GetTimeline } from '../use-cases/timeline/get-timeline.js';
 import { TimelineQuery, timelineSchema } from './timeline.dto.js';

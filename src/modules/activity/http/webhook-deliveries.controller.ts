@@ -2,22 +2,22 @@ import { Controller, Get, Param, Query, Res } from '@nestjs/common';
 import { ApiResponse, ApiTags } from '@nestjs/swagger';
 import type { FastifyReply } from 'fastify';
 
-import { ClientGone } from '#common/http/client-gone.decorator.js';
-import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
-import { Quotas } from '#common/quota/quotas.js';
-import * as sample from '#model/samples.js';
-import { HIDDEN_VALUE } from '#model/subscriptions/webhook-settings.js';
-import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
-import { holderOf } from '#shared/auth/holder.js';
+import { CurrentPrincipal } from '#kits/auth/current-principal.decorator.js';
+import { holderOf } from '#kits/auth/holder.js';
 import {
   OpenTo,
   pageOf,
   ShowsPayloads,
   viewOf,
-} from '#shared/auth/narrow-scopes/open-to.decorator.js';
-import { hasAnyScope } from '#shared/auth/permissions.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { RequireScope } from '#shared/auth/require-scope.decorator.js';
+} from '#kits/auth/narrow-scopes/open-to.decorator.js';
+import { hasAnyScope } from '#kits/auth/permissions.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { RequireScope } from '#kits/auth/require-scope.decorator.js';
+import { ClientGone } from '#lib/http/client-gone.decorator.js';
+import { Explain, PathExamples } from '#lib/openapi/explain.decorator.js';
+import { Quotas } from '#lib/quota/quotas.js';
+import * as sample from '#model/samples.js';
+import { HIDDEN_VALUE } from '#model/subscriptions/webhook-settings.js';
 import { GetDelivery } from '../use-cases/attempts/get-delivery.js';
 import { ListDeliveries } from '../use-cases/attempts/list-deliveries.js';
 import { attemptExample } from './attempt.dto.js';

@@ -1,9 +1,9 @@
 import { jest } from '@jest/globals';
 import { Logger } from '@nestjs/common';
 
-import { WakeUp } from '#common/async/wake-up.js';
 import type { EventLog } from '#kafka/client/event-log.js';
-import type { ReportTopic } from '#shared/telemetry/attempt-log/report-topic.js';
+import type { ReportTopic } from '#kits/telemetry/attempt-log/report-topic.js';
+import { WakeUp } from '#lib/async/wake-up.js';
 import type { ReportStore } from '../persistence/report.store.js';
 import type { StoreReports } from '../use-cases/attempts/store-reports.js';
 import { ReportReader } from './report-reader.js';

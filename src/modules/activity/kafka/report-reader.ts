@@ -6,9 +6,6 @@ import {
   type OnModuleDestroy,
 } from '@nestjs/common';
 
-import { sleep, unlessAborted } from '#common/async/wait.js';
-import { FailoverWatch } from '#common/database/failover/failover-watch.js';
-import { messageOf } from '#common/errors/message-of.js';
 import { MESSAGE_LOG, type EventLog, type LogSlice } from '#kafka/client/event-log.js';
 import { LogTopicGone, LogUnavailable, LogUnreadable } from '#kafka/client/log.errors.js';
 import {
@@ -17,7 +14,10 @@ import {
   type PositionLost,
   type ReadFrom,
 } from '#kafka/client/partition-loop.js';
-import { ReportTopic } from '#shared/telemetry/attempt-log/report-topic.js';
+import { ReportTopic } from '#kits/telemetry/attempt-log/report-topic.js';
+import { sleep, unlessAborted } from '#lib/async/wait.js';
+import { FailoverWatch } from '#lib/database/failover/failover-watch.js';
+import { messageOf } from '#lib/errors/message-of.js';
 import { ReportStore, type ReportPosition } from '../persistence/report.store.js';
 import { StoreReports } from '../use-cases/attempts/store-reports.js';
 

@@ -1,6 +1,6 @@
 import type { EntityManager } from 'typeorm';
 
-import { columnsOf } from '#common/database/columns-of.js';
+import { columnsOf } from '#lib/database/columns-of.js';
 import { tenantKey, type Increments } from '../domain/counters/counts.js';
 
 /** Adds to the counters. One statement locks the rows in one order, so writers cannot deadlock. */

@@ -1,9 +1,9 @@
 import type { EntityManager } from 'typeorm';
 
-import { binaryArray } from '#common/database/binary-array.js';
-import { arrayOf, columnsOf } from '#common/database/columns-of.js';
+import { PACK_LIMITS, unpackRanges } from '#kits/telemetry/attempt-log/attempt-ranges.js';
+import { binaryArray } from '#lib/database/binary-array.js';
+import { arrayOf, columnsOf } from '#lib/database/columns-of.js';
 import type { AttemptGroup } from '#model/deliveries/attempt-report.js';
-import { PACK_LIMITS, unpackRanges } from '#shared/telemetry/attempt-log/attempt-ranges.js';
 
 /**
  * A row's width is the smallest of these that spans its offsets. A search for an offset looks back

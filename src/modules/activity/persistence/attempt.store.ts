@@ -3,11 +3,11 @@ import type { ConfigType } from '@nestjs/config';
 import { InjectDataSource } from '@nestjs/typeorm';
 import type { DataSource } from 'typeorm';
 
-import { groupBy } from '#common/collections/group-by.js';
-import { attemptsConfig } from '#common/config/attempts.config.js';
-import { columnsOf } from '#common/database/columns-of.js';
+import { PACK_LIMITS } from '#kits/telemetry/attempt-log/attempt-ranges.js';
+import { groupBy } from '#lib/collections/group-by.js';
+import { attemptsConfig } from '#lib/config/attempts.config.js';
+import { columnsOf } from '#lib/database/columns-of.js';
 import type { AttemptStatus } from '#model/deliveries/attempt-report.js';
-import { PACK_LIMITS } from '#shared/telemetry/attempt-log/attempt-ranges.js';
 import {
   attemptOf,
   LAST_KEY,

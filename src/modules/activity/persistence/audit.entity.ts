@@ -1,7 +1,7 @@
 import { Column, Entity, PrimaryColumn } from 'typeorm';
 
-import { nullAsEmpty } from '#common/database/entities.js';
 import type { AuditAction, AuditEntry } from '#kafka/contracts/audit.contracts.js';
+import { nullAsEmpty } from '#lib/database/entities.js';
 
 /** A row of `audit_entries`. */
 @Entity({ name: 'audit_entries' })

@@ -2,12 +2,12 @@ import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource, type EntityManager } from 'typeorm';
 
-import { GroupCommit } from '#common/async/group-commit.js';
-import { columnsOf } from '#common/database/columns-of.js';
-import { rowOf } from '#common/database/entities.js';
 import type { AuditAction, AuditEntry } from '#kafka/contracts/audit.contracts.js';
-import { hasScope } from '#shared/auth/permissions.js';
-import type { Principal } from '#shared/auth/principal.js';
+import { hasScope } from '#kits/auth/permissions.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { GroupCommit } from '#lib/async/group-commit.js';
+import { columnsOf } from '#lib/database/columns-of.js';
+import { rowOf } from '#lib/database/entities.js';
 import type { CrowdedGroup, EntryGroup } from '../domain/audit/fair-shares.js';
 import { AuditEntity } from './audit.entity.js';
 

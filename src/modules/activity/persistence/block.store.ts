@@ -2,9 +2,9 @@ import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource } from 'typeorm';
 
-import { columnsOf } from '#common/database/columns-of.js';
-import { newUid } from '#common/entities/ids.js';
 import type { OffsetRange } from '#kafka/client/offset-ranges.js';
+import { columnsOf } from '#lib/database/columns-of.js';
+import { newUid } from '#lib/entities/ids.js';
 import { BITS_PER_TERM, bitsOf, type Block } from '../domain/blocks/block.js';
 
 const HAS_TERM = Array.from(

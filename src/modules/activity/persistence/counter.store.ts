@@ -2,16 +2,16 @@ import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource } from 'typeorm';
 
-import { groupBy } from '#common/collections/group-by.js';
-import { expendable } from '#common/database/failover/writes.js';
 import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import type { ClearRequest } from '#kafka/contracts/tenant-deletion.contracts.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import { TenantDirectory } from '#kits/auth/tenant-directory.js';
+import { groupBy } from '#lib/collections/group-by.js';
+import { expendable } from '#lib/database/failover/writes.js';
 import { DURATION_BOUNDS_MS } from '#model/deliveries/attempt-report.js';
 import type { TopicState } from '#model/topics/topic-state.js';
-import { TenantDirectory } from '#shared/auth/tenant-directory.js';
 import {
   ALL_TOPICS,
   incrementsOf,

@@ -2,9 +2,9 @@ import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource, type EntityManager } from 'typeorm';
 
-import { lockKey, takeLock } from '#common/database/advisory-lock.js';
-import { columnsOf } from '#common/database/columns-of.js';
-import { expendable } from '#common/database/failover/writes.js';
+import { lockKey, takeLock } from '#lib/database/advisory-lock.js';
+import { columnsOf } from '#lib/database/columns-of.js';
+import { expendable } from '#lib/database/failover/writes.js';
 import type { GroupIncident, WatchedGroup } from '../domain/groups/watched-group.js';
 import { IncidentStore } from './incident.store.js';
 

@@ -2,8 +2,8 @@ import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource, type EntityManager } from 'typeorm';
 
-import { tryLock } from '#common/database/advisory-lock.js';
-import { mayHaveRows } from '#common/database/row-probe.js';
+import { tryLock } from '#lib/database/advisory-lock.js';
+import { mayHaveRows } from '#lib/database/row-probe.js';
 import {
   identifyingTimeOf,
   subjectUidOf,

@@ -2,7 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource, type EntityManager } from 'typeorm';
 
-import { columnsOf } from '#common/database/columns-of.js';
+import { columnsOf } from '#lib/database/columns-of.js';
 import type { ActivityReport } from '#model/deliveries/attempt-report.js';
 import { ReportListeners } from './report-listeners.js';
 

@@ -2,7 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
 import type { DataSource, EntityManager } from 'typeorm';
 
-import type { AttemptSettings } from '#common/config/attempts.config.js';
+import type { AttemptSettings } from '#lib/config/attempts.config.js';
 import { isFull, outdated, type Period } from '../domain/attempts/periods.js';
 
 /** Far longer than Kafka keeps their reports. */

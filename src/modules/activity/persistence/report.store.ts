@@ -2,8 +2,8 @@ import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
 import type { DataSource, EntityManager } from 'typeorm';
 
-import { columnsOf } from '#common/database/columns-of.js';
-import { errorCode } from '#common/errors/error-code.js';
+import { columnsOf } from '#lib/database/columns-of.js';
+import { errorCode } from '#lib/errors/error-code.js';
 import type { ActivityReport } from '#model/deliveries/attempt-report.js';
 import { insertAttempts } from './attempt-rows.js';
 import { ReportListeners } from './report-listeners.js';

@@ -2,8 +2,8 @@ import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource } from 'typeorm';
 
-import { columnsOf } from '#common/database/columns-of.js';
-import { expendable } from '#common/database/failover/writes.js';
+import { columnsOf } from '#lib/database/columns-of.js';
+import { expendable } from '#lib/database/failover/writes.js';
 import type { SubscriptionKind } from '#model/subscriptions/subscription-state.js';
 import type { Increments } from '../domain/counters/counts.js';
 import { MINUTE_MS } from '../domain/counters/minutes.js';

@@ -2,10 +2,10 @@ import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource, type EntityManager } from 'typeorm';
 
-import { columnsOf } from '#common/database/columns-of.js';
 import type { TenantActivity } from '#kafka/contracts/tenants.contracts.js';
+import { TenantDirectory } from '#kits/auth/tenant-directory.js';
+import { columnsOf } from '#lib/database/columns-of.js';
 import type { ActivityReport } from '#model/deliveries/attempt-report.js';
-import { TenantDirectory } from '#shared/auth/tenant-directory.js';
 import { ReportListeners } from './report-listeners.js';
 
 const NOTE = `

@@ -2,14 +2,14 @@ import { Inject, Injectable, Logger } from '@nestjs/common';
 import { LRUCache } from 'lru-cache';
 import pLimit from 'p-limit';
 
-import { within } from '#common/async/wait.js';
-import { boundedMap } from '#common/collections/bounded-map.js';
-import { groupBy } from '#common/collections/group-by.js';
-import { messageOf } from '#common/errors/message-of.js';
 import { EVENT_LOG, type EventLog, type TopicDescription } from '#kafka/client/event-log.js';
 import { offsetsIn, without, type OffsetRange } from '#kafka/client/offset-ranges.js';
 import { MIN_FILTERED_OFFSETS } from '#kafka/contracts/activity.contracts.js';
-import { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
+import { RecordDecoder } from '#kits/schema-registry/record-decoder.js';
+import { within } from '#lib/async/wait.js';
+import { boundedMap } from '#lib/collections/bounded-map.js';
+import { groupBy } from '#lib/collections/group-by.js';
+import { messageOf } from '#lib/errors/message-of.js';
 import { filterSetOf, type Block } from '../domain/blocks/block.js';
 import { BlockStore, type Run } from '../persistence/block.store.js';
 

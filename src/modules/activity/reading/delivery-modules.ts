@@ -2,12 +2,6 @@ import { Inject, Injectable, Logger } from '@nestjs/common';
 import type { ConfigType } from '@nestjs/config';
 import { requestsByKind } from '#kafka/contracts/requests-by-kind.js';
 
-import { chunksOf } from '#common/collections/chunks-of.js';
-import { groupBy } from '#common/collections/group-by.js';
-import { keysConfig } from '#common/config/keys.config.js';
-import { Cipher } from '#common/encryption/cipher.js';
-import { keyRingOf } from '#common/encryption/key-ring.js';
-import { MillraceError } from '#common/errors/millrace-error.js';
 import type { WaitingRequest } from '#kafka/contracts/delivery-requests.js';
 import { queueRequests } from '#kafka/contracts/queues.contracts.js';
 import {
@@ -18,6 +12,12 @@ import {
 import { rebuildRequest, webhookRequests } from '#kafka/contracts/webhooks.contracts.js';
 import type { RequestClient } from '#kafka/transport/client/request-client.js';
 import { InjectRequestClient } from '#kafka/transport/tokens.js';
+import { chunksOf } from '#lib/collections/chunks-of.js';
+import { groupBy } from '#lib/collections/group-by.js';
+import { keysConfig } from '#lib/config/keys.config.js';
+import { Cipher } from '#lib/encryption/cipher.js';
+import { keyRingOf } from '#lib/encryption/key-ring.js';
+import { MillraceError } from '#lib/errors/millrace-error.js';
 import type { EventPosition } from '#model/deliveries/delivery-status.js';
 import type { RebuiltRequest } from '#model/deliveries/rebuilt-request.js';
 import { decryptUrl } from '#model/subscriptions/stored-url.js';

@@ -1,8 +1,6 @@
 import { Inject, Injectable, type OnModuleDestroy } from '@nestjs/common';
 import type { ConfigType } from '@nestjs/config';
 
-import { kafkaConfig } from '#common/config/kafka.config.js';
-import { CLOCK, type Clock } from '#common/time/clock.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import { ClusterInspector } from '#kafka/client/inspect/cluster-inspector.js';
 import { topicsState } from '#kafka/contracts/catalog.contracts.js';
@@ -10,6 +8,8 @@ import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
 import { TransportUnavailable } from '#kafka/transport/transport.errors.js';
+import { kafkaConfig } from '#lib/config/kafka.config.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 import type { ChosenGroups, GroupInfo, ListedGroup } from '#model/log/cluster-info.js';
 import type { TopicState } from '#model/topics/topic-state.js';
 import type { TopicReading } from '../domain/groups/group-progress.js';

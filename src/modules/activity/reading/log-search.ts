@@ -1,15 +1,15 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import pLimit from 'p-limit';
 
-import { groupBy } from '#common/collections/group-by.js';
 import type { EventLog, OffsetAt, TopicDescription } from '#kafka/client/event-log.js';
 import { LogError, LogOffsetOutOfRange, LogTopicGone } from '#kafka/client/log.errors.js';
 import type { OffsetRange } from '#kafka/client/offset-ranges.js';
 import { ReverseScan } from '#kafka/client/reverse-scan.js';
+import { RegistryUnavailable } from '#kits/schema-registry/registry.errors.js';
+import { groupBy } from '#lib/collections/group-by.js';
 import type { EventPosition } from '#model/deliveries/delivery-status.js';
 import { millisecondsOf } from '#model/events/record-time.js';
 import type { LogRecord } from '#model/log/log-record.js';
-import { RegistryUnavailable } from '#shared/schema-registry/registry.errors.js';
 import { tagOf, type SearchPosition } from '../domain/fate/search-position.js';
 
 /** Limits of one request. They count once the newest record of each partition is known. */

@@ -1,6 +1,5 @@
 import { Inject, Injectable, Logger } from '@nestjs/common';
 
-import { groupBy } from '#common/collections/group-by.js';
 import {
   EVENT_LOG,
   type EventLog,
@@ -13,10 +12,11 @@ import {
   LogTopicGone,
   LogUnreadable,
 } from '#kafka/client/log.errors.js';
+import { namesOf, type EventNames } from '#kits/telemetry/attempt-log/event-names.js';
+import { groupBy } from '#lib/collections/group-by.js';
 import { fromRecord } from '#model/events/codec/kafka-binding.js';
 import { messageId } from '#model/events/message-id.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
-import { namesOf, type EventNames } from '#shared/telemetry/attempt-log/event-names.js';
 import type { FoundAttempt } from '../domain/attempts/attempt-pack.js';
 import { isEventOf } from '../domain/attempts/delivery.js';
 

@@ -4,10 +4,10 @@ import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import { requireTopic, seesTopic } from '#kits/auth/permissions.js';
+import type { Principal } from '#kits/auth/principal.js';
 import { TopicNotFound } from '#model/events/topic.errors.js';
 import type { TopicState } from '#model/topics/topic-state.js';
-import { requireTopic, seesTopic } from '#shared/auth/permissions.js';
-import type { Principal } from '#shared/auth/principal.js';
 
 /** The registered topics that a key may read. */
 @Injectable()

@@ -3,15 +3,15 @@ import { Inject, Injectable } from '@nestjs/common';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import { LogTopicGone, LogUnavailable, LogUnreadable } from '#kafka/client/log.errors.js';
 import { isLost, readRecords } from '#kafka/client/read-record.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { readOnce, type RecordView } from '#kits/schema-registry/read-once.js';
+import { RecordDecoder } from '#kits/schema-registry/record-decoder.js';
 import type { ChosenEvent } from '#model/deliveries/delivery-shapes.js';
 import type { EventPosition } from '#model/deliveries/delivery-status.js';
 import { fromRecord } from '#model/events/codec/kafka-binding.js';
 import { encodingOf } from '#model/events/registry/encoding.js';
 import { EventNotFound, TopicNotFound } from '#model/events/topic.errors.js';
 import type { LogRecord } from '#model/log/log-record.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { readOnce, type RecordView } from '#shared/schema-registry/read-once.js';
-import { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
 import type { LocatedEvent } from '../domain/fate/match.js';
 
 const READ_WITHIN_MS = 2_000;

@@ -1,9 +1,6 @@
 import { Inject, Injectable, Logger } from '@nestjs/common';
 import pLimit from 'p-limit';
 
-import { CachedReading } from '#common/async/cached-reading.js';
-import { messageOf } from '#common/errors/message-of.js';
-import { CLOCK, type Clock } from '#common/time/clock.js';
 import { BoundedScan, peekUntil } from '#kafka/client/bounded-scan.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import { topicsState } from '#kafka/contracts/catalog.contracts.js';
@@ -11,6 +8,9 @@ import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js'
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import { idKey, type StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import { CachedReading } from '#lib/async/cached-reading.js';
+import { messageOf } from '#lib/errors/message-of.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 import { fromRecord } from '#model/events/codec/kafka-binding.js';
 import { causeOf } from '#model/events/correlation.js';
 import type { TopicOffsets } from '#model/log/log-record.js';

@@ -1,10 +1,10 @@
 import { Inject, Injectable, Logger, type OnModuleDestroy } from '@nestjs/common';
 import type { ConfigType } from '@nestjs/config';
 
-import { CachedReading } from '#common/async/cached-reading.js';
-import { kafkaConfig } from '#common/config/kafka.config.js';
-import { CLOCK, type Clock } from '#common/time/clock.js';
 import { ClusterInspector } from '#kafka/client/inspect/cluster-inspector.js';
+import { CachedReading } from '#lib/async/cached-reading.js';
+import { kafkaConfig } from '#lib/config/kafka.config.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 import { partitionName } from '#model/log/cluster-info.js';
 
 /** Asks the brokers how large the topics are. */

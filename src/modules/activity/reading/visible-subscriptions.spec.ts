@@ -1,7 +1,7 @@
 import { StateTable } from '#kafka/transport/state/state-table.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { subscriptionState } from '#kits/subscriptions/testing/subscription-state.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { subscriptionState } from '#shared/subscriptions/testing/subscription-state.js';
 import { VisibleSubscriptions } from './visible-subscriptions.js';
 
 describe('the subscriptions that a key sees', () => {

@@ -1,18 +1,18 @@
 import { Injectable } from '@nestjs/common';
 
-import { IdOrder, type IdWindow } from '#common/collections/id-order.js';
-import { passes } from '#common/collections/sorted-page.js';
 import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { StateGroup, StateIndex } from '#kafka/transport/state/state-index.js';
 import { idKey, type StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import { requireSubscription, seesSubscription } from '#kits/auth/permissions.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { SubscriptionNotFound } from '#kits/subscriptions/subscription.errors.js';
+import { IdOrder, type IdWindow } from '#lib/collections/id-order.js';
+import { passes } from '#lib/collections/sorted-page.js';
 import type { SubscriptionOf, SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { subscribedTopics, topicViews } from '#model/subscriptions/subscription-topics.js';
 import type { TopicState } from '#model/topics/topic-state.js';
-import { requireSubscription, seesSubscription } from '#shared/auth/permissions.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { SubscriptionNotFound } from '#shared/subscriptions/subscription.errors.js';
 
 /** Subscriptions with the same kind, status and topics. Either all have a tenant, or none. */
 export type Alike = StateGroup<SubscriptionState>;

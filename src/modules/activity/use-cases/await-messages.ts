@@ -1,13 +1,13 @@
 import { Inject, Injectable } from '@nestjs/common';
 import type { ConfigType } from '@nestjs/config';
 
-import { sleep } from '#common/async/wait.js';
-import { keysConfig } from '#common/config/keys.config.js';
-import { fingerprintOf } from '#common/encryption/key-ring.js';
 import { actionRecorded } from '#kafka/contracts/audit.contracts.js';
 import type { Reencryption } from '#kafka/contracts/encryption.contracts.js';
 import { TransportCore } from '#kafka/transport/transport-core.js';
-import { ReportTopic } from '#shared/telemetry/attempt-log/report-topic.js';
+import { ReportTopic } from '#kits/telemetry/attempt-log/report-topic.js';
+import { sleep } from '#lib/async/wait.js';
+import { keysConfig } from '#lib/config/keys.config.js';
+import { fingerprintOf } from '#lib/encryption/key-ring.js';
 import { ReportStore } from '../persistence/report.store.js';
 
 const WAIT_MS = 5_000;

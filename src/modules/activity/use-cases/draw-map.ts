@@ -1,8 +1,5 @@
 import { Inject, Injectable, Logger } from '@nestjs/common';
 
-import { CachedReading } from '#common/async/cached-reading.js';
-import { messageOf } from '#common/errors/message-of.js';
-import { CLOCK, type Clock } from '#common/time/clock.js';
 import {
   listSchedulePublishers,
   listSourcePublishers,
@@ -13,13 +10,16 @@ import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js'
 import type { RequestClient } from '#kafka/transport/client/request-client.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectRequestClient, InjectStateTable } from '#kafka/transport/tokens.js';
+import { KeyLimited } from '#kits/auth/auth.errors.js';
+import { seesGroups } from '#kits/auth/permissions.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { healthOf } from '#kits/subscriptions/domain/health.js';
+import { CachedReading } from '#lib/async/cached-reading.js';
+import { messageOf } from '#lib/errors/message-of.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 import type { Health } from '#model/subscriptions/health.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { subscribedTopics } from '#model/subscriptions/subscription-topics.js';
-import { KeyLimited } from '#shared/auth/auth.errors.js';
-import { seesGroups } from '#shared/auth/permissions.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { healthOf } from '#shared/subscriptions/domain/health.js';
 import { severity } from '../domain/counters/attention.js';
 import { MINUTE_MS, minuteOf, OVERVIEW_MINUTES, startOf } from '../domain/counters/minutes.js';
 import { isTrouble } from '../domain/groups/group-progress.js';

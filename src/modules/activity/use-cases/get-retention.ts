@@ -1,15 +1,15 @@
 import { Inject, Injectable } from '@nestjs/common';
 import type { ConfigType } from '@nestjs/config';
 
-import { chunksOf } from '#common/collections/chunks-of.js';
-import { attemptsConfig } from '#common/config/attempts.config.js';
-import { storageConfig } from '#common/config/storage.config.js';
 import { LogTopicGone } from '#kafka/client/log.errors.js';
 import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
 import { TransportCore } from '#kafka/transport/transport-core.js';
+import { chunksOf } from '#lib/collections/chunks-of.js';
+import { attemptsConfig } from '#lib/config/attempts.config.js';
+import { storageConfig } from '#lib/config/storage.config.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import type { TopicState } from '#model/topics/topic-state.js';
 import { retentionOf, type Retention } from '../domain/retention.js';

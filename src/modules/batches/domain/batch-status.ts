@@ -1,12 +1,12 @@
-import type { EndpointHealth } from '#model/deliveries/delivery-shapes.js';
-import type { DeliveryStatus, EventPosition } from '#model/deliveries/delivery-status.js';
-import type { SubscriptionOf } from '#model/subscriptions/subscription-state.js';
-import { batchWaitMs } from '#shared/subscriptions/domain/batch-wait.js';
+import { batchWaitMs } from '#kits/subscriptions/domain/batch-wait.js';
 import {
   briefError,
   startOffsetOf,
   type StatusRow,
-} from '#shared/subscriptions/domain/delivery-status.js';
+} from '#kits/subscriptions/domain/delivery-status.js';
+import type { EndpointHealth } from '#model/deliveries/delivery-shapes.js';
+import type { DeliveryStatus, EventPosition } from '#model/deliveries/delivery-status.js';
+import type { SubscriptionOf } from '#model/subscriptions/subscription-state.js';
 import { floorOf, type Progress } from './progress.js';
 
 /** What is stored about a batch subscription and an event. */

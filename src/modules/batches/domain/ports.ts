@@ -1,4 +1,4 @@
-import type { Holder } from '#common/quota/quota.js';
+import type { Holder } from '#lib/quota/quota.js';
 import type { CloudEvent } from '#model/events/cloud-event.js';
 import type { LogRecord } from '#model/log/log-record.js';
 import type { FileEncoding, FilesSettings } from '#model/subscriptions/batch-settings.js';

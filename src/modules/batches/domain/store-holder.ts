@@ -1,4 +1,4 @@
-import { ownedBy, type Holder } from '#common/quota/quota.js';
+import { ownedBy, type Holder } from '#lib/quota/quota.js';
 import type { FilesSettings } from '#model/subscriptions/batch-settings.js';
 
 /** A tenant's files for one store. They wait together when it is silent, so they have one share. */

@@ -1,4 +1,4 @@
-import { errorClass, MillraceError } from '#common/errors/millrace-error.js';
+import { errorClass, MillraceError } from '#lib/errors/millrace-error.js';
 import type { AttemptFault } from '#model/deliveries/delivery-shapes.js';
 
 /**

@@ -1,16 +1,16 @@
 import { NotContains } from 'class-validator';
 
-import { EntityName, IsEntityId } from '#common/http/entity-id.js';
-import { bodyOf, OptionalField, OptionalObject, OptionalText } from '#common/http/fields.js';
-import { PageQuery } from '#common/http/page-query.js';
-import * as s from '#common/json/schema.js';
+import { seesTopicFigures } from '#kits/auth/permissions.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { showFiles } from '#kits/subscriptions/file-settings/domain/files-definition.js';
+import { FilesBody } from '#kits/subscriptions/file-settings/http/files.dto.js';
+import { EntityName, IsEntityId } from '#lib/http/entity-id.js';
+import { bodyOf, OptionalField, OptionalObject, OptionalText } from '#lib/http/fields.js';
+import { PageQuery } from '#lib/http/page-query.js';
+import * as s from '#lib/json/schema.js';
 import { filesViewSchema } from '#model/subscriptions/batch-settings.js';
 import { filterSchema, startSchema } from '#model/subscriptions/event-shapes.js';
 import { optionInputFields } from '#model/subscriptions/subscription-options.js';
-import { seesTopicFigures } from '#shared/auth/permissions.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { showFiles } from '#shared/subscriptions/file-settings/domain/files-definition.js';
-import { FilesBody } from '#shared/subscriptions/file-settings/http/files.dto.js';
 import {
   jobLimits,
   jobStatuses,

@@ -2,20 +2,20 @@ import { Body, Controller, Delete, Get, HttpCode, Param, Post, Query, Res } from
 import { ApiOkResponse, ApiResponse, ApiTags } from '@nestjs/swagger';
 import type { FastifyReply } from 'fastify';
 
-import { mapPage, type Page } from '#common/collections/paging.js';
-import { ExactNumbers } from '#common/http/body-parsers.js';
-import { PageQuery } from '#common/http/page-query.js';
-import { setLocation } from '#common/http/set-location.js';
-import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
-import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
+import { CurrentPrincipal } from '#kits/auth/current-principal.decorator.js';
 import {
   OpenTo,
   pageOf,
   ShowsPayloads,
   viewOf,
-} from '#shared/auth/narrow-scopes/open-to.decorator.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { RequireScope } from '#shared/auth/require-scope.decorator.js';
+} from '#kits/auth/narrow-scopes/open-to.decorator.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { RequireScope } from '#kits/auth/require-scope.decorator.js';
+import { mapPage, type Page } from '#lib/collections/paging.js';
+import { ExactNumbers } from '#lib/http/body-parsers.js';
+import { PageQuery } from '#lib/http/page-query.js';
+import { setLocation } from '#lib/http/set-location.js';
+import { Explain, PathExamples } from '#lib/openapi/explain.decorator.js';
 import type { JobProgress } from '../domain/jobs/job.js';
 import { CreateJob } from '../use-cases/jobs/create-job.js';
 import { ManageJobs } from '../use-cases/jobs/manage-jobs.js';
@@ -31,7 +31,7 @@ import {
 } from './job.dto.js';
 import { rangeExample, sliceExample, sliceSchema, sliceView, type SliceView } from './slice.dto.js';
 
-import * as s from '#common/json/schema.js';
+import * as s from '#lib/json/schema.js';
 import * as sample from '#model/samples.js';
 
 const definition = { id: 'revenue', topic: 'orders', from: 'earliest', to: 'latest' };

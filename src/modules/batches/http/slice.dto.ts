@@ -1,7 +1,7 @@
 import { Transform, Type } from 'class-transformer';
 
-import { Field, OptionalField, OptionalText, QueryInteger } from '#common/http/fields.js';
-import * as s from '#common/json/schema.js';
+import { Field, OptionalField, OptionalText, QueryInteger } from '#lib/http/fields.js';
+import * as s from '#lib/json/schema.js';
 import { gapReasons } from '#model/deliveries/delivery-shapes.js';
 import type { Gap } from '#model/log/position.js';
 import * as sample from '#model/samples.js';

@@ -13,18 +13,18 @@ import {
 import { ApiBody, ApiOkResponse, ApiTags } from '@nestjs/swagger';
 import type { FastifyReply } from 'fastify';
 
-import { KeepDigits } from '#common/http/body-parsers.js';
-import { ClientGone } from '#common/http/client-gone.decorator.js';
-import { RequestInvalid } from '#common/http/request-errors.js';
-import { validationPipe } from '#common/http/validation-pipe.js';
-import { isJsonObject } from '#common/json/json-object.js';
-import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
-import { Quotas } from '#common/quota/quotas.js';
-import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
-import { holderOf } from '#shared/auth/holder.js';
-import { ShowsPayloads } from '#shared/auth/narrow-scopes/open-to.decorator.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { RequireScope } from '#shared/auth/require-scope.decorator.js';
+import { CurrentPrincipal } from '#kits/auth/current-principal.decorator.js';
+import { holderOf } from '#kits/auth/holder.js';
+import { ShowsPayloads } from '#kits/auth/narrow-scopes/open-to.decorator.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { RequireScope } from '#kits/auth/require-scope.decorator.js';
+import { KeepDigits } from '#lib/http/body-parsers.js';
+import { ClientGone } from '#lib/http/client-gone.decorator.js';
+import { RequestInvalid } from '#lib/http/request-errors.js';
+import { validationPipe } from '#lib/http/validation-pipe.js';
+import { isJsonObject } from '#lib/json/json-object.js';
+import { Explain, PathExamples } from '#lib/openapi/explain.decorator.js';
+import { Quotas } from '#lib/quota/quotas.js';
 import { leaseText } from '../domain/jobs/slice.js';
 import { WorkOnSlice } from '../use-cases/jobs/work-on-slice.js';
 import {

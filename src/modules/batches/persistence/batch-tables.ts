@@ -1,6 +1,6 @@
+import type { KindTables } from '#kits/subscriptions/kind-adapter.js';
+import { deleteFrom } from '#kits/subscriptions/persistence/deleted-subscriptions.js';
 import type { EndpointHealth } from '#model/deliveries/delivery-shapes.js';
-import type { KindTables } from '#shared/subscriptions/kind-adapter.js';
-import { deleteFrom } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
 import { floorOf, type Progress } from '../domain/progress.js';
 import { LISTED_FILES } from './file.store.js';
 import { forgetMarkers } from './marker.store.js';

@@ -1,6 +1,6 @@
 import { Column, Entity, PrimaryColumn } from 'typeorm';
 
-import { asNumber } from '#common/database/entities.js';
+import { asNumber } from '#lib/database/entities.js';
 import type { EndpointHealth } from '#model/deliveries/delivery-shapes.js';
 
 /** A row of `subscriptions`: the state that the partitions of a subscription share. */

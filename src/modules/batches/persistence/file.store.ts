@@ -1,8 +1,8 @@
 import { MoreThan, type DataSource } from 'typeorm';
 
-import { byInteger, readPage } from '#common/collections/paging.js';
 import type { FilePage, WrittenFile } from '#kafka/contracts/batches.contracts.js';
 import type { PageRequest } from '#kafka/contracts/delivery-requests.js';
+import { byInteger, readPage } from '#lib/collections/paging.js';
 import { FileEntity, type SubscriptionEntity } from './batch.entity.js';
 import { findSubscription, lockSubscription, progressOf } from './subscription-rows.js';
 

@@ -2,7 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
 import type { DataSource, EntityManager } from 'typeorm';
 
-import { translateDatabaseError } from '#common/database/database.errors.js';
+import { translateDatabaseError } from '#lib/database/database.errors.js';
 import type { Markers } from '../pipeline/destinations/directory-folder.js';
 
 /** The names of marker files, in Postgres. Its methods throw DatabaseUnavailable. */

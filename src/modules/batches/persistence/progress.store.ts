@@ -2,17 +2,17 @@ import { Inject, Injectable } from '@nestjs/common';
 import pLimit from 'p-limit';
 import { Counter } from 'prom-client';
 
-import { FIRST_ID } from '#common/database/failover/heartbeat-table.js';
-import { MetricsRegistry } from '#common/metrics/metrics-registry.js';
-import { CLOCK, type Clock } from '#common/time/clock.js';
 import { fileWritten, type WrittenFile } from '#kafka/contracts/batches.contracts.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
 import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
-import { DeliveryMetrics } from '#shared/subscriptions/metrics/delivery-metrics.js';
-import { recordGaps } from '#shared/subscriptions/persistence/gaps.js';
-import { stepOperations } from '#shared/subscriptions/persistence/operations.js';
-import { AwaitedEvents } from '#shared/subscriptions/waits/awaited-events.js';
+import { DeliveryMetrics } from '#kits/subscriptions/metrics/delivery-metrics.js';
+import { recordGaps } from '#kits/subscriptions/persistence/gaps.js';
+import { stepOperations } from '#kits/subscriptions/persistence/operations.js';
+import { AwaitedEvents } from '#kits/subscriptions/waits/awaited-events.js';
+import { FIRST_ID } from '#lib/database/failover/heartbeat-table.js';
+import { MetricsRegistry } from '#lib/metrics/metrics-registry.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 import { floorOf, type Progress } from '../domain/progress.js';
 import type {
   BatchSubscription,

@@ -1,12 +1,12 @@
 import type { DataSource } from 'typeorm';
-import type { Seek } from '#shared/subscriptions/kind-adapter.js';
+import type { Seek } from '#kits/subscriptions/kind-adapter.js';
 
-import type { OperationState } from '#model/deliveries/delivery-shapes.js';
 import {
   runOnce,
   stepOperations,
   type NewOperation,
-} from '#shared/subscriptions/persistence/operations.js';
+} from '#kits/subscriptions/persistence/operations.js';
+import type { OperationState } from '#model/deliveries/delivery-shapes.js';
 import { movedTo } from '../domain/progress.js';
 import type { BatchSubscription } from '../pipeline/writing/writer-ports.js';
 import { ensurePartitions, findSubscription, progressOf } from './subscription-rows.js';

@@ -4,7 +4,7 @@ import type { EntityManager } from 'typeorm';
 import {
   keepSubscriptions,
   OF_KNOWN_SUBSCRIPTION,
-} from '#shared/subscriptions/persistence/deleted-subscriptions.js';
+} from '#kits/subscriptions/persistence/deleted-subscriptions.js';
 import { movedTo, type Progress } from '../domain/progress.js';
 import type { BatchSubscription } from '../pipeline/writing/writer-ports.js';
 import { SubscriptionEntity } from './batch.entity.js';

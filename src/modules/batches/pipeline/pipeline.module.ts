@@ -3,9 +3,9 @@ import { join } from 'node:path';
 import { Module } from '@nestjs/common';
 import type { ConfigType } from '@nestjs/config';
 
-import { storageConfig } from '#common/config/storage.config.js';
-import { Quotas } from '#common/quota/quotas.js';
-import { FilesDefinitions } from '#shared/subscriptions/file-settings/files-definitions.js';
+import { FilesDefinitions } from '#kits/subscriptions/file-settings/files-definitions.js';
+import { storageConfig } from '#lib/config/storage.config.js';
+import { Quotas } from '#lib/quota/quotas.js';
 import { DESTINATIONS, SPOOL } from '../domain/ports.js';
 import { MarkerStore } from '../persistence/marker.store.js';
 import { FileDestinations } from './destinations/file-destinations.js';

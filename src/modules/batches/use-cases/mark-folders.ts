@@ -1,6 +1,6 @@
 import { Injectable } from '@nestjs/common';
 
-import { messageOf } from '#common/errors/message-of.js';
+import { messageOf } from '#lib/errors/message-of.js';
 import { SUCCESS_MARKER } from '../domain/layout.js';
 import { FileStore } from '../persistence/file.store.js';
 import type { WriterServices } from '../pipeline/writing/writer-ports.js';

@@ -1,5 +1,5 @@
-import { errorClass } from '#common/errors/millrace-error.js';
-import { FieldInvalid } from '#common/http/request-errors.js';
+import { errorClass } from '#lib/errors/millrace-error.js';
+import { FieldInvalid } from '#lib/http/request-errors.js';
 
 /**
  * Kafka does not allow this name, or it starts with a reserved prefix (`millrace.`, `__`). Or the

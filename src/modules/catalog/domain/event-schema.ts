@@ -1,4 +1,4 @@
-import { FieldInvalid } from '#common/http/request-errors.js';
+import { FieldInvalid } from '#lib/http/request-errors.js';
 import type { CompatibilityMode, SchemaState } from '#model/topics/topic-state.js';
 import { SchemaTooLarge } from './catalog.errors.js';
 

@@ -1,4 +1,4 @@
-import { ENTITY_ID } from '#common/entities/ids.js';
+import { ENTITY_ID } from '#lib/entities/ids.js';
 import { reservedStartOf } from '#model/topics/topic-name-rules.js';
 import { TOPIC_NAME } from '#model/topics/topic-state.js';
 import { TopicNameInvalid } from './catalog.errors.js';

@@ -1,4 +1,4 @@
-import { FieldInvalid } from '#common/http/request-errors.js';
+import { FieldInvalid } from '#lib/http/request-errors.js';
 import type { SchemaValidator } from '#model/events/schema/compile-schema.js';
 import { ExampleMismatch, ExamplesTooLarge } from './catalog.errors.js';
 import { ANY_TYPE, depthOf, schemaLimits, type TypeDocumentation } from './event-schema.js';

@@ -1,12 +1,12 @@
 import { Controller, Get, Query } from '@nestjs/common';
 import { ApiOkResponse, ApiTags } from '@nestjs/swagger';
 
-import { DeclareScope } from '#common/http/route-access.js';
-import { Explain } from '#common/openapi/explain.decorator.js';
+import { DeclareScope } from '#lib/http/route-access.js';
+import { Explain } from '#lib/openapi/explain.decorator.js';
 import { InspectTopics } from '../use-cases/inspect-topics.js';
 import { TopicListQuery } from './topic.dto.js';
 
-import * as s from '#common/json/schema.js';
+import * as s from '#lib/json/schema.js';
 import * as sample from '#model/samples.js';
 
 /** Its path is not below `/v1/topics`, where each word can be the name of a topic. */

@@ -1,12 +1,12 @@
 import { Controller, HttpCode, Param, Post } from '@nestjs/common';
 import { ApiResponse, ApiTags } from '@nestjs/swagger';
 
-import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
+import { CurrentPrincipal } from '#kits/auth/current-principal.decorator.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { RequireScope } from '#kits/auth/require-scope.decorator.js';
+import { Explain, PathExamples } from '#lib/openapi/explain.decorator.js';
 import { testDeliverySchema, type TestDelivery } from '#model/deliveries/delivery-shapes.js';
 import { messageId } from '#model/samples.js';
-import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { SendExample } from '../use-cases/send-example.js';
 
 /** Tests of webhooks with the examples of the catalogue. */

@@ -1,16 +1,16 @@
 import { Controller, Get, HttpCode, Param, Post } from '@nestjs/common';
 import { ApiResponse, ApiTags } from '@nestjs/swagger';
 
-import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
-import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
+import { CurrentPrincipal } from '#kits/auth/current-principal.decorator.js';
 import {
   portalTestExample,
   portalTestSchema,
   portalTestView,
   type PortalTestView,
-} from '#shared/auth/portal/failure.dto.js';
-import { PortalRoute } from '#shared/auth/portal/portal-route.decorator.js';
-import type { Principal } from '#shared/auth/principal.js';
+} from '#kits/auth/portal/failure.dto.js';
+import { PortalRoute } from '#kits/auth/portal/portal-route.decorator.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { Explain, PathExamples } from '#lib/openapi/explain.decorator.js';
 import { ANY_TYPE, type SubjectSummary } from '../domain/event-schema.js';
 import { ManageSchemas } from '../use-cases/manage-schemas.js';
 import { SendExample } from '../use-cases/send-example.js';

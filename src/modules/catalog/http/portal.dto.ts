@@ -1,4 +1,4 @@
-import * as s from '#common/json/schema.js';
+import * as s from '#lib/json/schema.js';
 import type { SubjectSummary } from '../domain/event-schema.js';
 
 /** An event type as a customer sees it in a list. */

@@ -1,7 +1,7 @@
 import { Matches, registerDecorator } from 'class-validator';
 
-import { OptionalField } from '#common/http/fields.js';
-import { isJsonObject } from '#common/json/json-object.js';
+import { OptionalField } from '#lib/http/fields.js';
+import { isJsonObject } from '#lib/json/json-object.js';
 import {
   compatibilityModes,
   schemaCheckings,
@@ -12,7 +12,7 @@ import type { SchemaDocument, SubjectSummary } from '../domain/event-schema.js';
 import { exampleLimits } from '../domain/type-documentation.js';
 import type { FoundSchema } from '../use-cases/manage-schemas.js';
 
-import * as s from '#common/json/schema.js';
+import * as s from '#lib/json/schema.js';
 
 const isSchema = (value: unknown): boolean => typeof value === 'boolean' || isJsonObject(value);
 

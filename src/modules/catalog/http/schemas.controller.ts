@@ -15,21 +15,21 @@ import {
 import { ApiNoContentResponse, ApiResponse, ApiTags } from '@nestjs/swagger';
 import type { FastifyReply } from 'fastify';
 
-import { mapPage, type Page } from '#common/collections/paging.js';
-import { etagOf } from '#common/entities/etag.js';
-import { DryRunQuery } from '#common/http/dry-run-query.js';
-import { PageQuery } from '#common/http/page-query.js';
-import { RequestInvalid } from '#common/http/request-errors.js';
-import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
-import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
+import { CurrentPrincipal } from '#kits/auth/current-principal.decorator.js';
 import {
   OpenTo,
   pageOf,
   ShowsPayloads,
   viewOf,
-} from '#shared/auth/narrow-scopes/open-to.decorator.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { RequireScope } from '#shared/auth/require-scope.decorator.js';
+} from '#kits/auth/narrow-scopes/open-to.decorator.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { RequireScope } from '#kits/auth/require-scope.decorator.js';
+import { mapPage, type Page } from '#lib/collections/paging.js';
+import { etagOf } from '#lib/entities/etag.js';
+import { DryRunQuery } from '#lib/http/dry-run-query.js';
+import { PageQuery } from '#lib/http/page-query.js';
+import { RequestInvalid } from '#lib/http/request-errors.js';
+import { Explain, PathExamples } from '#lib/openapi/explain.decorator.js';
 import { ManageSchemas, type FoundSchema } from '../use-cases/manage-schemas.js';
 import { PutSchema, type PutSchemaInput } from '../use-cases/put-schema.js';
 import {
@@ -42,7 +42,7 @@ import {
   type SchemaView,
 } from './schema.dto.js';
 
-import * as s from '#common/json/schema.js';
+import * as s from '#lib/json/schema.js';
 import * as sample from '#model/samples.js';
 
 const MESSAGE = 'The version must be a positive integer.';

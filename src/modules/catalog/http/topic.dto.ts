@@ -1,7 +1,3 @@
-import { DryRunQuery } from '#common/http/dry-run-query.js';
-import { bodyOf, OptionalField, OptionalText, QueryFlag } from '#common/http/fields.js';
-import { PageQuery } from '#common/http/page-query.js';
-import * as s from '#common/json/schema.js';
 import {
   ADOPT_DESCRIPTION,
   deleteData,
@@ -9,6 +5,10 @@ import {
   topicSearch,
   type TopicView,
 } from '#kafka/contracts/catalog.contracts.js';
+import { DryRunQuery } from '#lib/http/dry-run-query.js';
+import { bodyOf, OptionalField, OptionalText, QueryFlag } from '#lib/http/fields.js';
+import { PageQuery } from '#lib/http/page-query.js';
+import * as s from '#lib/json/schema.js';
 import { topicInputSchema } from '#model/topics/topic-state.js';
 import type { Topic } from '../domain/topic.js';
 

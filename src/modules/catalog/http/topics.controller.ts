@@ -15,21 +15,21 @@ import {
 import { ApiNoContentResponse, ApiResponse, ApiTags } from '@nestjs/swagger';
 import type { FastifyReply } from 'fastify';
 
-import { mapPage, type Page } from '#common/collections/paging.js';
-import { DEV_MODE } from '#common/config/dev-mode.js';
-import { etagOf } from '#common/entities/etag.js';
-import { DeclareScope } from '#common/http/route-access.js';
-import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
 import {
   topicExample,
   topicInputExample,
   topicSchema,
   type TopicView,
 } from '#kafka/contracts/catalog.contracts.js';
-import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
-import { OpenTo, pageOf, viewOf } from '#shared/auth/narrow-scopes/open-to.decorator.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { RequireScope } from '#shared/auth/require-scope.decorator.js';
+import { CurrentPrincipal } from '#kits/auth/current-principal.decorator.js';
+import { OpenTo, pageOf, viewOf } from '#kits/auth/narrow-scopes/open-to.decorator.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { RequireScope } from '#kits/auth/require-scope.decorator.js';
+import { mapPage, type Page } from '#lib/collections/paging.js';
+import { DEV_MODE } from '#lib/config/dev-mode.js';
+import { etagOf } from '#lib/entities/etag.js';
+import { DeclareScope } from '#lib/http/route-access.js';
+import { Explain, PathExamples } from '#lib/openapi/explain.decorator.js';
 import type { Topic } from '../domain/topic.js';
 import { DeleteTopic } from '../use-cases/delete-topic.js';
 import { InspectTopics } from '../use-cases/inspect-topics.js';
@@ -43,7 +43,7 @@ import {
   topicView,
 } from './topic.dto.js';
 
-import * as s from '#common/json/schema.js';
+import * as s from '#lib/json/schema.js';
 import * as sample from '#model/samples.js';
 
 const show = (reply: FastifyReply, topic: Topic): TopicView => {

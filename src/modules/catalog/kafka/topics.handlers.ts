@@ -1,7 +1,6 @@
 import { Controller } from '@nestjs/common';
 import { Payload } from '@nestjs/microservices';
 
-import { DEFAULT_PAGE_LIMIT, fitPage, mapPage, type Page } from '#common/collections/paging.js';
 import {
   checkEventTypes,
   checkTopic,
@@ -13,10 +12,11 @@ import {
 } from '#kafka/contracts/catalog.contracts.js';
 import { MAX_REPLY_BYTES, type RequestOf } from '#kafka/contracts/contract.js';
 import { HandlesRequest } from '#kafka/transport/server/handles.decorators.js';
-import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
-import { OpenTo, pageOf, viewOf } from '#shared/auth/narrow-scopes/open-to.decorator.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { RequireScope } from '#shared/auth/require-scope.decorator.js';
+import { CurrentPrincipal } from '#kits/auth/current-principal.decorator.js';
+import { OpenTo, pageOf, viewOf } from '#kits/auth/narrow-scopes/open-to.decorator.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { RequireScope } from '#kits/auth/require-scope.decorator.js';
+import { DEFAULT_PAGE_LIMIT, fitPage, mapPage, type Page } from '#lib/collections/paging.js';
 import { topicView } from '../http/topic.dto.js';
 import { SchemaStore } from '../persistence/schema.store.js';
 import { DeleteTopic } from '../use-cases/delete-topic.js';

@@ -2,7 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource, MoreThan, type EntityManager } from 'typeorm';
 
-import { rowOf } from '#common/database/entities.js';
+import { rowOf } from '#lib/database/entities.js';
 import type { SchemaSubject, SchemaVersion, SubjectSummary } from '../domain/event-schema.js';
 import { SchemaSubjectEntity } from './schema-subject.entity.js';
 import { SchemaVersionEntity } from './schema-version.entity.js';

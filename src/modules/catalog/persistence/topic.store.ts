@@ -2,7 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource, Not, QueryFailedError, type EntityManager } from 'typeorm';
 
-import { allRows } from '#common/database/all-rows.js';
+import { allRows } from '#lib/database/all-rows.js';
 import { TopicBusy } from '../domain/catalog.errors.js';
 import type { Topic } from '../domain/topic.js';
 import { TopicEntity } from './topic.entity.js';

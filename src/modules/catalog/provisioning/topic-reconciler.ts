@@ -1,7 +1,7 @@
 import { Injectable } from '@nestjs/common';
 
-import type { PeriodicTask } from '#common/async/periodic-task.js';
-import { TaskRunner } from '#common/async/task-runner.js';
+import type { PeriodicTask } from '#lib/async/periodic-task.js';
+import { TaskRunner } from '#lib/async/task-runner.js';
 import { ReconcileTopics } from '../use-cases/reconcile-topics.js';
 
 /** Maximum delay until Millrace detects a change in Kafka if nobody reads the topic. */

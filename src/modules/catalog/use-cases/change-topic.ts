@@ -1,20 +1,20 @@
 import { Injectable } from '@nestjs/common';
 
-import { requireIfMatch } from '#common/entities/etag.js';
 import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
 import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable, InjectUnitOfWork } from '#kafka/transport/tokens.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { LogPositions } from '#kits/subscriptions/positions/log-positions.js';
+import { auditEntry, topicSubject } from '#kits/telemetry/audit/audit-entry.js';
+import { recordAction } from '#kits/telemetry/audit/record-action.js';
+import { requireIfMatch } from '#lib/entities/etag.js';
 import { delayProblem } from '#model/events/delay.js';
 import { flowSettingsOf, type SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { inTopic } from '#model/subscriptions/subscription-topics.js';
 import type { TopicInput } from '#model/topics/topic-state.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { LogPositions } from '#shared/subscriptions/positions/log-positions.js';
-import { auditEntry, topicSubject } from '#shared/telemetry/audit/audit-entry.js';
-import { recordAction } from '#shared/telemetry/audit/record-action.js';
 import {
   OutcomesNotShared,
   RetentionBelowDelay,

@@ -1,8 +1,6 @@
 import { Inject, Injectable } from '@nestjs/common';
 import type { ConfigType } from '@nestjs/config';
 
-import { within } from '#common/async/wait.js';
-import { notificationsConfig } from '#common/config/notifications.config.js';
 import type { BacklogPage } from '#kafka/contracts/backlog.contracts.js';
 import { findRunningJobs } from '#kafka/contracts/batches.contracts.js';
 import { requestsByKind } from '#kafka/contracts/requests-by-kind.js';
@@ -14,6 +12,8 @@ import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectRequestClient, InjectStateTable } from '#kafka/transport/tokens.js';
 import { TransportCore } from '#kafka/transport/transport-core.js';
 import { TransportUnavailable } from '#kafka/transport/transport.errors.js';
+import { within } from '#lib/async/wait.js';
+import { notificationsConfig } from '#lib/config/notifications.config.js';
 import type { SourceState } from '#model/publishing/source-state.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { inTopic, readTopics } from '#model/subscriptions/subscription-topics.js';

@@ -1,11 +1,11 @@
 import { Injectable } from '@nestjs/common';
 
-import { WakeUp } from '#common/async/wake-up.js';
 import { sourcesState } from '#kafka/contracts/sources.contracts.js';
 import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
 import { TransportUnavailable } from '#kafka/transport/transport.errors.js';
+import { WakeUp } from '#lib/async/wake-up.js';
 import { lacksTenant, type Audience } from '#model/events/tenant-rule.js';
 import type { SourceState } from '#model/publishing/source-state.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';

@@ -1,17 +1,17 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import { newUid } from '#common/entities/ids.js';
-import { MemoryGuard } from '#common/health/memory-guard.js';
-import { CLOCK, type Clock } from '#common/time/clock.js';
 import { LogRequestInvalid, LogTopicExists } from '#kafka/client/log.errors.js';
 import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { LogPositions } from '#kits/subscriptions/positions/log-positions.js';
+import { auditEntry, topicSubject } from '#kits/telemetry/audit/audit-entry.js';
+import { recordAction } from '#kits/telemetry/audit/record-action.js';
+import { newUid } from '#lib/entities/ids.js';
+import { MemoryGuard } from '#lib/health/memory-guard.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 import type { TopicInput } from '#model/topics/topic-state.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { LogPositions } from '#shared/subscriptions/positions/log-positions.js';
-import { auditEntry, topicSubject } from '#shared/telemetry/audit/audit-entry.js';
-import { recordAction } from '#shared/telemetry/audit/record-action.js';
 import { TopicBusy } from '../domain/catalog.errors.js';
 import { requireUsableHeaders } from '../domain/header-mode.js';
 import { newTopicSettings, requireSameInKafka } from '../domain/topic-change.js';

@@ -1,17 +1,17 @@
 import { Injectable } from '@nestjs/common';
 
-import { requireIfMatch } from '#common/entities/etag.js';
 import type { AuditEntry } from '#kafka/contracts/audit.contracts.js';
 import { countSubscriptions } from '#kafka/contracts/subscriptions.contracts.js';
 import { findUndelivered } from '#kafka/contracts/webhooks.contracts.js';
 import { RequestClient } from '#kafka/transport/client/request-client.js';
 import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { InjectRequestClient, InjectUnitOfWork } from '#kafka/transport/tokens.js';
+import { requireTopic } from '#kits/auth/permissions.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { auditEntry, topicSubject } from '#kits/telemetry/audit/audit-entry.js';
+import { recordAction } from '#kits/telemetry/audit/record-action.js';
+import { requireIfMatch } from '#lib/entities/etag.js';
 import { TopicNotFound } from '#model/events/topic.errors.js';
-import { requireTopic } from '#shared/auth/permissions.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { auditEntry, topicSubject } from '#shared/telemetry/audit/audit-entry.js';
-import { recordAction } from '#shared/telemetry/audit/record-action.js';
 import {
   CatalogReadOnly,
   DataDeleteRequired,

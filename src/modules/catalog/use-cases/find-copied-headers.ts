@@ -1,12 +1,12 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import { TaskRunner } from '#common/async/task-runner.js';
-import { messageOf } from '#common/errors/message-of.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import { LogForbidden, LogOffsetOutOfRange, LogUnreadable } from '#kafka/client/log.errors.js';
 import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import { TaskRunner } from '#lib/async/task-runner.js';
+import { messageOf } from '#lib/errors/message-of.js';
 import { signOfCopiedHeaders } from '#model/events/copied-headers.js';
 import type { TopicState } from '#model/topics/topic-state.js';
 import { WarnOfCopiedHeaders } from './warn-of-copied-headers.js';

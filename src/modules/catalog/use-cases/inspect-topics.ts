@@ -1,16 +1,16 @@
 import { Injectable, Inject } from '@nestjs/common';
 import type { ConfigType } from '@nestjs/config';
 
-import { byText, mapPage, pageOf, readPage, type Page } from '#common/collections/paging.js';
-import { contains } from '#common/collections/sorted-page.js';
-import { kafkaConfig } from '#common/config/kafka.config.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import { LogUnavailable, LogTopicGone } from '#kafka/client/log.errors.js';
+import { requireAnyScope, requireTopic } from '#kits/auth/permissions.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { offlineOf } from '#kits/subscriptions/positions/topic-ends.js';
+import { byText, mapPage, pageOf, readPage, type Page } from '#lib/collections/paging.js';
+import { contains } from '#lib/collections/sorted-page.js';
+import { kafkaConfig } from '#lib/config/kafka.config.js';
 import { TopicNotFound } from '#model/events/topic.errors.js';
 import { isOfferedName } from '#model/topics/topic-name-rules.js';
-import { requireAnyScope, requireTopic } from '#shared/auth/permissions.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { offlineOf } from '#shared/subscriptions/positions/topic-ends.js';
 import type { Topic } from '../domain/topic.js';
 import { TopicStore } from '../persistence/topic.store.js';
 import { ReconcileTopics } from './reconcile-topics.js';

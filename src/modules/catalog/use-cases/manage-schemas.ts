@@ -1,10 +1,13 @@
 import { Injectable } from '@nestjs/common';
 
-import { byText, readPage, type Page } from '#common/collections/paging.js';
-import { requireIfMatch } from '#common/entities/etag.js';
 import { schemasState } from '#kafka/contracts/catalog.contracts.js';
 import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { auditEntry, topicSubject } from '#kits/telemetry/audit/audit-entry.js';
+import { recordAction } from '#kits/telemetry/audit/record-action.js';
+import { byText, readPage, type Page } from '#lib/collections/paging.js';
+import { requireIfMatch } from '#lib/entities/etag.js';
 import { EventData } from '#model/events/event-data.js';
 import { shapeEvent } from '#model/events/transform/transform.js';
 import {
@@ -12,9 +15,6 @@ import {
   type CustomerTransform,
   type SchemaChecking,
 } from '#model/topics/topic-state.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { auditEntry, topicSubject } from '#shared/telemetry/audit/audit-entry.js';
-import { recordAction } from '#shared/telemetry/audit/record-action.js';
 import { SchemaNotFound, CatalogReadOnly } from '../domain/catalog.errors.js';
 import type { SchemaSubject, SchemaVersion, SubjectSummary } from '../domain/event-schema.js';
 import { SchemaStore } from '../persistence/schema.store.js';

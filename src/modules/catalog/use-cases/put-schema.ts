@@ -1,20 +1,20 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import { requireIfMatch } from '#common/entities/etag.js';
-import { newUid } from '#common/entities/ids.js';
-import { MemoryGuard } from '#common/health/memory-guard.js';
-import { CLOCK, type Clock } from '#common/time/clock.js';
 import { schemasState } from '#kafka/contracts/catalog.contracts.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
 import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
+import { requireTopic } from '#kits/auth/permissions.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { auditEntry, topicSubject } from '#kits/telemetry/audit/audit-entry.js';
+import { recordAction } from '#kits/telemetry/audit/record-action.js';
+import { requireIfMatch } from '#lib/entities/etag.js';
+import { newUid } from '#lib/entities/ids.js';
+import { MemoryGuard } from '#lib/health/memory-guard.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 import { compileSchema } from '#model/events/schema/compile-schema.js';
 import { TopicNotFound } from '#model/events/topic.errors.js';
 import { schemaCheckingOf } from '#model/topics/topic-state.js';
-import { requireTopic } from '#shared/auth/permissions.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { auditEntry, topicSubject } from '#shared/telemetry/audit/audit-entry.js';
-import { recordAction } from '#shared/telemetry/audit/record-action.js';
 import { CatalogReadOnly, SchemaVersionConflict } from '../domain/catalog.errors.js';
 import { requireDecidable } from '../domain/compatibility/compatibility.js';
 import type { Fits } from '../domain/compatibility/inclusion.js';
@@ -70,7 +70,7 @@ export class PutSchema {
     private readonly memory: MemoryGuard,
   ) {}
 
-  /** @throws the errors of the catalog and of src/shared/auth, SchemaInvalid, PreconditionFailed */
+  /** @throws the errors of the catalog and of src/kits/auth, SchemaInvalid, PreconditionFailed */
   async execute(principal: Principal, input: PutSchemaInput): Promise<PutSchemaResult> {
     requireEventType(input.type);
     requireTopic(principal, input.topic);

@@ -1,15 +1,15 @@
 import { Inject, Injectable } from '@nestjs/common';
 import type { ConfigType } from '@nestjs/config';
 
-import { kafkaConfig } from '#common/config/kafka.config.js';
-import { registryConfig } from '#common/config/registry.config.js';
-import { requireIfMatch } from '#common/entities/etag.js';
+import { requireTopic } from '#kits/auth/permissions.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { RegistryNotConfigured } from '#kits/schema-registry/registry.errors.js';
+import { kafkaConfig } from '#lib/config/kafka.config.js';
+import { registryConfig } from '#lib/config/registry.config.js';
+import { requireIfMatch } from '#lib/entities/etag.js';
 import { TopicNotFound } from '#model/events/topic.errors.js';
 import { requireCustomerTransform } from '#model/events/transform/hidden-fields.js';
 import { usesRegistry, type TopicInput } from '#model/topics/topic-state.js';
-import { requireTopic } from '#shared/auth/permissions.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { RegistryNotConfigured } from '#shared/schema-registry/registry.errors.js';
 import { CatalogReadOnly } from '../domain/catalog.errors.js';
 import { requireTopicName } from '../domain/topic-name.js';
 import type { Topic } from '../domain/topic.js';
@@ -54,7 +54,7 @@ export class PutTopic {
   ) {}
 
   /**
-   * @throws the errors of the catalog and of src/shared/auth, LogError, PreconditionFailed,
+   * @throws the errors of the catalog and of src/kits/auth, LogError, PreconditionFailed,
    *   RegistryNotConfigured, TransformInvalid
    */
   async execute(

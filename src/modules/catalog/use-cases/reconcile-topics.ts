@@ -1,9 +1,9 @@
 import { Injectable, Logger } from '@nestjs/common';
 
-import { messageOf } from '#common/errors/message-of.js';
 import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
+import { messageOf } from '#lib/errors/message-of.js';
 import { type Topic, differs, topicStateOf, withFacts } from '../domain/topic.js';
 import { TopicStore } from '../persistence/topic.store.js';
 import { KafkaTopics } from '../provisioning/kafka-topics.js';

@@ -1,14 +1,14 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import { newUid } from '#common/entities/ids.js';
-import { CLOCK, type Clock } from '#common/time/clock.js';
 import { testTimeoutMs, testWebhook } from '#kafka/contracts/webhooks.contracts.js';
 import { RequestClient } from '#kafka/transport/client/request-client.js';
 import { InjectRequestClient } from '#kafka/transport/tokens.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { SubscriptionDirectory } from '#kits/subscriptions/subscription-directory.js';
+import { newUid } from '#lib/entities/ids.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 import type { TestDelivery } from '#model/deliveries/delivery-shapes.js';
 import { inTopic, subscribedTopics } from '#model/subscriptions/subscription-topics.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
 import { ExampleNotFound, SchemaNotFound } from '../domain/catalog.errors.js';
 import { SchemaStore } from '../persistence/schema.store.js';
 

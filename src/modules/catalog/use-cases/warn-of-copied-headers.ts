@@ -1,8 +1,5 @@
 import { Inject, Injectable, Logger } from '@nestjs/common';
 
-import { HealthRegistry, type HealthState } from '#common/health/health-registry.js';
-import { describeCopiedHeaders } from '#common/text/describe-copied-headers.js';
-import { CLOCK, type Clock } from '#common/time/clock.js';
 import { keysState } from '#kafka/contracts/access.contracts.js';
 import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import { incidentReported } from '#kafka/contracts/incidents.contracts.js';
@@ -10,6 +7,9 @@ import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js'
 import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable, InjectUnitOfWork } from '#kafka/transport/tokens.js';
+import { HealthRegistry, type HealthState } from '#lib/health/health-registry.js';
+import { describeCopiedHeaders } from '#lib/text/describe-copied-headers.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 import type { KeyState } from '#model/access/key-state.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { subscribedTopics } from '#model/subscriptions/subscription-topics.js';

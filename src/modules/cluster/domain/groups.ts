@@ -1,4 +1,4 @@
-import { groupBy } from '#common/collections/group-by.js';
+import { groupBy } from '#lib/collections/group-by.js';
 import {
   partitionName,
   type Commit,

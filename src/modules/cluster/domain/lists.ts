@@ -1,4 +1,4 @@
-import type { Sorting } from '#common/collections/sorted-page.js';
+import type { Sorting } from '#lib/collections/sorted-page.js';
 import type { TopicPartition } from '#model/log/log-record.js';
 import type { GroupPartition, GroupSummary } from './groups.js';
 import { partitionStates, type Partition, type Topic } from './topics.js';

@@ -1,8 +1,8 @@
 import { Controller, Get, Param, Query } from '@nestjs/common';
 import { ApiOkResponse, ApiTags } from '@nestjs/swagger';
 
-import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
-import { RequireScope } from '#shared/auth/require-scope.decorator.js';
+import { RequireScope } from '#kits/auth/require-scope.decorator.js';
+import { Explain, PathExamples } from '#lib/openapi/explain.decorator.js';
 import { InspectCluster } from '../use-cases/inspect-cluster.js';
 import { InspectGroups } from '../use-cases/inspect-groups.js';
 import {

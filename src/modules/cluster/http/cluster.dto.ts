@@ -1,7 +1,7 @@
-import { OptionalField, OptionalText, QueryInteger } from '#common/http/fields.js';
-import { SortedQuery } from '#common/http/page-query.js';
-import * as s from '#common/json/schema.js';
 import { aclOperations } from '#kafka/client/inspect/read-permissions.js';
+import { OptionalField, OptionalText, QueryInteger } from '#lib/http/fields.js';
+import { SortedQuery } from '#lib/http/page-query.js';
+import * as s from '#lib/json/schema.js';
 import {
   brokerStates,
   clusterParts,

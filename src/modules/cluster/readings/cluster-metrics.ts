@@ -1,8 +1,8 @@
 import { Injectable } from '@nestjs/common';
 import { Gauge } from 'prom-client';
 
-import type { CachedReading } from '#common/async/cached-reading.js';
-import { MetricsRegistry } from '#common/metrics/metrics-registry.js';
+import type { CachedReading } from '#lib/async/cached-reading.js';
+import { MetricsRegistry } from '#lib/metrics/metrics-registry.js';
 import { brokerStates, type Disk } from '#model/log/cluster-info.js';
 import { quorumOf } from '../domain/nodes.js';
 import { sumOfKnown } from '../domain/numbers.js';

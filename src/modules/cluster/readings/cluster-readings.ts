@@ -1,8 +1,6 @@
 import { Inject, Injectable, Logger, type OnModuleDestroy } from '@nestjs/common';
 import type { ConfigType } from '@nestjs/config';
 
-import { CachedReading } from '#common/async/cached-reading.js';
-import { kafkaConfig } from '#common/config/kafka.config.js';
 import { ClusterInspector } from '#kafka/client/inspect/cluster-inspector.js';
 import { ownPermissions, type Permission } from '#kafka/client/inspect/read-permissions.js';
 import { LogUnavailable } from '#kafka/client/log.errors.js';
@@ -10,6 +8,8 @@ import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import { CachedReading } from '#lib/async/cached-reading.js';
+import { kafkaConfig } from '#lib/config/kafka.config.js';
 import type { DiskInfo, Layout, Observed, TopicInfo } from '#model/log/cluster-info.js';
 import { isOfferedName } from '#model/topics/topic-name-rules.js';
 import type { TopicState } from '#model/topics/topic-state.js';

@@ -1,7 +1,7 @@
 import { Injectable, type OnApplicationBootstrap } from '@nestjs/common';
 
-import { diskStateOf, inMegabytes } from '#common/health/disk-space.js';
-import { HealthRegistry, type HealthState } from '#common/health/health-registry.js';
+import { diskStateOf, inMegabytes } from '#lib/health/disk-space.js';
+import { HealthRegistry, type HealthState } from '#lib/health/health-registry.js';
 import { replicationWarnings } from '../domain/warnings.js';
 import { ClusterReadings } from '../readings/cluster-readings.js';
 

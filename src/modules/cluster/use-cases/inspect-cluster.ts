@@ -1,13 +1,13 @@
 import { Injectable } from '@nestjs/common';
 
+import { describePermission, type Permission } from '#kafka/client/inspect/read-permissions.js';
 import {
   contains,
   passes,
   sortedPage,
   type ColumnOf,
   type PageRequest,
-} from '#common/collections/sorted-page.js';
-import { describePermission, type Permission } from '#kafka/client/inspect/read-permissions.js';
+} from '#lib/collections/sorted-page.js';
 import { partitionList, topicList } from '../domain/lists.js';
 import { brokersOf, quorumOf } from '../domain/nodes.js';
 import { countIn } from '../domain/topics.js';

@@ -1,13 +1,13 @@
 import { Injectable } from '@nestjs/common';
 
+import { LogUnavailable } from '#kafka/client/log.errors.js';
 import {
   contains,
   passes,
   sortedPage,
   type ColumnOf,
   type PageRequest,
-} from '#common/collections/sorted-page.js';
-import { LogUnavailable } from '#kafka/client/log.errors.js';
+} from '#lib/collections/sorted-page.js';
 import { GroupNotFound } from '../domain/cluster.errors.js';
 import { membersOf } from '../domain/groups.js';
 import { groupList, positionList } from '../domain/lists.js';

@@ -1,8 +1,8 @@
 import { hash } from 'node:crypto';
 
-import type { MillraceError } from '#common/errors/millrace-error.js';
+import { IdempotencyKeyReused, repeats } from '#kits/publishing/idempotency-key.js';
+import type { MillraceError } from '#lib/errors/millrace-error.js';
 import type { CloudEvent } from '#model/events/cloud-event.js';
-import { IdempotencyKeyReused, repeats } from '#shared/publishing/idempotency-key.js';
 
 /** A caller's own name for an event. The event is stored once for this name, its topic and tenant. */
 export interface Deduplication {

@@ -1,4 +1,4 @@
-import type { EventFault } from '#shared/publishing/domain/check-schema.js';
+import type { EventFault } from '#kits/publishing/domain/check-schema.js';
 
 /** Publishers choose types, tenants and member names, so everything about faults has a limit. */
 export const faultLimits = { unsavedGroups: 5_000, groupsPerTopic: 1_000, days: 7 } as const;

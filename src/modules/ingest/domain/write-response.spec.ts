@@ -1,8 +1,8 @@
 import * as fc from 'fast-check';
 
+import { acceptAll, type Admission } from '#kits/publishing/domain/accept-event.js';
+import { storedEvents } from '#kits/publishing/domain/stored-events.js';
 import { messageId } from '#model/events/message-id.js';
-import { acceptAll, type Admission } from '#shared/publishing/domain/accept-event.js';
-import { storedEvents } from '#shared/publishing/domain/stored-events.js';
 import { anyEvent } from '../../../../test/support/event-arbitraries.js';
 import { writeResponse } from './write-response.js';
 

@@ -1,6 +1,6 @@
-import { Fragment, JsonWriter } from '#common/json/json-writer.js';
+import { eventAt, type StoredEvents } from '#kits/publishing/domain/stored-events.js';
+import { Fragment, JsonWriter } from '#lib/json/json-writer.js';
 import { writeMessageId } from '#model/events/codec/write-event.js';
-import { eventAt, type StoredEvents } from '#shared/publishing/domain/stored-events.js';
 
 const CLOSE_BRACE = 0x7d;
 const COMMA = 0x2c;

@@ -1,16 +1,16 @@
 import { Injectable, type OnModuleInit } from '@nestjs/common';
 import type { FastifyReply } from 'fastify';
 
-import type { Principal } from '#shared/auth/principal.js';
-import { resultOf } from '#shared/publishing/domain/stored-events.js';
-import { EventRoutes, type EventsRequest } from '#shared/publishing/event-routes.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { resultOf } from '#kits/publishing/domain/stored-events.js';
+import { EventRoutes, type EventsRequest } from '#kits/publishing/event-routes.js';
+import { IDEMPOTENCY_SECONDS, type Idempotency } from '#kits/publishing/idempotency-key.js';
 import {
   eventsOf,
   inRequestOrder,
   responseItemsOf,
   type RequestedEvents,
-} from '#shared/publishing/requested-events.js';
-import { IDEMPOTENCY_SECONDS, type Idempotency } from '#shared/publishing/idempotency-key.js';
+} from '#kits/publishing/requested-events.js';
 import type { Deduplication } from '../domain/deduplication.js';
 import { writeResponse } from '../domain/write-response.js';
 import { PublishEachEvent, type PartialResult } from '../use-cases/publish-each-event.js';

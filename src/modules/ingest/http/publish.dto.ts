@@ -1,14 +1,14 @@
-import * as s from '#common/json/schema.js';
-import { explanation } from '#common/openapi/explain.decorator.js';
-import type { OpenApiOperation } from '#common/openapi/openapi-registry.js';
-import { publishedEventSchema } from '#model/publishing/published-event.js';
-import * as sample from '#model/samples.js';
 import {
   eventsExamples,
   eventsInput,
   failedItemSchema,
   problem,
-} from '#shared/publishing/event-routes.dto.js';
+} from '#kits/publishing/event-routes.dto.js';
+import * as s from '#lib/json/schema.js';
+import { explanation } from '#lib/openapi/explain.decorator.js';
+import type { OpenApiOperation } from '#lib/openapi/openapi-registry.js';
+import { publishedEventSchema } from '#model/publishing/published-event.js';
+import * as sample from '#model/samples.js';
 
 /** OpenAPI of the publish route, which is not a Nest controller. */
 export const publishOperation = {

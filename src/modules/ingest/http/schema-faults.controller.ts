@@ -1,15 +1,15 @@
 import { Controller, Get, Param } from '@nestjs/common';
 import { ApiOkResponse, ApiTags } from '@nestjs/swagger';
 
-import * as s from '#common/json/schema.js';
-import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
+import { CurrentPrincipal } from '#kits/auth/current-principal.decorator.js';
+import { OpenTo, viewOf } from '#kits/auth/narrow-scopes/open-to.decorator.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { RequireScope } from '#kits/auth/require-scope.decorator.js';
+import { faultReasons } from '#kits/publishing/domain/check-schema.js';
+import * as s from '#lib/json/schema.js';
+import { Explain, PathExamples } from '#lib/openapi/explain.decorator.js';
 import * as sample from '#model/samples.js';
 import { schemaCheckings } from '#model/topics/topic-state.js';
-import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
-import { OpenTo, viewOf } from '#shared/auth/narrow-scopes/open-to.decorator.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { RequireScope } from '#shared/auth/require-scope.decorator.js';
-import { faultReasons } from '#shared/publishing/domain/check-schema.js';
 import { ListSchemaFaults, type SchemaFaultReport } from '../use-cases/list-schema-faults.js';
 
 const ofLastEvent = s.integer('Of the last event.');

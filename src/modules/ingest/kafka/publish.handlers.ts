@@ -5,11 +5,11 @@ import { publishEvents } from '#kafka/contracts/ingest.contracts.js';
 import { HandlesRequest } from '#kafka/transport/server/handles.decorators.js';
 import { MessageContext } from '#kafka/transport/server/message-context.js';
 import { JsonReply } from '#kafka/transport/server/special-replies.js';
+import { CurrentPrincipal } from '#kits/auth/current-principal.decorator.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { RequireScope } from '#kits/auth/require-scope.decorator.js';
 import { parseJsonBatchBytes } from '#model/events/codec/json-format.js';
 import { withTrace } from '#model/events/trace-context.js';
-import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { writeResponse } from '../domain/write-response.js';
 import { PublishEvents } from '../use-cases/publish-events.js';
 

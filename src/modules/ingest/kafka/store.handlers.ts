@@ -6,7 +6,7 @@ import { noteRateUses, storeEvents, takeRate } from '#kafka/contracts/ingest.con
 import { HandlesRequest } from '#kafka/transport/server/handles.decorators.js';
 import { MessageContext } from '#kafka/transport/server/message-context.js';
 import { toErrorOnWire } from '#kafka/transport/wire/wire-error.js';
-import { payloadsIn } from '#shared/publishing/attached-events.js';
+import { payloadsIn } from '#kits/publishing/attached-events.js';
 import { LimitTenantRates } from '../use-cases/limit-tenant-rates.js';
 import { StoreEntries } from '../use-cases/store-entries.js';
 

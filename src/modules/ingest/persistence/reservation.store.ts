@@ -2,12 +2,12 @@ import { Inject, Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource } from 'typeorm';
 
-import { isAhead } from '#common/database/deadlines.js';
-import { GroupCommit } from '#common/async/group-commit.js';
-import { TaskRunner } from '#common/async/task-runner.js';
-import { arrayOf, columnsOf } from '#common/database/columns-of.js';
-import { prepared } from '#common/database/session.js';
-import { CLOCK, type Clock } from '#common/time/clock.js';
+import { GroupCommit } from '#lib/async/group-commit.js';
+import { TaskRunner } from '#lib/async/task-runner.js';
+import { arrayOf, columnsOf } from '#lib/database/columns-of.js';
+import { isAhead } from '#lib/database/deadlines.js';
+import { prepared } from '#lib/database/session.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 import type { Place } from '../domain/deduplication.js';
 import type {
   Reservation,

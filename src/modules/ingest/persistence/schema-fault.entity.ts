@@ -1,6 +1,6 @@
 import { Column, Entity, PrimaryColumn } from 'typeorm';
 
-import { asNumber, nullAsEmpty } from '#common/database/entities.js';
+import { asNumber, nullAsEmpty } from '#lib/database/entities.js';
 import type { FaultGroup } from '../domain/fault-tally.js';
 
 /** A row of `schema_faults`. */

@@ -2,10 +2,10 @@ import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource } from 'typeorm';
 
-import { lockKey, takeLock } from '#common/database/advisory-lock.js';
-import { queryEntities } from '#common/database/entities.js';
 import type { ClearRequest } from '#kafka/contracts/tenant-deletion.contracts.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
+import { lockKey, takeLock } from '#lib/database/advisory-lock.js';
+import { queryEntities } from '#lib/database/entities.js';
 import { faultLimits, type FaultGroup } from '../domain/fault-tally.js';
 import { SchemaFaultEntity } from './schema-fault.entity.js';
 

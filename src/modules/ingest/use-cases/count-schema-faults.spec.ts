@@ -1,7 +1,7 @@
 import { jest } from '@jest/globals';
 
-import { TaskRunner } from '#common/async/task-runner.js';
-import { systemClock } from '#common/time/clock.js';
+import { TaskRunner } from '#lib/async/task-runner.js';
+import { systemClock } from '#lib/time/clock.js';
 import { CountSchemaFaults } from './count-schema-faults.js';
 
 describe('the count of schema faults', () => {

@@ -1,11 +1,11 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import { TaskRunner } from '#common/async/task-runner.js';
-import { CLOCK, type Clock } from '#common/time/clock.js';
+import type { AcceptedEvent } from '#kits/publishing/domain/accept-event.js';
+import { isNew, type PublishOutcome } from '#kits/publishing/domain/stored-events.js';
+import { PublishMetrics } from '#kits/publishing/writing/publish-metrics.js';
+import { TaskRunner } from '#lib/async/task-runner.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 import type { TopicState } from '#model/topics/topic-state.js';
-import type { AcceptedEvent } from '#shared/publishing/domain/accept-event.js';
-import { isNew, type PublishOutcome } from '#shared/publishing/domain/stored-events.js';
-import { PublishMetrics } from '#shared/publishing/writing/publish-metrics.js';
 import { FaultTally } from '../domain/fault-tally.js';
 import { SchemaFaultStore } from '../persistence/schema-fault.store.js';
 

@@ -2,21 +2,21 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Inject, Injectable } from '@nestjs/common';
 import pLimit from 'p-limit';
 
-import { groupBy } from '#common/collections/group-by.js';
-import type { Holder } from '#common/quota/quota.js';
-import { Quotas } from '#common/quota/quotas.js';
-import { CLOCK, type Clock } from '#common/time/clock.js';
 import { BoundedScan, peekUntil } from '#kafka/client/bounded-scan.js';
 import { EVENT_LOG, type EventLog, type TopicDescription } from '#kafka/client/event-log.js';
 import { LogUnavailable } from '#kafka/client/log.errors.js';
 import { partitionFor } from '#kafka/client/publish/batcher.js';
+import type { AcceptedEvent } from '#kits/publishing/domain/accept-event.js';
+import { callIdOf, withCallId, type ClientCall } from '#kits/publishing/domain/client-call.js';
+import type { Position, PublishOutcome } from '#kits/publishing/domain/stored-events.js';
+import { PublishMetrics } from '#kits/publishing/writing/publish-metrics.js';
+import { groupBy } from '#lib/collections/group-by.js';
+import type { Holder } from '#lib/quota/quota.js';
+import { Quotas } from '#lib/quota/quotas.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 import type { CloudEvent } from '#model/events/cloud-event.js';
 import { fromRecord } from '#model/events/codec/kafka-binding.js';
 import { messageId } from '#model/events/message-id.js';
-import type { AcceptedEvent } from '#shared/publishing/domain/accept-event.js';
-import { callIdOf, withCallId, type ClientCall } from '#shared/publishing/domain/client-call.js';
-import type { Position, PublishOutcome } from '#shared/publishing/domain/stored-events.js';
-import { PublishMetrics } from '#shared/publishing/writing/publish-metrics.js';
 
 /** Another process may have stamped the first attempt's record, with a clock that is behind. */
 const CLOCK_SKEW_MS = 2_000;

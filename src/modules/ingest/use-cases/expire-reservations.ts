@@ -1,7 +1,7 @@
 import { Injectable } from '@nestjs/common';
 
-import { TaskRunner } from '#common/async/task-runner.js';
-import { MetricsRegistry, showGauge } from '#common/metrics/metrics-registry.js';
+import { TaskRunner } from '#lib/async/task-runner.js';
+import { MetricsRegistry, showGauge } from '#lib/metrics/metrics-registry.js';
 import { PostgresReservationStore } from '../persistence/reservation.store.js';
 
 const EVERY_MS = 60_000;

@@ -1,8 +1,8 @@
 import { Injectable, Logger } from '@nestjs/common';
 
-import { TaskRunner } from '#common/async/task-runner.js';
-import { MetricsRegistry, showGauge } from '#common/metrics/metrics-registry.js';
-import { TooManyReservations } from '#shared/publishing/domain/ingest.errors.js';
+import { TooManyReservations } from '#kits/publishing/domain/ingest.errors.js';
+import { TaskRunner } from '#lib/async/task-runner.js';
+import { MetricsRegistry, showGauge } from '#lib/metrics/metrics-registry.js';
 import {
   PostgresReservationStore,
   type ReservationCount,

@@ -1,4 +1,4 @@
-import type { TaskDefinition } from '#common/async/task-runner.js';
+import type { TaskDefinition } from '#lib/async/task-runner.js';
 import { LimitTenantRates } from './limit-tenant-rates.js';
 
 const STEP_MS = 50;

@@ -1,16 +1,16 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import { TaskRunner } from '#common/async/task-runner.js';
-import { Allowance } from '#common/quota/allowance.js';
-import { CLOCK, type Clock } from '#common/time/clock.js';
 import { noteRateUses } from '#kafka/contracts/ingest.contracts.js';
 import type { RateNote } from '#kafka/contracts/rate-note.js';
 import { TransportCore } from '#kafka/transport/transport-core.js';
+import { TenantDirectory } from '#kits/auth/tenant-directory.js';
+import { TenantRateExceeded } from '#kits/publishing/domain/ingest.errors.js';
+import { SharedRates } from '#kits/publishing/shared-rates.js';
+import { PublishMetrics } from '#kits/publishing/writing/publish-metrics.js';
+import { TaskRunner } from '#lib/async/task-runner.js';
+import { Allowance } from '#lib/quota/allowance.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 import type { CloudEvent } from '#model/events/cloud-event.js';
-import { TenantDirectory } from '#shared/auth/tenant-directory.js';
-import { TenantRateExceeded } from '#shared/publishing/domain/ingest.errors.js';
-import { SharedRates } from '#shared/publishing/shared-rates.js';
-import { PublishMetrics } from '#shared/publishing/writing/publish-metrics.js';
 
 /**
  * Holds each tenant to its `eventsPerSecond`, over all topics and processes. Each process has a copy

@@ -4,14 +4,14 @@ import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import { requireTopic } from '#kits/auth/permissions.js';
+import type { Principal } from '#kits/auth/principal.js';
 import { TopicNotFound } from '#model/events/topic.errors.js';
 import {
   schemaCheckingOf,
   type SchemaChecking,
   type TopicState,
 } from '#model/topics/topic-state.js';
-import { requireTopic } from '#shared/auth/permissions.js';
-import type { Principal } from '#shared/auth/principal.js';
 import { SchemaFaultStore, type ListedFaults } from '../persistence/schema-fault.store.js';
 import { CountSchemaFaults } from './count-schema-faults.js';
 

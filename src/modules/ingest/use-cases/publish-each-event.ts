@@ -1,21 +1,21 @@
 import { Injectable } from '@nestjs/common';
 
-import { groupBy } from '#common/collections/group-by.js';
-import { MillraceError } from '#common/errors/millrace-error.js';
-import { requireUnreserved } from '#model/events/reserved-sources.js';
-import type { TopicState } from '#model/topics/topic-state.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { checkEvent, orRefusal } from '#shared/publishing/check-entry.js';
-import type { AcceptedEvent } from '#shared/publishing/domain/accept-event.js';
-import type { ClientCall } from '#shared/publishing/domain/client-call.js';
-import { TenantRateExceeded } from '#shared/publishing/domain/ingest.errors.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { checkEvent, orRefusal } from '#kits/publishing/check-entry.js';
+import type { AcceptedEvent } from '#kits/publishing/domain/accept-event.js';
+import type { ClientCall } from '#kits/publishing/domain/client-call.js';
+import { TenantRateExceeded } from '#kits/publishing/domain/ingest.errors.js';
 import {
   asEventError,
   type Position,
   type PublishOutcome,
   type StoredEvents,
-} from '#shared/publishing/domain/stored-events.js';
-import { TopicRules } from '#shared/publishing/topic-rules.js';
+} from '#kits/publishing/domain/stored-events.js';
+import { TopicRules } from '#kits/publishing/topic-rules.js';
+import { groupBy } from '#lib/collections/group-by.js';
+import { MillraceError } from '#lib/errors/millrace-error.js';
+import { requireUnreserved } from '#model/events/reserved-sources.js';
+import type { TopicState } from '#model/topics/topic-state.js';
 import type { Deduplication } from '../domain/deduplication.js';
 import { LimitReservations } from './limit-reservations.js';
 import { LimitTenantRates } from './limit-tenant-rates.js';

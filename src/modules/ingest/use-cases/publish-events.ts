@@ -1,29 +1,29 @@
 import { Injectable, Optional } from '@nestjs/common';
 
 import { requireInTime } from '#kafka/transport/transport.errors.js';
-import type { CloudEvent } from '#model/events/cloud-event.js';
-import { EventError } from '#model/events/event.errors.js';
-import type { TopicState } from '#model/topics/topic-state.js';
-import { holderOf } from '#shared/auth/holder.js';
-import { requirePublishing } from '#shared/auth/permissions.js';
-import type { Principal } from '#shared/auth/principal.js';
+import { holderOf } from '#kits/auth/holder.js';
+import { requirePublishing } from '#kits/auth/permissions.js';
+import type { Principal } from '#kits/auth/principal.js';
 import {
   acceptAll,
   withoutTopicRules,
   type AcceptedEvent,
-} from '#shared/publishing/domain/accept-event.js';
-import type { ClientCall } from '#shared/publishing/domain/client-call.js';
-import { TooManyReservations } from '#shared/publishing/domain/ingest.errors.js';
+} from '#kits/publishing/domain/accept-event.js';
+import type { ClientCall } from '#kits/publishing/domain/client-call.js';
+import { TooManyReservations } from '#kits/publishing/domain/ingest.errors.js';
 import {
   storedEvents,
   type Position,
   type PublishOutcome,
   type StoredEvents,
-} from '#shared/publishing/domain/stored-events.js';
-import { TopicCreator } from '#shared/publishing/topic-creator.js';
-import { TopicRules } from '#shared/publishing/topic-rules.js';
-import { EventWriter } from '#shared/publishing/writing/event-writer.js';
-import { PublishMetrics } from '#shared/publishing/writing/publish-metrics.js';
+} from '#kits/publishing/domain/stored-events.js';
+import { TopicCreator } from '#kits/publishing/topic-creator.js';
+import { TopicRules } from '#kits/publishing/topic-rules.js';
+import { EventWriter } from '#kits/publishing/writing/event-writer.js';
+import { PublishMetrics } from '#kits/publishing/writing/publish-metrics.js';
+import type { CloudEvent } from '#model/events/cloud-event.js';
+import { EventError } from '#model/events/event.errors.js';
+import type { TopicState } from '#model/topics/topic-state.js';
 import type { Deduplication } from '../domain/deduplication.js';
 import { CountSchemaFaults } from './count-schema-faults.js';
 import { DropRepeatedCalls } from './drop-repeated-calls.js';

@@ -1,7 +1,7 @@
 import { jest } from '@jest/globals';
 
 import { DeadlinePassed } from '#kafka/transport/transport.errors.js';
-import { ADMIN } from '#shared/auth/principal.js';
+import { ADMIN } from '#kits/auth/principal.js';
 import { PublishEvents } from './publish-events.js';
 import { StoreEntries } from './store-entries.js';
 

@@ -1,15 +1,15 @@
 import { Injectable } from '@nestjs/common';
 
-import { MillraceError } from '#common/errors/millrace-error.js';
 import type { RequestOf } from '#kafka/contracts/contract.js';
 import type { storeEvents } from '#kafka/contracts/ingest.contracts.js';
 import { requireInTime } from '#kafka/transport/transport.errors.js';
+import { entryChecker, principalOf, topicOfEntries } from '#kits/publishing/check-entry.js';
+import type { AcceptedEvent } from '#kits/publishing/domain/accept-event.js';
+import { asEventError, type Position } from '#kits/publishing/domain/stored-events.js';
+import { TopicRules } from '#kits/publishing/topic-rules.js';
+import { MillraceError } from '#lib/errors/millrace-error.js';
 import type { StoreEntry } from '#model/publishing/published-event.js';
 import type { TopicState } from '#model/topics/topic-state.js';
-import { entryChecker, principalOf, topicOfEntries } from '#shared/publishing/check-entry.js';
-import type { AcceptedEvent } from '#shared/publishing/domain/accept-event.js';
-import { asEventError, type Position } from '#shared/publishing/domain/stored-events.js';
-import { TopicRules } from '#shared/publishing/topic-rules.js';
 import { LimitReservations } from './limit-reservations.js';
 import { PublishEvents } from './publish-events.js';
 

@@ -1,15 +1,15 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { Inject, Injectable, Logger } from '@nestjs/common';
 
-import { translateDatabaseError } from '#common/database/database.errors.js';
-import { messageOf } from '#common/errors/message-of.js';
-import { MillraceError } from '#common/errors/millrace-error.js';
-import type { Holder } from '#common/quota/quota.js';
-import { CLOCK, type Clock } from '#common/time/clock.js';
+import type { AcceptedEvent } from '#kits/publishing/domain/accept-event.js';
+import type { Position, PublishOutcome } from '#kits/publishing/domain/stored-events.js';
+import { PublishMetrics } from '#kits/publishing/writing/publish-metrics.js';
+import { translateDatabaseError } from '#lib/database/database.errors.js';
+import { messageOf } from '#lib/errors/message-of.js';
+import { MillraceError } from '#lib/errors/millrace-error.js';
+import type { Holder } from '#lib/quota/quota.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 import type { TopicState } from '#model/topics/topic-state.js';
-import type { AcceptedEvent } from '#shared/publishing/domain/accept-event.js';
-import type { Position, PublishOutcome } from '#shared/publishing/domain/stored-events.js';
-import { PublishMetrics } from '#shared/publishing/writing/publish-metrics.js';
 import { identitiesOf, type Deduplication } from '../domain/deduplication.js';
 import { PostgresReservationStore } from '../persistence/reservation.store.js';
 import {

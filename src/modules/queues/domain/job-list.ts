@@ -1,5 +1,5 @@
-import { decodePageCursor, encodePageCursor } from '#common/collections/paging.js';
-import { CursorInvalid } from '#common/http/request-errors.js';
+import { decodePageCursor, encodePageCursor } from '#lib/collections/paging.js';
+import { CursorInvalid } from '#lib/http/request-errors.js';
 import type { ListState } from '#model/deliveries/lease-shapes.js';
 
 /** Whether a list begins with the newest job. Those of unfinished jobs begin with the oldest. */

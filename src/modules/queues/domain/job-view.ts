@@ -1,6 +1,7 @@
 /** A job as users see it, in every response (ADR 312). Pure. */
-import { JsonWriter } from '#common/json/json-writer.js';
-import * as s from '#common/json/schema.js';
+import { shapeFor } from '#kits/subscriptions/domain/shape-for.js';
+import { JsonWriter } from '#lib/json/json-writer.js';
+import * as s from '#lib/json/schema.js';
 import {
   debugField,
   eventSummaryFields,
@@ -15,7 +16,6 @@ import { keyFieldsOf } from '#model/events/event-key.js';
 import { recordTime } from '#model/events/record-time.js';
 import { retryOptionsOf, type RetryOptions } from '#model/events/retry-options.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
-import { shapeFor } from '#shared/subscriptions/domain/shape-for.js';
 
 const { messageId: _messageId, ...summaryFields } = eventSummaryFields;
 

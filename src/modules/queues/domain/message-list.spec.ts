@@ -1,6 +1,6 @@
 import type { Received } from '#kafka/contracts/queues.contracts.js';
 import { EventData } from '#model/events/event-data.js';
-import type { LeasedRun } from '../leasing/engine/lane-leases.js';
+import type { LeasedRun } from '../leasing/runtime/lane-leases.js';
 import { endList, leasedMessages } from './message-list.js';
 import { Receipts } from './receipt.js';
 

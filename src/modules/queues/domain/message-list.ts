@@ -1,7 +1,10 @@
 /** The JSON of a response with messages. Payloads keep their exact bytes. */
 import { createHash } from 'node:crypto';
 
-import { Fragment, JsonWriter } from '#common/json/json-writer.js';
+import type { LoggedEvent } from '#engine/runtime/ports.js';
+import { attachedEventOf } from '#kits/publishing/attached-events.js';
+import { cutOverMessages } from '#kits/subscriptions/domain/health.js';
+import { Fragment, JsonWriter } from '#lib/json/json-writer.js';
 import type { Hold, LeasedMessage, LeasedOffsets } from '#model/deliveries/lease-shapes.js';
 import { plainEvent } from '#model/events/cloud-event.js';
 import { writeEnvelope } from '#model/events/event-envelope.js';
@@ -13,10 +16,7 @@ import type {
   SubscriptionState,
   SubscriptionStatus,
 } from '#model/subscriptions/subscription-state.js';
-import type { LoggedEvent } from '#shared/delivery/engine/ports.js';
-import { attachedEventOf } from '#shared/publishing/attached-events.js';
-import { cutOverMessages } from '#shared/subscriptions/domain/health.js';
-import type { LeasedRun } from '../leasing/engine/lane-leases.js';
+import type { LeasedRun } from '../leasing/runtime/lane-leases.js';
 import type { Receipts } from './receipt.js';
 
 /** Bytes of the messages in one response, which leaves space for the rest of 4 MiB. */

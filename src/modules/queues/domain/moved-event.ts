@@ -1,10 +1,10 @@
 /** The rules for moving a dead letter to a topic. See docs/design/engine.md. */
+import type { Hiding } from '#kits/subscriptions/domain/target-topics.js';
 import { plainEvent, type CloudEvent, type ExtensionValue } from '#model/events/cloud-event.js';
 import { causedBy } from '#model/events/correlation.js';
 import { DEAD_LETTER_DELIVERIES, DEAD_LETTER_SOURCE } from '#model/events/dead-letter.js';
 import { JOB_EXTENSIONS } from '#model/events/job-options.js';
 import { messageId } from '#model/events/message-id.js';
-import type { Hiding } from '#shared/subscriptions/domain/target-topics.js';
 
 /** A publisher may have set the count to anything. With nine digits, the sum is still an Integer. */
 const COUNT = /^\d{1,9}$/;

@@ -1,4 +1,5 @@
 /** The outcomes of a queue: as rows store them, and as events. Pure. See docs/jobs/outcomes.md. */
+import type { MessageEnd } from '#engine/core/checkpoint.js';
 import type { AttemptFault, GapReason } from '#model/deliveries/delivery-shapes.js';
 import type { AckResult } from '#model/deliveries/lease-shapes.js';
 import { noExtensions, type CloudEvent } from '#model/events/cloud-event.js';
@@ -13,7 +14,6 @@ import { TOMBSTONE } from '#model/events/event-key.js';
 import { JOB_EXTENSIONS } from '#model/events/job-options.js';
 import { RESERVED_EXTENSIONS } from '#model/events/reserved-sources.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
-import type { MessageEnd } from '#shared/delivery/core/checkpoint.js';
 
 const SOURCE = '/millrace/queues/';
 const TOO_LARGE = "It does not fit the outcome topic's maxEventBytes.";

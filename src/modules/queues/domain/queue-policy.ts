@@ -1,5 +1,6 @@
-import { RequestInvalid } from '#common/http/request-errors.js';
-import { shortened } from '#common/text/shortened.js';
+import type { DeliveryPolicy } from '#engine/runtime/ports.js';
+import { RequestInvalid } from '#lib/http/request-errors.js';
+import { shortened } from '#lib/text/shortened.js';
 import type { AttemptFault } from '#model/deliveries/delivery-shapes.js';
 import type { Settlement } from '#model/deliveries/lease-shapes.js';
 import type { SettleRequest } from '#model/deliveries/queue-shapes.js';
@@ -7,7 +8,6 @@ import type { CloudEvent } from '#model/events/cloud-event.js';
 import { delayProblem, ownDelayOf } from '#model/events/delay.js';
 import { flowOf } from '#model/subscriptions/flow-settings.js';
 import { queueLimits, type QueueSettings } from '#model/subscriptions/queue-settings.js';
-import type { DeliveryPolicy } from '#shared/delivery/engine/ports.js';
 import type { RedeliveryRules } from '../leasing/core/redelivery.js';
 import { progressOf } from './results.js';
 

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 
-import { JsonWriter } from '#common/json/json-writer.js';
+import { JsonWriter } from '#lib/json/json-writer.js';
 import type { LeaseName } from '#model/deliveries/lease-shapes.js';
 import { cases } from '../../../../test/support/property-cases.js';
 import { Receipts, type Receipt } from './receipt.js';

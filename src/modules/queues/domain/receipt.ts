@@ -1,7 +1,7 @@
 import { createHmac, hash, timingSafeEqual } from 'node:crypto';
 
-import type { KeyRing } from '#common/encryption/key-ring.js';
-import type { JsonWriter } from '#common/json/json-writer.js';
+import type { KeyRing } from '#lib/encryption/key-ring.js';
+import type { JsonWriter } from '#lib/json/json-writer.js';
 import type { LeaseName } from '#model/deliveries/lease-shapes.js';
 
 /** One signature covers the leased offsets among this many. They are the bits of an integer. */

@@ -1,6 +1,6 @@
 /** Turns the results and the progress in a worker's request into text of bounded size. Pure. */
-import { RequestInvalid } from '#common/http/request-errors.js';
-import { LongNumber, stringifyKeepingDigits } from '#common/json/long-numbers.js';
+import { RequestInvalid } from '#lib/http/request-errors.js';
+import { LongNumber, stringifyKeepingDigits } from '#lib/json/long-numbers.js';
 import type { AckResult } from '#model/deliveries/lease-shapes.js';
 import type { SettleRequest } from '#model/deliveries/queue-shapes.js';
 import { queueLimits } from '#model/subscriptions/queue-settings.js';

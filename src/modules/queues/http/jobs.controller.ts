@@ -2,25 +2,25 @@ import { Body, Controller, Get, Header, HttpCode, Param, Post, Query, Res } from
 import { ApiBody, ApiResponse, ApiSecurity, ApiTags } from '@nestjs/swagger';
 import type { FastifyReply } from 'fastify';
 
-import { ClientGone } from '#common/http/client-gone.decorator.js';
-import { oneOf, page } from '#common/json/schema.js';
-import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
-import * as sample from '#model/samples.js';
-import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
+import { CurrentPrincipal } from '#kits/auth/current-principal.decorator.js';
 import {
   OpenTo,
   pageOf,
   ShowsPayloads,
   viewOf,
-} from '#shared/auth/narrow-scopes/open-to.decorator.js';
-import type { Principal } from '#shared/auth/principal.js';
+} from '#kits/auth/narrow-scopes/open-to.decorator.js';
+import type { Principal } from '#kits/auth/principal.js';
 import {
   DEFAULT_TOKEN_SECONDS,
   ReadTokenBody,
   readTokenSchema,
   type ReadTokenView,
-} from '#shared/auth/read-token.dto.js';
-import { RequireScope, TakesReadToken } from '#shared/auth/require-scope.decorator.js';
+} from '#kits/auth/read-token.dto.js';
+import { RequireScope, TakesReadToken } from '#kits/auth/require-scope.decorator.js';
+import { ClientGone } from '#lib/http/client-gone.decorator.js';
+import { oneOf, page } from '#lib/json/schema.js';
+import { Explain, PathExamples } from '#lib/openapi/explain.decorator.js';
+import * as sample from '#model/samples.js';
 import { jobProgressSchema, jobSchema, type JobView } from '../domain/job-view.js';
 import { CancelJob } from '../use-cases/cancel-job.js';
 import { FindJob } from '../use-cases/find-job.js';

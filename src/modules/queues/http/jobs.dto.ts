@@ -1,9 +1,9 @@
 import { ApiHideProperty } from '@nestjs/swagger';
 import { Allow } from 'class-validator';
 
-import { DEFAULT_PAGE_LIMIT, MAX_PAGE_LIMIT } from '#common/collections/paging.js';
-import { OptionalField, OptionalText, QueryInteger } from '#common/http/fields.js';
-import * as s from '#common/json/schema.js';
+import { DEFAULT_PAGE_LIMIT, MAX_PAGE_LIMIT } from '#lib/collections/paging.js';
+import { OptionalField, OptionalText, QueryInteger } from '#lib/http/fields.js';
+import * as s from '#lib/json/schema.js';
 import { groupIdSchema } from '#model/deliveries/delivery-shapes.js';
 import { publicStates, type PublicState } from '#model/deliveries/public-state.js';
 

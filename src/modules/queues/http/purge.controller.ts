@@ -2,17 +2,17 @@ import { Controller, HttpCode, Param, Post, Res } from '@nestjs/common';
 import { ApiResponse, ApiTags } from '@nestjs/swagger';
 import type { FastifyReply } from 'fastify';
 
-import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
-import type { StartedSeek } from '#model/deliveries/delivery-shapes.js';
-import * as sample from '#model/samples.js';
-import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { RequireScope } from '#shared/auth/require-scope.decorator.js';
+import { CurrentPrincipal } from '#kits/auth/current-principal.decorator.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { RequireScope } from '#kits/auth/require-scope.decorator.js';
 import {
   accepted,
   acceptedHeaders,
   startedSeekSchema,
-} from '#shared/subscriptions/http/operation.dto.js';
+} from '#kits/subscriptions/http/operation.dto.js';
+import { Explain, PathExamples } from '#lib/openapi/explain.decorator.js';
+import type { StartedSeek } from '#model/deliveries/delivery-shapes.js';
+import * as sample from '#model/samples.js';
 import { PurgeQueue } from '../use-cases/purge-queue.js';
 
 /** The route that empties a queue. */

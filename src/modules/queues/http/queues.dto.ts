@@ -1,12 +1,12 @@
 import type { ApiResponseOptions } from '@nestjs/swagger';
 
-import { bulkBodyOf, QueryInteger } from '#common/http/fields.js';
-import * as s from '#common/json/schema.js';
 import {
   receivedSchema,
   receiveFields,
   settleReplySchema,
 } from '#kafka/contracts/queues.contracts.js';
+import { bulkBodyOf, QueryInteger } from '#lib/http/fields.js';
+import * as s from '#lib/json/schema.js';
 import { settleFields } from '#model/deliveries/queue-shapes.js';
 import { envelopeFields } from '#model/subscriptions/event-shapes.js';
 import { flowFields } from '#model/subscriptions/flow-settings.js';

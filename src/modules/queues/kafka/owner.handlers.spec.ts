@@ -1,7 +1,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
-import { JsonWriter } from '#common/json/json-writer.js';
-import { Turns } from '#shared/subscriptions/queue-owners/owner.js';
+import { Turns } from '#kits/subscriptions/queue-owners/owner.js';
+import { JsonWriter } from '#lib/json/json-writer.js';
 import { OwnerHandlers } from './owner.handlers.js';
 
 describe('messages for another process', () => {

@@ -1,7 +1,6 @@
 import { Controller } from '@nestjs/common';
 import { Ctx, Payload } from '@nestjs/microservices';
 
-import { WakeUp } from '#common/async/wake-up.js';
 import { MAX_REPLY_BYTES } from '#kafka/contracts/contract.js';
 import {
   countMessages,
@@ -15,14 +14,15 @@ import {
 import { HandlesRequest } from '#kafka/transport/server/handles.decorators.js';
 import { MessageContext } from '#kafka/transport/server/message-context.js';
 import { JsonReply } from '#kafka/transport/server/special-replies.js';
+import { CurrentPrincipal } from '#kits/auth/current-principal.decorator.js';
+import { OpenTo, viewOf } from '#kits/auth/narrow-scopes/open-to.decorator.js';
+import { seesTopicFigures } from '#kits/auth/permissions.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { RequireScope } from '#kits/auth/require-scope.decorator.js';
+import { InspectSubscriptions } from '#kits/subscriptions/use-cases/inspect-subscriptions.js';
+import { visibleStats } from '#kits/subscriptions/visible-stats.js';
+import { WakeUp } from '#lib/async/wake-up.js';
 import type { SettleRequest } from '#model/deliveries/queue-shapes.js';
-import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
-import { OpenTo, viewOf } from '#shared/auth/narrow-scopes/open-to.decorator.js';
-import { seesTopicFigures } from '#shared/auth/permissions.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { RequireScope } from '#shared/auth/require-scope.decorator.js';
-import { InspectSubscriptions } from '#shared/subscriptions/use-cases/inspect-subscriptions.js';
-import { visibleStats } from '#shared/subscriptions/visible-stats.js';
 import { QueueAccess } from '../leasing/owners/queue-access.js';
 import { FindUnfinishedJobs } from '../use-cases/find-unfinished-jobs.js';
 import { ReceiveMessages } from '../use-cases/receive-messages.js';

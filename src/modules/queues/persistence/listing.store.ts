@@ -1,12 +1,12 @@
 import type { DataSource } from 'typeorm';
 
+import { FAILED } from '#engine/persistence/delayed.store.js';
+import { BLOCK } from '#engine/persistence/early-ends.js';
+import { findKeptEvent } from '#engine/persistence/find-kept-event.js';
+import { keptRecords } from '#engine/persistence/kept-records.js';
+import { FOLLOW_INDEXES } from '#engine/persistence/plans.js';
 import type { ChosenEvent } from '#model/deliveries/delivery-shapes.js';
 import type { ListQuestion, ListState } from '#model/deliveries/lease-shapes.js';
-import { FAILED } from '#shared/delivery/persistence/delayed.store.js';
-import { BLOCK } from '#shared/delivery/persistence/early-ends.js';
-import { findKeptEvent } from '#shared/delivery/persistence/find-kept-event.js';
-import { keptRecords } from '#shared/delivery/persistence/kept-records.js';
-import { FOLLOW_INDEXES } from '#shared/delivery/persistence/plans.js';
 import { isNewestFirst } from '../domain/job-list.js';
 import type { KnownMessage } from '../leasing/core/lane-listing.js';
 

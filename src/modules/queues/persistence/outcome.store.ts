@@ -1,9 +1,9 @@
 import type { DataSource } from 'typeorm';
 
-import { columnsOf } from '#common/database/columns-of.js';
-import { mayHaveRows } from '#common/database/row-probe.js';
-import { subscriptionsIn } from '#shared/delivery/persistence/lane-tables.js';
-import { addRanges } from '#shared/delivery/persistence/outcomes.js';
+import { subscriptionsIn } from '#engine/persistence/lane-tables.js';
+import { addRanges } from '#engine/persistence/outcomes.js';
+import { columnsOf } from '#lib/database/columns-of.js';
+import { mayHaveRows } from '#lib/database/row-probe.js';
 
 const PAGE = { rows: 1_000, bytes: 512 * 1024 };
 /** The stats stop counting after so many rows. */

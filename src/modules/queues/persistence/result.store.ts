@@ -1,9 +1,9 @@
 import type { DataSource } from 'typeorm';
 
-import { mayHaveRows } from '#common/database/row-probe.js';
+import { removeResults, RESULTS_AT_ONCE } from '#engine/persistence/results.js';
 import type { ClearRequest } from '#kafka/contracts/tenant-deletion.contracts.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
-import { removeResults, RESULTS_AT_ONCE } from '#shared/delivery/persistence/results.js';
+import { mayHaveRows } from '#lib/database/row-probe.js';
 import { RESULT_ROW_BYTES } from '../domain/results.js';
 
 const BYTES = `${RESULT_ROW_BYTES} + coalesce(octet_length(value), octet_length(error), 0)

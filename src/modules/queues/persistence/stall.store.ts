@@ -1,12 +1,12 @@
 import type { DataSource } from 'typeorm';
 
-import { columnsOf } from '#common/database/columns-of.js';
-import type { Stall } from '#model/deliveries/stall.js';
-import { STALL_GOES_ON } from '#shared/delivery/persistence/lane-tables.js';
+import { STALL_GOES_ON } from '#engine/persistence/lane-tables.js';
 import {
   keepSubscriptions,
   OF_KNOWN_SUBSCRIPTION,
-} from '#shared/subscriptions/persistence/deleted-subscriptions.js';
+} from '#kits/subscriptions/persistence/deleted-subscriptions.js';
+import { columnsOf } from '#lib/database/columns-of.js';
+import type { Stall } from '#model/deliveries/stall.js';
 
 /** The state of a queue at one of its owners. */
 export interface StallReport {

@@ -1,12 +1,12 @@
 import { Injectable, Logger } from '@nestjs/common';
 
-import { messageOf } from '#common/errors/message-of.js';
 import type { TopicDescription } from '#kafka/client/event-log.js';
 import type { OffsetRange } from '#kafka/client/offset-ranges.js';
 import { excludeBlocks } from '#kafka/contracts/activity.contracts.js';
 import { RequestClient } from '#kafka/transport/client/request-client.js';
 import { InjectRequestClient } from '#kafka/transport/tokens.js';
 import { RequestTimedOut } from '#kafka/transport/transport.errors.js';
+import { messageOf } from '#lib/errors/message-of.js';
 
 /** Asks the module `activity` which parts of a topic a search can skip (ADR 281). */
 @Injectable()

@@ -1,14 +1,14 @@
 import { Injectable, Logger } from '@nestjs/common';
 
-import { within } from '#common/async/wait.js';
-import { groupBy } from '#common/collections/group-by.js';
-import { messageOf } from '#common/errors/message-of.js';
+import { DeliveryProcess } from '#engine/delivery-process.js';
 import type { StatusAddress } from '#kafka/contracts/status-requests.js';
+import type { LiveStatuses, ReadStatuses } from '#kits/subscriptions/kind-adapter.js';
+import { OwnerUnavailable } from '#kits/subscriptions/queue-owners/owner.js';
+import { within } from '#lib/async/wait.js';
+import { groupBy } from '#lib/collections/group-by.js';
+import { messageOf } from '#lib/errors/message-of.js';
 import { isUnfinished, type DeliveryStatus } from '#model/deliveries/delivery-status.js';
 import type { JobPosition } from '#model/deliveries/lease-shapes.js';
-import { DeliveryProcess } from '#shared/delivery/delivery-process.js';
-import type { LiveStatuses, ReadStatuses } from '#shared/subscriptions/kind-adapter.js';
-import { OwnerUnavailable } from '#shared/subscriptions/queue-owners/owner.js';
 import { withLive, type LiveStatus } from '../leasing/core/live-status.js';
 import type { LocalOwner } from '../leasing/owners/local-owner.js';
 import { QueueOwners } from '../leasing/owners/queue-owners.js';

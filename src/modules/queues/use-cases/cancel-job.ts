@@ -1,17 +1,17 @@
 import { Injectable } from '@nestjs/common';
 
-import { sleep } from '#common/async/wait.js';
+import { RedriveStore } from '#engine/persistence/redrive.store.js';
 import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { newestRevision } from '#kits/subscriptions/domain/subscription-matcher.js';
+import { OwnerUnavailable } from '#kits/subscriptions/queue-owners/owner.js';
+import { auditEntry, subjectOf } from '#kits/telemetry/audit/audit-entry.js';
+import { recordAction } from '#kits/telemetry/audit/record-action.js';
+import { sleep } from '#lib/async/wait.js';
 import { isUnfinished } from '#model/deliveries/delivery-status.js';
 import type { CancelResult } from '#model/deliveries/lease-shapes.js';
 import { publicState } from '#model/deliveries/public-state.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { RedriveStore } from '#shared/delivery/persistence/redrive.store.js';
-import { newestRevision } from '#shared/subscriptions/domain/subscription-matcher.js';
-import { OwnerUnavailable } from '#shared/subscriptions/queue-owners/owner.js';
-import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
-import { recordAction } from '#shared/telemetry/audit/record-action.js';
 import { JobFinished, JobNotFound, ResultsNotSaved } from '../domain/queues.errors.js';
 import { QueueOwners } from '../leasing/owners/queue-owners.js';
 import type { JobName } from './find-job.js';

@@ -1,10 +1,10 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import { CLOCK, type Clock } from '#common/time/clock.js';
+import { ProgressQueries } from '#engine/persistence/progress-queries.js';
+import { lagFrom, type Progress } from '#kits/subscriptions/domain/progress.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 import type { QueueStats } from '#model/deliveries/queue-shapes.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
-import { ProgressQueries } from '#shared/delivery/persistence/progress-queries.js';
-import { lagFrom, type Progress } from '#shared/subscriptions/domain/progress.js';
 import { countWorkers, sumCounts } from '../domain/whole-queue.js';
 import { QueueOwners } from '../leasing/owners/queue-owners.js';
 import { OutcomeStore } from '../persistence/outcome.store.js';

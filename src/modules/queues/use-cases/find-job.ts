@@ -1,32 +1,32 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import { boundedMap } from '#common/collections/bounded-map.js';
-import { RequestInvalid } from '#common/http/request-errors.js';
-import { Quotas } from '#common/quota/quotas.js';
+import type { ReadEvent } from '#engine/runtime/read-event.js';
 import { EVENT_LOG, type EventLog, type TopicDescription } from '#kafka/client/event-log.js';
 import { NewestRecordSearch, type SearchProgress } from '#kafka/client/newest-record-search.js';
 import { findRecord } from '#kafka/client/read-record.js';
+import { holderOf } from '#kits/auth/holder.js';
+import { tenantFor } from '#kits/auth/permissions.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { readOnce } from '#kits/schema-registry/read-once.js';
+import { RecordDecoder } from '#kits/schema-registry/record-decoder.js';
+import {
+  newestRevision,
+  SubscriptionMatcher,
+} from '#kits/subscriptions/domain/subscription-matcher.js';
+import { InspectSubscriptions } from '#kits/subscriptions/use-cases/inspect-subscriptions.js';
+import { boundedMap } from '#lib/collections/bounded-map.js';
+import { RequestInvalid } from '#lib/http/request-errors.js';
+import { Quotas } from '#lib/quota/quotas.js';
 import type { ChosenEvent } from '#model/deliveries/delivery-shapes.js';
 import type { CloudEvent } from '#model/events/cloud-event.js';
 import { hasUniqueKey } from '#model/events/event-key.js';
 import { isMessageId, messageId } from '#model/events/message-id.js';
 import type { LogRecord } from '#model/log/log-record.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
-import { holderOf } from '#shared/auth/holder.js';
-import { tenantFor } from '#shared/auth/permissions.js';
-import type { Principal } from '#shared/auth/principal.js';
-import type { ReadEvent } from '#shared/delivery/engine/read-event.js';
-import { readOnce } from '#shared/schema-registry/read-once.js';
-import { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
-import {
-  newestRevision,
-  SubscriptionMatcher,
-} from '#shared/subscriptions/domain/subscription-matcher.js';
-import { InspectSubscriptions } from '#shared/subscriptions/use-cases/inspect-subscriptions.js';
 import { jobEventOf, type JobEvent } from '../domain/job-view.js';
 import { JobNotFound, SearchUnfinished } from '../domain/queues.errors.js';
-import { fromLog, fromRow } from '../leasing/engine/list-candidates.js';
 import { QueueAccess } from '../leasing/owners/queue-access.js';
+import { fromLog, fromRow } from '../leasing/runtime/list-candidates.js';
 import { ListingStore } from '../persistence/listing.store.js';
 import { AskBlockFilters } from './ask-block-filters.js';
 

@@ -1,21 +1,21 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import { ownedBy } from '#common/quota/quota.js';
-import { Quotas } from '#common/quota/quotas.js';
+import type { Successors } from '#engine/delivery-module.options.js';
 import { peekUntil } from '#kafka/client/bounded-scan.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import { findRecord, type RecordPosition } from '#kafka/client/read-record.js';
 import { ReverseScan } from '#kafka/client/reverse-scan.js';
+import { holderOf } from '#kits/auth/holder.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { areCopies, mayHaveCopies } from '#kits/publishing/domain/client-call.js';
+import { InspectSubscriptions } from '#kits/subscriptions/use-cases/inspect-subscriptions.js';
+import { ownedBy } from '#lib/quota/quota.js';
+import { Quotas } from '#lib/quota/quotas.js';
 import type { ChosenEvent } from '#model/deliveries/delivery-shapes.js';
 import { hasUniqueKey } from '#model/events/event-key.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
-import { holderOf } from '#shared/auth/holder.js';
-import type { Principal } from '#shared/auth/principal.js';
-import type { Successors } from '#shared/delivery/delivery-module.options.js';
-import { areCopies, mayHaveCopies } from '#shared/publishing/domain/client-call.js';
-import { InspectSubscriptions } from '#shared/subscriptions/use-cases/inspect-subscriptions.js';
 import { SearchUnfinished } from '../domain/queues.errors.js';
-import { fromLog } from '../leasing/engine/list-candidates.js';
+import { fromLog } from '../leasing/runtime/list-candidates.js';
 import { ListingStore } from '../persistence/listing.store.js';
 import { FindJob, READ_MS } from './find-job.js';
 

@@ -1,12 +1,12 @@
 import { Injectable } from '@nestjs/common';
 
+import { ProgressQueries } from '#engine/persistence/progress-queries.js';
 import { LogUnavailable } from '#kafka/client/log.errors.js';
 import type { UnfinishedJobs } from '#kafka/contracts/queues.contracts.js';
-import { ProgressQueries } from '#shared/delivery/persistence/progress-queries.js';
-import { progressOf } from '#shared/subscriptions/domain/progress.js';
-import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
-import { CountUndelivered } from '#shared/subscriptions/use-cases/count-undelivered.js';
-import { ReadBacklogs } from '#shared/subscriptions/use-cases/read-backlogs.js';
+import { progressOf } from '#kits/subscriptions/domain/progress.js';
+import { SubscriptionDirectory } from '#kits/subscriptions/subscription-directory.js';
+import { CountUndelivered } from '#kits/subscriptions/use-cases/count-undelivered.js';
+import { ReadBacklogs } from '#kits/subscriptions/use-cases/read-backlogs.js';
 import { QueueOwners } from '../leasing/owners/queue-owners.js';
 
 /** Finds the offsets from which a consumer group could go on with a queue's work, and lose no job. */

@@ -1,16 +1,16 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import { WakeUp } from '#common/async/wake-up.js';
-import { Quotas } from '#common/quota/quotas.js';
-import { CLOCK, type Clock } from '#common/time/clock.js';
+import { TokenInvalid } from '#kits/auth/auth.errors.js';
+import { holderOf } from '#kits/auth/holder.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { provenStatus } from '#kits/subscriptions/domain/proven-status.js';
+import { InspectSubscriptions } from '#kits/subscriptions/use-cases/inspect-subscriptions.js';
+import { REVIEW_EVERY_MS, StatusWaiter } from '#kits/subscriptions/waits/status-waiter.js';
+import { WakeUp } from '#lib/async/wake-up.js';
+import { Quotas } from '#lib/quota/quotas.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 import { isUnfinished, type DeliveryStatus } from '#model/deliveries/delivery-status.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
-import { TokenInvalid } from '#shared/auth/auth.errors.js';
-import { holderOf } from '#shared/auth/holder.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { provenStatus } from '#shared/subscriptions/domain/proven-status.js';
-import { InspectSubscriptions } from '#shared/subscriptions/use-cases/inspect-subscriptions.js';
-import { REVIEW_EVERY_MS, StatusWaiter } from '#shared/subscriptions/waits/status-waiter.js';
 import { JobNotFound } from '../domain/queues.errors.js';
 import { QueueAccess } from '../leasing/owners/queue-access.js';
 import { FindJob, type JobName } from './find-job.js';

@@ -1,9 +1,9 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import { CLOCK, type Clock } from '#common/time/clock.js';
-import { expiryOfToken } from '#shared/auth/expiry.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { ReadTokens } from '#shared/auth/read-tokens.js';
+import { expiryOfToken } from '#kits/auth/expiry.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { ReadTokens } from '#kits/auth/read-tokens.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 import type { FoundJob } from './find-job.js';
 
 /** Creates a token with which a browser can follow one job, and nothing else, for a while. */

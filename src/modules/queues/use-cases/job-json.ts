@@ -1,14 +1,14 @@
 /** Decides what a caller sees of a job. Pure. */
 import { hash } from 'node:crypto';
 
-import { stringifyKeepingDigits } from '#common/json/long-numbers.js';
+import { hasAnyScope, hasScope, seesTopic } from '#kits/auth/permissions.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { stringifyKeepingDigits } from '#lib/json/long-numbers.js';
 import { debugInfoOf } from '#model/deliveries/delivery-shapes.js';
 import { isUnfinished, type DeliveryStatus } from '#model/deliveries/delivery-status.js';
 import { publicState } from '#model/deliveries/public-state.js';
 import { maxAttemptsOf } from '#model/events/retry-options.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
-import { hasAnyScope, hasScope, seesTopic } from '#shared/auth/permissions.js';
-import type { Principal } from '#shared/auth/principal.js';
 import type { JobFacts, JobView } from '../domain/job-view.js';
 
 /** The events of these states may never have been meant for the workers. */

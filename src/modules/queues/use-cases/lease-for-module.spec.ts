@@ -2,7 +2,7 @@ import { jest } from '@jest/globals';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Registry } from 'prom-client';
 
-import { Quotas } from '#common/quota/quotas.js';
+import { Quotas } from '#lib/quota/quotas.js';
 import type { Demand } from '#model/deliveries/lease-shapes.js';
 import type { SettleRequest } from '#model/deliveries/queue-shapes.js';
 import type { LocalOwner } from '../leasing/owners/local-owner.js';

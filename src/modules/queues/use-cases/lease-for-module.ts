@@ -1,9 +1,9 @@
 import { Injectable, Logger } from '@nestjs/common';
 
-import { ownedBy } from '#common/quota/quota.js';
-import { Quotas } from '#common/quota/quotas.js';
 import { callOwner } from '#kafka/contracts/queues.contracts.js';
 import { ModuleOverloaded } from '#kafka/transport/transport.errors.js';
+import { ownedBy } from '#lib/quota/quota.js';
+import { Quotas } from '#lib/quota/quotas.js';
 import type { Demand, LeasedMessage } from '#model/deliveries/lease-shapes.js';
 import type { LocalOwner } from '../leasing/owners/local-owner.js';
 import { SettleMessages } from './settle-messages.js';

@@ -1,16 +1,21 @@
 import { Inject, Injectable, Logger, type OnApplicationBootstrap } from '@nestjs/common';
 import { Counter } from 'prom-client';
 
-import type { PeriodicTask } from '#common/async/periodic-task.js';
-import { TaskRunner } from '#common/async/task-runner.js';
-import { groupBy } from '#common/collections/group-by.js';
-import { throttledWarning } from '#common/logging/throttled-warning.js';
-import { MetricsRegistry } from '#common/metrics/metrics-registry.js';
-import { CLOCK, type Clock } from '#common/time/clock.js';
+import { DeadLetterStore } from '#engine/persistence/dead-letter.store.js';
+import type { ReadEvent } from '#engine/runtime/read-event.js';
+import { ManageDeadLetters } from '#engine/use-cases/manage-dead-letters.js';
 import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import { IngestClient } from '#kits/publishing/ingest-client.js';
+import { SubscriptionDirectory } from '#kits/subscriptions/subscription-directory.js';
+import type { PeriodicTask } from '#lib/async/periodic-task.js';
+import { TaskRunner } from '#lib/async/task-runner.js';
+import { groupBy } from '#lib/collections/group-by.js';
+import { throttledWarning } from '#lib/logging/throttled-warning.js';
+import { MetricsRegistry } from '#lib/metrics/metrics-registry.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 import type { CloudEvent } from '#model/events/cloud-event.js';
 import { deadLetterTopicProblem } from '#model/events/dead-letter.js';
 import { TopicNotFound } from '#model/events/topic.errors.js';
@@ -18,15 +23,10 @@ import { TransformFailed } from '#model/events/transform/transform.errors.js';
 import { transformFailureOf } from '#model/events/transform/transform.js';
 import type { SubscriptionOf } from '#model/subscriptions/subscription-state.js';
 import { MAX_DEDUPLICATION_SECONDS, type TopicState } from '#model/topics/topic-state.js';
-import type { ReadEvent } from '#shared/delivery/engine/read-event.js';
-import { DeadLetterStore } from '#shared/delivery/persistence/dead-letter.store.js';
-import { ManageDeadLetters } from '#shared/delivery/use-cases/manage-dead-letters.js';
-import { IngestClient } from '#shared/publishing/ingest-client.js';
-import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
 import { disclosureProblem, movedEvent, wouldLoop, type Route } from '../domain/moved-event.js';
 import { DeadLetterLoop, DeadLetterTopicInvalid } from '../domain/queues.errors.js';
-import { PullDelivery } from '../leasing/engine/pull-delivery.js';
-import { QueueMover, type MoverPorts } from '../leasing/engine/queue-mover.js';
+import { PullDelivery } from '../leasing/runtime/pull-delivery.js';
+import { QueueMover, type MoverPorts } from '../leasing/runtime/queue-mover.js';
 
 /** How often a mover checks, in memory, whether a retry is due. */
 const CHECK_EVERY_MS = 1_000;

@@ -1,17 +1,17 @@
 import { Injectable, Logger, type OnApplicationBootstrap } from '@nestjs/common';
 
-import type { PeriodicTask } from '#common/async/periodic-task.js';
-import { TaskRunner } from '#common/async/task-runner.js';
-import { sleep } from '#common/async/wait.js';
-import { groupBy } from '#common/collections/group-by.js';
 import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { StateTables } from '#kafka/transport/state/state-tables.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import { SubscriptionDirectory } from '#kits/subscriptions/subscription-directory.js';
+import type { PeriodicTask } from '#lib/async/periodic-task.js';
+import { TaskRunner } from '#lib/async/task-runner.js';
+import { sleep } from '#lib/async/wait.js';
+import { groupBy } from '#lib/collections/group-by.js';
 import type { SubscriptionOf, SubscriptionState } from '#model/subscriptions/subscription-state.js';
-import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
 import { leadsBack, type Route } from '../domain/moved-event.js';
-import { PullDelivery } from '../leasing/engine/pull-delivery.js';
+import { PullDelivery } from '../leasing/runtime/pull-delivery.js';
 import { OutcomeStore, type Share } from '../persistence/outcome.store.js';
 import { MoveDeadLetters } from './move-dead-letters.js';
 import { SendOutcomes } from './send-outcomes.js';

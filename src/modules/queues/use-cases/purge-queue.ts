@@ -2,14 +2,14 @@ import { Inject, Injectable } from '@nestjs/common';
 
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import type { AuditEntry } from '#kafka/contracts/audit.contracts.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { newOperationId } from '#kits/subscriptions/domain/operation.js';
+import { leaderEpochsOf } from '#kits/subscriptions/positions/topic-ends.js';
+import { SubscriptionBroken } from '#kits/subscriptions/subscription.errors.js';
+import { SeekSubscription } from '#kits/subscriptions/use-cases/seek-subscription.js';
+import { operationEntry } from '#kits/telemetry/audit/audit-entry.js';
 import type { StartedSeek } from '#model/deliveries/delivery-shapes.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { newOperationId } from '#shared/subscriptions/domain/operation.js';
-import { leaderEpochsOf } from '#shared/subscriptions/positions/topic-ends.js';
-import { SubscriptionBroken } from '#shared/subscriptions/subscription.errors.js';
-import { SeekSubscription } from '#shared/subscriptions/use-cases/seek-subscription.js';
-import { operationEntry } from '#shared/telemetry/audit/audit-entry.js';
 import { QueueAccess } from '../leasing/owners/queue-access.js';
 
 /**

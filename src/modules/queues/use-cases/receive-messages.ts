@@ -1,11 +1,11 @@
 import { Injectable } from '@nestjs/common';
-import { MillraceError } from '#common/errors/millrace-error.js';
-import { Quotas, ShareUsedUp } from '#common/quota/quotas.js';
 import type { ReceiveRequest, SettleReply } from '#kafka/contracts/queues.contracts.js';
+import { holderOf } from '#kits/auth/holder.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { MillraceError } from '#lib/errors/millrace-error.js';
+import { Quotas, ShareUsedUp } from '#lib/quota/quotas.js';
 import { queueLimits, receiveDefaults } from '#model/subscriptions/queue-settings.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
-import { holderOf } from '#shared/auth/holder.js';
-import type { Principal } from '#shared/auth/principal.js';
 import {
   endList,
   peekedList,

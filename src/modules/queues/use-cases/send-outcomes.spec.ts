@@ -1,9 +1,9 @@
 import { LogUnavailable } from '#kafka/client/log.errors.js';
+import { EventTooLarge } from '#kits/publishing/domain/admission.errors.js';
 import type { CloudEvent } from '#model/events/cloud-event.js';
 import { toRecord } from '#model/events/codec/to-record.js';
 import { messageId } from '#model/events/message-id.js';
 import { TenantDeleted } from '#model/events/tenant.errors.js';
-import { EventTooLarge } from '#shared/publishing/domain/admission.errors.js';
 import { SendOutcomes } from './send-outcomes.js';
 
 const job = { specversion: '1.0', id: 'job', source: '/', type: 't', tenant: 'a' } as const;

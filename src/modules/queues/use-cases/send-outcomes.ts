@@ -1,7 +1,5 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import { groupBy } from '#common/collections/group-by.js';
-import { problemOf } from '#common/http/problem.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import { LogOffsetOutOfRange, LogUnreadable } from '#kafka/client/log.errors.js';
 import { isLost, readRecords, type RecordPosition } from '#kafka/client/read-record.js';
@@ -9,15 +7,17 @@ import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import { EventTooLarge } from '#kits/publishing/domain/admission.errors.js';
+import { IngestClient, isFinal } from '#kits/publishing/ingest-client.js';
+import { outcomeTopicProblem } from '#kits/subscriptions/domain/target-topics.js';
+import { groupBy } from '#lib/collections/group-by.js';
+import { problemOf } from '#lib/http/problem.js';
 import { fromRecord } from '#model/events/codec/kafka-binding.js';
 import { messageId } from '#model/events/message-id.js';
 import { TenantDeleted } from '#model/events/tenant.errors.js';
 import type { LogRecord } from '#model/log/log-record.js';
 import type { SubscriptionOf } from '#model/subscriptions/subscription-state.js';
 import type { TopicState } from '#model/topics/topic-state.js';
-import { EventTooLarge } from '#shared/publishing/domain/admission.errors.js';
-import { IngestClient, isFinal } from '#shared/publishing/ingest-client.js';
-import { outcomeTopicProblem } from '#shared/subscriptions/domain/target-topics.js';
 import {
   asRange,
   isOutcome,

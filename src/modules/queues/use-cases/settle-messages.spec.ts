@@ -1,9 +1,9 @@
-import { JsonWriter } from '#common/json/json-writer.js';
-import { systemClock } from '#common/time/clock.js';
 import type { OwnerCall } from '#kafka/contracts/queues.contracts.js';
+import { OwnerUnavailable } from '#kits/subscriptions/queue-owners/owner.js';
+import { QueueRoutes } from '#kits/subscriptions/queue-owners/queue-routes.js';
+import { JsonWriter } from '#lib/json/json-writer.js';
+import { systemClock } from '#lib/time/clock.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
-import { OwnerUnavailable } from '#shared/subscriptions/queue-owners/owner.js';
-import { QueueRoutes } from '#shared/subscriptions/queue-owners/queue-routes.js';
 import { Receipts } from '../domain/receipt.js';
 import { SettleMessages } from './settle-messages.js';
 

@@ -1,13 +1,16 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import { groupBy } from '#common/collections/group-by.js';
-import type { MillraceError } from '#common/errors/millrace-error.js';
-import { problemOf } from '#common/http/problem.js';
-import { CLOCK, type Clock } from '#common/time/clock.js';
 import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import type { SettleReply } from '#kafka/contracts/queues.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { OwnerUnavailable } from '#kits/subscriptions/queue-owners/owner.js';
+import type { RemoteOwner } from '#kits/subscriptions/queue-owners/remote-owner.js';
+import { groupBy } from '#lib/collections/group-by.js';
+import type { MillraceError } from '#lib/errors/millrace-error.js';
+import { problemOf } from '#lib/http/problem.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 import type {
   AckResult,
   LeasedOffsets,
@@ -19,9 +22,6 @@ import type { SettleRequest } from '#model/deliveries/queue-shapes.js';
 import { delayProblem } from '#model/events/delay.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import type { TopicState } from '#model/topics/topic-state.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { OwnerUnavailable } from '#shared/subscriptions/queue-owners/owner.js';
-import type { RemoteOwner } from '#shared/subscriptions/queue-owners/remote-owner.js';
 import {
   checkedSnooze,
   pauseProblem,

@@ -1,14 +1,14 @@
 import { Injectable, Logger } from '@nestjs/common';
 
-import { messageOf } from '#common/errors/message-of.js';
 import { summarizeAttempts } from '#kafka/contracts/activity.contracts.js';
 import type { ReplyOf } from '#kafka/contracts/contract.js';
 import { RequestClient } from '#kafka/transport/client/request-client.js';
 import { InjectRequestClient } from '#kafka/transport/tokens.js';
 import { RequestTimedOut } from '#kafka/transport/transport.errors.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { messageOf } from '#lib/errors/message-of.js';
 import type { DeliveryStatus } from '#model/deliveries/delivery-status.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
-import type { Principal } from '#shared/auth/principal.js';
 import type { JobFacts } from '../domain/job-view.js';
 import { showJob } from './job-json.js';
 

@@ -3,16 +3,16 @@ import type { ConfigType } from '@nestjs/config';
 import { LRUCache } from 'lru-cache';
 import { Counter } from 'prom-client';
 
-import type { PeriodicTask } from '#common/async/periodic-task.js';
-import { TaskRunner } from '#common/async/task-runner.js';
-import { declared } from '#common/config/declared-variables.js';
-import { storageConfig } from '#common/config/storage.config.js';
-import { MetricsRegistry } from '#common/metrics/metrics-registry.js';
 import { tenantsState } from '#kafka/contracts/tenants.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import { TenantDirectory } from '#kits/auth/tenant-directory.js';
+import type { PeriodicTask } from '#lib/async/periodic-task.js';
+import { TaskRunner } from '#lib/async/task-runner.js';
+import { declared } from '#lib/config/declared-variables.js';
+import { storageConfig } from '#lib/config/storage.config.js';
+import { MetricsRegistry } from '#lib/metrics/metrics-registry.js';
 import type { TenantState } from '#model/access/tenant-state.js';
-import { TenantDirectory } from '#shared/auth/tenant-directory.js';
 import { ResultStore, type ResultHolder } from '../persistence/result.store.js';
 
 const EVERY_MS = 60_000;

@@ -1,8 +1,8 @@
 import { Injectable } from '@nestjs/common';
 import { Counter, Histogram } from 'prom-client';
 
-import { CachedReading } from '#common/async/cached-reading.js';
-import { defineGauge, MetricsRegistry, type Sample } from '#common/metrics/metrics-registry.js';
+import { CachedReading } from '#lib/async/cached-reading.js';
+import { defineGauge, MetricsRegistry, type Sample } from '#lib/metrics/metrics-registry.js';
 import type { Outcomes } from '../domain/round.js';
 import { DueEventStore, type Totals } from '../persistence/due-event.store.js';
 

@@ -1,7 +1,7 @@
 import { Cron, CronDate, CronPattern } from 'croner';
 
-import { messageOf } from '#common/errors/message-of.js';
-import { FieldInvalid } from '#common/http/request-errors.js';
+import { messageOf } from '#lib/errors/message-of.js';
+import { FieldInvalid } from '#lib/http/request-errors.js';
 import { dialectWarning } from './cron-dialects.js';
 
 /** When a schedule runs. */

@@ -1,5 +1,5 @@
-import { backOffMs } from '#common/async/back-off.js';
-import { groupBy } from '#common/collections/group-by.js';
+import { backOffMs } from '#lib/async/back-off.js';
+import { groupBy } from '#lib/collections/group-by.js';
 import type { ReportedIncident } from '#model/publishing/incident.js';
 import { callersIdOf, fromKept, type KeptEvent, type Refusal } from './scheduled-event.js';
 

@@ -1,5 +1,5 @@
-import { FieldInvalid } from '#common/http/request-errors.js';
-import { membersOf } from '#common/json/json-members.js';
+import { FieldInvalid } from '#lib/http/request-errors.js';
+import { membersOf } from '#lib/json/json-members.js';
 import type { CloudEvent } from '#model/events/cloud-event.js';
 import { parseJsonEventBytes } from '#model/events/codec/json-format.js';
 import type { EventData } from '#model/events/event-data.js';

@@ -1,4 +1,4 @@
-import { FieldInvalid } from '#common/http/request-errors.js';
+import { FieldInvalid } from '#lib/http/request-errors.js';
 import { CronTimes, repeatsWithinMinute, requireRecurrence, type Recurrence } from './cron.js';
 
 /** A cron expression or an interval. With an interval, `cron` is empty. */

@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto';
 
-import { newUid } from '#common/entities/ids.js';
+import { newUid } from '#lib/entities/ids.js';
 import { plainEvent, type CloudEvent, type PlainEvent } from '#model/events/cloud-event.js';
 import { isContextExtension } from '#model/events/correlation.js';
 import { EventData } from '#model/events/event-data.js';

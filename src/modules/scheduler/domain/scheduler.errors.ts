@@ -1,4 +1,4 @@
-import { errorClass } from '#common/errors/millrace-error.js';
+import { errorClass } from '#lib/errors/millrace-error.js';
 import { eventErrorClass } from '#model/events/event.errors.js';
 
 /**

@@ -1,4 +1,4 @@
-import { parseTimestamp } from '#common/time/timestamp.js';
+import { parseTimestamp } from '#lib/time/timestamp.js';
 import { MAX_DELAY_SECONDS } from '#model/publishing/scheduler-shapes.js';
 import { TimeInvalid } from './scheduler.errors.js';
 

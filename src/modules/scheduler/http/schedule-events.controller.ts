@@ -1,9 +1,18 @@
 import { Injectable, type OnModuleInit } from '@nestjs/common';
 import type { FastifyReply } from 'fastify';
 
-import * as s from '#common/json/schema.js';
-import { explanation } from '#common/openapi/explain.decorator.js';
-import type { OpenApiOperation } from '#common/openapi/openapi-registry.js';
+import type { Principal } from '#kits/auth/principal.js';
+import {
+  eventsExamples,
+  eventsInput,
+  failedItemSchema,
+  problem,
+} from '#kits/publishing/event-routes.dto.js';
+import { EventRoutes, type EventsRequest } from '#kits/publishing/event-routes.js';
+import { eventsOf, inRequestOrder, responseItemsOf } from '#kits/publishing/requested-events.js';
+import * as s from '#lib/json/schema.js';
+import { explanation } from '#lib/openapi/explain.decorator.js';
+import type { OpenApiOperation } from '#lib/openapi/openapi-registry.js';
 import { plainEvent } from '#model/events/cloud-event.js';
 import {
   replaceField,
@@ -11,15 +20,6 @@ import {
   scheduledEventSchema,
   timeFields,
 } from '#model/publishing/scheduler-shapes.js';
-import type { Principal } from '#shared/auth/principal.js';
-import {
-  eventsExamples,
-  eventsInput,
-  failedItemSchema,
-  problem,
-} from '#shared/publishing/event-routes.dto.js';
-import { EventRoutes, type EventsRequest } from '#shared/publishing/event-routes.js';
-import { eventsOf, inRequestOrder, responseItemsOf } from '#shared/publishing/requested-events.js';
 import { ScheduleEvents } from '../use-cases/schedule-events.js';
 import { scheduledEventView } from './scheduled-event.dto.js';
 

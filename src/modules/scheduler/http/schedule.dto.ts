@@ -1,7 +1,7 @@
-import { bodyOf, OptionalText, QueryFlag } from '#common/http/fields.js';
-import { PageQuery } from '#common/http/page-query.js';
-import { membersOf } from '#common/json/json-members.js';
-import * as s from '#common/json/schema.js';
+import { bodyOf, OptionalText, QueryFlag } from '#lib/http/fields.js';
+import { PageQuery } from '#lib/http/page-query.js';
+import { membersOf } from '#lib/json/json-members.js';
+import * as s from '#lib/json/schema.js';
 import {
   SCHEDULE_DEFAULTS,
   scheduleFields,

@@ -1,6 +1,6 @@
-import { bodyOf, OptionalField, OptionalText } from '#common/http/fields.js';
-import { PageQuery } from '#common/http/page-query.js';
-import * as s from '#common/json/schema.js';
+import { bodyOf, OptionalField, OptionalText } from '#lib/http/fields.js';
+import { PageQuery } from '#lib/http/page-query.js';
+import * as s from '#lib/json/schema.js';
 import { scheduledEventSchema, timeFields } from '#model/publishing/scheduler-shapes.js';
 import { deliveredIdOf } from '../domain/scheduled-event.js';
 import type { Accepted } from '../use-cases/store-scheduled-events.js';

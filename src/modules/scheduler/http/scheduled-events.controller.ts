@@ -13,23 +13,23 @@ import {
 import { ApiNoContentResponse, ApiOkResponse, ApiTags } from '@nestjs/swagger';
 import type { FastifyReply } from 'fastify';
 
-import { mapPage, type Page } from '#common/collections/paging.js';
-import { etagOf } from '#common/entities/etag.js';
-import { JsonWriter } from '#common/json/json-writer.js';
-import * as s from '#common/json/schema.js';
-import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
-import { writeEvent } from '#model/events/codec/write-event.js';
-import { scheduledEventExample, scheduledEventSchema } from '#model/publishing/scheduler-shapes.js';
-import * as sample from '#model/samples.js';
-import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
+import { CurrentPrincipal } from '#kits/auth/current-principal.decorator.js';
 import {
   OpenTo,
   pageOf,
   ShowsPayloads,
   viewOf,
-} from '#shared/auth/narrow-scopes/open-to.decorator.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { RequireScope } from '#shared/auth/require-scope.decorator.js';
+} from '#kits/auth/narrow-scopes/open-to.decorator.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { RequireScope } from '#kits/auth/require-scope.decorator.js';
+import { mapPage, type Page } from '#lib/collections/paging.js';
+import { etagOf } from '#lib/entities/etag.js';
+import { JsonWriter } from '#lib/json/json-writer.js';
+import * as s from '#lib/json/schema.js';
+import { Explain, PathExamples } from '#lib/openapi/explain.decorator.js';
+import { writeEvent } from '#model/events/codec/write-event.js';
+import { scheduledEventExample, scheduledEventSchema } from '#model/publishing/scheduler-shapes.js';
+import * as sample from '#model/samples.js';
 import type { ScheduledEventName } from '../domain/scheduled-event.js';
 import { ChangeScheduledEvent } from '../use-cases/change-scheduled-event.js';
 import { FindScheduledEvents } from '../use-cases/find-scheduled-events.js';

@@ -15,24 +15,24 @@ import {
 import { ApiNoContentResponse, ApiOkResponse, ApiResponse, ApiTags } from '@nestjs/swagger';
 import type { FastifyReply } from 'fastify';
 
-import { etagOf } from '#common/entities/etag.js';
-import { KeepRawBody } from '#common/http/body-parsers.js';
-import { EntityIdPipe } from '#common/http/entity-id.js';
-import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
-import {
-  scheduleBodyExample,
-  scheduleExample as example,
-  scheduleSchema,
-} from '#model/publishing/scheduler-shapes.js';
-import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
+import { CurrentPrincipal } from '#kits/auth/current-principal.decorator.js';
 import {
   OpenTo,
   pageOf,
   ShowsPayloads,
   viewOf,
-} from '#shared/auth/narrow-scopes/open-to.decorator.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { RequireScope } from '#shared/auth/require-scope.decorator.js';
+} from '#kits/auth/narrow-scopes/open-to.decorator.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { RequireScope } from '#kits/auth/require-scope.decorator.js';
+import { etagOf } from '#lib/entities/etag.js';
+import { KeepRawBody } from '#lib/http/body-parsers.js';
+import { EntityIdPipe } from '#lib/http/entity-id.js';
+import { Explain, PathExamples } from '#lib/openapi/explain.decorator.js';
+import {
+  scheduleBodyExample,
+  scheduleExample as example,
+  scheduleSchema,
+} from '#model/publishing/scheduler-shapes.js';
 import { ManageSchedules, type ShownSchedule } from '../use-cases/manage-schedules.js';
 import { PutSchedule } from '../use-cases/put-schedule.js';
 import {
@@ -45,7 +45,7 @@ import {
 } from './schedule.dto.js';
 import { JSON_BODY } from './view-text.js';
 
-import * as s from '#common/json/schema.js';
+import * as s from '#lib/json/schema.js';
 import * as sample from '#model/samples.js';
 
 const show = (reply: FastifyReply, schedule: ShownSchedule): string => {

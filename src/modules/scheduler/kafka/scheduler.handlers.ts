@@ -1,10 +1,6 @@
 import { Controller } from '@nestjs/common';
 import { Ctx, Payload } from '@nestjs/microservices';
 
-import { parseJsonBody } from '#common/http/body-parsers.js';
-import { EntityIdPipe } from '#common/http/entity-id.js';
-import { validationPipe } from '#common/http/validation-pipe.js';
-import { Quotas } from '#common/quota/quotas.js';
 import type { ReplyOf, RequestOf } from '#kafka/contracts/contract.js';
 import { listSchedulePublishers } from '#kafka/contracts/publishers.contracts.js';
 import {
@@ -21,13 +17,17 @@ import { JsonReply } from '#kafka/transport/server/special-replies.js';
 import { TransportCore } from '#kafka/transport/transport-core.js';
 import { DeadlinePassed, ReplyAddressInvalid } from '#kafka/transport/transport.errors.js';
 import { headerNames } from '#kafka/transport/wire/headers.js';
+import { CurrentPrincipal } from '#kits/auth/current-principal.decorator.js';
+import { holderOf } from '#kits/auth/holder.js';
+import { OpenTo, viewOf } from '#kits/auth/narrow-scopes/open-to.decorator.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { RequireScope } from '#kits/auth/require-scope.decorator.js';
+import { parseJsonBody } from '#lib/http/body-parsers.js';
+import { EntityIdPipe } from '#lib/http/entity-id.js';
+import { validationPipe } from '#lib/http/validation-pipe.js';
+import { Quotas } from '#lib/quota/quotas.js';
 import { parseJsonBatchBytes } from '#model/events/codec/json-format.js';
 import { withTrace } from '#model/events/trace-context.js';
-import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
-import { holderOf } from '#shared/auth/holder.js';
-import { OpenTo, viewOf } from '#shared/auth/narrow-scopes/open-to.decorator.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { ScheduledEventNotFound } from '../domain/scheduler.errors.js';
 import { definitionOf, ScheduleBody, scheduleText } from '../http/schedule.dto.js';
 import { scheduledEventView } from '../http/scheduled-event.dto.js';

@@ -2,11 +2,11 @@ import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource, type EntityManager } from 'typeorm';
 
-import { columnsOf } from '#common/database/columns-of.js';
-import { isAhead } from '#common/database/deadlines.js';
-import { mayHaveRows } from '#common/database/row-probe.js';
-import { prepared } from '#common/database/session.js';
-import { TenantDirectory } from '#shared/auth/tenant-directory.js';
+import { TenantDirectory } from '#kits/auth/tenant-directory.js';
+import { columnsOf } from '#lib/database/columns-of.js';
+import { isAhead } from '#lib/database/deadlines.js';
+import { mayHaveRows } from '#lib/database/row-probe.js';
+import { prepared } from '#lib/database/session.js';
 import {
   dueListChanges,
   type Round,

@@ -5,7 +5,7 @@
  */
 import type { EntityManager } from 'typeorm';
 
-import { prepared } from '#common/database/session.js';
+import { prepared } from '#lib/database/session.js';
 import type { DueListChange, DueListCounts } from '../domain/round.js';
 
 const LOCK = `SELECT FROM due_lists WHERE list = ANY($1::uuid[]) ORDER BY list FOR UPDATE`;

@@ -2,9 +2,9 @@
 import { hash } from 'node:crypto';
 import type { EntityManager } from 'typeorm';
 
-import { arrayOf } from '#common/database/columns-of.js';
-import { prepared } from '#common/database/session.js';
-import { newUid } from '#common/entities/ids.js';
+import { arrayOf } from '#lib/database/columns-of.js';
+import { prepared } from '#lib/database/session.js';
+import { newUid } from '#lib/entities/ids.js';
 import type { CloudEvent } from '#model/events/cloud-event.js';
 import { correlationIdOf, isTraceExtension } from '#model/events/correlation.js';
 import { messageId } from '#model/events/message-id.js';

@@ -1,6 +1,6 @@
 import { Column, Entity, PrimaryColumn, VirtualColumn } from 'typeorm';
 
-import { nullAsEmpty } from '#common/database/entities.js';
+import { nullAsEmpty } from '#lib/database/entities.js';
 import { RUN_ID_TAKEN } from '../domain/run-event.js';
 import type { Schedule, SkippedRuns } from '../domain/schedule.js';
 import type { Refusal } from '../domain/scheduled-event.js';

@@ -2,16 +2,16 @@ import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource, In, type EntityManager } from 'typeorm';
 
-import { isAhead } from '#common/database/deadlines.js';
-import { lockKey, takeLock } from '#common/database/advisory-lock.js';
-import { queryEntities } from '#common/database/entities.js';
-import { expendable } from '#common/database/failover/writes.js';
-import { mayHaveRows } from '#common/database/row-probe.js';
 import {
   MAX_PUBLISHERS,
   MAX_SINGLE_PUBLISHERS,
   type Publisher,
 } from '#kafka/contracts/publishers.contracts.js';
+import { lockKey, takeLock } from '#lib/database/advisory-lock.js';
+import { isAhead } from '#lib/database/deadlines.js';
+import { queryEntities } from '#lib/database/entities.js';
+import { expendable } from '#lib/database/failover/writes.js';
+import { mayHaveRows } from '#lib/database/row-probe.js';
 import type { DueListChange } from '../domain/round.js';
 import { FAILED_RUNS_KEPT, type Schedule, type ScheduleName } from '../domain/schedule.js';
 import { lockDueLists, updateDueLists } from './due-lists.js';

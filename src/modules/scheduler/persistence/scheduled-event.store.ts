@@ -2,11 +2,11 @@ import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource, type EntityManager } from 'typeorm';
 
-import { expendable } from '#common/database/failover/writes.js';
-import { prepared } from '#common/database/session.js';
+import { repeats } from '#kits/publishing/idempotency-key.js';
+import { expendable } from '#lib/database/failover/writes.js';
+import { prepared } from '#lib/database/session.js';
 import type { ChosenEvent } from '#model/deliveries/delivery-shapes.js';
 import type { CloudEvent } from '#model/events/cloud-event.js';
-import { repeats } from '#shared/publishing/idempotency-key.js';
 import {
   fromKept,
   dueListOf,

@@ -1,7 +1,5 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import { requireIfMatch } from '#common/entities/etag.js';
-import { CLOCK, type Clock } from '#common/time/clock.js';
 import type { AuditAction } from '#kafka/contracts/audit.contracts.js';
 import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
@@ -9,12 +7,14 @@ import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable, InjectUnitOfWork } from '#kafka/transport/tokens.js';
+import { hasAnyScope, requireAnyScope } from '#kits/auth/permissions.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { auditEntry, subjectOf } from '#kits/telemetry/audit/audit-entry.js';
+import { recordAction } from '#kits/telemetry/audit/record-action.js';
+import { requireIfMatch } from '#lib/entities/etag.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 import { TopicNotFound } from '#model/events/topic.errors.js';
 import type { TopicState } from '#model/topics/topic-state.js';
-import { hasAnyScope, requireAnyScope } from '#shared/auth/permissions.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
-import { recordAction } from '#shared/telemetry/audit/record-action.js';
 import {
   requireChangeable,
   theOnly,

@@ -2,9 +2,9 @@ import { Injectable } from '@nestjs/common';
 
 import type { ClearRequest } from '#kafka/contracts/tenant-deletion.contracts.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
-import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
-import { recordAction } from '#shared/telemetry/audit/record-action.js';
-import { CLEARED_AT_ONCE } from '#shared/auth/tenant-fence/tenant-fence.js';
+import { CLEARED_AT_ONCE } from '#kits/auth/tenant-fence/tenant-fence.js';
+import { auditEntry, subjectOf } from '#kits/telemetry/audit/audit-entry.js';
+import { recordAction } from '#kits/telemetry/audit/record-action.js';
 import { DueEventStore } from '../persistence/due-event.store.js';
 import { ScheduleStore } from '../persistence/schedule.store.js';
 

@@ -1,8 +1,8 @@
 import { Injectable, Logger } from '@nestjs/common';
 
-import { TaskRunner } from '#common/async/task-runner.js';
-import { sleep, untilNextTick, waitAtMost } from '#common/async/wait.js';
-import { messageOf } from '#common/errors/message-of.js';
+import { TaskRunner } from '#lib/async/task-runner.js';
+import { sleep, untilNextTick, waitAtMost } from '#lib/async/wait.js';
+import { messageOf } from '#lib/errors/message-of.js';
 import { DueEventStore } from '../persistence/due-event.store.js';
 import { PublishDueEvents } from './publish-due-events.js';
 

@@ -1,15 +1,15 @@
 import { Inject, Injectable } from '@nestjs/common';
 import type { ConfigType } from '@nestjs/config';
 
-import { TaskRunner } from '#common/async/task-runner.js';
-import { storageConfig } from '#common/config/storage.config.js';
 import { RETENTION_ACTOR } from '#kafka/contracts/audit.contracts.js';
 import { incidentReported } from '#kafka/contracts/incidents.contracts.js';
 import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
-import { overdueSeconds } from '#shared/subscriptions/domain/failure-retention.js';
-import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
-import { recordAction } from '#shared/telemetry/audit/record-action.js';
+import { overdueSeconds } from '#kits/subscriptions/domain/failure-retention.js';
+import { auditEntry, subjectOf } from '#kits/telemetry/audit/audit-entry.js';
+import { recordAction } from '#kits/telemetry/audit/record-action.js';
+import { TaskRunner } from '#lib/async/task-runner.js';
+import { storageConfig } from '#lib/config/storage.config.js';
 import { ScheduledEventStore } from '../persistence/scheduled-event.store.js';
 
 const EVERY_MS = 15_000;

@@ -1,23 +1,11 @@
 import { Injectable } from '@nestjs/common';
 
-import {
-  decodePageCursor,
-  readPage,
-  type Page,
-  type PageOrder,
-} from '#common/collections/paging.js';
-import { CursorInvalid } from '#common/http/request-errors.js';
 import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import type { ReplyOf, RequestOf } from '#kafka/contracts/contract.js';
 import type { listReminders, locateScheduledEvents } from '#kafka/contracts/scheduler.contracts.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
-import type { CloudEvent } from '#model/events/cloud-event.js';
-import { causeOf, correlationIdOf } from '#model/events/correlation.js';
-import { TopicNotFound } from '#model/events/topic.errors.js';
-import { CustomerViews } from '#model/events/transform/customer-views.js';
-import type { TopicState } from '#model/topics/topic-state.js';
 import {
   hasAnyScope,
   hasScope,
@@ -25,8 +13,15 @@ import {
   requireTopic,
   seesTopic,
   tenantFor,
-} from '#shared/auth/permissions.js';
-import type { Principal } from '#shared/auth/principal.js';
+} from '#kits/auth/permissions.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { decodePageCursor, readPage, type Page, type PageOrder } from '#lib/collections/paging.js';
+import { CursorInvalid } from '#lib/http/request-errors.js';
+import type { CloudEvent } from '#model/events/cloud-event.js';
+import { causeOf, correlationIdOf } from '#model/events/correlation.js';
+import { TopicNotFound } from '#model/events/topic.errors.js';
+import { CustomerViews } from '#model/events/transform/customer-views.js';
+import type { TopicState } from '#model/topics/topic-state.js';
 import {
   deliveredIdOf,
   fromKept,

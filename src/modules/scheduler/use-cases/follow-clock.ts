@@ -1,6 +1,6 @@
 import { Injectable, Logger } from '@nestjs/common';
 
-import { TaskRunner } from '#common/async/task-runner.js';
+import { TaskRunner } from '#lib/async/task-runner.js';
 import { rewound } from '../domain/schedule.js';
 import { DueEventStore } from '../persistence/due-event.store.js';
 import { ScheduleStore } from '../persistence/schedule.store.js';

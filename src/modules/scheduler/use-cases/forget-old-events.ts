@@ -1,6 +1,6 @@
 import { Injectable, Logger } from '@nestjs/common';
 
-import { TaskRunner } from '#common/async/task-runner.js';
+import { TaskRunner } from '#lib/async/task-runner.js';
 import { ScheduleStore } from '../persistence/schedule.store.js';
 import { ScheduledEventStore } from '../persistence/scheduled-event.store.js';
 import { ClearDeletedTopics } from './clear-deleted-topics.js';

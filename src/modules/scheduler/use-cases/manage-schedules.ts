@@ -2,25 +2,20 @@ import { setImmediate } from 'node:timers/promises';
 
 import { Injectable } from '@nestjs/common';
 
-import {
-  decodePageCursor,
-  readPage,
-  type Page,
-  type PageOrder,
-} from '#common/collections/paging.js';
-import { requireIfMatch } from '#common/entities/etag.js';
 import type { AuditAction } from '#kafka/contracts/audit.contracts.js';
 import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
 import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable, InjectUnitOfWork } from '#kafka/transport/tokens.js';
+import { seesTenant, seesTopic, tenantFor } from '#kits/auth/permissions.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { auditEntry, subjectOf } from '#kits/telemetry/audit/audit-entry.js';
+import { recordAction } from '#kits/telemetry/audit/record-action.js';
+import { decodePageCursor, readPage, type Page, type PageOrder } from '#lib/collections/paging.js';
+import { requireIfMatch } from '#lib/entities/etag.js';
 import { CustomerViews } from '#model/events/transform/customer-views.js';
 import type { TopicState } from '#model/topics/topic-state.js';
-import { seesTenant, seesTopic, tenantFor } from '#shared/auth/permissions.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
-import { recordAction } from '#shared/telemetry/audit/record-action.js';
 import { eventOfRun, withData } from '../domain/run-event.js';
 import { requireRunRule } from '../domain/run-times.js';
 import {

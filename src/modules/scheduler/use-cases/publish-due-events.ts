@@ -1,12 +1,12 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import type { MillraceError } from '#common/errors/millrace-error.js';
-import { CLOCK, type Clock } from '#common/time/clock.js';
 import { incidentReported } from '#kafka/contracts/incidents.contracts.js';
 import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
-import { SCHEDULER_KEY } from '#shared/publishing/check-entry.js';
-import { IngestClient, isFinal, isRateLimited } from '#shared/publishing/ingest-client.js';
+import { SCHEDULER_KEY } from '#kits/publishing/check-entry.js';
+import { IngestClient, isFinal, isRateLimited } from '#kits/publishing/ingest-client.js';
+import type { MillraceError } from '#lib/errors/millrace-error.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 import { SchedulerMetrics } from '../dispatching/scheduler-metrics.js';
 import {
   allowedAfter,

@@ -1,11 +1,11 @@
 import { Injectable, Logger } from '@nestjs/common';
 
-import { TaskRunner } from '#common/async/task-runner.js';
-import { untilNextTick } from '#common/async/wait.js';
-import { messageOf } from '#common/errors/message-of.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
 import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
+import { TaskRunner } from '#lib/async/task-runner.js';
+import { untilNextTick } from '#lib/async/wait.js';
+import { messageOf } from '#lib/errors/message-of.js';
 import { advance, RUNS_AT_ONCE, type Schedule, type Step } from '../domain/schedule.js';
 import { ScheduleStore } from '../persistence/schedule.store.js';
 import { StoreSteps } from './store-steps.js';

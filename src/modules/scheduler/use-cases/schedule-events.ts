@@ -1,23 +1,23 @@
 import { Inject, Injectable, Optional } from '@nestjs/common';
 
-import { GroupCommit } from '#common/async/group-commit.js';
-import { translateDatabaseError } from '#common/database/database.errors.js';
-import { MillraceError } from '#common/errors/millrace-error.js';
-import { CLOCK, type Clock } from '#common/time/clock.js';
 import { DeadlinePassed } from '#kafka/transport/transport.errors.js';
+import { requirePublishing } from '#kits/auth/permissions.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { DiskGuard } from '#kits/publishing/disk-guard.js';
+import { acceptEvent, requireBatchSize } from '#kits/publishing/domain/accept-event.js';
+import { IdempotencyKeyReused, type Idempotency } from '#kits/publishing/idempotency-key.js';
+import { TopicCreator } from '#kits/publishing/topic-creator.js';
+import { TopicRules } from '#kits/publishing/topic-rules.js';
+import { GroupCommit } from '#lib/async/group-commit.js';
+import { translateDatabaseError } from '#lib/database/database.errors.js';
+import { MillraceError } from '#lib/errors/millrace-error.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 import { plainEvent, type CloudEvent } from '#model/events/cloud-event.js';
 import { keyedIfUnique } from '#model/events/event-key.js';
 import { EventError } from '#model/events/event.errors.js';
 import { requireUnreserved } from '#model/events/reserved-sources.js';
 import { cappedFor } from '#model/events/retry-options.js';
 import { TenantDeleted } from '#model/events/tenant.errors.js';
-import { requirePublishing } from '#shared/auth/permissions.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { DiskGuard } from '#shared/publishing/disk-guard.js';
-import { acceptEvent, requireBatchSize } from '#shared/publishing/domain/accept-event.js';
-import { IdempotencyKeyReused, type Idempotency } from '#shared/publishing/idempotency-key.js';
-import { TopicCreator } from '#shared/publishing/topic-creator.js';
-import { TopicRules } from '#shared/publishing/topic-rules.js';
 import {
   asPublished,
   dueListOf,

@@ -1,18 +1,18 @@
 import { Injectable } from '@nestjs/common';
 import type { EntityManager } from 'typeorm';
 
-import type { MillraceError } from '#common/errors/millrace-error.js';
 import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { TenantFence } from '#shared/auth/tenant-fence/tenant-fence.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { TenantFence } from '#kits/auth/tenant-fence/tenant-fence.js';
 import {
   IdempotencyKeyReused,
   repeats,
   type Idempotency,
-} from '#shared/publishing/idempotency-key.js';
-import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
-import { recordAction } from '#shared/telemetry/audit/record-action.js';
+} from '#kits/publishing/idempotency-key.js';
+import { auditEntry, subjectOf } from '#kits/telemetry/audit/audit-entry.js';
+import { recordAction } from '#kits/telemetry/audit/record-action.js';
+import type { MillraceError } from '#lib/errors/millrace-error.js';
 import { MAX_DAILY_BYTES, tenantLimits, type ScheduledEvent } from '../domain/scheduled-event.js';
 import { IdTaken, TenantFull } from '../domain/scheduler.errors.js';
 import type { NewScheduledEvent } from '../persistence/insert-events.js';

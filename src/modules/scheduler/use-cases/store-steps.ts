@@ -1,9 +1,9 @@
 import { Injectable, Logger } from '@nestjs/common';
 import { Counter } from 'prom-client';
 
-import { MetricsRegistry } from '#common/metrics/metrics-registry.js';
 import { incidentReported } from '#kafka/contracts/incidents.contracts.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
+import { MetricsRegistry } from '#lib/metrics/metrics-registry.js';
 import { eventOfRun, RUN_ID_TAKEN } from '../domain/run-event.js';
 import type { Schedule, Step } from '../domain/schedule.js';
 import { ScheduleStore } from '../persistence/schedule.store.js';

@@ -1,9 +1,9 @@
 import { Injectable, Logger, type OnApplicationBootstrap } from '@nestjs/common';
 
-import { messageOf } from '#common/errors/message-of.js';
 import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import { messageOf } from '#lib/errors/message-of.js';
 import type { TopicState } from '#model/topics/topic-state.js';
 import { ScheduleStore } from '../persistence/schedule.store.js';
 

@@ -1,7 +1,7 @@
 /** The payload of a request, and the fields in it. */
 import { isUtf8 } from 'node:buffer';
-import { checkJson, valueEnd } from '#common/json/json-check.js';
-import { membersOf } from '#common/json/json-members.js';
+import { checkJson, valueEnd } from '#lib/json/json-check.js';
+import { membersOf } from '#lib/json/json-members.js';
 import { attributeFault } from '#model/events/attribute-rules.js';
 import { elementStarts, skipSpace } from '#model/events/codec/json-scan.js';
 import { contentClassOf, isEventFormat, mediaTypeOf } from '#model/events/content-type.js';

@@ -1,6 +1,6 @@
 /** Verifies the signature of a text that a template describes. */
 import { createHmac, timingSafeEqual } from 'node:crypto';
-import { isTimestamp } from '#common/time/timestamp.js';
+import { isTimestamp } from '#lib/time/timestamp.js';
 import { bodyPayload } from './payload.js';
 import {
   headerOf,

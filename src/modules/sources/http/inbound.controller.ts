@@ -2,10 +2,10 @@ import { Injectable, Logger, type OnModuleInit } from '@nestjs/common';
 import { HttpAdapterHost } from '@nestjs/core';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 
-import { READS_OWN_BODY } from '#common/http/body-parsers.js';
-import { sendProblem, visibleError } from '#common/http/problem.js';
-import { OpenApiRegistry } from '#common/openapi/openapi-registry.js';
-import { attribute } from '#shared/auth/slow-clients.js';
+import { attribute } from '#kits/auth/slow-clients.js';
+import { READS_OWN_BODY } from '#lib/http/body-parsers.js';
+import { sendProblem, visibleError } from '#lib/http/problem.js';
+import { OpenApiRegistry } from '#lib/openapi/openapi-registry.js';
 import { OpenSources } from '../receiving/open-sources.js';
 import { ReceiveRequest } from '../use-cases/receive-request.js';
 import { inboundOperations } from './inbound.dto.js';

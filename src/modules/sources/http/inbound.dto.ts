@@ -1,6 +1,6 @@
-import { explanation } from '#common/openapi/explain.decorator.js';
-import type { OpenApiOperation } from '#common/openapi/openapi-registry.js';
-import { problem } from '#shared/publishing/event-routes.dto.js';
+import { problem } from '#kits/publishing/event-routes.dto.js';
+import { explanation } from '#lib/openapi/explain.decorator.js';
+import type { OpenApiOperation } from '#lib/openapi/openapi-registry.js';
 
 const common = {
   tags: ['sources'],

@@ -1,9 +1,9 @@
 import { Matches } from 'class-validator';
 
-import { EntityName, IsEntityId } from '#common/http/entity-id.js';
-import { bodyOf, Field, OptionalField, OptionalObject, OptionalText } from '#common/http/fields.js';
-import { PageQuery } from '#common/http/page-query.js';
-import * as s from '#common/json/schema.js';
+import { EntityName, IsEntityId } from '#lib/http/entity-id.js';
+import { bodyOf, Field, OptionalField, OptionalObject, OptionalText } from '#lib/http/fields.js';
+import { PageQuery } from '#lib/http/page-query.js';
+import * as s from '#lib/json/schema.js';
 import * as sample from '#model/samples.js';
 import { providerNames } from '../domain/providers.js';
 import {

@@ -15,18 +15,18 @@ import {
 import { ApiResponse, ApiTags } from '@nestjs/swagger';
 import type { FastifyReply } from 'fastify';
 
-import { mapPage, type Page } from '#common/collections/paging.js';
-import { etagOf } from '#common/entities/etag.js';
-import { DryRunQuery } from '#common/http/dry-run-query.js';
-import { EntityIdPipe } from '#common/http/entity-id.js';
-import { PageQuery } from '#common/http/page-query.js';
-import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
-import { CLOCK, type Clock } from '#common/time/clock.js';
-import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
-import { OpenTo, pageOf, viewOf } from '#shared/auth/narrow-scopes/open-to.decorator.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { RequireScope } from '#shared/auth/require-scope.decorator.js';
-import { originOf } from '#shared/auth/sessions/browser-request.js';
+import { CurrentPrincipal } from '#kits/auth/current-principal.decorator.js';
+import { OpenTo, pageOf, viewOf } from '#kits/auth/narrow-scopes/open-to.decorator.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { RequireScope } from '#kits/auth/require-scope.decorator.js';
+import { originOf } from '#kits/auth/sessions/browser-request.js';
+import { mapPage, type Page } from '#lib/collections/paging.js';
+import { etagOf } from '#lib/entities/etag.js';
+import { DryRunQuery } from '#lib/http/dry-run-query.js';
+import { EntityIdPipe } from '#lib/http/entity-id.js';
+import { PageQuery } from '#lib/http/page-query.js';
+import { Explain, PathExamples } from '#lib/openapi/explain.decorator.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 import type { Source } from '../domain/source.js';
 import { ManageSources } from '../use-cases/manage-sources.js';
 import { PutSource } from '../use-cases/put-source.js';
@@ -46,7 +46,7 @@ import {
   type SourceView,
 } from './source.dto.js';
 
-import * as s from '#common/json/schema.js';
+import * as s from '#lib/json/schema.js';
 import * as sample from '#model/samples.js';
 
 /** The REST routes for the definitions of sources. */

@@ -2,7 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource, LessThan, type EntityManager } from 'typeorm';
 
-import { columnsOf } from '#common/database/columns-of.js';
+import { columnsOf } from '#lib/database/columns-of.js';
 import { KEPT_PER_REASON, type Activity, type Refusal } from '../domain/source-activity.js';
 import { RefusalEntity } from './refusal.entity.js';
 

@@ -1,6 +1,6 @@
 import { Column, Entity, PrimaryColumn } from 'typeorm';
 
-import { asNumber } from '#common/database/entities.js';
+import { asNumber } from '#lib/database/entities.js';
 import type { Refusal } from '../domain/source-activity.js';
 
 /** A row of `refusals`. */

@@ -2,9 +2,6 @@ import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource, type EntityManager } from 'typeorm';
 
-import { lockKey, takeLock } from '#common/database/advisory-lock.js';
-import { allRows } from '#common/database/all-rows.js';
-import { markSoleKey } from '#common/database/key-mark.js';
 import {
   MAX_PUBLISHERS,
   MAX_SINGLE_PUBLISHERS,
@@ -12,6 +9,9 @@ import {
 } from '#kafka/contracts/publishers.contracts.js';
 import { sourcesState } from '#kafka/contracts/sources.contracts.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
+import { lockKey, takeLock } from '#lib/database/advisory-lock.js';
+import { allRows } from '#lib/database/all-rows.js';
+import { markSoleKey } from '#lib/database/key-mark.js';
 import { sourceStateOf, type Source } from '../domain/source.js';
 import { SourceEntity } from './source.entity.js';
 

@@ -1,19 +1,19 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import { TaskRunner } from '#common/async/task-runner.js';
-import { Cipher } from '#common/encryption/cipher.js';
-import { ENTITY_ID } from '#common/entities/ids.js';
-import { Allowance } from '#common/quota/allowance.js';
-import { ownedBy, type Holder } from '#common/quota/quota.js';
-import { CLOCK, type Clock } from '#common/time/clock.js';
 import type { RateNote } from '#kafka/contracts/rate-note.js';
 import { noteSourceUses, sourcesState } from '#kafka/contracts/sources.contracts.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
 import { TransportCore } from '#kafka/transport/transport-core.js';
+import { SharedRates } from '#kits/publishing/shared-rates.js';
+import { TaskRunner } from '#lib/async/task-runner.js';
+import { Cipher } from '#lib/encryption/cipher.js';
+import { ENTITY_ID } from '#lib/entities/ids.js';
+import { Allowance } from '#lib/quota/allowance.js';
+import { ownedBy, type Holder } from '#lib/quota/quota.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 import type { SourceState } from '#model/publishing/source-state.js';
-import { SharedRates } from '#shared/publishing/shared-rates.js';
 import { providerOf, type ProviderName } from '../domain/providers.js';
 import { receiverOf } from '../domain/receiver.js';
 import type { Receiver } from '../domain/reception.js';

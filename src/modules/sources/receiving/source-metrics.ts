@@ -1,17 +1,17 @@
 import { Injectable, Logger } from '@nestjs/common';
 
-import { CachedReading } from '#common/async/cached-reading.js';
-import { messageOf } from '#common/errors/message-of.js';
-import { BoundedLabel } from '#common/metrics/bounded-label.js';
+import { sourcesState } from '#kafka/contracts/sources.contracts.js';
+import type { StateTable } from '#kafka/transport/state/state-table.js';
+import { InjectStateTable } from '#kafka/transport/tokens.js';
+import { CachedReading } from '#lib/async/cached-reading.js';
+import { messageOf } from '#lib/errors/message-of.js';
+import { BoundedLabel } from '#lib/metrics/bounded-label.js';
 import {
   defineCounter,
   defineGauge,
   MetricsRegistry,
   type Sample,
-} from '#common/metrics/metrics-registry.js';
-import { sourcesState } from '#kafka/contracts/sources.contracts.js';
-import type { StateTable } from '#kafka/transport/state/state-table.js';
-import { InjectStateTable } from '#kafka/transport/tokens.js';
+} from '#lib/metrics/metrics-registry.js';
 import type { SourceState } from '#model/publishing/source-state.js';
 import { ActivityStore } from '../persistence/activity.store.js';
 

@@ -1,17 +1,17 @@
 import { Injectable } from '@nestjs/common';
 
-import { byInteger, byText, readPage, type Page } from '#common/collections/paging.js';
-import { sortedPage } from '#common/collections/sorted-page.js';
-import { requireIfMatch } from '#common/entities/etag.js';
 import type { ClearRequest } from '#kafka/contracts/tenant-deletion.contracts.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
 import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
-import { seesTenant, seesTopic } from '#shared/auth/permissions.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { CLEARED_AT_ONCE } from '#shared/auth/tenant-fence/tenant-fence.js';
-import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
-import { recordAction } from '#shared/telemetry/audit/record-action.js';
+import { seesTenant, seesTopic } from '#kits/auth/permissions.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { CLEARED_AT_ONCE } from '#kits/auth/tenant-fence/tenant-fence.js';
+import { auditEntry, subjectOf } from '#kits/telemetry/audit/audit-entry.js';
+import { recordAction } from '#kits/telemetry/audit/record-action.js';
+import { byInteger, byText, readPage, type Page } from '#lib/collections/paging.js';
+import { sortedPage } from '#lib/collections/sorted-page.js';
+import { requireIfMatch } from '#lib/entities/etag.js';
 import { healthOf, type Refusal } from '../domain/source-activity.js';
 import { SourceNotFound } from '../domain/source.errors.js';
 import type { Source } from '../domain/source.js';

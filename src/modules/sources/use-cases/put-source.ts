@@ -2,32 +2,32 @@ import { isDeepStrictEqual } from 'node:util';
 
 import { Inject, Injectable } from '@nestjs/common';
 
-import { Cipher } from '#common/encryption/cipher.js';
-import { requireIfMatch } from '#common/entities/etag.js';
-import { newUid } from '#common/entities/ids.js';
-import { MemoryGuard } from '#common/health/memory-guard.js';
-import { FieldInvalid, RequestInvalid } from '#common/http/request-errors.js';
-import { CLOCK, type Clock } from '#common/time/clock.js';
 import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
 import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable, InjectUnitOfWork } from '#kafka/transport/tokens.js';
-import { HeadersIgnored } from '#model/events/copied-headers.js';
-import { lacksTenant, TenantRequired } from '#model/events/tenant-rule.js';
-import { TopicNotFound } from '#model/events/topic.errors.js';
-import { ignoresHeaders, type TopicState } from '#model/topics/topic-state.js';
 import {
   requireChoiceOfId,
   requireScope,
   requireTopic,
   tenantFor,
-} from '#shared/auth/permissions.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { TenantFence } from '#shared/auth/tenant-fence/tenant-fence.js';
-import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
-import { recordAction } from '#shared/telemetry/audit/record-action.js';
+} from '#kits/auth/permissions.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { TenantFence } from '#kits/auth/tenant-fence/tenant-fence.js';
+import { auditEntry, subjectOf } from '#kits/telemetry/audit/audit-entry.js';
+import { recordAction } from '#kits/telemetry/audit/record-action.js';
+import { Cipher } from '#lib/encryption/cipher.js';
+import { requireIfMatch } from '#lib/entities/etag.js';
+import { newUid } from '#lib/entities/ids.js';
+import { MemoryGuard } from '#lib/health/memory-guard.js';
+import { FieldInvalid, RequestInvalid } from '#lib/http/request-errors.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
+import { HeadersIgnored } from '#model/events/copied-headers.js';
+import { lacksTenant, TenantRequired } from '#model/events/tenant-rule.js';
+import { TopicNotFound } from '#model/events/topic.errors.js';
+import { ignoresHeaders, type TopicState } from '#model/topics/topic-state.js';
 import { settingsFault } from '../domain/check-settings.js';
 import { noActivity } from '../domain/source-activity.js';
 import { SourceIdTaken, TenantImmutable, TooManySources } from '../domain/source.errors.js';

@@ -1,23 +1,23 @@
 import { Inject, Injectable, Logger } from '@nestjs/common';
 import type { Readable } from 'node:stream';
 
-import { within } from '#common/async/wait.js';
-import { newUid } from '#common/entities/ids.js';
-import { messageOf } from '#common/errors/message-of.js';
-import type { MillraceError } from '#common/errors/millrace-error.js';
-import { problemOf } from '#common/http/problem.js';
-import { readBody, type BodyFault } from '#common/http/read-body.js';
+import { IngestClient, isFinal, isRateLimited } from '#kits/publishing/ingest-client.js';
+import { within } from '#lib/async/wait.js';
+import { newUid } from '#lib/entities/ids.js';
+import { messageOf } from '#lib/errors/message-of.js';
+import type { MillraceError } from '#lib/errors/millrace-error.js';
+import { problemOf } from '#lib/http/problem.js';
+import { readBody, type BodyFault } from '#lib/http/read-body.js';
 import {
   MethodNotAllowed,
   RequestTimedOutArriving,
   RequestTooLarge,
   UnsupportedContentEncoding,
-} from '#common/http/request-errors.js';
-import { GrowingHold, type Quota } from '#common/quota/quota.js';
-import { Quotas } from '#common/quota/quotas.js';
-import { CLOCK, type Clock } from '#common/time/clock.js';
+} from '#lib/http/request-errors.js';
+import { GrowingHold, type Quota } from '#lib/quota/quota.js';
+import { Quotas } from '#lib/quota/quotas.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 import type { PlainEvent } from '#model/events/cloud-event.js';
-import { IngestClient, isFinal, isRateLimited } from '#shared/publishing/ingest-client.js';
 import { REPEAT_WINDOW_SECONDS } from '../domain/receiver.js';
 import type { InboundRequest, ProviderResponse, Reception, Verified } from '../domain/reception.js';
 import type { Reason } from '../domain/source-activity.js';

@@ -1,11 +1,11 @@
 import { Inject, Injectable, Logger } from '@nestjs/common';
 
-import { TaskRunner } from '#common/async/task-runner.js';
-import { CLOCK, type Clock } from '#common/time/clock.js';
 import { incidentReported } from '#kafka/contracts/incidents.contracts.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
 import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
+import { TaskRunner } from '#lib/async/task-runner.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 import {
   healthMessageOf,
   applyTally,

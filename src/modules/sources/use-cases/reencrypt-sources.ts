@@ -1,12 +1,12 @@
 import { Injectable } from '@nestjs/common';
 
-import { Cipher, type Reencrypted } from '#common/encryption/cipher.js';
-import { reencryptRows, type EncryptedRows } from '#common/encryption/reencrypt-rows.js';
 import type { Reencryption, ReencryptionRequest } from '#kafka/contracts/encryption.contracts.js';
 import { sourcesState } from '#kafka/contracts/sources.contracts.js';
 import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { Reconciliation } from '#kafka/transport/state/reconciliation.js';
 import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
+import { Cipher, type Reencrypted } from '#lib/encryption/cipher.js';
+import { reencryptRows, type EncryptedRows } from '#lib/encryption/reencrypt-rows.js';
 import type { Source } from '../domain/source.js';
 import { SourceStore } from '../persistence/source.store.js';
 

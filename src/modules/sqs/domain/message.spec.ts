@@ -1,8 +1,8 @@
 import type { Message } from '@aws-sdk/client-sqs';
 import { randomUUID } from 'node:crypto';
 
+import { attachedEventOf } from '#kits/publishing/attached-events.js';
 import type { LeasedMessage } from '#model/deliveries/lease-shapes.js';
-import { attachedEventOf } from '#shared/publishing/attached-events.js';
 import { outgoingMessage, receivedMessage } from './message.js';
 import { MAX_MESSAGE_BYTES } from './queue-attributes.js';
 import { idOf, type Queue } from './queue.js';

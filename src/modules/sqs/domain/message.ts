@@ -1,6 +1,7 @@
 /** Turns SQS's messages into events, and events into SQS's messages. */
 import { hash } from 'node:crypto';
 
+import { checkingEventOf } from '#kits/publishing/attached-events.js';
 import type { LeasedMessage } from '#model/deliveries/lease-shapes.js';
 import type { CloudEvent, ExtensionValue, PlainEvent } from '#model/events/cloud-event.js';
 import { DEAD_LETTER_DELIVERIES, DEAD_LETTER_SOURCE } from '#model/events/dead-letter.js';
@@ -8,7 +9,6 @@ import { EventData } from '#model/events/event-data.js';
 import { compileFilter } from '#model/events/filter/compile-filter.js';
 import { isReservedSource } from '#model/events/reserved-sources.js';
 import type { StoreEntry } from '#model/publishing/published-event.js';
-import { checkingEventOf } from '#shared/publishing/attached-events.js';
 import {
   checkMessageAttributes,
   decodeAttributes,

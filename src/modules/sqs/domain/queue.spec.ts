@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 
-import { ENTITY_ID } from '#common/entities/ids.js';
+import { ENTITY_ID } from '#lib/entities/ids.js';
 import type { QueueMetadata } from '#model/subscriptions/sqs-metadata.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import type { TopicState } from '#model/topics/topic-state.js';

@@ -1,5 +1,5 @@
 /** The input of SQS's actions. As in AWS's JSON protocol, unknown members are ignored. */
-import * as s from '#common/json/schema.js';
+import * as s from '#lib/json/schema.js';
 import { invalidValue, SqsError } from './sqs.errors.js';
 
 const text = s.optional(s.string());

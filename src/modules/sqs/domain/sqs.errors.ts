@@ -1,4 +1,4 @@
-import type { ErrorKind, MillraceError } from '#common/errors/millrace-error.js';
+import type { ErrorKind, MillraceError } from '#lib/errors/millrace-error.js';
 
 const OLD = 'AWS.SimpleQueueService.';
 

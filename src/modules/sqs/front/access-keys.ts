@@ -1,19 +1,19 @@
 import { Inject, Injectable } from '@nestjs/common';
 import type { ConfigType } from '@nestjs/config';
 
-import { keysConfig } from '#common/config/keys.config.js';
-import { Cipher } from '#common/encryption/cipher.js';
-import { keyRingOf } from '#common/encryption/key-ring.js';
-import { ownedBy, type Holder } from '#common/quota/quota.js';
 import { keysState } from '#kafka/contracts/access.contracts.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import { KeyUses } from '#kits/auth/key-uses.js';
+import { KeyVerifier, PendingLookups } from '#kits/auth/key-verifier.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { secretAccessKeyOf } from '#kits/auth/secret-access-key.js';
+import { keysConfig } from '#lib/config/keys.config.js';
+import { Cipher } from '#lib/encryption/cipher.js';
+import { keyRingOf } from '#lib/encryption/key-ring.js';
+import { ownedBy, type Holder } from '#lib/quota/quota.js';
 import type { KeyState } from '#model/access/key-state.js';
-import { KeyUses } from '#shared/auth/key-uses.js';
-import { KeyVerifier, PendingLookups } from '#shared/auth/key-verifier.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { secretAccessKeyOf } from '#shared/auth/secret-access-key.js';
 import { signingKeyOf, verifySignature, type Signature } from '../domain/signature.js';
 import { SqsError } from '../domain/sqs.errors.js';
 

@@ -3,7 +3,7 @@ import { Injectable } from '@nestjs/common';
 import type { CommandContract } from '#kafka/contracts/contract.js';
 import type { RequestClient } from '#kafka/transport/client/request-client.js';
 import { InjectRequestClient } from '#kafka/transport/tokens.js';
-import type { Principal } from '#shared/auth/principal.js';
+import type { Principal } from '#kits/auth/principal.js';
 
 /** Longer than a handover, and shorter than the 30 s for which the least patient SDK waits. */
 const TIMEOUT_MS = 20_000;

@@ -1,6 +1,6 @@
 import { setImmediate as endOfTurn } from 'node:timers/promises';
 
-import { WakeUp } from '#common/async/wake-up.js';
+import { WakeUp } from '#lib/async/wake-up.js';
 import type { LeasedMessage } from '#model/deliveries/lease-shapes.js';
 
 /** The most messages that one request asks for, unless a single poll wants more. */

@@ -7,12 +7,12 @@ import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import { idKey, type StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
 import { TransportUnavailable } from '#kafka/transport/transport.errors.js';
+import { requirePublishing, requireScope, seesSubscription } from '#kits/auth/permissions.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { SubscriptionBroken } from '#kits/subscriptions/subscription.errors.js';
 import type { QueueMetadata } from '#model/subscriptions/sqs-metadata.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import type { TopicState } from '#model/topics/topic-state.js';
-import { requirePublishing, requireScope, seesSubscription } from '#shared/auth/permissions.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { SubscriptionBroken } from '#shared/subscriptions/subscription.errors.js';
 import {
   attributesOf,
   redrivePolicyIn,

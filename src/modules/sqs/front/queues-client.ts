@@ -1,14 +1,17 @@
 import { Injectable, Logger, type OnModuleDestroy } from '@nestjs/common';
 import { setTimeout as pause } from 'node:timers/promises';
 
-import { GroupCommit } from '#common/async/group-commit.js';
-import type { MillraceError } from '#common/errors/millrace-error.js';
 import { queueRequests } from '#kafka/contracts/queues.contracts.js';
 import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { RequestClient } from '#kafka/transport/client/request-client.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectRequestClient, InjectStateTable } from '#kafka/transport/tokens.js';
 import { RemoteError, type ErrorOnWire } from '#kafka/transport/transport.errors.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { OwnerDirectory } from '#kits/subscriptions/queue-owners/owner-directory.js';
+import { OwnerUnavailable } from '#kits/subscriptions/queue-owners/owner.js';
+import { GroupCommit } from '#lib/async/group-commit.js';
+import type { MillraceError } from '#lib/errors/millrace-error.js';
 import type { OperationState } from '#model/deliveries/delivery-shapes.js';
 import {
   partitionOfReceipt,
@@ -17,9 +20,6 @@ import {
 } from '#model/deliveries/lease-shapes.js';
 import type { QueueStats, SettleRequest } from '#model/deliveries/queue-shapes.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { OwnerDirectory } from '#shared/subscriptions/queue-owners/owner-directory.js';
-import { OwnerUnavailable } from '#shared/subscriptions/queue-owners/owner.js';
 import { Polls, type Poll } from './polls.js';
 
 /** A reply ends with the message that reaches this size. */

@@ -1,7 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import { Counter } from 'prom-client';
 
-import { MetricsRegistry } from '#common/metrics/metrics-registry.js';
+import { MetricsRegistry } from '#lib/metrics/metrics-registry.js';
 
 /** The counters of the SQS front. */
 @Injectable()

@@ -1,6 +1,6 @@
 import { PassThrough } from 'node:stream';
 
-import { Quota } from '#common/quota/quota.js';
+import { Quota } from '#lib/quota/quota.js';
 import { UnverifiedBodies } from './unverified-bodies.js';
 
 /** An unfinished body has nearly the whole share of the key "a". */

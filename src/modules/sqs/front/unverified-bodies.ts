@@ -1,8 +1,8 @@
 import type { Readable } from 'node:stream';
 
-import { readBody, type BodyFault } from '#common/http/read-body.js';
-import { GrowingHold, type Holder, type Quota } from '#common/quota/quota.js';
-import type { Clock } from '#common/time/clock.js';
+import { readBody, type BodyFault } from '#lib/http/read-body.js';
+import { GrowingHold, type Holder, type Quota } from '#lib/quota/quota.js';
+import type { Clock } from '#lib/time/clock.js';
 import { MAX_MESSAGE_BYTES } from '../domain/queue-attributes.js';
 
 /** JSON may spend six bytes on each byte of a message. */

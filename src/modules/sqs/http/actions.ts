@@ -1,7 +1,7 @@
 import { Injectable } from '@nestjs/common';
 
+import { hasScope, requireScope } from '#kits/auth/permissions.js';
 import type { Scope } from '#model/access/key-state.js';
-import { hasScope, requireScope } from '#shared/auth/permissions.js';
 import { urlOf } from '../domain/queue.js';
 import { pageOf, type Action, type Input } from '../domain/requests.js';
 import { ChangeQueue } from '../use-cases/change-queue.js';

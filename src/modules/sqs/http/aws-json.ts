@@ -2,8 +2,8 @@
 import { Logger } from '@nestjs/common';
 import { isUtf8 } from 'node:buffer';
 
-import { visibleError } from '#common/http/problem.js';
-import { validatorOf } from '#common/json/schema-validator.js';
+import { visibleError } from '#lib/http/problem.js';
+import { validatorOf } from '#lib/json/schema-validator.js';
 import { objectIn } from '../domain/json-object.js';
 import { inputSchemas, requireBatch, type Action, type Input } from '../domain/requests.js';
 import { HandleOutdated, invalid, missing, SqsError, translate } from '../domain/sqs.errors.js';

@@ -1,13 +1,13 @@
 import { Inject, Injectable } from '@nestjs/common';
 import type { EntityManager } from 'typeorm';
 
-import { lockKey, takeLock } from '#common/database/advisory-lock.js';
-import { newUid } from '#common/entities/ids.js';
-import { CLOCK, type Clock } from '#common/time/clock.js';
 import { sqsQueuesState } from '#kafka/contracts/sqs.contracts.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
 import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
+import { lockKey, takeLock } from '#lib/database/advisory-lock.js';
+import { newUid } from '#lib/entities/ids.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 import type { QueueMetadata } from '#model/subscriptions/sqs-metadata.js';
 import { ownsTopic, queueOf, type Queue } from '../domain/queue.js';
 import { MetadataEntity, metadataOf } from './metadata.entity.js';

@@ -2,9 +2,9 @@ import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource, type EntityManager } from 'typeorm';
 
-import { hasEnded } from '#common/database/deadlines.js';
-import { queryEntities } from '#common/database/entities.js';
-import { mayHaveRows } from '#common/database/row-probe.js';
+import { hasEnded } from '#lib/database/deadlines.js';
+import { queryEntities } from '#lib/database/entities.js';
+import { mayHaveRows } from '#lib/database/row-probe.js';
 import { KEPT_TASKS, type MoveStep, type MoveTask } from '../domain/move-task.js';
 import { MoveTaskEntity } from './move-task.entity.js';
 

@@ -1,14 +1,14 @@
 import { Injectable } from '@nestjs/common';
 
-import { expecting } from '#common/errors/error-code.js';
 import { deleteTopic, putTopic } from '#kafka/contracts/catalog.contracts.js';
 import {
   updateSubscription,
   deleteSubscription,
 } from '#kafka/contracts/subscription-commands.contracts.js';
+import { requireTopic, seesTopic } from '#kits/auth/permissions.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { expecting } from '#lib/errors/error-code.js';
 import type { TopicState } from '#model/topics/topic-state.js';
-import { requireTopic, seesTopic } from '#shared/auth/permissions.js';
-import type { Principal } from '#shared/auth/principal.js';
 import {
   checkAttributes,
   checkTags,

@@ -1,12 +1,12 @@
 import { Injectable } from '@nestjs/common';
 import { setTimeout as pause } from 'node:timers/promises';
 
-import { errorCode, expecting } from '#common/errors/error-code.js';
-import { MemoryGuard } from '#common/health/memory-guard.js';
 import { putTopic } from '#kafka/contracts/catalog.contracts.js';
 import { createSubscription } from '#kafka/contracts/subscription-commands.contracts.js';
-import { requireSubscription, requireTopic } from '#shared/auth/permissions.js';
-import type { Principal } from '#shared/auth/principal.js';
+import { requireSubscription, requireTopic } from '#kits/auth/permissions.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { errorCode, expecting } from '#lib/errors/error-code.js';
+import { MemoryGuard } from '#lib/health/memory-guard.js';
 import {
   checkAttributes,
   checkTags,

@@ -1,7 +1,7 @@
 import { Injectable } from '@nestjs/common';
 
-import { seesTopicFigures } from '#shared/auth/permissions.js';
-import type { Principal } from '#shared/auth/principal.js';
+import { seesTopicFigures } from '#kits/auth/permissions.js';
+import type { Principal } from '#kits/auth/principal.js';
 import {
   asksForCounts,
   countsOf,

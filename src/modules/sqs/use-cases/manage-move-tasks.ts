@@ -1,9 +1,9 @@
 import { Injectable } from '@nestjs/common';
 import { isUUID } from 'class-validator';
 
-import { newUid } from '#common/entities/ids.js';
-import { requirePublishing, requireScope, seesTopicFigures } from '#shared/auth/permissions.js';
-import type { Principal } from '#shared/auth/principal.js';
+import { requirePublishing, requireScope, seesTopicFigures } from '#kits/auth/permissions.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { newUid } from '#lib/entities/ids.js';
 import { KEPT_TASKS, MAX_MOVE_RATE, taskView } from '../domain/move-task.js';
 import { unfinishedIn, type Queue } from '../domain/queue.js';
 import { requireRange, type Input } from '../domain/requests.js';

@@ -1,14 +1,14 @@
 import { Inject, Injectable, Logger } from '@nestjs/common';
 import { randomUUID } from 'node:crypto';
 
-import { TaskRunner } from '#common/async/task-runner.js';
-import { messageOf } from '#common/errors/message-of.js';
-import { MillraceError } from '#common/errors/millrace-error.js';
-import { CLOCK, type Clock } from '#common/time/clock.js';
+import { KeyVerifier } from '#kits/auth/key-verifier.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { IngestClient } from '#kits/publishing/ingest-client.js';
+import { TaskRunner } from '#lib/async/task-runner.js';
+import { messageOf } from '#lib/errors/message-of.js';
+import { MillraceError } from '#lib/errors/millrace-error.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 import type { LeasedMessage } from '#model/deliveries/lease-shapes.js';
-import { KeyVerifier } from '#shared/auth/key-verifier.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { IngestClient } from '#shared/publishing/ingest-client.js';
 import { deadLetterSourceOf, movedEvent } from '../domain/message.js';
 import { MAX_MOVE_RATE, type MoveStep, type MoveTask } from '../domain/move-task.js';
 import { unfinishedIn, type Queue } from '../domain/queue.js';

@@ -1,13 +1,13 @@
 import { Injectable, Logger } from '@nestjs/common';
 import { setTimeout as pause } from 'node:timers/promises';
 
-import { MillraceError } from '#common/errors/millrace-error.js';
-import { throttledWarning } from '#common/logging/throttled-warning.js';
-import { Quotas, ShareUsedUp } from '#common/quota/quotas.js';
+import { holderOf } from '#kits/auth/holder.js';
+import { KeyVerifier } from '#kits/auth/key-verifier.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { MillraceError } from '#lib/errors/millrace-error.js';
+import { throttledWarning } from '#lib/logging/throttled-warning.js';
+import { Quotas, ShareUsedUp } from '#lib/quota/quotas.js';
 import { queueLimits } from '#model/subscriptions/queue-settings.js';
-import { holderOf } from '#shared/auth/holder.js';
-import { KeyVerifier } from '#shared/auth/key-verifier.js';
-import type { Principal } from '#shared/auth/principal.js';
 import { receivedMessage, type MessageView } from '../domain/message.js';
 import { visibilityTimeoutOf, waitTimeOf } from '../domain/queue-attributes.js';
 import { arnOf } from '../domain/queue.js';

@@ -1,7 +1,7 @@
 import { LogUnavailable } from '#kafka/client/log.errors.js';
 import { RequestTimedOut } from '#kafka/transport/transport.errors.js';
-import { ADMIN } from '#shared/auth/principal.js';
-import type { EventToPublish } from '#shared/publishing/ingest-client.js';
+import { ADMIN } from '#kits/auth/principal.js';
+import type { EventToPublish } from '#kits/publishing/ingest-client.js';
 import { SendMessages } from './send-messages.js';
 
 /** Sends a message whose first try fails. @returns `isUnique` of each try */

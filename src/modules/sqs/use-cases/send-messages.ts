@@ -2,10 +2,10 @@ import { Injectable } from '@nestjs/common';
 import { randomUUID } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
 
-import { errorCode } from '#common/errors/error-code.js';
-import { requirePublishing } from '#shared/auth/permissions.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { IngestClient, type EventToPublish } from '#shared/publishing/ingest-client.js';
+import { requirePublishing } from '#kits/auth/permissions.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { IngestClient, type EventToPublish } from '#kits/publishing/ingest-client.js';
+import { errorCode } from '#lib/errors/error-code.js';
 import {
   outgoingMessage,
   requireSendableBatch,

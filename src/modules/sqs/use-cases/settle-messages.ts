@@ -1,7 +1,7 @@
 import { Injectable } from '@nestjs/common';
 
+import type { Principal } from '#kits/auth/principal.js';
 import { queueLimits } from '#model/subscriptions/queue-settings.js';
-import type { Principal } from '#shared/auth/principal.js';
 import type { Queue } from '../domain/queue.js';
 import { requireRange, type VisibilityInput } from '../domain/requests.js';
 import { HandleOutdated, SqsError } from '../domain/sqs.errors.js';

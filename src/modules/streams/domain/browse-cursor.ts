@@ -1,5 +1,5 @@
-import { decodePageCursor, encodePageCursor } from '#common/collections/paging.js';
-import { CursorInvalid } from '#common/http/request-errors.js';
+import { decodePageCursor, encodePageCursor } from '#lib/collections/paging.js';
+import { CursorInvalid } from '#lib/http/request-errors.js';
 
 /** Where to continue reading a topic: the next offset of each partition. */
 export interface BrowseCursor {

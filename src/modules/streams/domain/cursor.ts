@@ -1,4 +1,4 @@
-import { CursorInvalid } from '#common/http/request-errors.js';
+import { CursorInvalid } from '#lib/http/request-errors.js';
 import type { CursorLayout } from './moving-cursor.js';
 
 /** A reader's position in one partition, and the lease under which it got there. */

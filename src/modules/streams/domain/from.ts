@@ -1,4 +1,4 @@
-import { parseTimestamp } from '#common/time/timestamp.js';
+import { parseTimestamp } from '#lib/time/timestamp.js';
 import { PositionInvalid } from '#model/events/topic.errors.js';
 
 /** Where a reader wants to start, instead of at its committed position. */

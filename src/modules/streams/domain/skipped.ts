@@ -1,9 +1,9 @@
-import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import {
   newestRevision,
   rematchOffset,
   type MatchedPosition,
-} from '#shared/subscriptions/domain/subscription-matcher.js';
+} from '#kits/subscriptions/domain/subscription-matcher.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import type { Cursor, CursorPosition } from './cursor.js';
 
 /** A reader's position. Between `from` and it, no event matched. */

@@ -1,4 +1,4 @@
-import { position, subscriptionState } from '#shared/subscriptions/testing/subscription-state.js';
+import { position, subscriptionState } from '#kits/subscriptions/testing/subscription-state.js';
 import { streamStatus } from './stream-status.js';
 
 const statusOf = (truncatedAt: Date | null) =>

@@ -1,14 +1,14 @@
-import type { DeliveryStatus, EventPosition } from '#model/deliveries/delivery-status.js';
-import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import {
   isBeforeStart,
   passedStatus,
   type StatusRow,
-} from '#shared/subscriptions/domain/delivery-status.js';
+} from '#kits/subscriptions/domain/delivery-status.js';
 import {
   rematchOffset,
   type MatchedPosition,
-} from '#shared/subscriptions/domain/subscription-matcher.js';
+} from '#kits/subscriptions/domain/subscription-matcher.js';
+import type { DeliveryStatus, EventPosition } from '#model/deliveries/delivery-status.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 
 /** What is stored about a stream in an event's partition. */
 export interface StreamStatusRow extends StatusRow {

@@ -1,4 +1,4 @@
-import { errorClass } from '#common/errors/millrace-error.js';
+import { errorClass } from '#lib/errors/millrace-error.js';
 
 /**
  * Another reader has taken over partitions of the cursor, or a [seek](docs/events/replay.md) has

@@ -1,4 +1,4 @@
-import { CursorInvalid } from '#common/http/request-errors.js';
+import { CursorInvalid } from '#lib/http/request-errors.js';
 import type { CursorLayout } from './moving-cursor.js';
 
 /** Offsets of a partition, from `from` (inclusive) to `to` (exclusive; Infinity: no end). */

@@ -2,23 +2,23 @@ import { Controller, Get, Headers, Param, ParseIntPipe, Query, Res } from '@nest
 import { ApiResponse, ApiTags } from '@nestjs/swagger';
 import type { FastifyReply } from 'fastify';
 
-import { ClientGone } from '#common/http/client-gone.decorator.js';
-import { parseFilterText } from '#common/http/filter-text.js';
-import { RequestInvalid } from '#common/http/request-errors.js';
-import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
-import { Quotas } from '#common/quota/quotas.js';
-import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
-import { holderOf } from '#shared/auth/holder.js';
-import { requireRightToFilter } from '#shared/auth/narrow-scopes/open-attributes.js';
+import { CurrentPrincipal } from '#kits/auth/current-principal.decorator.js';
+import { holderOf } from '#kits/auth/holder.js';
+import { requireRightToFilter } from '#kits/auth/narrow-scopes/open-attributes.js';
 import {
   OpenTo,
   pageOf,
   ShowsPayloads,
   viewOf,
-} from '#shared/auth/narrow-scopes/open-to.decorator.js';
-import { requireAnyScope } from '#shared/auth/permissions.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { RequireScope } from '#shared/auth/require-scope.decorator.js';
+} from '#kits/auth/narrow-scopes/open-to.decorator.js';
+import { requireAnyScope } from '#kits/auth/permissions.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { RequireScope } from '#kits/auth/require-scope.decorator.js';
+import { ClientGone } from '#lib/http/client-gone.decorator.js';
+import { parseFilterText } from '#lib/http/filter-text.js';
+import { RequestInvalid } from '#lib/http/request-errors.js';
+import { Explain, PathExamples } from '#lib/openapi/explain.decorator.js';
+import { Quotas } from '#lib/quota/quotas.js';
 import { BrowseEvents } from '../use-cases/browse-events.js';
 import { InspectEvents } from '../use-cases/inspect-events.js';
 import { OpenTopicReader } from '../use-cases/open-topic-reader.js';

@@ -1,5 +1,5 @@
 /** Bodies of responses as bytes instead of objects, so the payloads keep their exact bytes. */
-import { JsonWriter } from '#common/json/json-writer.js';
+import { JsonWriter } from '#lib/json/json-writer.js';
 import { writeEnvelope } from '#model/events/event-envelope.js';
 import type { FoundEvent } from '../reading/reader-items.js';
 

@@ -1,18 +1,18 @@
 import { Body, Controller, Header, Param, Post } from '@nestjs/common';
 import { ApiBody, ApiResponse, ApiTags } from '@nestjs/swagger';
 
-import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
-import * as sample from '#model/samples.js';
-import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
-import { ShowsPayloads } from '#shared/auth/narrow-scopes/open-to.decorator.js';
-import type { Principal } from '#shared/auth/principal.js';
+import { CurrentPrincipal } from '#kits/auth/current-principal.decorator.js';
+import { ShowsPayloads } from '#kits/auth/narrow-scopes/open-to.decorator.js';
+import type { Principal } from '#kits/auth/principal.js';
 import {
   DEFAULT_TOKEN_SECONDS,
   ReadTokenBody,
   readTokenSchema,
   type ReadTokenView,
-} from '#shared/auth/read-token.dto.js';
-import { RequireScope } from '#shared/auth/require-scope.decorator.js';
+} from '#kits/auth/read-token.dto.js';
+import { RequireScope } from '#kits/auth/require-scope.decorator.js';
+import { Explain, PathExamples } from '#lib/openapi/explain.decorator.js';
+import * as sample from '#model/samples.js';
 import { IssueReadToken } from '../use-cases/issue-read-token.js';
 
 /** Creates tokens for browsers, which cannot send a key with a stream. */

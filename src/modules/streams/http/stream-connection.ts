@@ -1,6 +1,6 @@
 import type { ServerResponse } from 'node:http';
 
-import { JsonWriter } from '#common/json/json-writer.js';
+import { JsonWriter } from '#lib/json/json-writer.js';
 import type { ItemReader, ItemSink, Pulled } from '../reading/reader-items.js';
 import type { StreamLimits } from '../reading/stream-limits.js';
 import type { StreamFormat } from './stream-format.js';

@@ -1,4 +1,4 @@
-import { Fragment, type JsonWriter } from '#common/json/json-writer.js';
+import { Fragment, type JsonWriter } from '#lib/json/json-writer.js';
 import type { CloudEvent } from '#model/events/cloud-event.js';
 import { writeEnvelope, type EventPosition } from '#model/events/event-envelope.js';
 

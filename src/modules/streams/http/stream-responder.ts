@@ -1,8 +1,8 @@
 import { Inject, Injectable, Logger } from '@nestjs/common';
 import type { FastifyReply } from 'fastify';
 
-import { CLOCK, type Clock } from '#common/time/clock.js';
-import { principalOfCall } from '#shared/auth/current-principal.decorator.js';
+import { principalOfCall } from '#kits/auth/current-principal.decorator.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 import type { Reader } from '../reading/reader.js';
 import { Readers } from '../reading/readers.js';
 import { STREAM_LIMITS, type StreamLimits } from '../reading/stream-limits.js';

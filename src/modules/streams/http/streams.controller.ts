@@ -13,12 +13,12 @@ import {
 import { ApiBearerAuth, ApiResponse, ApiSecurity, ApiTags } from '@nestjs/swagger';
 import type { FastifyReply } from 'fastify';
 
-import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
+import { CurrentPrincipal } from '#kits/auth/current-principal.decorator.js';
+import { ShowsPayloads } from '#kits/auth/narrow-scopes/open-to.decorator.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { RequireScope, TakesReadToken } from '#kits/auth/require-scope.decorator.js';
+import { Explain, PathExamples } from '#lib/openapi/explain.decorator.js';
 import * as sample from '#model/samples.js';
-import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
-import { ShowsPayloads } from '#shared/auth/narrow-scopes/open-to.decorator.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { RequireScope, TakesReadToken } from '#shared/auth/require-scope.decorator.js';
 import { FormatUnknown } from '../domain/streams.errors.js';
 import { STREAM_LIMITS, type StreamLimits } from '../reading/stream-limits.js';
 import { CommitCursor } from '../use-cases/commit-cursor.js';

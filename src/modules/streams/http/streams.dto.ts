@@ -1,16 +1,10 @@
 import { ApiHideProperty, type ApiResponseOptions } from '@nestjs/swagger';
 import { Allow } from 'class-validator';
 
-import { DEFAULT_PAGE_LIMIT, MAX_PAGE_LIMIT } from '#common/collections/paging.js';
-import {
-  Field,
-  OptionalField,
-  OptionalText,
-  QueryFlag,
-  QueryInteger,
-} from '#common/http/fields.js';
-import { PageQuery } from '#common/http/page-query.js';
-import * as s from '#common/json/schema.js';
+import { DEFAULT_PAGE_LIMIT, MAX_PAGE_LIMIT } from '#lib/collections/paging.js';
+import { Field, OptionalField, OptionalText, QueryFlag, QueryInteger } from '#lib/http/fields.js';
+import { PageQuery } from '#lib/http/page-query.js';
+import * as s from '#lib/json/schema.js';
 import {
   gapSchema,
   positionFields,

@@ -1,8 +1,8 @@
 import { EventEmitter } from 'node:events';
 import type { Socket } from 'node:net';
 
-import { TaskRunner } from '#common/async/task-runner.js';
-import { peerName } from '#common/net/silent-peers.js';
+import { TaskRunner } from '#lib/async/task-runner.js';
+import { peerName } from '#lib/net/silent-peers.js';
 import { UnresponsiveClients } from './unresponsive-clients.js';
 
 class FakeSocket extends EventEmitter {

@@ -1,9 +1,9 @@
 import { Inject, Injectable } from '@nestjs/common';
 import type { Socket } from 'node:net';
 
-import { TaskRunner } from '#common/async/task-runner.js';
-import { peerName, type PeerName } from '#common/net/silent-peers.js';
-import { CLOCK, type Clock } from '#common/time/clock.js';
+import { TaskRunner } from '#lib/async/task-runner.js';
+import { peerName, type PeerName } from '#lib/net/silent-peers.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 
 /** Returns the peers of a local port that do not respond; see readSilentPeers. */
 export type SilentPeers = (localPort: number) => Promise<ReadonlySet<PeerName>>;

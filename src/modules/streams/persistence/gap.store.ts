@@ -1,8 +1,8 @@
 import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource, type EntityManager } from 'typeorm';
-import { recordGaps } from '#shared/subscriptions/persistence/gaps.js';
-import type { UnreadGap } from '#shared/subscriptions/persistence/health.store.js';
+import { recordGaps } from '#kits/subscriptions/persistence/gaps.js';
+import type { UnreadGap } from '#kits/subscriptions/persistence/health.store.js';
 
 import type { GapReason } from '#model/deliveries/delivery-shapes.js';
 import type { Position } from '#model/log/position.js';

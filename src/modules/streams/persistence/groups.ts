@@ -1,6 +1,6 @@
 import type { EntityManager } from 'typeorm';
 
-import { OF_KNOWN_SUBSCRIPTION } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
+import { OF_KNOWN_SUBSCRIPTION } from '#kits/subscriptions/persistence/deleted-subscriptions.js';
 
 /**
  * Locks the group of a subscription's readers until the transaction ends, and creates it if it is

@@ -1,8 +1,8 @@
 import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource, type EntityManager } from 'typeorm';
-import { hasEnded } from '#common/database/deadlines.js';
-import { lockKey, tryLock } from '#common/database/advisory-lock.js';
+import { lockKey, tryLock } from '#lib/database/advisory-lock.js';
+import { hasEnded } from '#lib/database/deadlines.js';
 
 /** How long readers of a process that disappeared keep their leases. */
 export const INSTANCE_TTL_SECONDS = 4;

@@ -2,10 +2,10 @@ import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource, type EntityManager } from 'typeorm';
 
-import { columnsOf } from '#common/database/columns-of.js';
-import { DATABASE_EPOCH } from '#common/database/failover/heartbeat-table.js';
-import type { MatchedPosition } from '#shared/subscriptions/domain/subscription-matcher.js';
-import { keepSubscriptions } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
+import type { MatchedPosition } from '#kits/subscriptions/domain/subscription-matcher.js';
+import { keepSubscriptions } from '#kits/subscriptions/persistence/deleted-subscriptions.js';
+import { columnsOf } from '#lib/database/columns-of.js';
+import { DATABASE_EPOCH } from '#lib/database/failover/heartbeat-table.js';
 import { assignLeases } from '../domain/lease-assignment.js';
 import { bumpGeneration, lockGroup } from './groups.js';
 import { renewInstance } from './instance.store.js';

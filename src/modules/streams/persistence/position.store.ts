@@ -2,20 +2,20 @@ import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource, type EntityManager } from 'typeorm';
 
-import { columnsOf } from '#common/database/columns-of.js';
-import { DATABASE_EPOCH } from '#common/database/failover/heartbeat-table.js';
 import type { EpochEnd } from '#kafka/client/event-log.js';
 import type { SeekRequest } from '#kafka/contracts/delivery-requests.js';
-import type { OperationState } from '#model/deliveries/delivery-shapes.js';
-import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
-import { startOffsetOf } from '#shared/subscriptions/domain/delivery-status.js';
+import { startOffsetOf } from '#kits/subscriptions/domain/delivery-status.js';
 import {
   rematchOffset,
   type MatchedPosition,
-} from '#shared/subscriptions/domain/subscription-matcher.js';
-import type { Seek } from '#shared/subscriptions/kind-adapter.js';
-import { recordCuts, recordSeek } from '#shared/subscriptions/persistence/offset-history.js';
-import { runOnce, stepOperations } from '#shared/subscriptions/persistence/operations.js';
+} from '#kits/subscriptions/domain/subscription-matcher.js';
+import type { Seek } from '#kits/subscriptions/kind-adapter.js';
+import { recordCuts, recordSeek } from '#kits/subscriptions/persistence/offset-history.js';
+import { runOnce, stepOperations } from '#kits/subscriptions/persistence/operations.js';
+import { columnsOf } from '#lib/database/columns-of.js';
+import { DATABASE_EPOCH } from '#lib/database/failover/heartbeat-table.js';
+import type { OperationState } from '#model/deliveries/delivery-shapes.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import type { Cursor, CursorPosition } from '../domain/cursor.js';
 import { bumpGeneration, lockGroup } from './groups.js';
 

@@ -1,5 +1,5 @@
-import type { KindTables } from '#shared/subscriptions/kind-adapter.js';
-import { deleteFrom } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
+import type { KindTables } from '#kits/subscriptions/kind-adapter.js';
+import { deleteFrom } from '#kits/subscriptions/persistence/deleted-subscriptions.js';
 
 /** The committed cursors of streams and their readers, for the subscription kit. */
 export const streamTables: KindTables = {

@@ -2,12 +2,12 @@ import { Injectable, Logger } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource } from 'typeorm';
 
-import { FailoverWatch } from '#common/database/failover/failover-watch.js';
-import { messageOf } from '#common/errors/message-of.js';
 import {
   KEEP_SUBSCRIPTIONS,
   OF_KNOWN_SUBSCRIPTION,
-} from '#shared/subscriptions/persistence/deleted-subscriptions.js';
+} from '#kits/subscriptions/persistence/deleted-subscriptions.js';
+import { FailoverWatch } from '#lib/database/failover/failover-watch.js';
+import { messageOf } from '#lib/errors/message-of.js';
 
 /** Stores which streams have watchers, so that their health does not ask for a reader. */
 @Injectable()

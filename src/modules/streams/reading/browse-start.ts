@@ -1,11 +1,13 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import { RequestInvalid, CursorInvalid } from '#common/http/request-errors.js';
 import { EVENT_LOG, type EventLog, type TopicDescription } from '#kafka/client/event-log.js';
 import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import { requireTopic } from '#kits/auth/permissions.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { RequestInvalid, CursorInvalid } from '#lib/http/request-errors.js';
 import type { CloudEvent } from '#model/events/cloud-event.js';
 import { isBase64 } from '#model/events/codec/json-format.js';
 import { hasKey } from '#model/events/event-key.js';
@@ -15,8 +17,6 @@ import { encodingOf } from '#model/events/registry/encoding.js';
 import { TopicNotFound } from '#model/events/topic.errors.js';
 import type { LogRecord } from '#model/log/log-record.js';
 import type { TopicState } from '#model/topics/topic-state.js';
-import { requireTopic } from '#shared/auth/permissions.js';
-import type { Principal } from '#shared/auth/principal.js';
 import { decodeBrowseCursor } from '../domain/browse-cursor.js';
 import { parseFrom } from '../domain/from.js';
 import type { PartitionRange } from '../domain/topic-range.js';

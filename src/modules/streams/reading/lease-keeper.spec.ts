@@ -1,8 +1,8 @@
 import pDefer from 'p-defer';
 
-import type { FailoverWatch } from '#common/database/failover/failover-watch.js';
-import type { Clock } from '#common/time/clock.js';
 import type { TopicDescription } from '#kafka/client/event-log.js';
+import type { FailoverWatch } from '#lib/database/failover/failover-watch.js';
+import type { Clock } from '#lib/time/clock.js';
 import { INSTANCE_TTL_SECONDS, type InstanceStore } from '../persistence/instance.store.js';
 import type { LeaseStore } from '../persistence/lease.store.js';
 import { LeaseKeeper } from './lease-keeper.js';

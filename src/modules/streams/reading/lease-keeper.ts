@@ -1,10 +1,10 @@
 import { Inject, Injectable, Logger } from '@nestjs/common';
 
-import { PeriodicTask } from '#common/async/periodic-task.js';
-import { FailoverWatch } from '#common/database/failover/failover-watch.js';
-import { newUid } from '#common/entities/ids.js';
-import { CLOCK, type Clock } from '#common/time/clock.js';
 import type { TopicDescription } from '#kafka/client/event-log.js';
+import { PeriodicTask } from '#lib/async/periodic-task.js';
+import { FailoverWatch } from '#lib/database/failover/failover-watch.js';
+import { newUid } from '#lib/entities/ids.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 import { InstanceStore } from '../persistence/instance.store.js';
 import { LeaseStore, type Coordination } from '../persistence/lease.store.js';
 import { LeaseProof } from './lease-proof.js';

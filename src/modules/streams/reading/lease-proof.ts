@@ -1,6 +1,6 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import { CLOCK, type Clock } from '#common/time/clock.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 import { INSTANCE_TTL_SECONDS } from '../persistence/instance.store.js';
 
 const TTL_MS = INSTANCE_TTL_SECONDS * 1000;

@@ -1,6 +1,6 @@
 import { setImmediate as yieldToOthers } from 'node:timers/promises';
 
-import { WakeUp } from '#common/async/wake-up.js';
+import { WakeUp } from '#lib/async/wake-up.js';
 import type { ItemReader, ItemSink, Pulled, PullOptions } from './reader-items.js';
 import type { Taken } from './source-set.js';
 

@@ -1,5 +1,5 @@
-import type { Clock } from '#common/time/clock.js';
 import type { EventLog, OffsetAt } from '#kafka/client/event-log.js';
+import type { Clock } from '#lib/time/clock.js';
 import { RangeStart } from './range-start.js';
 
 const to = '2026-03-02T00:00:00Z';

@@ -1,10 +1,10 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import { RequestInvalid, CursorInvalid } from '#common/http/request-errors.js';
-import { CLOCK, type Clock } from '#common/time/clock.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
+import { leaderEpochsOf } from '#kits/subscriptions/positions/topic-ends.js';
+import { RequestInvalid, CursorInvalid } from '#lib/http/request-errors.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 import { PositionInvalid } from '#model/events/topic.errors.js';
-import { leaderEpochsOf } from '#shared/subscriptions/positions/topic-ends.js';
 import { parseFrom, type From } from '../domain/from.js';
 import { RangeNotOver } from '../domain/streams.errors.js';
 import { decodeRange, type PartitionRange } from '../domain/topic-range.js';

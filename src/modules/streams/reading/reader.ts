@@ -1,21 +1,21 @@
 import { Logger } from '@nestjs/common';
 
-import { messageOf } from '#common/errors/message-of.js';
 import type { EventLog } from '#kafka/client/event-log.js';
 import { LogTopicGone } from '#kafka/client/log.errors.js';
-import { positionOf } from '#model/events/event-envelope.js';
-import { reconcile, type Gap, type LogState, type Reconciled } from '#model/log/position.js';
-import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
-import { isOfTenant } from '#shared/schema-registry/is-of-tenant.js';
-import { decodesFor } from '#shared/schema-registry/read-once.js';
-import type { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
-import { shapeFor } from '#shared/subscriptions/domain/shape-for.js';
+import { isOfTenant } from '#kits/schema-registry/is-of-tenant.js';
+import { decodesFor } from '#kits/schema-registry/read-once.js';
+import type { DeliveryCounts } from '#kits/subscriptions/domain/delivery-counts.js';
+import { shapeFor } from '#kits/subscriptions/domain/shape-for.js';
 import {
   newestRevision,
   SubscriptionMatcher,
-} from '#shared/subscriptions/domain/subscription-matcher.js';
-import type { DecodingReports } from '#shared/subscriptions/health/decoding-reports.js';
-import type { Reporter } from '#shared/telemetry/attempt-log/reporter.js';
+} from '#kits/subscriptions/domain/subscription-matcher.js';
+import type { DecodingReports } from '#kits/subscriptions/health/decoding-reports.js';
+import type { Reporter } from '#kits/telemetry/attempt-log/reporter.js';
+import { messageOf } from '#lib/errors/message-of.js';
+import { positionOf } from '#model/events/event-envelope.js';
+import { reconcile, type Gap, type LogState, type Reconciled } from '#model/log/position.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { cursorHead, cursorLayout, type Cursor } from '../domain/cursor.js';
 import { MovingCursor } from '../domain/moving-cursor.js';
 import type { Skipped } from '../domain/skipped.js';

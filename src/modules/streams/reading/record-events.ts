@@ -1,7 +1,7 @@
+import type { RecordDecoder } from '#kits/schema-registry/record-decoder.js';
 import type { CloudEvent } from '#model/events/cloud-event.js';
 import { fromRecord } from '#model/events/codec/kafka-binding.js';
 import type { LogRecord } from '#model/log/log-record.js';
-import type { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
 import type { PartitionSource } from './partition-source.js';
 
 const RETRY_MS = 1_000;

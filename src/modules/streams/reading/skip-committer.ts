@@ -1,6 +1,6 @@
 import { Injectable, Logger } from '@nestjs/common';
 
-import { messageOf } from '#common/errors/message-of.js';
+import { messageOf } from '#lib/errors/message-of.js';
 import { commitOfSkipped } from '../domain/skipped.js';
 import { PositionStore } from '../persistence/position.store.js';
 import type { Reader } from './reader.js';

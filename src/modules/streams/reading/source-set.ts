@@ -1,7 +1,7 @@
+import { rematchOffset } from '#kits/subscriptions/domain/subscription-matcher.js';
 import type { CloudEvent } from '#model/events/cloud-event.js';
 import type { LogRecord } from '#model/log/log-record.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
-import { rematchOffset } from '#shared/subscriptions/domain/subscription-matcher.js';
 import type { Cursor } from '../domain/cursor.js';
 import type { SkippedRange } from '../domain/skipped.js';
 import type { PartitionSource } from './partition-source.js';

@@ -1,10 +1,10 @@
-import type { Position } from '#model/log/position.js';
-import type { LeaderEpochs, SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import {
   newestRevision,
   rematchOffset,
   type MatchedPosition,
-} from '#shared/subscriptions/domain/subscription-matcher.js';
+} from '#kits/subscriptions/domain/subscription-matcher.js';
+import type { Position } from '#model/log/position.js';
+import type { LeaderEpochs, SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import type { Cursor } from '../domain/cursor.js';
 import type { Grant } from '../persistence/lease.store.js';
 

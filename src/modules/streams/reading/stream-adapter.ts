@@ -2,10 +2,10 @@ import { Inject, Injectable } from '@nestjs/common';
 
 import { EVENT_LOG, type EpochEnd, type EventLog } from '#kafka/client/event-log.js';
 import type { StreamStats } from '#kafka/contracts/streams.contracts.js';
+import type { Progress } from '#kits/subscriptions/domain/progress.js';
+import type { KindAdapter, Seek } from '#kits/subscriptions/kind-adapter.js';
 import type { OperationState } from '#model/deliveries/delivery-shapes.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
-import type { Progress } from '#shared/subscriptions/domain/progress.js';
-import type { KindAdapter, Seek } from '#shared/subscriptions/kind-adapter.js';
 import { streamStatus, type StreamStatusRow } from '../domain/stream-status.js';
 import { PositionStore } from '../persistence/position.store.js';
 

@@ -1,12 +1,12 @@
 import { Logger } from '@nestjs/common';
 
-import { messageOf } from '#common/errors/message-of.js';
 import type { EventLog } from '#kafka/client/event-log.js';
+import { isOfTenant } from '#kits/schema-registry/is-of-tenant.js';
+import { decodesFor } from '#kits/schema-registry/read-once.js';
+import { messageOf } from '#lib/errors/message-of.js';
 import type { CloudEvent } from '#model/events/cloud-event.js';
 import type { LogRecord } from '#model/log/log-record.js';
 import { reconcile, type Gap, type LogState, type Reconciled } from '#model/log/position.js';
-import { isOfTenant } from '#shared/schema-registry/is-of-tenant.js';
-import { decodesFor } from '#shared/schema-registry/read-once.js';
 import { MovingCursor } from '../domain/moving-cursor.js';
 import { encodeRange, rangeLayout, type PartitionRange } from '../domain/topic-range.js';
 import type { BrowsedTopic } from './browse-start.js';

@@ -1,9 +1,9 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import { TaskRunner } from '#common/async/task-runner.js';
-import { groupBy } from '#common/collections/group-by.js';
-import { CLOCK, type Clock } from '#common/time/clock.js';
 import type { TopicDescription } from '#kafka/client/event-log.js';
+import { TaskRunner } from '#lib/async/task-runner.js';
+import { groupBy } from '#lib/collections/group-by.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 import type { Grant } from '../persistence/lease.store.js';
 import type { Reader, ReaderServices } from './reader.js';
 import type { StartingPoint } from './starting-point.js';

@@ -5,12 +5,12 @@ import { type EventPredicate } from '#model/events/filter/compile-filter.js';
 import { BoundedScan, peekUntil, type UnreadablePart } from '#kafka/client/bounded-scan.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import { ReverseScan } from '#kafka/client/reverse-scan.js';
+import { seesTopicFigures } from '#kits/auth/permissions.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { readOnce } from '#kits/schema-registry/read-once.js';
+import { RecordDecoder } from '#kits/schema-registry/record-decoder.js';
+import { offlineOf } from '#kits/subscriptions/positions/topic-ends.js';
 import type { LogRecord } from '#model/log/log-record.js';
-import { seesTopicFigures } from '#shared/auth/permissions.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { readOnce } from '#shared/schema-registry/read-once.js';
-import { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
-import { offlineOf } from '#shared/subscriptions/positions/topic-ends.js';
 import { encodeBrowseCursor } from '../domain/browse-cursor.js';
 import type { PartitionRange } from '../domain/topic-range.js';
 import {

@@ -1,8 +1,8 @@
 import { Injectable } from '@nestjs/common';
 
-import type { Principal } from '#shared/auth/principal.js';
-import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
-import { AwaitedEvents } from '#shared/subscriptions/waits/awaited-events.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { SubscriptionDirectory } from '#kits/subscriptions/subscription-directory.js';
+import { AwaitedEvents } from '#kits/subscriptions/waits/awaited-events.js';
 import { cursorOf } from '../domain/cursor.js';
 import { LeaseLost } from '../domain/streams.errors.js';
 import { PositionStore } from '../persistence/position.store.js';

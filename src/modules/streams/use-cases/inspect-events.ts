@@ -1,12 +1,16 @@
 import { Inject, Injectable } from '@nestjs/common';
 import { setImmediate } from 'node:timers/promises';
 
-import { DEFAULT_PAGE_LIMIT } from '#common/collections/paging.js';
 import { peekUntil } from '#kafka/client/bounded-scan.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import { LogOffsetOutOfRange } from '#kafka/client/log.errors.js';
 import { readRecord } from '#kafka/client/read-record.js';
 import { ReverseScan } from '#kafka/client/reverse-scan.js';
+import { tenantFor } from '#kits/auth/permissions.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { readOnce } from '#kits/schema-registry/read-once.js';
+import { RecordDecoder } from '#kits/schema-registry/record-decoder.js';
+import { DEFAULT_PAGE_LIMIT } from '#lib/collections/paging.js';
 import { compileFilter } from '#model/events/filter/compile-filter.js';
 import { EventNotFound } from '#model/events/topic.errors.js';
 import {
@@ -15,10 +19,6 @@ import {
   type Transform,
 } from '#model/events/transform/transform.js';
 import type { LogRecord } from '#model/log/log-record.js';
-import { tenantFor } from '#shared/auth/permissions.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { readOnce } from '#shared/schema-registry/read-once.js';
-import { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
 import { effects, rehearse, type Rehearsal } from '../domain/rehearsal.js';
 import { BrowseStart, foundEvent, type BrowsedTopic } from '../reading/browse-start.js';
 import type { FoundEvent } from '../reading/reader-items.js';

@@ -1,10 +1,10 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import { CLOCK, type Clock } from '#common/time/clock.js';
-import { expiryOfToken } from '#shared/auth/expiry.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { ReadTokens } from '#shared/auth/read-tokens.js';
-import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
+import { expiryOfToken } from '#kits/auth/expiry.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { ReadTokens } from '#kits/auth/read-tokens.js';
+import { SubscriptionDirectory } from '#kits/subscriptions/subscription-directory.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 import { WatchedStore } from '../persistence/watched.store.js';
 
 /** A new token. */

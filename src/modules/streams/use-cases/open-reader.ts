@@ -2,11 +2,11 @@ import { Inject, Injectable } from '@nestjs/common';
 
 import { EVENT_LOG, type EventLog, type TopicDescription } from '#kafka/client/event-log.js';
 
-import { holderOf } from '#shared/auth/holder.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { leaderEpochsOf } from '#shared/subscriptions/positions/topic-ends.js';
-import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
-import { SubscriptionBroken } from '#shared/subscriptions/subscription.errors.js';
+import { holderOf } from '#kits/auth/holder.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { leaderEpochsOf } from '#kits/subscriptions/positions/topic-ends.js';
+import { SubscriptionDirectory } from '#kits/subscriptions/subscription-directory.js';
+import { SubscriptionBroken } from '#kits/subscriptions/subscription.errors.js';
 import { cursorOf } from '../domain/cursor.js';
 import { parseFrom, type From } from '../domain/from.js';
 import { offsetsAt, requireOffsets, type Offsets } from '../reading/offsets-at.js';

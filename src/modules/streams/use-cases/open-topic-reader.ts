@@ -1,11 +1,11 @@
 import { Inject, Injectable, Logger } from '@nestjs/common';
 
-import { messageOf } from '#common/errors/message-of.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
+import { holderOf } from '#kits/auth/holder.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { RecordDecoder } from '#kits/schema-registry/record-decoder.js';
+import { messageOf } from '#lib/errors/message-of.js';
 import { TopicNotFound } from '#model/events/topic.errors.js';
-import { holderOf } from '#shared/auth/holder.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
 import { BrowseStart, foundEvent, wantedBy, type BrowseQuery } from '../reading/browse-start.js';
 import { neededFor } from '../reading/offsets-at.js';
 import { RangeStart } from '../reading/range-start.js';

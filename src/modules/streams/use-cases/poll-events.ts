@@ -1,12 +1,12 @@
 import { Inject, Injectable, Logger, type OnModuleDestroy } from '@nestjs/common';
 
-import { KeyExpired, KeyInvalid, TokenInvalid } from '#shared/auth/auth.errors.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
+import { KeyExpired, KeyInvalid, TokenInvalid } from '#kits/auth/auth.errors.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { SubscriptionDirectory } from '#kits/subscriptions/subscription-directory.js';
 import {
   SubscriptionBroken,
   SubscriptionNotFound,
-} from '#shared/subscriptions/subscription.errors.js';
+} from '#kits/subscriptions/subscription.errors.js';
 import { cursorOf, type Cursor } from '../domain/cursor.js';
 import { PollSession, type PolledItems } from '../reading/poll-session.js';
 import type { PullOptions } from '../reading/reader-items.js';

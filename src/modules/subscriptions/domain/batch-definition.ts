@@ -1,18 +1,18 @@
-import * as s from '#common/json/schema.js';
-import {
-  batchFields,
-  batchLimits,
-  type BatchSettings,
-} from '#model/subscriptions/batch-settings.js';
 import {
   filesDefaults,
   showFiles,
   type FilesDefinition,
   type FilesInput,
-} from '#shared/subscriptions/file-settings/domain/files-definition.js';
-import { isDirectoryUrl } from '#shared/subscriptions/file-settings/domain/files-url.js';
-import { FilesFieldInvalid } from '#shared/subscriptions/file-settings/domain/files.errors.js';
-import type { InputOf } from '#shared/subscriptions/file-settings/domain/s3-definition.js';
+} from '#kits/subscriptions/file-settings/domain/files-definition.js';
+import { isDirectoryUrl } from '#kits/subscriptions/file-settings/domain/files-url.js';
+import { FilesFieldInvalid } from '#kits/subscriptions/file-settings/domain/files.errors.js';
+import type { InputOf } from '#kits/subscriptions/file-settings/domain/s3-definition.js';
+import * as s from '#lib/json/schema.js';
+import {
+  batchFields,
+  batchLimits,
+  type BatchSettings,
+} from '#model/subscriptions/batch-settings.js';
 import { mergePatch } from './merge-patch.js';
 import { BatchLimitInvalid, SettingsMissing } from './subscription.errors.js';
 

@@ -1,9 +1,9 @@
 /** Says how a subscription differs from the queue that a program expects. Pure. */
 import { isDeepStrictEqual } from 'node:util';
 
-import { isJsonObject } from '#common/json/json-object.js';
-import { stringifyKeepingDigits } from '#common/json/long-numbers.js';
-import * as s from '#common/json/schema.js';
+import { isJsonObject } from '#lib/json/json-object.js';
+import { stringifyKeepingDigits } from '#lib/json/long-numbers.js';
+import * as s from '#lib/json/schema.js';
 import { queueFields, queueRetrySchema } from '#model/subscriptions/queue-settings.js';
 import { mergePatch, patchBetween } from './merge-patch.js';
 

@@ -6,7 +6,7 @@
  *      ▲                             │    ▲                                │
  *      └── handed-back ◄──hand-back──┘    └───────the group has left───────┘
  */
-import * as s from '#common/json/schema.js';
+import * as s from '#lib/json/schema.js';
 import { deadLetterSchema } from '#model/deliveries/delivery-shapes.js';
 import type {
   CutOverReason,

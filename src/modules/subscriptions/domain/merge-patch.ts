@@ -1,4 +1,4 @@
-import { isJsonObject } from '#common/json/json-object.js';
+import { isJsonObject } from '#lib/json/json-object.js';
 
 /** Applies a JSON Merge Patch (RFC 7396): objects are merged, null removes, all else replaces. */
 export function mergePatch(target: unknown, patch: unknown): unknown {

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 
-import * as s from '#common/json/schema.js';
+import * as s from '#lib/json/schema.js';
 import { delayProblem } from '#model/events/delay.js';
 import {
   queueFields,

@@ -1,8 +1,8 @@
 /** The start of a subscription, which may also name a consumer group. Pure. */
-import { isJsonObject } from '#common/json/json-object.js';
+import { parseStart, type StartPosition } from '#kits/subscriptions/positions/start-position.js';
+import { isJsonObject } from '#lib/json/json-object.js';
 import { PositionInvalid } from '#model/events/topic.errors.js';
 import type { GroupStart } from '#model/subscriptions/event-shapes.js';
-import { parseStart, type StartPosition } from '#shared/subscriptions/positions/start-position.js';
 
 export type RequestedStart = StartPosition | GroupStart;
 

@@ -1,5 +1,5 @@
-import { chosenPosition } from '#common/http/chosen-position.js';
-import { RequestInvalid } from '#common/http/request-errors.js';
+import { chosenPosition } from '#lib/http/chosen-position.js';
+import { RequestInvalid } from '#lib/http/request-errors.js';
 import { isMessageId, messageId } from '#model/events/message-id.js';
 import type { FilterExpression } from '#model/subscriptions/subscription-state.js';
 import { ChoiceInvalid } from './subscription.errors.js';

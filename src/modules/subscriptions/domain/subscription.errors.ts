@@ -1,5 +1,5 @@
-import { errorClass } from '#common/errors/millrace-error.js';
-import { FieldInvalid, RequestInvalid } from '#common/http/request-errors.js';
+import { errorClass } from '#lib/errors/millrace-error.js';
+import { FieldInvalid, RequestInvalid } from '#lib/http/request-errors.js';
 
 /**
  * Another subscription has this id.

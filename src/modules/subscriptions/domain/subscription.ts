@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 
-import * as s from '#common/json/schema.js';
+import type { StartPosition } from '#kits/subscriptions/positions/start-position.js';
+import * as s from '#lib/json/schema.js';
 import type { DeliveryHealth } from '#model/subscriptions/health.js';
 import {
   optionFields,
@@ -19,7 +20,6 @@ import {
   type SubscriptionStatus,
 } from '#model/subscriptions/subscription-state.js';
 import { inTopic, subscribedTopics } from '#model/subscriptions/subscription-topics.js';
-import type { StartPosition } from '#shared/subscriptions/positions/start-position.js';
 import type { RequestedStart } from './requested-start.js';
 import { FieldImmutable, TransitionRefused, UnsupportedByKind } from './subscription.errors.js';
 

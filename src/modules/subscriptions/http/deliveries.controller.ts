@@ -2,10 +2,16 @@ import { Body, Controller, Get, HttpCode, Param, Post, Query, Res } from '@nestj
 import { ApiBody, ApiResponse, ApiTags } from '@nestjs/swagger';
 import type { FastifyReply } from 'fastify';
 
-import { ExactNumbers } from '#common/http/body-parsers.js';
-import { PageQuery } from '#common/http/page-query.js';
-import * as s from '#common/json/schema.js';
-import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
+import { CurrentPrincipal } from '#kits/auth/current-principal.decorator.js';
+import { OpenTo, pageOf, viewOf } from '#kits/auth/narrow-scopes/open-to.decorator.js';
+import { withVisibleDebugInfo } from '#kits/auth/permissions.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { RequireScope } from '#kits/auth/require-scope.decorator.js';
+import { accepted, acceptedHeaders } from '#kits/subscriptions/http/operation.dto.js';
+import { ExactNumbers } from '#lib/http/body-parsers.js';
+import { PageQuery } from '#lib/http/page-query.js';
+import * as s from '#lib/json/schema.js';
+import { Explain, PathExamples } from '#lib/openapi/explain.decorator.js';
 import {
   failureGroupSchema,
   operationSchema,
@@ -14,12 +20,6 @@ import {
   type TestDelivery,
 } from '#model/deliveries/delivery-shapes.js';
 import * as sample from '#model/samples.js';
-import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
-import { OpenTo, pageOf, viewOf } from '#shared/auth/narrow-scopes/open-to.decorator.js';
-import { withVisibleDebugInfo } from '#shared/auth/permissions.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { RequireScope } from '#shared/auth/require-scope.decorator.js';
-import { accepted, acceptedHeaders } from '#shared/subscriptions/http/operation.dto.js';
 import { AskDelivery } from '../use-cases/ask-delivery.js';
 import { ResendDeliveries } from '../use-cases/resend-deliveries.js';
 import { RetryFailures } from '../use-cases/retry-failures.js';

@@ -9,8 +9,8 @@ import {
   ValidateNested,
 } from 'class-validator';
 
-import { bodyOf, OptionalField, QueryInteger } from '#common/http/fields.js';
-import * as s from '#common/json/schema.js';
+import { bodyOf, OptionalField, QueryInteger } from '#lib/http/fields.js';
+import * as s from '#lib/json/schema.js';
 import {
   deadLetterSchema,
   debugField,

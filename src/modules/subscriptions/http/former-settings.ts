@@ -1,6 +1,6 @@
-import { RequestInvalid } from '#common/http/request-errors.js';
-import { isJsonObject } from '#common/json/json-object.js';
-import * as s from '#common/json/schema.js';
+import { RequestInvalid } from '#lib/http/request-errors.js';
+import { isJsonObject } from '#lib/json/json-object.js';
+import * as s from '#lib/json/schema.js';
 import { webhookLimits, webhookRetrySchema } from '#model/subscriptions/webhook-settings.js';
 
 /** A wrong schedule gets a valid number, so that the error is about its pauses. */

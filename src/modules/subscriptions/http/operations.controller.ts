@@ -1,13 +1,13 @@
 import { Controller, Get, Param } from '@nestjs/common';
 import { ApiResponse, ApiTags } from '@nestjs/swagger';
 
-import { DeclareScope } from '#common/http/route-access.js';
-import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
+import { CurrentPrincipal } from '#kits/auth/current-principal.decorator.js';
+import { OpenTo, viewOf } from '#kits/auth/narrow-scopes/open-to.decorator.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { DeclareScope } from '#lib/http/route-access.js';
+import { Explain, PathExamples } from '#lib/openapi/explain.decorator.js';
 import { operationSchema, type OperationState } from '#model/deliveries/delivery-shapes.js';
 import * as sample from '#model/samples.js';
-import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
-import { OpenTo, viewOf } from '#shared/auth/narrow-scopes/open-to.decorator.js';
-import type { Principal } from '#shared/auth/principal.js';
 import { AskDelivery } from '../use-cases/ask-delivery.js';
 
 /** Operations, which continue after their request was answered with 202. */

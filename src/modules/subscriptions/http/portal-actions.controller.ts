@@ -1,19 +1,19 @@
 import { Body, Controller, Get, HttpCode, Param, Post } from '@nestjs/common';
 import { ApiBody, ApiResponse, ApiTags } from '@nestjs/swagger';
 
-import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
-import { undeliveredSchema, type Undelivered } from '#model/deliveries/delivery-shapes.js';
-import * as sample from '#model/samples.js';
-import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
+import { CurrentPrincipal } from '#kits/auth/current-principal.decorator.js';
 import {
   portalTestExample,
   portalTestSchema,
   portalTestView,
   type PortalTestView,
-} from '#shared/auth/portal/failure.dto.js';
-import { OpaqueIds } from '#shared/auth/portal/opaque-ids.js';
-import { PortalRoute } from '#shared/auth/portal/portal-route.decorator.js';
-import type { Principal } from '#shared/auth/principal.js';
+} from '#kits/auth/portal/failure.dto.js';
+import { OpaqueIds } from '#kits/auth/portal/opaque-ids.js';
+import { PortalRoute } from '#kits/auth/portal/portal-route.decorator.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { Explain, PathExamples } from '#lib/openapi/explain.decorator.js';
+import { undeliveredSchema, type Undelivered } from '#model/deliveries/delivery-shapes.js';
+import * as sample from '#model/samples.js';
 import { AskDelivery } from '../use-cases/ask-delivery.js';
 import { ManageSecrets } from '../use-cases/manage-secrets.js';
 import { SendAgain } from '../use-cases/send-again.js';

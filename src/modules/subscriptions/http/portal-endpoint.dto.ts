@@ -1,14 +1,14 @@
 /** Webhooks as customers write and see them. Every other setting is out of their reach. */
 import { Matches } from 'class-validator';
 
-import { EntityName } from '#common/http/entity-id.js';
-import { bodyOf, Field, OptionalField } from '#common/http/fields.js';
-import { RequestInvalid } from '#common/http/request-errors.js';
-import * as s from '#common/json/schema.js';
-import { parseTimestamp } from '#common/time/timestamp.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { EntityName } from '#lib/http/entity-id.js';
+import { bodyOf, Field, OptionalField } from '#lib/http/fields.js';
+import { RequestInvalid } from '#lib/http/request-errors.js';
+import * as s from '#lib/json/schema.js';
+import { parseTimestamp } from '#lib/time/timestamp.js';
 import * as sample from '#model/samples.js';
 import type { SubscriptionInput } from '#model/subscriptions/subscription-shapes.js';
-import type { Principal } from '#shared/auth/principal.js';
 import { applyPatch } from '../domain/subscription-input.js';
 import { currentFilter, requestedTopics, type Subscription } from '../domain/subscription.js';
 import {

@@ -1,15 +1,15 @@
 import { Body, Controller, Delete, Get, HttpCode, Param, Patch, Post, Query } from '@nestjs/common';
 import { ApiResponse, ApiTags } from '@nestjs/swagger';
 
-import { mapPage } from '#common/collections/paging.js';
-import { PageQuery } from '#common/http/page-query.js';
-import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
+import { CurrentPrincipal } from '#kits/auth/current-principal.decorator.js';
+import { maxEndpointsOf } from '#kits/auth/portal-tokens.js';
+import { PortalRoute } from '#kits/auth/portal/portal-route.decorator.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { TenantDirectory } from '#kits/auth/tenant-directory.js';
+import { mapPage } from '#lib/collections/paging.js';
+import { PageQuery } from '#lib/http/page-query.js';
+import { Explain, PathExamples } from '#lib/openapi/explain.decorator.js';
 import * as sample from '#model/samples.js';
-import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
-import { maxEndpointsOf } from '#shared/auth/portal-tokens.js';
-import { PortalRoute } from '#shared/auth/portal/portal-route.decorator.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { TenantDirectory } from '#shared/auth/tenant-directory.js';
 import type { Subscription } from '../domain/subscription.js';
 import { WebhookDefinitions } from '../kinds/webhook-definitions.js';
 import { ChangeStatus } from '../use-cases/change-status.js';

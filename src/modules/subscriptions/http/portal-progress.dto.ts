@@ -1,7 +1,7 @@
-import * as s from '#common/json/schema.js';
+import { failureView } from '#kits/auth/portal/failure.dto.js';
+import * as s from '#lib/json/schema.js';
 import { undeliveredSchema } from '#model/deliveries/delivery-shapes.js';
 import type { Counted, DeliveryStats } from '#model/deliveries/delivery-stats.js';
-import { failureView } from '#shared/auth/portal/failure.dto.js';
 
 /** The events that an endpoint has not got, and why. */
 export const progressSchema = s.named('PortalProgressView', {

@@ -1,9 +1,9 @@
 import { Ajv } from 'ajv';
 
 import type { StreamStats } from '#kafka/contracts/streams.contracts.js';
+import { statsView } from '#kits/subscriptions/http/stats.dto.js';
 import type { DeliveryGap, DeliveryProgress } from '#model/deliveries/delivery-shapes.js';
 import type { Counted } from '#model/deliveries/delivery-stats.js';
-import { statsView } from '#shared/subscriptions/http/stats.dto.js';
 import { gapsSchema, statsSchema } from './progress.dto.js';
 
 const ajv = new Ajv({ strict: false, validateFormats: false });

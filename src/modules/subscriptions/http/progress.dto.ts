@@ -1,9 +1,9 @@
-import * as s from '#common/json/schema.js';
 import { batchStatsFields } from '#kafka/contracts/batches.contracts.js';
 import { shownStats } from '#kafka/contracts/delivery-requests.js';
 import { streamStatsFields } from '#kafka/contracts/streams.contracts.js';
+import { queueStatsSchema, webhookStatsSchema } from '#kits/subscriptions/http/stats.dto.js';
+import * as s from '#lib/json/schema.js';
 import { gapSchema } from '#model/deliveries/delivery-shapes.js';
-import { queueStatsSchema, webhookStatsSchema } from '#shared/subscriptions/http/stats.dto.js';
 
 /** A subscription's progress per partition. */
 export const statsSchema = s.oneOf([

@@ -1,5 +1,5 @@
-import { bodyOf } from '#common/http/fields.js';
-import * as s from '#common/json/schema.js';
+import { bodyOf } from '#lib/http/fields.js';
+import * as s from '#lib/json/schema.js';
 
 /** How long former secrets sign beside a new one, in seconds. */
 export const overlapSchema = s.integer({

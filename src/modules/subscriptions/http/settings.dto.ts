@@ -1,7 +1,8 @@
 import { IsOptional } from 'class-validator';
 
-import { Field, OptionalField, OptionalObject, settingsBodyOf } from '#common/http/fields.js';
-import * as s from '#common/json/schema.js';
+import { FilesBody } from '#kits/subscriptions/file-settings/http/files.dto.js';
+import { Field, OptionalField, OptionalObject, settingsBodyOf } from '#lib/http/fields.js';
+import * as s from '#lib/json/schema.js';
 import { batchFields } from '#model/subscriptions/batch-settings.js';
 import {
   debounceSchema,
@@ -21,7 +22,6 @@ import {
   webhookInputFields,
   webhookRetrySchema,
 } from '#model/subscriptions/webhook-settings.js';
-import { FilesBody } from '#shared/subscriptions/file-settings/http/files.dto.js';
 
 /** When a webhook repeats failed attempts. The domain checks the pauses. */
 export class RetryBody extends settingsBodyOf(webhookRetrySchema.properties, {

@@ -2,9 +2,21 @@ import { Body, Controller, Get, HttpCode, Param, Post, Query, Res } from '@nestj
 import { ApiResponse, ApiTags } from '@nestjs/swagger';
 import type { FastifyReply } from 'fastify';
 
-import type { Page } from '#common/collections/paging.js';
-import { PageQuery } from '#common/http/page-query.js';
-import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
+import { CurrentPrincipal } from '#kits/auth/current-principal.decorator.js';
+import { OpenTo, pageOf, viewOf } from '#kits/auth/narrow-scopes/open-to.decorator.js';
+import { hasAnyScope, seesTopicFigures } from '#kits/auth/permissions.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { RequireScope } from '#kits/auth/require-scope.decorator.js';
+import {
+  accepted,
+  acceptedHeaders,
+  startedSeekSchema,
+} from '#kits/subscriptions/http/operation.dto.js';
+import { statsView } from '#kits/subscriptions/http/stats.dto.js';
+import { visibleStats } from '#kits/subscriptions/visible-stats.js';
+import type { Page } from '#lib/collections/paging.js';
+import { PageQuery } from '#lib/http/page-query.js';
+import { Explain, PathExamples } from '#lib/openapi/explain.decorator.js';
 import type { DeliveryGap, SeekReply } from '#model/deliveries/delivery-shapes.js';
 import * as sample from '#model/samples.js';
 import {
@@ -12,18 +24,6 @@ import {
   subscriptionSchema,
   type SubscriptionView,
 } from '#model/subscriptions/subscription-shapes.js';
-import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
-import { OpenTo, pageOf, viewOf } from '#shared/auth/narrow-scopes/open-to.decorator.js';
-import { hasAnyScope, seesTopicFigures } from '#shared/auth/permissions.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { RequireScope } from '#shared/auth/require-scope.decorator.js';
-import {
-  accepted,
-  acceptedHeaders,
-  startedSeekSchema,
-} from '#shared/subscriptions/http/operation.dto.js';
-import { statsView } from '#shared/subscriptions/http/stats.dto.js';
-import { visibleStats } from '#shared/subscriptions/visible-stats.js';
 import { handedBackSchema, type HandedBack } from '../domain/cut-over.js';
 import type { SubscriptionStats } from '../kinds/delivery-kinds.js';
 import { SubscriptionViews } from '../kinds/subscription-views.js';

@@ -1,10 +1,10 @@
 import { applyDecorators } from '@nestjs/common';
 import { Length, NotContains } from 'class-validator';
 
-import { EntityName, IsEntityId } from '#common/http/entity-id.js';
-import { bodyOf, OptionalField, OptionalObject, OptionalText } from '#common/http/fields.js';
-import { PageQuery } from '#common/http/page-query.js';
-import * as s from '#common/json/schema.js';
+import { EntityName, IsEntityId } from '#lib/http/entity-id.js';
+import { bodyOf, OptionalField, OptionalObject, OptionalText } from '#lib/http/fields.js';
+import { PageQuery } from '#lib/http/page-query.js';
+import * as s from '#lib/json/schema.js';
 import type { HealthState } from '#model/subscriptions/health.js';
 import {
   commonFields,

@@ -17,14 +17,19 @@ import {
 import { ApiConsumes, ApiResponse, ApiTags } from '@nestjs/swagger';
 import type { FastifyReply } from 'fastify';
 
-import { mapPage, type Page } from '#common/collections/paging.js';
-import { DEV_MODE } from '#common/config/dev-mode.js';
-import { etagOf } from '#common/entities/etag.js';
-import { ExactNumbers } from '#common/http/body-parsers.js';
-import { DryRunQuery } from '#common/http/dry-run-query.js';
-import { EntityIdPipe } from '#common/http/entity-id.js';
-import * as s from '#common/json/schema.js';
-import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
+import { CurrentPrincipal } from '#kits/auth/current-principal.decorator.js';
+import { OpenTo, pageOf, viewOf } from '#kits/auth/narrow-scopes/open-to.decorator.js';
+import { hasScope, requireScope } from '#kits/auth/permissions.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { RequireScope } from '#kits/auth/require-scope.decorator.js';
+import { mapPage, type Page } from '#lib/collections/paging.js';
+import { DEV_MODE } from '#lib/config/dev-mode.js';
+import { etagOf } from '#lib/entities/etag.js';
+import { ExactNumbers } from '#lib/http/body-parsers.js';
+import { DryRunQuery } from '#lib/http/dry-run-query.js';
+import { EntityIdPipe } from '#lib/http/entity-id.js';
+import * as s from '#lib/json/schema.js';
+import { Explain, PathExamples } from '#lib/openapi/explain.decorator.js';
 import * as sample from '#model/samples.js';
 import {
   definitionExample,
@@ -32,11 +37,6 @@ import {
   subscriptionSchema,
   type SubscriptionView,
 } from '#model/subscriptions/subscription-shapes.js';
-import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
-import { OpenTo, pageOf, viewOf } from '#shared/auth/narrow-scopes/open-to.decorator.js';
-import { hasScope, requireScope } from '#shared/auth/permissions.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { compareQueue, comparisonSchema, type Comparison } from '../domain/comparison.js';
 import type { Subscription } from '../domain/subscription.js';
 import { SubscriptionViews } from '../kinds/subscription-views.js';

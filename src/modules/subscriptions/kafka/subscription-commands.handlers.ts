@@ -1,10 +1,8 @@
 import { Controller } from '@nestjs/common';
 import { Payload } from '@nestjs/microservices';
 
-import { DEFAULT_PAGE_LIMIT, fitPage, mapPage, type Page } from '#common/collections/paging.js';
-import { EntityIdPipe } from '#common/http/entity-id.js';
-import { validationPipe } from '#common/http/validation-pipe.js';
 import { MAX_REPLY_BYTES, type RequestOf } from '#kafka/contracts/contract.js';
+import type { SubscriptionReply } from '#kafka/contracts/subscription-command-shapes.js';
 import {
   createSubscription,
   deleteSubscription,
@@ -16,12 +14,14 @@ import {
   resumeSubscription,
   updateSubscription,
 } from '#kafka/contracts/subscription-commands.contracts.js';
-import type { SubscriptionReply } from '#kafka/contracts/subscription-command-shapes.js';
 import { HandlesRequest } from '#kafka/transport/server/handles.decorators.js';
-import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
-import { OpenTo, pageOf, viewOf } from '#shared/auth/narrow-scopes/open-to.decorator.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { RequireScope } from '#shared/auth/require-scope.decorator.js';
+import { CurrentPrincipal } from '#kits/auth/current-principal.decorator.js';
+import { OpenTo, pageOf, viewOf } from '#kits/auth/narrow-scopes/open-to.decorator.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { RequireScope } from '#kits/auth/require-scope.decorator.js';
+import { DEFAULT_PAGE_LIMIT, fitPage, mapPage, type Page } from '#lib/collections/paging.js';
+import { EntityIdPipe } from '#lib/http/entity-id.js';
+import { validationPipe } from '#lib/http/validation-pipe.js';
 import {
   CreateSubscriptionBody,
   PatchSubscriptionBody,

@@ -1,8 +1,8 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import { Cipher } from '#common/encryption/cipher.js';
-import { CLOCK, type Clock } from '#common/time/clock.js';
 import type { DeletionRequest, SeekRequest } from '#kafka/contracts/delivery-requests.js';
+import { Cipher } from '#lib/encryption/cipher.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 import type { SeekPositions } from '#model/deliveries/delivery-shapes.js';
 import { ConfirmationNotAlone, ConfirmationOutdated } from '../domain/subscription.errors.js';
 

@@ -1,18 +1,18 @@
 import { Inject, Injectable } from '@nestjs/common';
 import type { ConfigType } from '@nestjs/config';
 
-import { kafkaConfig } from '#common/config/kafka.config.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import { LogPositions } from '#kits/subscriptions/positions/log-positions.js';
+import type { StartPosition } from '#kits/subscriptions/positions/start-position.js';
+import { kafkaConfig } from '#lib/config/kafka.config.js';
 import { PositionInvalid, TopicNotFound } from '#model/events/topic.errors.js';
 import type { GroupStart } from '#model/subscriptions/event-shapes.js';
 import type { KindAndSettings } from '#model/subscriptions/subscription-state.js';
 import type { TopicState } from '#model/topics/topic-state.js';
-import { LogPositions } from '#shared/subscriptions/positions/log-positions.js';
-import type { StartPosition } from '#shared/subscriptions/positions/start-position.js';
 import { groupOf } from '../domain/cut-over.js';
 import type { RequestedStart } from '../domain/requested-start.js';
 

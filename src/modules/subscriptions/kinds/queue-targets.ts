@@ -1,12 +1,12 @@
 import type { LogAdmin } from '#kafka/client/event-log.js';
 import { isCompacted } from '#kafka/client/read/topic-info.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
+import { requirePublishing, requireScope } from '#kits/auth/permissions.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { outcomeTopicProblem } from '#kits/subscriptions/domain/target-topics.js';
 import { deadLetterTopicProblem } from '#model/events/dead-letter.js';
 import type { KindAndSettings } from '#model/subscriptions/subscription-state.js';
 import type { TopicState } from '#model/topics/topic-state.js';
-import { requirePublishing, requireScope } from '#shared/auth/permissions.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { outcomeTopicProblem } from '#shared/subscriptions/domain/target-topics.js';
 import {
   DeadLetterTopicMissing,
   DeadLetterTopicUnfit,

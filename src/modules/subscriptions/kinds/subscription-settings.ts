@@ -1,15 +1,15 @@
 import { Injectable } from '@nestjs/common';
 
+import {
+  FilesDefinitions,
+  type Caller,
+} from '#kits/subscriptions/file-settings/files-definitions.js';
 import type { SubscriptionInput } from '#model/subscriptions/subscription-shapes.js';
 import {
   subscriptionKinds,
   type KindAndSettings,
   type SubscriptionKind,
 } from '#model/subscriptions/subscription-state.js';
-import {
-  FilesDefinitions,
-  type Caller,
-} from '#shared/subscriptions/file-settings/files-definitions.js';
 import { designBatch } from '../domain/batch-definition.js';
 import { requireSameLines } from '../domain/flow-definition.js';
 import { designQueue } from '../domain/queue-definition.js';

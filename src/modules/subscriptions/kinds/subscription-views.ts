@@ -1,13 +1,13 @@
 import { Injectable } from '@nestjs/common';
 
-import * as s from '#common/json/schema.js';
 import type { SubscriptionReply } from '#kafka/contracts/subscription-command-shapes.js';
+import { healthOf } from '#kits/subscriptions/domain/health.js';
+import * as s from '#lib/json/schema.js';
 import {
   subscriptionSchema,
   type SubscriptionView,
 } from '#model/subscriptions/subscription-shapes.js';
 import { subscribedTopics } from '#model/subscriptions/subscription-topics.js';
-import { healthOf } from '#shared/subscriptions/domain/health.js';
 import { showBatch } from '../domain/batch-definition.js';
 import { showQueue } from '../domain/queue-definition.js';
 import {

@@ -2,9 +2,9 @@ import { Inject, Injectable } from '@nestjs/common';
 import type { ConfigType } from '@nestjs/config';
 import { isDeepStrictEqual } from 'node:util';
 
-import { webhooksConfig } from '#common/config/webhooks.config.js';
-import { AddressGuard, isForbiddenHost } from '#common/net/address-guard.js';
-import { CLOCK, type Clock } from '#common/time/clock.js';
+import { webhooksConfig } from '#lib/config/webhooks.config.js';
+import { AddressGuard, isForbiddenHost } from '#lib/net/address-guard.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 import { originOf, type StoredUrl } from '#model/subscriptions/stored-url.js';
 import type { WebhookSettings } from '#model/subscriptions/webhook-settings.js';
 import { newSecret, requireSecret } from '../domain/webhook/signing-secrets.js';

@@ -1,4 +1,4 @@
-import { Cipher } from '#common/encryption/cipher.js';
+import { Cipher } from '#lib/encryption/cipher.js';
 import { certificate, privateKey } from '../../../../test/support/certificate.js';
 import { designWebhook } from '../domain/webhook/webhook-definition.js';
 import { hideSecrets, hideUrls } from '../domain/webhook/webhook-secrets.js';

@@ -1,6 +1,6 @@
 import { Injectable } from '@nestjs/common';
 
-import { Cipher, DecryptionFailed } from '#common/encryption/cipher.js';
+import { Cipher, DecryptionFailed } from '#lib/encryption/cipher.js';
 import { decryptUrl, hideUrl, originOf } from '#model/subscriptions/stored-url.js';
 import {
   decryptCredentials,

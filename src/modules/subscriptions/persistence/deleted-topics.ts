@@ -1,7 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource, type EntityManager } from 'typeorm';
-import { lockKey, shareLocks, takeLock } from '#common/database/advisory-lock.js';
+import { lockKey, shareLocks, takeLock } from '#lib/database/advisory-lock.js';
 import { TopicNotFound } from '#model/events/topic.errors.js';
 import type { TopicName } from '../domain/webhook/webhook-topics.js';
 

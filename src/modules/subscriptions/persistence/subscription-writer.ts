@@ -1,17 +1,17 @@
 import { Inject, Injectable } from '@nestjs/common';
 import { setTimeout as pause } from 'node:timers/promises';
 
-import { CLOCK, type Clock } from '#common/time/clock.js';
 import type { EventContract } from '#kafka/contracts/contract.js';
 import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
 import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
+import { requireSubscription, seesSubscription } from '#kits/auth/permissions.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { SubscriptionNotFound } from '#kits/subscriptions/subscription.errors.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 import { DEFINITION_MAX_AGE_MS } from '#model/subscriptions/queue-settings.js';
 import type { SubscriptionLifecycle } from '#model/subscriptions/subscription-state.js';
-import { requireSubscription, seesSubscription } from '#shared/auth/permissions.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { SubscriptionNotFound } from '#shared/subscriptions/subscription.errors.js';
 import { lifecycleOf, subscriptionStateOf, type Subscription } from '../domain/subscription.js';
 import { validSecrets } from '../domain/webhook/signing-secrets.js';
 import { SubscriptionStore } from './subscription.store.js';

@@ -1,20 +1,20 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import { newUid } from '#common/entities/ids.js';
-import { CLOCK, type Clock } from '#common/time/clock.js';
 import { testTimeoutMs } from '#kafka/contracts/webhooks.contracts.js';
-import type { OperationState, TestDelivery } from '#model/deliveries/delivery-shapes.js';
-import type { JsonCloudEvent } from '#model/publishing/published-event.js';
 import {
   hasScope,
   isHeldToPeriods,
   requireAnyScope,
   seesSubscription,
-} from '#shared/auth/permissions.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { kindOfOperation, newOperationId } from '#shared/subscriptions/domain/operation.js';
-import { OperationNotFound } from '#shared/subscriptions/subscription.errors.js';
-import { operationEntry } from '#shared/telemetry/audit/audit-entry.js';
+} from '#kits/auth/permissions.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { kindOfOperation, newOperationId } from '#kits/subscriptions/domain/operation.js';
+import { OperationNotFound } from '#kits/subscriptions/subscription.errors.js';
+import { operationEntry } from '#kits/telemetry/audit/audit-entry.js';
+import { newUid } from '#lib/entities/ids.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
+import type { OperationState, TestDelivery } from '#model/deliveries/delivery-shapes.js';
+import type { JsonCloudEvent } from '#model/publishing/published-event.js';
 import { completeTestEvent } from '../domain/webhook/test-event.js';
 import {
   DeliveryKinds,

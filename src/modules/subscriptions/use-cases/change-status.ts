@@ -1,6 +1,5 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import { CLOCK, type Clock } from '#common/time/clock.js';
 import type { EventContract } from '#kafka/contracts/contract.js';
 import {
   subscriptionDisabled,
@@ -9,10 +8,11 @@ import {
 } from '#kafka/contracts/subscriptions.contracts.js';
 import type { EndpointDisabled } from '#kafka/contracts/webhook-endpoints.contracts.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { auditEntry, subjectOf } from '#kits/telemetry/audit/audit-entry.js';
+import { recordAction } from '#kits/telemetry/audit/record-action.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 import type { SubscriptionLifecycle } from '#model/subscriptions/subscription-state.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
-import { recordAction } from '#shared/telemetry/audit/record-action.js';
 import { unlessCuttingOver } from '../domain/cut-over.js';
 import { disable, enable, pause, resume, type Subscription } from '../domain/subscription.js';
 import { SubscriptionWriter } from '../persistence/subscription-writer.js';

@@ -1,12 +1,18 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import { requireIfMatch } from '#common/entities/etag.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import { subscriptionUpdated } from '#kafka/contracts/subscriptions.contracts.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import { requireSubscription, seesSubscription } from '#kits/auth/permissions.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { LogPositions } from '#kits/subscriptions/positions/log-positions.js';
+import { SubscriptionNotFound } from '#kits/subscriptions/subscription.errors.js';
+import { auditEntry, subjectOf } from '#kits/telemetry/audit/audit-entry.js';
+import { recordAction } from '#kits/telemetry/audit/record-action.js';
+import { requireIfMatch } from '#lib/entities/etag.js';
 import { compileFilter } from '#model/events/filter/compile-filter.js';
 import { requireAudience } from '#model/events/tenant-rule.js';
 import type {
@@ -15,12 +21,6 @@ import type {
   SubscriptionView,
 } from '#model/subscriptions/subscription-shapes.js';
 import type { TopicState } from '#model/topics/topic-state.js';
-import { requireSubscription, seesSubscription } from '#shared/auth/permissions.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { LogPositions } from '#shared/subscriptions/positions/log-positions.js';
-import { SubscriptionNotFound } from '#shared/subscriptions/subscription.errors.js';
-import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
-import { recordAction } from '#shared/telemetry/audit/record-action.js';
 import { afterChangeOfGroup, groupOf } from '../domain/cut-over.js';
 import { requireOperatorsQueue, requireWithinRetention } from '../domain/queue-definition.js';
 import { requireNoneAdded, requireRecordHeaders } from '../domain/record-headers.js';

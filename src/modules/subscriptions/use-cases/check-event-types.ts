@@ -1,9 +1,9 @@
 import { Injectable } from '@nestjs/common';
 
-import { RequestInvalid } from '#common/http/request-errors.js';
 import { checkEventTypes } from '#kafka/contracts/catalog.contracts.js';
 import type { RequestClient } from '#kafka/transport/client/request-client.js';
 import { InjectRequestClient } from '#kafka/transport/tokens.js';
+import { RequestInvalid } from '#lib/http/request-errors.js';
 import { currentFilter, type Subscription } from '../domain/subscription.js';
 import { splitFilter } from '../domain/webhook/event-types.js';
 

@@ -1,12 +1,12 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import { CLOCK, type Clock } from '#common/time/clock.js';
 import { requestsByKind } from '#kafka/contracts/requests-by-kind.js';
 import type { ClearRequest } from '#kafka/contracts/tenant-deletion.contracts.js';
 import { RequestClient } from '#kafka/transport/client/request-client.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
 import { InjectRequestClient } from '#kafka/transport/tokens.js';
-import { CLEARED_AT_ONCE } from '#shared/auth/tenant-fence/tenant-fence.js';
+import { CLEARED_AT_ONCE } from '#kits/auth/tenant-fence/tenant-fence.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 import { ClearedSubscriptions } from '../persistence/cleared-subscriptions.js';
 import { SubscriptionStore } from '../persistence/subscription.store.js';
 import { DeleteSubscription } from './delete-subscription.js';

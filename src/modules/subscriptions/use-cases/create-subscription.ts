@@ -1,12 +1,5 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import { GroupCommits } from '#common/async/group-commit.js';
-import { waitAtMost } from '#common/async/wait.js';
-import { meansDatabaseUnavailable } from '#common/database/database.errors.js';
-import { limitLockWaits } from '#common/database/session.js';
-import { newUid } from '#common/entities/ids.js';
-import { MemoryGuard } from '#common/health/memory-guard.js';
-import { CLOCK, type Clock } from '#common/time/clock.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import { subscriptionCreated } from '#kafka/contracts/subscriptions.contracts.js';
@@ -15,21 +8,28 @@ import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable, InjectUnitOfWork } from '#kafka/transport/tokens.js';
-import { compileFilter } from '#model/events/filter/compile-filter.js';
-import type { SubscriptionInput } from '#model/subscriptions/subscription-shapes.js';
-import type { TopicState } from '#model/topics/topic-state.js';
 import {
   requireChoiceOfId,
   requireSubscription,
   seesSubscription,
   tenantFor,
-} from '#shared/auth/permissions.js';
-import { maxEndpointsOf } from '#shared/auth/portal-tokens.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { TenantDirectory } from '#shared/auth/tenant-directory.js';
-import { TenantFence } from '#shared/auth/tenant-fence/tenant-fence.js';
-import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
-import { recordAction } from '#shared/telemetry/audit/record-action.js';
+} from '#kits/auth/permissions.js';
+import { maxEndpointsOf } from '#kits/auth/portal-tokens.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { TenantDirectory } from '#kits/auth/tenant-directory.js';
+import { TenantFence } from '#kits/auth/tenant-fence/tenant-fence.js';
+import { auditEntry, subjectOf } from '#kits/telemetry/audit/audit-entry.js';
+import { recordAction } from '#kits/telemetry/audit/record-action.js';
+import { GroupCommits } from '#lib/async/group-commit.js';
+import { waitAtMost } from '#lib/async/wait.js';
+import { meansDatabaseUnavailable } from '#lib/database/database.errors.js';
+import { limitLockWaits } from '#lib/database/session.js';
+import { newUid } from '#lib/entities/ids.js';
+import { MemoryGuard } from '#lib/health/memory-guard.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
+import { compileFilter } from '#model/events/filter/compile-filter.js';
+import type { SubscriptionInput } from '#model/subscriptions/subscription-shapes.js';
+import type { TopicState } from '#model/topics/topic-state.js';
 import { requireOperatorsQueue } from '../domain/queue-definition.js';
 import { requireNoneAdded, requireRecordHeaders } from '../domain/record-headers.js';
 import { parseRequestedStart } from '../domain/requested-start.js';

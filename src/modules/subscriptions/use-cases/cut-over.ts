@@ -2,8 +2,6 @@ import { hash } from 'node:crypto';
 import { Inject, Injectable } from '@nestjs/common';
 import pLimit from 'p-limit';
 
-import { TaskRunner } from '#common/async/task-runner.js';
-import { CLOCK, type Clock } from '#common/time/clock.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import { CUT_OVER_ACTOR } from '#kafka/contracts/audit.contracts.js';
 import {
@@ -14,11 +12,13 @@ import {
 import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable, InjectUnitOfWork } from '#kafka/transport/tokens.js';
+import { newOperationId } from '#kits/subscriptions/domain/operation.js';
+import { leaderEpochsOf } from '#kits/subscriptions/positions/topic-ends.js';
+import { auditEntry, subjectOf } from '#kits/telemetry/audit/audit-entry.js';
+import { recordAction } from '#kits/telemetry/audit/record-action.js';
+import { TaskRunner } from '#lib/async/task-runner.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
-import { newOperationId } from '#shared/subscriptions/domain/operation.js';
-import { leaderEpochsOf } from '#shared/subscriptions/positions/topic-ends.js';
-import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
-import { recordAction } from '#shared/telemetry/audit/record-action.js';
 import {
   awaitsGroup,
   followsCommit,

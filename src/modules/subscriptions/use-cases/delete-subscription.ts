@@ -1,12 +1,12 @@
 import { Injectable } from '@nestjs/common';
 
-import { requireIfMatch } from '#common/entities/etag.js';
 import type { AuditEntry } from '#kafka/contracts/audit.contracts.js';
 import { subscriptionDeleted } from '#kafka/contracts/subscriptions.contracts.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
-import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
-import { recordAction } from '#shared/telemetry/audit/record-action.js';
-import type { Principal } from '#shared/auth/principal.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { auditEntry, subjectOf } from '#kits/telemetry/audit/audit-entry.js';
+import { recordAction } from '#kits/telemetry/audit/record-action.js';
+import { requireIfMatch } from '#lib/entities/etag.js';
 import type { Subscription } from '../domain/subscription.js';
 import { SubscriptionWriter } from '../persistence/subscription-writer.js';
 

@@ -1,7 +1,5 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import { TaskRunner } from '#common/async/task-runner.js';
-import { CLOCK, type Clock } from '#common/time/clock.js';
 import {
   subscriptionBroken,
   subscriptionUpdated,
@@ -9,6 +7,8 @@ import {
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
 import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
+import { TaskRunner } from '#lib/async/task-runner.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 import { entriesOf, withoutTopic } from '../domain/webhook/webhook-topics.js';
 import { DeletedTopics } from '../persistence/deleted-topics.js';
 import { SubscriptionWriter } from '../persistence/subscription-writer.js';

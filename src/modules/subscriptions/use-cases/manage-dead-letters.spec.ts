@@ -1,4 +1,4 @@
-import { ADMIN } from '#shared/auth/principal.js';
+import { ADMIN } from '#kits/auth/principal.js';
 import { ManageDeadLetters } from './manage-dead-letters.js';
 
 describe('a dead letter of a webhook with several topics', () => {

@@ -1,16 +1,16 @@
 import { Injectable } from '@nestjs/common';
 
 import type { LetterChoice } from '#kafka/contracts/delivery-requests.js';
+import { withVisibleDebugInfo } from '#kits/auth/permissions.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { newOperationId } from '#kits/subscriptions/domain/operation.js';
+import { auditEntry, subjectOf } from '#kits/telemetry/audit/audit-entry.js';
 import type {
   ChosenEvent,
   DeadLetterWithEvent,
   OperationState,
   RedriveCount,
 } from '#model/deliveries/delivery-shapes.js';
-import { withVisibleDebugInfo } from '#shared/auth/permissions.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { newOperationId } from '#shared/subscriptions/domain/operation.js';
-import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
 import { positionOfId } from '../domain/retry-choice.js';
 import { ChoiceInvalid } from '../domain/subscription.errors.js';
 import type { Subscription } from '../domain/subscription.js';

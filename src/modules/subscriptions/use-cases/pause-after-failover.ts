@@ -1,15 +1,15 @@
-import { systemClock } from '#common/time/clock.js';
 import { FAILOVER_ACTOR } from '#kafka/contracts/audit.contracts.js';
 import { subscriptionPaused } from '#kafka/contracts/subscriptions.contracts.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
 import type { LostChange } from '#kafka/transport/state/table-source.js';
+import { auditEntry, subjectOf } from '#kits/telemetry/audit/audit-entry.js';
+import { recordLostChange } from '#kits/telemetry/audit/lost-changes.js';
+import { recordAction } from '#kits/telemetry/audit/record-action.js';
+import { systemClock } from '#lib/time/clock.js';
 import {
   PAUSED_BY_FAILOVER,
   type SubscriptionState,
 } from '#model/subscriptions/subscription-state.js';
-import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
-import { recordLostChange } from '#shared/telemetry/audit/lost-changes.js';
-import { recordAction } from '#shared/telemetry/audit/record-action.js';
 import { lifecycleOf, pause } from '../domain/subscription.js';
 import { SubscriptionStore } from '../persistence/subscription.store.js';
 

@@ -1,8 +1,8 @@
 import { Injectable } from '@nestjs/common';
 
-import { byText, readPage, type Page } from '#common/collections/paging.js';
-import { hasScope, requireSubscription } from '#shared/auth/permissions.js';
-import type { Principal } from '#shared/auth/principal.js';
+import { hasScope, requireSubscription } from '#kits/auth/permissions.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { byText, readPage, type Page } from '#lib/collections/paging.js';
 import type { Subscription } from '../domain/subscription.js';
 import { requireVisible } from '../persistence/subscription-writer.js';
 import { SubscriptionStore, type SubscriptionSearch } from '../persistence/subscription.store.js';

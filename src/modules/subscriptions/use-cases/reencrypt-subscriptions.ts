@@ -1,13 +1,13 @@
 import { Injectable } from '@nestjs/common';
 
-import { Cipher, type Reencrypted } from '#common/encryption/cipher.js';
-import { reencryptRows, type EncryptedRows } from '#common/encryption/reencrypt-rows.js';
 import type { Reencryption, ReencryptionRequest } from '#kafka/contracts/encryption.contracts.js';
 import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
 import { Reconciliation } from '#kafka/transport/state/reconciliation.js';
+import { withCredentials } from '#kits/subscriptions/file-settings/domain/files-definition.js';
+import { Cipher, type Reencrypted } from '#lib/encryption/cipher.js';
+import { reencryptRows, type EncryptedRows } from '#lib/encryption/reencrypt-rows.js';
 import type { KindAndSettings } from '#model/subscriptions/subscription-state.js';
 import { withUrls } from '#model/subscriptions/webhook-settings.js';
-import { withCredentials } from '#shared/subscriptions/file-settings/domain/files-definition.js';
 import { SubscriptionWriter } from '../persistence/subscription-writer.js';
 import { SubscriptionStore } from '../persistence/subscription.store.js';
 

@@ -1,14 +1,14 @@
 import { Injectable } from '@nestjs/common';
 
 import type { RedriveRequest } from '#kafka/contracts/delivery-requests.js';
+import { requireRightToFilter } from '#kits/auth/narrow-scopes/open-attributes.js';
+import { hasScope, requireTopic, tenantFor } from '#kits/auth/permissions.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { newOperationId } from '#kits/subscriptions/domain/operation.js';
+import { operationEntry } from '#kits/telemetry/audit/audit-entry.js';
 import type { OperationState, RedriveCount } from '#model/deliveries/delivery-shapes.js';
 import { compileFilter, readsData } from '#model/events/filter/compile-filter.js';
 import { readTopics } from '#model/subscriptions/subscription-topics.js';
-import { requireRightToFilter } from '#shared/auth/narrow-scopes/open-attributes.js';
-import { hasScope, requireTopic, tenantFor } from '#shared/auth/permissions.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { newOperationId } from '#shared/subscriptions/domain/operation.js';
-import { operationEntry } from '#shared/telemetry/audit/audit-entry.js';
 import {
   messageIdsOf,
   positionOfId,

@@ -1,8 +1,8 @@
-import { Cipher } from '#common/encryption/cipher.js';
-import type { Clock } from '#common/time/clock.js';
 import type { SeekRequest } from '#kafka/contracts/delivery-requests.js';
-import type { Principal } from '#shared/auth/principal.js';
-import type { LogPositions } from '#shared/subscriptions/positions/log-positions.js';
+import type { Principal } from '#kits/auth/principal.js';
+import type { LogPositions } from '#kits/subscriptions/positions/log-positions.js';
+import { Cipher } from '#lib/encryption/cipher.js';
+import type { Clock } from '#lib/time/clock.js';
 import { Confirmations } from '../kinds/confirmations.js';
 import type { DeliveryKinds } from '../kinds/delivery-kinds.js';
 import type { ReadSubscriptions } from './read-subscriptions.js';

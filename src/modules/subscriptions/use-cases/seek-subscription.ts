@@ -1,16 +1,16 @@
 import { Injectable } from '@nestjs/common';
 
 import type { SeekRequest } from '#kafka/contracts/delivery-requests.js';
+import { isHeldToPeriods } from '#kits/auth/permissions.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { newOperationId } from '#kits/subscriptions/domain/operation.js';
+import { requireTopic } from '#kits/subscriptions/domain/require-topic.js';
+import { LogPositions } from '#kits/subscriptions/positions/log-positions.js';
+import { parseStart, type StartPosition } from '#kits/subscriptions/positions/start-position.js';
+import { operationEntry } from '#kits/telemetry/audit/audit-entry.js';
 import type { SeekReply, SoughtPartition } from '#model/deliveries/delivery-shapes.js';
 import { PositionInvalid } from '#model/events/topic.errors.js';
 import type { PartitionOffsets } from '#model/subscriptions/subscription-state.js';
-import { isHeldToPeriods } from '#shared/auth/permissions.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { newOperationId } from '#shared/subscriptions/domain/operation.js';
-import { requireTopic } from '#shared/subscriptions/domain/require-topic.js';
-import { LogPositions } from '#shared/subscriptions/positions/log-positions.js';
-import { parseStart, type StartPosition } from '#shared/subscriptions/positions/start-position.js';
-import { operationEntry } from '#shared/telemetry/audit/audit-entry.js';
 import { ConfirmationOutdated, TransitionRefused } from '../domain/subscription.errors.js';
 import type { Subscription } from '../domain/subscription.js';
 import { Confirmations, requireAlone, type Confirmable } from '../kinds/confirmations.js';

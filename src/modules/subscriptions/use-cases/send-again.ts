@@ -1,9 +1,9 @@
 import { Injectable } from '@nestjs/common';
 
+import type { AttemptedEvent } from '#kits/auth/portal/opaque-ids.js';
+import type { Principal } from '#kits/auth/principal.js';
 import type { Undelivered } from '#model/deliveries/delivery-shapes.js';
 import type { Counted, DeliveryStats } from '#model/deliveries/delivery-stats.js';
-import type { AttemptedEvent } from '#shared/auth/portal/opaque-ids.js';
-import type { Principal } from '#shared/auth/principal.js';
 import { AskDelivery } from './ask-delivery.js';
 
 /**

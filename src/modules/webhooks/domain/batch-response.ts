@@ -1,5 +1,5 @@
 /** The meaning of a receiver's response to a batch. */
-import { isJsonObject } from '#common/json/json-object.js';
+import { isJsonObject } from '#lib/json/json-object.js';
 import type { AttemptFault } from '#model/deliveries/delivery-shapes.js';
 import {
   headerOf,

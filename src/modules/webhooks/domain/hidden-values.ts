@@ -1,6 +1,6 @@
 import { unescape } from 'node:querystring';
 
-import { hide, SHORTEST_SECRET } from '#common/errors/hide-secrets.js';
+import { hide, SHORTEST_SECRET } from '#lib/errors/hide-secrets.js';
 import type { AttemptFault } from '#model/deliveries/delivery-shapes.js';
 
 const isLongEnough = ({ length }: string): boolean => length >= SHORTEST_SECRET;

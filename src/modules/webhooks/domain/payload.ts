@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto';
 
-import { JsonWriter } from '#common/json/json-writer.js';
+import { JsonWriter } from '#lib/json/json-writer.js';
 import { plainEvent, type CloudEvent } from '#model/events/cloud-event.js';
 import { storedExtensionsOf } from '#model/events/codec/event-view.js';
 import { toHttpBinary } from '#model/events/codec/http-binding.js';

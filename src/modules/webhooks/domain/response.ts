@@ -1,4 +1,4 @@
-import { asPlainText } from '#common/errors/hide-secrets.js';
+import { asPlainText } from '#lib/errors/hide-secrets.js';
 import { TextDecoder } from 'node:util';
 
 import type { AttemptFault, RejectedEvents } from '#model/deliveries/delivery-shapes.js';

@@ -1,4 +1,4 @@
-import { tokenRequestOf } from '#common/oauth2/client-credentials.js';
+import { tokenRequestOf } from '#lib/oauth2/client-credentials.js';
 import { readTokenResponse } from './token-grant.js';
 
 const client = {

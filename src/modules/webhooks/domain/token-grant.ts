@@ -1,9 +1,9 @@
-import { hide } from '#common/errors/hide-secrets.js';
+import { hide } from '#lib/errors/hide-secrets.js';
 import {
   grantIn,
   type ClientCredentials,
   type TokenGrant,
-} from '#common/oauth2/client-credentials.js';
+} from '#lib/oauth2/client-credentials.js';
 import { confidentialParts } from './hidden-values.js';
 import { classifyResponse, type AttemptResult, type WebhookResponse } from './response.js';
 

@@ -1,4 +1,4 @@
-import { errorClass } from '#common/errors/millrace-error.js';
+import { errorClass } from '#lib/errors/millrace-error.js';
 
 /** The text is no signing secret in the format of Standard Webhooks. */
 export class SigningSecretInvalid extends errorClass('WEBHOOKS.SECRET_INVALID', 'invalid') {

@@ -1,13 +1,13 @@
 import type { DataSource, EntityManager } from 'typeorm';
 
-import { LANE_POSITIONS } from '#shared/delivery/persistence/lane-positions.js';
-import { notingDeadLetters } from '#shared/delivery/persistence/new-dead-letters.js';
-import { stepsOf, type EndedRetry } from '#shared/delivery/persistence/requested-retries.js';
-import { failedStep } from '#shared/delivery/persistence/seeks.js';
-import { keepSubscriptions } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
-import { recordGaps } from '#shared/subscriptions/persistence/gaps.js';
-import { stepOperations } from '#shared/subscriptions/persistence/operations.js';
-import { FOLLOW_INDEXES } from '#shared/delivery/persistence/plans.js';
+import { LANE_POSITIONS } from '#engine/persistence/lane-positions.js';
+import { notingDeadLetters } from '#engine/persistence/new-dead-letters.js';
+import { FOLLOW_INDEXES } from '#engine/persistence/plans.js';
+import { stepsOf, type EndedRetry } from '#engine/persistence/requested-retries.js';
+import { failedStep } from '#engine/persistence/seeks.js';
+import { keepSubscriptions } from '#kits/subscriptions/persistence/deleted-subscriptions.js';
+import { recordGaps } from '#kits/subscriptions/persistence/gaps.js';
+import { stepOperations } from '#kits/subscriptions/persistence/operations.js';
 
 /** A topic in which a webhook had a lane or waiting events at a time of the database. */
 export interface UsedTopic {

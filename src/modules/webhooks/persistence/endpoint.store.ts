@@ -1,12 +1,12 @@
 import type { DataSource } from 'typeorm';
 
-import { columnsOf } from '#common/database/columns-of.js';
-import { mayHaveRows } from '#common/database/row-probe.js';
-import type { AttemptFault, EndpointHealth } from '#model/deliveries/delivery-shapes.js';
 import {
   keepSubscriptions,
   OF_KNOWN_SUBSCRIPTION,
-} from '#shared/subscriptions/persistence/deleted-subscriptions.js';
+} from '#kits/subscriptions/persistence/deleted-subscriptions.js';
+import { columnsOf } from '#lib/database/columns-of.js';
+import { mayHaveRows } from '#lib/database/row-probe.js';
+import type { AttemptFault, EndpointHealth } from '#model/deliveries/delivery-shapes.js';
 import type { EndpointChanges } from '../domain/endpoint-watch.js';
 
 interface EndpointRow {

@@ -1,12 +1,12 @@
 import type { DataSource, EntityManager } from 'typeorm';
 
-import { GroupCommit } from '#common/async/group-commit.js';
 import {
   KEEP_SUBSCRIPTIONS,
   OF_KNOWN_SUBSCRIPTION,
-} from '#shared/subscriptions/persistence/deleted-subscriptions.js';
+} from '#kits/subscriptions/persistence/deleted-subscriptions.js';
+import { GroupCommit } from '#lib/async/group-commit.js';
 import { applyClaim, type Holders, type PlaceClaim } from '../sending/core/place-shares.js';
-import type { PlaceLeases } from '../sending/engine/shared-places.js';
+import type { PlaceLeases } from '../sending/runtime/shared-places.js';
 
 interface LockedRow {
   readonly uid: string;

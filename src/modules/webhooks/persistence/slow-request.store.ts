@@ -1,8 +1,8 @@
 import type { DataSource } from 'typeorm';
 
-import { columnsOf } from '#common/database/columns-of.js';
-import { expendable } from '#common/database/failover/writes.js';
-import type { RequestMark, RequestMarks } from '../sending/engine/slow-requests.js';
+import { columnsOf } from '#lib/database/columns-of.js';
+import { expendable } from '#lib/database/failover/writes.js';
+import type { RequestMark, RequestMarks } from '../sending/runtime/slow-requests.js';
 
 /** It never waits for a lock, so it cannot deadlock with a checkpoint. */
 const MARK = expendable(`

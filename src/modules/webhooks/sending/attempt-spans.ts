@@ -1,6 +1,6 @@
-import type { Span } from '#common/tracing/tracer.js';
+import { tracedEvent, type EventTracer } from '#kits/telemetry/tracing/event-tracer.js';
+import type { Span } from '#lib/tracing/tracer.js';
 import { originOf, type StoredUrl } from '#model/subscriptions/stored-url.js';
-import { tracedEvent, type EventTracer } from '#shared/telemetry/tracing/event-tracer.js';
 import type { OutgoingEvent } from '../domain/payload.js';
 import type { AttemptResult } from '../domain/response.js';
 

@@ -1,6 +1,6 @@
 import type { Dispatcher } from 'undici';
 
-import type { Clock } from '#common/time/clock.js';
+import type { Clock } from '#lib/time/clock.js';
 import { classifyBatchResponse } from '../domain/batch-response.js';
 import {
   classifyResponse,

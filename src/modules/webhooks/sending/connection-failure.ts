@@ -1,8 +1,8 @@
 import { errors } from 'undici';
-import { errorCode } from '#common/errors/error-code.js';
-import { certificateAdvice } from '#common/net/certificate-advice.js';
-import { ProxyFailed } from '#common/net/egress-proxy.js';
-import { AddressForbidden } from '#common/net/guarded-lookup.js';
+import { errorCode } from '#lib/errors/error-code.js';
+import { certificateAdvice } from '#lib/net/certificate-advice.js';
+import { ProxyFailed } from '#lib/net/egress-proxy.js';
+import { AddressForbidden } from '#lib/net/guarded-lookup.js';
 import type { AttemptFault } from '#model/deliveries/delivery-shapes.js';
 import { connectionLostText } from '../domain/batch-response.js';
 import type { AttemptCode } from '../domain/webhooks.errors.js';

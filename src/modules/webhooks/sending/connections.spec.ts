@@ -1,8 +1,8 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
-import { AddressGuard } from '#common/net/address-guard.js';
-import { ExpiringSet } from '#common/net/expiring-set.js';
-import { systemClock } from '#common/time/clock.js';
+import { AddressGuard } from '#lib/net/address-guard.js';
+import { ExpiringSet } from '#lib/net/expiring-set.js';
+import { systemClock } from '#lib/time/clock.js';
 import { Connections } from './connections.js';
 import { IdleConnections } from './idle-connections.js';
 import { Renewals } from './renewals.js';

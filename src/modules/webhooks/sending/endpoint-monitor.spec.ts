@@ -1,5 +1,5 @@
-import { TaskRunner } from '#common/async/task-runner.js';
-import { systemClock } from '#common/time/clock.js';
+import { TaskRunner } from '#lib/async/task-runner.js';
+import { systemClock } from '#lib/time/clock.js';
 import type { AttemptFault } from '#model/deliveries/delivery-shapes.js';
 import type { CountedFailure } from '../persistence/endpoint.store.js';
 import { EndpointMonitor } from './endpoint-monitor.js';

@@ -1,19 +1,19 @@
 import { Inject, Injectable } from '@nestjs/common';
 import type { ConfigType } from '@nestjs/config';
-import { TaskRunner } from '#common/async/task-runner.js';
-import { chunksOf } from '#common/collections/chunks-of.js';
-import { webhooksConfig } from '#common/config/webhooks.config.js';
-import { EgressProxy } from '#common/net/egress-proxy.js';
-import { CLOCK, type Clock } from '#common/time/clock.js';
 import {
   webhookEndpointDisabled,
   type EndpointDisabled,
 } from '#kafka/contracts/webhook-endpoints.contracts.js';
 import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
+import { SubscriptionDirectory } from '#kits/subscriptions/subscription-directory.js';
+import { TaskRunner } from '#lib/async/task-runner.js';
+import { chunksOf } from '#lib/collections/chunks-of.js';
+import { webhooksConfig } from '#lib/config/webhooks.config.js';
+import { EgressProxy } from '#lib/net/egress-proxy.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 import type { AttemptFault } from '#model/deliveries/delivery-shapes.js';
 import { identityOf } from '#model/subscriptions/stored-url.js';
-import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
 import { EndpointWatch, type EndpointChanges } from '../domain/endpoint-watch.js';
 import { EndpointStore } from '../persistence/endpoint.store.js';
 

@@ -1,11 +1,11 @@
 import { setMaxListeners } from 'node:events';
 import { Client, errors, type buildConnector, type Dispatcher } from 'undici';
 
-import { unlessAborted, waitAtMost } from '#common/async/wait.js';
-import { AccessTokens, type AccessToken } from '#common/oauth2/access-tokens.js';
-import { tokenRequestOf, type TokenGrant } from '#common/oauth2/client-credentials.js';
-import type { Clock } from '#common/time/clock.js';
-import { withoutInjectedTracing } from '#common/tracing/injected-sdk.js';
+import { unlessAborted, waitAtMost } from '#lib/async/wait.js';
+import { AccessTokens, type AccessToken } from '#lib/oauth2/access-tokens.js';
+import { tokenRequestOf, type TokenGrant } from '#lib/oauth2/client-credentials.js';
+import type { Clock } from '#lib/time/clock.js';
+import { withoutInjectedTracing } from '#lib/tracing/injected-sdk.js';
 import type { OAuth2Client } from '#model/subscriptions/webhook-credentials.js';
 import type { AttemptResult } from '../domain/response.js';
 import { readTokenResponse, tokenFailure, type TokenFailure } from '../domain/token-grant.js';

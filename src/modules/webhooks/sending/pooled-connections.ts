@@ -1,11 +1,11 @@
 import type { Socket } from 'node:net';
 import { Client, type buildConnector } from 'undici';
 
-import { errorCode } from '#common/errors/error-code.js';
-import type { AddressGuard } from '#common/net/address-guard.js';
-import type { ExpiringSet } from '#common/net/expiring-set.js';
-import { isStillReachedBy } from '#common/net/guarded-connector.js';
-import type { Clock } from '#common/time/clock.js';
+import { errorCode } from '#lib/errors/error-code.js';
+import type { AddressGuard } from '#lib/net/address-guard.js';
+import type { ExpiringSet } from '#lib/net/expiring-set.js';
+import { isStillReachedBy } from '#lib/net/guarded-connector.js';
+import type { Clock } from '#lib/time/clock.js';
 import type { Post, SharedConnection } from './attempt.js';
 import type { IdleConnection, IdleConnections } from './idle-connections.js';
 import type { Renewals } from './renewals.js';

@@ -1,5 +1,5 @@
-import { boundedMap } from '#common/collections/bounded-map.js';
-import type { Clock } from '#common/time/clock.js';
+import { boundedMap } from '#lib/collections/bounded-map.js';
+import type { Clock } from '#lib/time/clock.js';
 import {
   firstRenewalPauseMs,
   longestRenewalPauseMs,

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
-import { systemClock } from '#common/time/clock.js';
+import { systemClock } from '#lib/time/clock.js';
 import { Attempt } from './attempt.js';
 import { SingleConnections } from './single-connections.js';
 

@@ -1,12 +1,12 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
-import { ShuttingDown } from '#common/http/request-errors.js';
-import type { AddressGuard } from '#common/net/address-guard.js';
-import type { EgressProxy } from '#common/net/egress-proxy.js';
-import { ExpiringSet } from '#common/net/expiring-set.js';
-import { guardedConnector, type TargetTls } from '#common/net/guarded-connector.js';
-import { systemClock, type Clock } from '#common/time/clock.js';
-import { withoutInjectedTracing } from '#common/tracing/injected-sdk.js';
+import { ShuttingDown } from '#lib/http/request-errors.js';
+import type { AddressGuard } from '#lib/net/address-guard.js';
+import type { EgressProxy } from '#lib/net/egress-proxy.js';
+import { ExpiringSet } from '#lib/net/expiring-set.js';
+import { guardedConnector, type TargetTls } from '#lib/net/guarded-connector.js';
+import { systemClock, type Clock } from '#lib/time/clock.js';
+import { withoutInjectedTracing } from '#lib/tracing/injected-sdk.js';
 import { withoutTexts } from '../domain/hidden-values.js';
 import {
   batchIdOf,
@@ -21,10 +21,10 @@ import type { AttemptResult } from '../domain/response.js';
 import { sign } from '../domain/signature.js';
 import { Attempt, type AttemptListener, type Post } from './attempt.js';
 import { Connections } from './connections.js';
-import type { TargetOrigin } from './engine/ports.js';
 import { IdleConnections } from './idle-connections.js';
 import { OAuth2Attempts } from './oauth2-attempts.js';
 import { Renewals } from './renewals.js';
+import type { TargetOrigin } from './runtime/ports.js';
 import {
   assumedHandshakeMs,
   shortLivedMs,

@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
 
-import type { WebhooksSettings } from '#common/config/webhooks.config.js';
-import { AddressGuard } from '#common/net/address-guard.js';
-import type { EgressProxy } from '#common/net/egress-proxy.js';
-import type { Clock } from '#common/time/clock.js';
+import type { WebhooksSettings } from '#lib/config/webhooks.config.js';
+import { AddressGuard } from '#lib/net/address-guard.js';
+import type { EgressProxy } from '#lib/net/egress-proxy.js';
+import type { Clock } from '#lib/time/clock.js';
 import type { IdleConnections } from './idle-connections.js';
 import { WebhookSender } from './webhook-sender.js';
 

@@ -1,6 +1,6 @@
 import { createHash, type KeyObject } from 'node:crypto';
 
-import { formsOf } from '#common/oauth2/client-credentials.js';
+import { formsOf } from '#lib/oauth2/client-credentials.js';
 import type { AttemptFault } from '#model/deliveries/delivery-shapes.js';
 import type { ClientCertificate, OAuth2Client } from '#model/subscriptions/webhook-credentials.js';
 import type { WebhookPayload } from '#model/subscriptions/webhook-settings.js';

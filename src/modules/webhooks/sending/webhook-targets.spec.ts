@@ -1,7 +1,7 @@
-import { DecryptionFailed } from '#common/encryption/cipher.js';
+import { DecryptionFailed } from '#lib/encryption/cipher.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import type { OutgoingEvent } from '../domain/payload.js';
-import { storedEvent } from './engine/testing/stored-event.js';
+import { storedEvent } from './runtime/testing/stored-event.js';
 import { WebhookSenders } from './webhook-senders.js';
 import { WebhookTargets } from './webhook-targets.js';
 

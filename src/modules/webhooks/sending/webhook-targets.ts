@@ -1,11 +1,16 @@
 import { Inject, Injectable, Optional } from '@nestjs/common';
 import type { KeyObject } from 'node:crypto';
-import { Cipher } from '#common/encryption/cipher.js';
-import { MillraceError } from '#common/errors/millrace-error.js';
-import { CLOCK, type Clock } from '#common/time/clock.js';
+import type { DeliverableEvent } from '#engine/runtime/ports.js';
 import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import { batchWaitMs } from '#kits/subscriptions/domain/batch-wait.js';
+import { shapeFor, type ShapeListener } from '#kits/subscriptions/domain/shape-for.js';
+import { DecodingReports } from '#kits/subscriptions/health/decoding-reports.js';
+import { EventTracer } from '#kits/telemetry/tracing/event-tracer.js';
+import { Cipher } from '#lib/encryption/cipher.js';
+import { MillraceError } from '#lib/errors/millrace-error.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 import type { RebuiltRequest } from '#model/deliveries/rebuilt-request.js';
 import { headersNamed } from '#model/events/record-headers.js';
 import { TransformFailed } from '#model/events/transform/transform.errors.js';
@@ -25,11 +30,6 @@ import {
   type WebhookSettings,
 } from '#model/subscriptions/webhook-settings.js';
 import type { TopicState } from '#model/topics/topic-state.js';
-import type { DeliverableEvent } from '#shared/delivery/engine/ports.js';
-import { batchWaitMs } from '#shared/subscriptions/domain/batch-wait.js';
-import { shapeFor, type ShapeListener } from '#shared/subscriptions/domain/shape-for.js';
-import { DecodingReports } from '#shared/subscriptions/health/decoding-reports.js';
-import { EventTracer } from '#shared/telemetry/tracing/event-tracer.js';
 import { causeOf, resultOfOnly } from '../domain/batch-response.js';
 import { passedHeaders } from '../domain/passed-headers.js';
 import { batchFrameBytes, batchItemBytes, type OutgoingEvent } from '../domain/payload.js';
@@ -43,7 +43,7 @@ import type {
   DeliveryTargets,
   PushPolicy,
   TargetOrigin,
-} from './engine/ports.js';
+} from './runtime/ports.js';
 import type { WebhookSender } from './webhook-sender.js';
 import { WebhookSenders } from './webhook-senders.js';
 import { prepareTarget, type WebhookTarget } from './webhook-target.js';

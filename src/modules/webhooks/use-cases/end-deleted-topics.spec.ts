@@ -1,8 +1,8 @@
-import { TaskRunner } from '#common/async/task-runner.js';
 import { StateTable } from '#kafka/transport/state/state-table.js';
+import { SubscriptionDirectory } from '#kits/subscriptions/subscription-directory.js';
+import { subscriptionState } from '#kits/subscriptions/testing/subscription-state.js';
+import { TaskRunner } from '#lib/async/task-runner.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
-import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
-import { subscriptionState } from '#shared/subscriptions/testing/subscription-state.js';
 import { EndDeletedTopics } from './end-deleted-topics.js';
 
 describe('a deleted topic whose name is in use again', () => {

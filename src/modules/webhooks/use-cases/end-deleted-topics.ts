@@ -1,10 +1,10 @@
 import { Injectable } from '@nestjs/common';
 
-import { TaskRunner } from '#common/async/task-runner.js';
-import { chunksOf } from '#common/collections/chunks-of.js';
+import { SubscriptionDirectory } from '#kits/subscriptions/subscription-directory.js';
+import { TaskRunner } from '#lib/async/task-runner.js';
+import { chunksOf } from '#lib/collections/chunks-of.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { inTopic, readTopics } from '#model/subscriptions/subscription-topics.js';
-import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
 import { DeletedTopicStore, type UsedTopic } from '../persistence/deleted-topic.store.js';
 
 const EVERY_MS = 10_000;

@@ -1,12 +1,12 @@
 import { Injectable } from '@nestjs/common';
 
-import { chunksOf } from '#common/collections/chunks-of.js';
 import { TransportUnavailable } from '#kafka/transport/transport.errors.js';
-import type { TopicReading } from '#shared/subscriptions/domain/backlog.js';
-import { positionOf } from '#shared/subscriptions/domain/progress.js';
-import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
-import { CountUndelivered } from '#shared/subscriptions/use-cases/count-undelivered.js';
-import { PAGE_SIZE, partsOf, ReadBacklogs } from '#shared/subscriptions/use-cases/read-backlogs.js';
+import type { TopicReading } from '#kits/subscriptions/domain/backlog.js';
+import { positionOf } from '#kits/subscriptions/domain/progress.js';
+import { SubscriptionDirectory } from '#kits/subscriptions/subscription-directory.js';
+import { CountUndelivered } from '#kits/subscriptions/use-cases/count-undelivered.js';
+import { PAGE_SIZE, partsOf, ReadBacklogs } from '#kits/subscriptions/use-cases/read-backlogs.js';
+import { chunksOf } from '#lib/collections/chunks-of.js';
 
 const MOST_NAMED = 20;
 

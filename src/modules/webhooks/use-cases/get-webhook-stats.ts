@@ -1,14 +1,14 @@
 import { Inject, Injectable } from '@nestjs/common';
-import { CLOCK, type Clock } from '#common/time/clock.js';
+import { DELIVERY_LIMITS, DELIVERY_POLICIES } from '#engine/delivery-module.options.js';
+import { ProgressQueries } from '#engine/persistence/progress-queries.js';
+import { WaitingStore } from '#engine/persistence/waiting.store.js';
+import type { DeliveryLimits } from '#engine/runtime/delivery-engine.js';
+import type { DeliveryPolicies } from '#engine/runtime/ports.js';
+import { nextRequestOf } from '#engine/status/next-attempt.js';
+import { laneProgressOf, type Progress } from '#kits/subscriptions/domain/progress.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 import type { DeliveryStats } from '#model/deliveries/delivery-stats.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
-import { DELIVERY_LIMITS, DELIVERY_POLICIES } from '#shared/delivery/delivery-module.options.js';
-import type { DeliveryLimits } from '#shared/delivery/engine/delivery-engine.js';
-import type { DeliveryPolicies } from '#shared/delivery/engine/ports.js';
-import { ProgressQueries } from '#shared/delivery/persistence/progress-queries.js';
-import { WaitingStore } from '#shared/delivery/persistence/waiting.store.js';
-import { nextRequestOf } from '#shared/delivery/status/next-attempt.js';
-import { laneProgressOf, type Progress } from '#shared/subscriptions/domain/progress.js';
 import { EndpointStore } from '../persistence/endpoint.store.js';
 
 /** Returns a webhook's progress, and how many rows it has. */

@@ -1,7 +1,6 @@
 import { createHash } from 'node:crypto';
 import pLimit from 'p-limit';
 
-import { sleep } from '#common/async/wait.js';
 import { ConfigFallback, isRefusal } from '#kafka/client/admin/config-fallback.js';
 import type { TopicDescription } from '#kafka/client/event-log.js';
 import {
@@ -16,6 +15,7 @@ import {
   LogUnavailable,
 } from '#kafka/client/log.errors.js';
 import type { ClusterOptions } from '#kafka/client/network/connection-options.js';
+import { sleep } from '#lib/async/wait.js';
 import { MigrationFailed } from '../migrate.errors.js';
 import { FillerTransaction, TIMEOUT_ADVICE } from './filler-transaction.js';
 import { commit, hasMembers, readGroups, type GroupOffsets } from './group-offsets.js';

@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
 
-import type { ModuleSchema } from '#common/database/data-source-options.js';
-import { DatabaseModule } from '#common/database/database.module.js';
-import { migrateSchema } from '#common/database/migrate-schema.js';
-import { describeDatabase, withSession, type Session } from '#common/database/session.js';
+import type { ModuleSchema } from '#lib/database/data-source-options.js';
+import { DatabaseModule } from '#lib/database/database.module.js';
+import { migrateSchema } from '#lib/database/migrate-schema.js';
+import { describeDatabase, withSession, type Session } from '#lib/database/session.js';
 import { AppModule } from '../../../app.module.js';
 import type { Watch } from '../../backup/back-up.js';
 import { modulesWithSchema, planPools } from '../../database/pool-sizes.js';

@@ -1,4 +1,4 @@
-import type { Session } from '#common/database/session.js';
+import type { Session } from '#lib/database/session.js';
 import { MigrationFailed } from '../migrate.errors.js';
 import type { CopySession } from './copy-session.js';
 

@@ -6,7 +6,7 @@ import {
   TimelyClient,
   type Session,
   DATA_FORMAT,
-} from '#common/database/session.js';
+} from '#lib/database/session.js';
 
 /** Both servers must write a value as the same text, and a large table must meet no time limit. */
 const SETTINGS = `${DATA_FORMAT};

@@ -1,4 +1,4 @@
-import { loadSettings } from '#common/config/load-settings.js';
+import { loadSettings } from '#lib/config/load-settings.js';
 import { moduleNames } from '#model/module-names.js';
 import { mountsOf, portsOf, secondsOf, type Service } from './compose-file.js';
 import type { ImageFacts } from './image-faults.js';

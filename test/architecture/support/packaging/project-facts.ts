@@ -26,7 +26,7 @@ export interface ProjectFacts {
   readonly manifests: readonly string[];
   /** Oldest Node, as [major, minor]. */
   readonly oldestNode: readonly [number, number];
-  /** Environment variables that src/common/config reads. */
+  /** Environment variables that src/lib/config reads. */
   readonly variables: ReadonlySet<string>;
   /** Paths that answer without a key. */
   readonly probes: ReadonlySet<string>;
@@ -59,7 +59,7 @@ export function readProjectFacts(root: string): ProjectFacts {
   };
   const manifests = workspaces.map((folder) => `${folder}/package.json`);
   const [major = 0, minor = 0] = (engines.node.match(/\d+/g) ?? []).map(Number);
-  const config = readSources(root, 'src/common/config').filter(({ path }) => isCompiled(path));
+  const config = readSources(root, 'src/lib/config').filter(({ path }) => isCompiled(path));
   const drainLimit = matches(
     read('src/platform/shutdown-signals.ts'),
     /DRAIN_LIMIT_MS = ([\d_]+)/g,
@@ -74,7 +74,7 @@ export function readProjectFacts(root: string): ProjectFacts {
       ),
     ),
     probes: new Set(
-      matches(read('src/common/health/health.controller.ts'), /@Get\('(\w+)'\)/g).map(
+      matches(read('src/lib/health/health.controller.ts'), /@Get\('(\w+)'\)/g).map(
         (path) => `/${path}`,
       ),
     ),

@@ -1,6 +1,6 @@
-import type { Page } from '#common/collections/paging.js';
-import { newUid } from '#common/entities/ids.js';
 import { topicsState } from '#kafka/contracts/catalog.contracts.js';
+import type { Page } from '#lib/collections/paging.js';
+import { newUid } from '#lib/entities/ids.js';
 import type { JobView } from '#modules/batches/http/job.dto.js';
 import { ExpireJobs } from '#modules/batches/use-cases/jobs/expire-jobs.js';
 import { BatchJob } from '../../../support/batch-job.js';

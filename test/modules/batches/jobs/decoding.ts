@@ -3,12 +3,12 @@ import type { Message } from 'kafkajs';
 import { readFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 
-import { newUid } from '#common/entities/ids.js';
 import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
+import { DecodingReports } from '#kits/subscriptions/health/decoding-reports.js';
+import { newUid } from '#lib/entities/ids.js';
 import type { TopicState } from '#model/topics/topic-state.js';
 import { FileStore } from '#modules/batches/persistence/file.store.js';
-import { DecodingReports } from '#shared/subscriptions/health/decoding-reports.js';
 import type { BatchJob } from '../../../support/batch-job.js';
 import { uniqueName } from '../../../support/client.js';
 import { eventually } from '../../../support/eventually.js';

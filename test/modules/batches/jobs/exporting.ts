@@ -1,15 +1,15 @@
 import { jest } from '@jest/globals';
 import { randomBytes } from 'node:crypto';
 
-import { Quotas } from '#common/quota/quotas.js';
 import { LogUnavailable } from '#kafka/client/log.errors.js';
 import { topicsState } from '#kafka/contracts/catalog.contracts.js';
+import { ADMIN } from '#kits/auth/principal.js';
+import { Quotas } from '#lib/quota/quotas.js';
 import { folderOwnerOf } from '#modules/batches/domain/jobs/job.js';
 import { folderOf, HOUR_MS } from '#modules/batches/domain/layout.js';
 import { DESTINATIONS, type Destinations } from '#modules/batches/domain/ports.js';
 import { JobStore } from '#modules/batches/persistence/jobs/job.store.js';
 import { ExportWorker } from '#modules/batches/pipeline/exporting/export-runner.js';
-import { ADMIN } from '#shared/auth/principal.js';
 import { BatchJob } from '../../../support/batch-job.js';
 import { eventually } from '../../../support/eventually.js';
 import { latch } from '../../../support/labelled-receiver.js';

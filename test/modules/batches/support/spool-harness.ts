@@ -6,7 +6,7 @@ import zlib from 'node:zlib';
 
 import { Logger } from '@nestjs/common';
 
-import { Quota } from '#common/quota/quota.js';
+import { Quota } from '#lib/quota/quota.js';
 import type { LogRecord } from '#model/log/log-record.js';
 import type { DraftOptions, FileEvent, LocalFile } from '#modules/batches/domain/ports.js';
 import { DiskSpool } from '#modules/batches/pipeline/spool/disk-spool.js';

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 
-import { PostgresCheckpointStore } from '#shared/delivery/persistence/checkpoint.store.js';
-import { storeFloors } from '#shared/delivery/persistence/floors.js';
+import { PostgresCheckpointStore } from '#engine/persistence/checkpoint.store.js';
+import { storeFloors } from '#engine/persistence/floors.js';
 import {
   checkpoint,
   acquireOne,

@@ -1,11 +1,11 @@
 import { randomUUID } from 'node:crypto';
 
-import type { PartitionCheckpoint, PartitionName } from '#shared/delivery/core/checkpoint.js';
-import { PostgresCheckpointStore } from '#shared/delivery/persistence/checkpoint.store.js';
-import { expireEarlyEnds } from '#shared/delivery/persistence/early-ends.js';
-import { laneTables } from '#shared/delivery/persistence/lane-tables.js';
-import { RowSweep } from '#shared/delivery/persistence/row-sweep.js';
-import { forget } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
+import type { PartitionCheckpoint, PartitionName } from '#engine/core/checkpoint.js';
+import { PostgresCheckpointStore } from '#engine/persistence/checkpoint.store.js';
+import { expireEarlyEnds } from '#engine/persistence/early-ends.js';
+import { laneTables } from '#engine/persistence/lane-tables.js';
+import { RowSweep } from '#engine/persistence/row-sweep.js';
+import { forget } from '#kits/subscriptions/persistence/deleted-subscriptions.js';
 import {
   acquireOne,
   checkpoint,

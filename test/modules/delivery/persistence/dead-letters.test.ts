@@ -1,13 +1,13 @@
 import { randomUUID } from 'node:crypto';
 
+import type { PartitionCheckpoint } from '#engine/core/checkpoint.js';
+import { PostgresCheckpointStore } from '#engine/persistence/checkpoint.store.js';
+import { DeadLetterStore } from '#engine/persistence/dead-letter.store.js';
+import { ProgressQueries } from '#engine/persistence/progress-queries.js';
+import { RedriveStore } from '#engine/persistence/redrive.store.js';
+import { RowSweep } from '#engine/persistence/row-sweep.js';
+import { WaitingStore } from '#engine/persistence/waiting.store.js';
 import type { DeadLetterSummary } from '#model/deliveries/delivery-shapes.js';
-import type { PartitionCheckpoint } from '#shared/delivery/core/checkpoint.js';
-import { PostgresCheckpointStore } from '#shared/delivery/persistence/checkpoint.store.js';
-import { DeadLetterStore } from '#shared/delivery/persistence/dead-letter.store.js';
-import { ProgressQueries } from '#shared/delivery/persistence/progress-queries.js';
-import { RedriveStore } from '#shared/delivery/persistence/redrive.store.js';
-import { RowSweep } from '#shared/delivery/persistence/row-sweep.js';
-import { WaitingStore } from '#shared/delivery/persistence/waiting.store.js';
 import {
   checkpoint,
   acquireOne,

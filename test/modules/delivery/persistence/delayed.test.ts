@@ -1,14 +1,14 @@
 import { randomBytes, randomUUID } from 'node:crypto';
 
-import type { PendingWrite } from '#shared/delivery/core/checkpoint.js';
-import { storedOrderKey, uniqueOrderKey } from '#shared/delivery/core/order-key.js';
-import { PostgresCheckpointStore } from '#shared/delivery/persistence/checkpoint.store.js';
-import { DelayedStore } from '#shared/delivery/persistence/delayed.store.js';
-import { laneTables } from '#shared/delivery/persistence/lane-tables.js';
-import { RequestedRetryStore } from '#shared/delivery/persistence/requested-retries.js';
-import { SeekStore } from '#shared/delivery/persistence/seeks.js';
-import { forget } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
-import { GapList } from '#shared/subscriptions/persistence/gaps.js';
+import type { PendingWrite } from '#engine/core/checkpoint.js';
+import { storedOrderKey, uniqueOrderKey } from '#engine/core/order-key.js';
+import { PostgresCheckpointStore } from '#engine/persistence/checkpoint.store.js';
+import { DelayedStore } from '#engine/persistence/delayed.store.js';
+import { laneTables } from '#engine/persistence/lane-tables.js';
+import { RequestedRetryStore } from '#engine/persistence/requested-retries.js';
+import { SeekStore } from '#engine/persistence/seeks.js';
+import { forget } from '#kits/subscriptions/persistence/deleted-subscriptions.js';
+import { GapList } from '#kits/subscriptions/persistence/gaps.js';
 import {
   checkpoint,
   acquireOne,

@@ -1,15 +1,12 @@
 import { randomUUID } from 'node:crypto';
-import { kitEntities } from '#shared/subscriptions/persistence/kit.entity.js';
-import { CreateSubscriptions1798588800003 } from '#shared/subscriptions/persistence/migrations/1798588800003-create-subscriptions.js';
-import { MarkGaps1798588800053 } from '#shared/subscriptions/persistence/migrations/1798588800053-mark-gaps.js';
-import { PageOffsetHistory1798588800097 } from '#shared/subscriptions/persistence/migrations/1798588800097-page-offset-history.js';
+import { kitEntities } from '#kits/subscriptions/persistence/kit.entity.js';
+import { CreateSubscriptions1798588800003 } from '#kits/subscriptions/persistence/migrations/1798588800003-create-subscriptions.js';
+import { MarkGaps1798588800053 } from '#kits/subscriptions/persistence/migrations/1798588800053-mark-gaps.js';
+import { PageOffsetHistory1798588800097 } from '#kits/subscriptions/persistence/migrations/1798588800097-page-offset-history.js';
 
 import { Logger } from '@nestjs/common';
 import { DataSource } from 'typeorm';
 
-import { dataSourceOptions } from '#common/database/data-source-options.js';
-import { migrateSchema } from '#common/database/migrate-schema.js';
-import type { EventSummary } from '#model/deliveries/delivery-shapes.js';
 import type {
   CheckpointStore,
   AcquiredPartition,
@@ -19,10 +16,13 @@ import type {
   LaneRow,
   PartitionCheckpoint,
   PartitionName,
-} from '#shared/delivery/core/checkpoint.js';
-import { deliveryMigrations } from '#shared/delivery/persistence/delivery-migrations.js';
-import { AVOID_TABLE_SCANS } from '#shared/delivery/persistence/plans.js';
-import type { ChosenRecord } from '#shared/delivery/persistence/redrive.store.js';
+} from '#engine/core/checkpoint.js';
+import { deliveryMigrations } from '#engine/persistence/delivery-migrations.js';
+import { AVOID_TABLE_SCANS } from '#engine/persistence/plans.js';
+import type { ChosenRecord } from '#engine/persistence/redrive.store.js';
+import { dataSourceOptions } from '#lib/database/data-source-options.js';
+import { migrateSchema } from '#lib/database/migrate-schema.js';
+import type { EventSummary } from '#model/deliveries/delivery-shapes.js';
 import { freshDatabase } from '../../../support/fresh-database.js';
 
 /** Kafka's id of the topic's present incarnation. */

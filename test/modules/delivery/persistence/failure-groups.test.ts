@@ -1,14 +1,14 @@
 import { randomUUID } from 'node:crypto';
 
-import type { PendingWrite } from '#shared/delivery/core/checkpoint.js';
-import { PostgresCheckpointStore } from '#shared/delivery/persistence/checkpoint.store.js';
-import { DELETED_AT_ONCE, DeletionStore } from '#shared/delivery/persistence/deletion.store.js';
-import { FailureGroupStore } from '#shared/delivery/persistence/failure-group.store.js';
-import { lockFloor } from '#shared/delivery/persistence/floors.js';
-import { storePending } from '#shared/delivery/persistence/pending-writes.js';
-import { RedriveStore } from '#shared/delivery/persistence/redrive.store.js';
-import { RequestedRetryStore } from '#shared/delivery/persistence/requested-retries.js';
-import { findOperation, type NewOperation } from '#shared/subscriptions/persistence/operations.js';
+import type { PendingWrite } from '#engine/core/checkpoint.js';
+import { PostgresCheckpointStore } from '#engine/persistence/checkpoint.store.js';
+import { DELETED_AT_ONCE, DeletionStore } from '#engine/persistence/deletion.store.js';
+import { FailureGroupStore } from '#engine/persistence/failure-group.store.js';
+import { lockFloor } from '#engine/persistence/floors.js';
+import { storePending } from '#engine/persistence/pending-writes.js';
+import { RedriveStore } from '#engine/persistence/redrive.store.js';
+import { RequestedRetryStore } from '#engine/persistence/requested-retries.js';
+import { findOperation, type NewOperation } from '#kits/subscriptions/persistence/operations.js';
 import { eventually } from '../../../support/eventually.js';
 import {
   acquireOne,

@@ -1,9 +1,9 @@
 import { randomUUID } from 'node:crypto';
 
-import { FailureRateStore } from '#shared/delivery/persistence/failure-rate.store.js';
-import { laneTables } from '#shared/delivery/persistence/lane-tables.js';
-import { noAttempts, withAttempts } from '#shared/subscriptions/domain/failure-rate.js';
-import { forget } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
+import { FailureRateStore } from '#engine/persistence/failure-rate.store.js';
+import { laneTables } from '#engine/persistence/lane-tables.js';
+import { noAttempts, withAttempts } from '#kits/subscriptions/domain/failure-rate.js';
+import { forget } from '#kits/subscriptions/persistence/deleted-subscriptions.js';
 import { openDeliverySchema, type DeliverySchema } from './delivery-schema.js';
 
 let schema: DeliverySchema;

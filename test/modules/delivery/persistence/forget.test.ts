@@ -1,11 +1,11 @@
 import { randomUUID } from 'node:crypto';
 
-import { PostgresCheckpointStore } from '#shared/delivery/persistence/checkpoint.store.js';
-import { laneTables } from '#shared/delivery/persistence/lane-tables.js';
-import { RateBucketStore } from '#shared/delivery/persistence/rate-buckets.js';
-import { RedriveStore } from '#shared/delivery/persistence/redrive.store.js';
-import { RowSweep } from '#shared/delivery/persistence/row-sweep.js';
-import { forget } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
+import { PostgresCheckpointStore } from '#engine/persistence/checkpoint.store.js';
+import { laneTables } from '#engine/persistence/lane-tables.js';
+import { RateBucketStore } from '#engine/persistence/rate-buckets.js';
+import { RedriveStore } from '#engine/persistence/redrive.store.js';
+import { RowSweep } from '#engine/persistence/row-sweep.js';
+import { forget } from '#kits/subscriptions/persistence/deleted-subscriptions.js';
 import { eventually } from '../../../support/eventually.js';
 import {
   checkpoint,

@@ -1,10 +1,10 @@
 import { randomUUID } from 'node:crypto';
 
+import { PostgresCheckpointStore } from '#engine/persistence/checkpoint.store.js';
+import { GapList, recordGaps } from '#kits/subscriptions/persistence/gaps.js';
+import { HealthStore } from '#kits/subscriptions/persistence/health.store.js';
 import type { DeliveryGap } from '#model/deliveries/delivery-shapes.js';
 import type { Gap } from '#model/log/position.js';
-import { PostgresCheckpointStore } from '#shared/delivery/persistence/checkpoint.store.js';
-import { GapList, recordGaps } from '#shared/subscriptions/persistence/gaps.js';
-import { HealthStore } from '#shared/subscriptions/persistence/health.store.js';
 import { eventually } from '../../../support/eventually.js';
 import {
   checkpoint,

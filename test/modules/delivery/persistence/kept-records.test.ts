@@ -1,7 +1,7 @@
 import { jest } from '@jest/globals';
 import { randomUUID } from 'node:crypto';
 
-import { PostgresCheckpointStore } from '#shared/delivery/persistence/checkpoint.store.js';
+import { PostgresCheckpointStore } from '#engine/persistence/checkpoint.store.js';
 import {
   acquireOne,
   checkpoint,

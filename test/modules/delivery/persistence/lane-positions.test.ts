@@ -1,9 +1,9 @@
 import { randomUUID } from 'node:crypto';
 
-import type { LaneRow } from '#shared/delivery/core/checkpoint.js';
-import { PostgresCheckpointStore } from '#shared/delivery/persistence/checkpoint.store.js';
-import { laneTables } from '#shared/delivery/persistence/lane-tables.js';
-import { SeekStore } from '#shared/delivery/persistence/seeks.js';
+import type { LaneRow } from '#engine/core/checkpoint.js';
+import { PostgresCheckpointStore } from '#engine/persistence/checkpoint.store.js';
+import { laneTables } from '#engine/persistence/lane-tables.js';
+import { SeekStore } from '#engine/persistence/seeks.js';
 import {
   acquireOne,
   checkpoint,

@@ -1,18 +1,19 @@
 import { randomUUID } from 'node:crypto';
 import type { DataSource } from 'typeorm';
 
+import type { PartitionCheckpoint, PendingWrite } from '#engine/core/checkpoint.js';
+import { PostgresCheckpointStore } from '#engine/persistence/checkpoint.store.js';
+import { DelayedStore } from '#engine/persistence/delayed.store.js';
+import { laneTables } from '#engine/persistence/lane-tables.js';
+import { IndexMessageLists1798588800046 } from '#engine/persistence/migrations/1798588800046-index-message-lists.js';
+import { RedriveStore } from '#engine/persistence/redrive.store.js';
+import { RequestedRetryStore } from '#engine/persistence/requested-retries.js';
+import { SeekStore } from '#engine/persistence/seeks.js';
+import { WaitingStore } from '#engine/persistence/waiting.store.js';
+import { KindStore } from '#kits/subscriptions/persistence/kind.store.js';
+import { findOperation, type NewOperation } from '#kits/subscriptions/persistence/operations.js';
 import { ListingStore } from '#modules/queues/persistence/listing.store.js';
 import { DeletedTopicStore } from '#modules/webhooks/persistence/deleted-topic.store.js';
-import type { PartitionCheckpoint, PendingWrite } from '#shared/delivery/core/checkpoint.js';
-import { PostgresCheckpointStore } from '#shared/delivery/persistence/checkpoint.store.js';
-import { laneTables } from '#shared/delivery/persistence/lane-tables.js';
-import { IndexMessageLists1798588800046 } from '#shared/delivery/persistence/migrations/1798588800046-index-message-lists.js';
-import { RedriveStore } from '#shared/delivery/persistence/redrive.store.js';
-import { RequestedRetryStore } from '#shared/delivery/persistence/requested-retries.js';
-import { SeekStore } from '#shared/delivery/persistence/seeks.js';
-import { WaitingStore } from '#shared/delivery/persistence/waiting.store.js';
-import { KindStore } from '#shared/subscriptions/persistence/kind.store.js';
-import { findOperation, type NewOperation } from '#shared/subscriptions/persistence/operations.js';
 import {
   acquireOne,
   checkpoint,
@@ -28,7 +29,6 @@ import {
   TOPIC_ID,
   type DeliverySchema,
 } from './delivery-schema.js';
-import { DelayedStore } from '#shared/delivery/persistence/delayed.store.js';
 
 let schema: DeliverySchema;
 let store: PostgresCheckpointStore;

@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto';
 
-import type { PendingWrite } from '#shared/delivery/core/checkpoint.js';
-import { PostgresCheckpointStore } from '#shared/delivery/persistence/checkpoint.store.js';
-import { NewDeadLetters } from '#shared/delivery/persistence/new-dead-letters.js';
+import type { PendingWrite } from '#engine/core/checkpoint.js';
+import { PostgresCheckpointStore } from '#engine/persistence/checkpoint.store.js';
+import { NewDeadLetters } from '#engine/persistence/new-dead-letters.js';
 import {
   checkpoint,
   acquireOne,

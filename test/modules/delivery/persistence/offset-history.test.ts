@@ -1,23 +1,19 @@
 import { randomUUID } from 'node:crypto';
 
-import type { PartitionCheckpoint } from '#shared/delivery/core/checkpoint.js';
-import { PostgresCheckpointStore } from '#shared/delivery/persistence/checkpoint.store.js';
-import { DeadLetterStore } from '#shared/delivery/persistence/dead-letter.store.js';
-import { DelayedStore } from '#shared/delivery/persistence/delayed.store.js';
-import { laneTables } from '#shared/delivery/persistence/lane-tables.js';
-import { SeekStore } from '#shared/delivery/persistence/seeks.js';
-import {
-  laneStatus,
-  type LaneQuestion,
-  type LaneStatusRow,
-} from '#shared/delivery/status/lane-status.js';
-import { KindStore } from '#shared/subscriptions/persistence/kind.store.js';
+import type { PartitionCheckpoint } from '#engine/core/checkpoint.js';
+import { PostgresCheckpointStore } from '#engine/persistence/checkpoint.store.js';
+import { DeadLetterStore } from '#engine/persistence/dead-letter.store.js';
+import { DelayedStore } from '#engine/persistence/delayed.store.js';
+import { laneTables } from '#engine/persistence/lane-tables.js';
+import { SeekStore } from '#engine/persistence/seeks.js';
+import { laneStatus, type LaneQuestion, type LaneStatusRow } from '#engine/status/lane-status.js';
+import { KindStore } from '#kits/subscriptions/persistence/kind.store.js';
 import {
   PAGES_PER_SEEK,
   RANGES_PER_ROW,
   recordOffsets,
-} from '#shared/subscriptions/persistence/offset-history.js';
-import { subscriptionState } from '#shared/subscriptions/testing/subscription-state.js';
+} from '#kits/subscriptions/persistence/offset-history.js';
+import { subscriptionState } from '#kits/subscriptions/testing/subscription-state.js';
 import {
   acquireOne,
   checkpoint,

@@ -1,11 +1,11 @@
 import { randomUUID } from 'node:crypto';
 
+import type { PartitionCheckpoint } from '#engine/core/checkpoint.js';
+import { PostgresCheckpointStore } from '#engine/persistence/checkpoint.store.js';
+import { laneTables } from '#engine/persistence/lane-tables.js';
+import { recordGaps } from '#kits/subscriptions/persistence/gaps.js';
 import { OutcomeStore } from '#modules/queues/persistence/outcome.store.js';
 import { ResultStore } from '#modules/queues/persistence/result.store.js';
-import type { PartitionCheckpoint } from '#shared/delivery/core/checkpoint.js';
-import { PostgresCheckpointStore } from '#shared/delivery/persistence/checkpoint.store.js';
-import { laneTables } from '#shared/delivery/persistence/lane-tables.js';
-import { recordGaps } from '#shared/subscriptions/persistence/gaps.js';
 import {
   acquireOne,
   checkpoint,

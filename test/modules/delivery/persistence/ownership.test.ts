@@ -1,10 +1,11 @@
 import { randomUUID } from 'node:crypto';
 
-import { ROWS_PER_STATEMENT } from '#common/collections/chunks-of.js';
-import type { PartitionCheckpoint } from '#shared/delivery/core/checkpoint.js';
-import { PostgresCheckpointStore } from '#shared/delivery/persistence/checkpoint.store.js';
-import { containsOffset, packOffsets } from '#shared/delivery/persistence/packed-offsets.js';
-import { RedriveStore } from '#shared/delivery/persistence/redrive.store.js';
+import type { PartitionCheckpoint } from '#engine/core/checkpoint.js';
+import { PostgresCheckpointStore } from '#engine/persistence/checkpoint.store.js';
+import { SLOTS_AT_ONCE } from '#engine/persistence/lanes.js';
+import { containsOffset, packOffsets } from '#engine/persistence/packed-offsets.js';
+import { RedriveStore } from '#engine/persistence/redrive.store.js';
+import { ROWS_PER_STATEMENT } from '#lib/collections/chunks-of.js';
 import { eventually } from '../../../support/eventually.js';
 import {
   checkpoint,
@@ -19,7 +20,6 @@ import {
   waitingSessions,
   type DeliverySchema,
 } from './delivery-schema.js';
-import { SLOTS_AT_ONCE } from '#shared/delivery/persistence/lanes.js';
 
 describe('an acquisition', () => {
   let schema: DeliverySchema;

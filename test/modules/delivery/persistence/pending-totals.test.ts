@@ -1,14 +1,14 @@
 import { randomBytes, randomUUID } from 'node:crypto';
 
-import type { PartitionCheckpoint, PendingWrite } from '#shared/delivery/core/checkpoint.js';
-import type { FailureShares, FailureUse } from '#shared/delivery/core/failure-shares.js';
-import { PostgresCheckpointStore } from '#shared/delivery/persistence/checkpoint.store.js';
-import { DelayedStore } from '#shared/delivery/persistence/delayed.store.js';
-import { laneTables } from '#shared/delivery/persistence/lane-tables.js';
-import { CreatePendingTotals1798588800038 } from '#shared/delivery/persistence/migrations/1798588800038-create-pending-totals.js';
-import { PendingTotals } from '#shared/delivery/persistence/pending-totals.js';
-import { ProgressQueries } from '#shared/delivery/persistence/progress-queries.js';
-import { WaitingStore } from '#shared/delivery/persistence/waiting.store.js';
+import type { PartitionCheckpoint, PendingWrite } from '#engine/core/checkpoint.js';
+import type { FailureShares, FailureUse } from '#engine/core/failure-shares.js';
+import { PostgresCheckpointStore } from '#engine/persistence/checkpoint.store.js';
+import { DelayedStore } from '#engine/persistence/delayed.store.js';
+import { laneTables } from '#engine/persistence/lane-tables.js';
+import { CreatePendingTotals1798588800038 } from '#engine/persistence/migrations/1798588800038-create-pending-totals.js';
+import { PendingTotals } from '#engine/persistence/pending-totals.js';
+import { ProgressQueries } from '#engine/persistence/progress-queries.js';
+import { WaitingStore } from '#engine/persistence/waiting.store.js';
 import {
   acquireOne,
   checkpoint,

@@ -1,11 +1,11 @@
 import { randomUUID } from 'node:crypto';
 
-import type { PendingWrite } from '#shared/delivery/core/checkpoint.js';
-import { PostgresCheckpointStore } from '#shared/delivery/persistence/checkpoint.store.js';
-import { DeadLetterStore } from '#shared/delivery/persistence/dead-letter.store.js';
-import { storePending } from '#shared/delivery/persistence/pending-writes.js';
-import { KEPT_COUNTS, RedriveStore } from '#shared/delivery/persistence/redrive.store.js';
-import { RowSweep } from '#shared/delivery/persistence/row-sweep.js';
+import type { PendingWrite } from '#engine/core/checkpoint.js';
+import { PostgresCheckpointStore } from '#engine/persistence/checkpoint.store.js';
+import { DeadLetterStore } from '#engine/persistence/dead-letter.store.js';
+import { storePending } from '#engine/persistence/pending-writes.js';
+import { KEPT_COUNTS, RedriveStore } from '#engine/persistence/redrive.store.js';
+import { RowSweep } from '#engine/persistence/row-sweep.js';
 import {
   checkpoint,
   acquireOne,

@@ -1,12 +1,12 @@
 import { randomUUID } from 'node:crypto';
 
-import { TaskRunner } from '#common/async/task-runner.js';
-import type { PartitionCheckpoint, PartitionName } from '#shared/delivery/core/checkpoint.js';
-import { PostgresCheckpointStore } from '#shared/delivery/persistence/checkpoint.store.js';
-import { DeadLetterStore } from '#shared/delivery/persistence/dead-letter.store.js';
-import { RedriveStore } from '#shared/delivery/persistence/redrive.store.js';
-import { OperationStore } from '#shared/subscriptions/persistence/operations.js';
-import { ExpireOperations } from '#shared/subscriptions/use-cases/expire-operations.js';
+import type { PartitionCheckpoint, PartitionName } from '#engine/core/checkpoint.js';
+import { PostgresCheckpointStore } from '#engine/persistence/checkpoint.store.js';
+import { DeadLetterStore } from '#engine/persistence/dead-letter.store.js';
+import { RedriveStore } from '#engine/persistence/redrive.store.js';
+import { OperationStore } from '#kits/subscriptions/persistence/operations.js';
+import { ExpireOperations } from '#kits/subscriptions/use-cases/expire-operations.js';
+import { TaskRunner } from '#lib/async/task-runner.js';
 import {
   checkpoint,
   chosen,

@@ -1,11 +1,11 @@
 import { randomBytes, randomUUID } from 'node:crypto';
 
+import type { ResultWrite } from '#engine/core/checkpoint.js';
+import { PostgresCheckpointStore } from '#engine/persistence/checkpoint.store.js';
+import { laneTables } from '#engine/persistence/lane-tables.js';
+import type { LaneStatusRow } from '#engine/status/lane-status.js';
+import { KindStore } from '#kits/subscriptions/persistence/kind.store.js';
 import { ResultStore } from '#modules/queues/persistence/result.store.js';
-import type { ResultWrite } from '#shared/delivery/core/checkpoint.js';
-import { PostgresCheckpointStore } from '#shared/delivery/persistence/checkpoint.store.js';
-import { laneTables } from '#shared/delivery/persistence/lane-tables.js';
-import type { LaneStatusRow } from '#shared/delivery/status/lane-status.js';
-import { KindStore } from '#shared/subscriptions/persistence/kind.store.js';
 import {
   acquireOne,
   checkpoint,

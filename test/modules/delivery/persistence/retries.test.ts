@@ -1,10 +1,10 @@
 import { randomUUID } from 'node:crypto';
 
-import { OF_LANE, type PartitionCheckpoint } from '#shared/delivery/core/checkpoint.js';
-import { PostgresCheckpointStore } from '#shared/delivery/persistence/checkpoint.store.js';
-import { RequestedRetryStore } from '#shared/delivery/persistence/requested-retries.js';
-import { WaitingStore } from '#shared/delivery/persistence/waiting.store.js';
-import { OperationStore } from '#shared/subscriptions/persistence/operations.js';
+import { OF_LANE, type PartitionCheckpoint } from '#engine/core/checkpoint.js';
+import { PostgresCheckpointStore } from '#engine/persistence/checkpoint.store.js';
+import { RequestedRetryStore } from '#engine/persistence/requested-retries.js';
+import { WaitingStore } from '#engine/persistence/waiting.store.js';
+import { OperationStore } from '#kits/subscriptions/persistence/operations.js';
 import {
   checkpoint,
   acquireOne,

@@ -1,16 +1,16 @@
 /** The tables grow from empty to large in seconds, long before Postgres analyzes them again. */
 import type { DataSource } from 'typeorm';
 
-import { OF_LANE, type PartitionCheckpoint } from '#shared/delivery/core/checkpoint.js';
-import { PostgresCheckpointStore } from '#shared/delivery/persistence/checkpoint.store.js';
-import { DelayedStore } from '#shared/delivery/persistence/delayed.store.js';
-import { SLOTS_AT_ONCE } from '#shared/delivery/persistence/lanes.js';
-import { IndexMessageLists1798588800046 } from '#shared/delivery/persistence/migrations/1798588800046-index-message-lists.js';
-import { PendingTotals } from '#shared/delivery/persistence/pending-totals.js';
-import { RequestedRetryStore } from '#shared/delivery/persistence/requested-retries.js';
-import { removeResults } from '#shared/delivery/persistence/results.js';
-import { RowSweep } from '#shared/delivery/persistence/row-sweep.js';
-import { OperationStore } from '#shared/subscriptions/persistence/operations.js';
+import { OF_LANE, type PartitionCheckpoint } from '#engine/core/checkpoint.js';
+import { PostgresCheckpointStore } from '#engine/persistence/checkpoint.store.js';
+import { DelayedStore } from '#engine/persistence/delayed.store.js';
+import { SLOTS_AT_ONCE } from '#engine/persistence/lanes.js';
+import { IndexMessageLists1798588800046 } from '#engine/persistence/migrations/1798588800046-index-message-lists.js';
+import { PendingTotals } from '#engine/persistence/pending-totals.js';
+import { RequestedRetryStore } from '#engine/persistence/requested-retries.js';
+import { removeResults } from '#engine/persistence/results.js';
+import { RowSweep } from '#engine/persistence/row-sweep.js';
+import { OperationStore } from '#kits/subscriptions/persistence/operations.js';
 import {
   checkpoint,
   dead,

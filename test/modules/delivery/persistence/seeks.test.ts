@@ -1,12 +1,12 @@
 import { randomUUID } from 'node:crypto';
 
-import type { StoredSeek } from '#shared/delivery/core/checkpoint.js';
-import { PostgresCheckpointStore } from '#shared/delivery/persistence/checkpoint.store.js';
-import { RedriveStore } from '#shared/delivery/persistence/redrive.store.js';
-import { RequestedRetryStore } from '#shared/delivery/persistence/requested-retries.js';
-import { RowSweep } from '#shared/delivery/persistence/row-sweep.js';
-import { SeekStore } from '#shared/delivery/persistence/seeks.js';
-import { OperationStore } from '#shared/subscriptions/persistence/operations.js';
+import type { StoredSeek } from '#engine/core/checkpoint.js';
+import { PostgresCheckpointStore } from '#engine/persistence/checkpoint.store.js';
+import { RedriveStore } from '#engine/persistence/redrive.store.js';
+import { RequestedRetryStore } from '#engine/persistence/requested-retries.js';
+import { RowSweep } from '#engine/persistence/row-sweep.js';
+import { SeekStore } from '#engine/persistence/seeks.js';
+import { OperationStore } from '#kits/subscriptions/persistence/operations.js';
 import {
   checkpoint,
   acquireOne,

@@ -1,10 +1,10 @@
 import { randomUUID } from 'node:crypto';
 
-import { PostgresCheckpointStore } from '#shared/delivery/persistence/checkpoint.store.js';
-import { laneTables } from '#shared/delivery/persistence/lane-tables.js';
-import { LimitReportStore } from '#shared/delivery/persistence/limit-reports.js';
-import { ProgressQueries } from '#shared/delivery/persistence/progress-queries.js';
-import { RateBucketStore } from '#shared/delivery/persistence/rate-buckets.js';
+import { PostgresCheckpointStore } from '#engine/persistence/checkpoint.store.js';
+import { laneTables } from '#engine/persistence/lane-tables.js';
+import { LimitReportStore } from '#engine/persistence/limit-reports.js';
+import { ProgressQueries } from '#engine/persistence/progress-queries.js';
+import { RateBucketStore } from '#engine/persistence/rate-buckets.js';
 import { StallStore } from '../../../../src/modules/queues/persistence/stall.store.js';
 import { PlaceStore } from '../../../../src/modules/webhooks/persistence/place.store.js';
 import {

@@ -1,9 +1,9 @@
 import { Logger } from '@nestjs/common';
 import { DataSource } from 'typeorm';
-import { migrationOptions } from '#common/database/data-source-options.js';
-import { migrateSchema } from '#common/database/migrate-schema.js';
-import { deliveryMigrations } from '#shared/delivery/persistence/delivery-migrations.js';
-import { CreateSubscriptions1798588800003 } from '#shared/subscriptions/persistence/migrations/1798588800003-create-subscriptions.js';
+import { deliveryMigrations } from '#engine/persistence/delivery-migrations.js';
+import { CreateSubscriptions1798588800003 } from '#kits/subscriptions/persistence/migrations/1798588800003-create-subscriptions.js';
+import { migrationOptions } from '#lib/database/data-source-options.js';
+import { migrateSchema } from '#lib/database/migrate-schema.js';
 import { createScratchDatabase, type ScratchDatabase } from '../../database/scratch-database.js';
 
 describe("delivery's tables", () => {

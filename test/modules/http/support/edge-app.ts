@@ -7,12 +7,12 @@ import { IsOptional, IsString, MaxLength, ValidateNested } from 'class-validator
 import type { FastifyInstance } from 'fastify';
 import type { AddressInfo } from 'node:net';
 
-import { CommonModule } from '#common/common.module.js';
-import { useRawBodies } from '#common/http/body-parsers.js';
-import { configureHttp } from '#common/http/configure-http.js';
-import { httpAdapter } from '#common/http/http-adapter.js';
-import type { HttpLimits } from '#common/http/http-limits.js';
-import { PageQuery } from '#common/http/page-query.js';
+import { CommonModule } from '#lib/common.module.js';
+import { useRawBodies } from '#lib/http/body-parsers.js';
+import { configureHttp } from '#lib/http/configure-http.js';
+import { httpAdapter } from '#lib/http/http-adapter.js';
+import type { HttpLimits } from '#lib/http/http-limits.js';
+import { PageQuery } from '#lib/http/page-query.js';
 import { DocumentsModule } from '#platform/api-docs/documents.controller.js';
 
 class Inner {

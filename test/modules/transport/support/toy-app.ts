@@ -3,13 +3,6 @@ import { NestFactory } from '@nestjs/core';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import { getDataSourceToken } from '@nestjs/typeorm';
 import type { DataSource } from 'typeorm';
-import { CommonModule } from '#common/common.module.js';
-import { ConfigurationModule } from '#common/config/configuration.module.js';
-import type { AppSettings } from '#common/config/settings.js';
-import { DatabaseModule } from '#common/database/database.module.js';
-import { HealthRegistry } from '#common/health/health-registry.js';
-import { configureHttp } from '#common/http/configure-http.js';
-import { httpAdapter } from '#common/http/http-adapter.js';
 import { LogModule } from '#kafka/client/log.module.js';
 import type { RequestClient } from '#kafka/transport/client/request-client.js';
 import { connectTransports, startTransports } from '#kafka/transport/connect-transports.js';
@@ -25,6 +18,13 @@ import {
   unitOfWorkOf,
 } from '#kafka/transport/tokens.js';
 import { TransportModule } from '#kafka/transport/transport.module.js';
+import { CommonModule } from '#lib/common.module.js';
+import { ConfigurationModule } from '#lib/config/configuration.module.js';
+import type { AppSettings } from '#lib/config/settings.js';
+import { DatabaseModule } from '#lib/database/database.module.js';
+import { HealthRegistry } from '#lib/health/health-registry.js';
+import { configureHttp } from '#lib/http/configure-http.js';
+import { httpAdapter } from '#lib/http/http-adapter.js';
 import type { ModuleName } from '#model/module-names.js';
 import { alpha, beta, secrets, widgets, type Widget } from './toy-contracts.js';
 import { AlphaController, BetaController, Script } from './toy-handlers.js';

@@ -1,9 +1,9 @@
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import type { Socket } from 'node:net';
 import pDefer from 'p-defer';
-import { AddressGuard } from '#common/net/address-guard.js';
-import { NameResolver } from '#common/net/name-resolver.js';
-import { Nameserver } from '#common/net/testing/nameserver.js';
+import { AddressGuard } from '#lib/net/address-guard.js';
+import { NameResolver } from '#lib/net/name-resolver.js';
+import { Nameserver } from '#lib/net/testing/nameserver.js';
 import { WebhookSender } from '#modules/webhooks/sending/webhook-sender.js';
 import { eventually } from '../../../support/eventually.js';
 import { misbehave } from '../../../support/receiver.js';

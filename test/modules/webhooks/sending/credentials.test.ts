@@ -5,10 +5,10 @@ import type { AddressInfo } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import pDefer from 'p-defer';
 
-import { webhooksConfig } from '#common/config/webhooks.config.js';
-import { Cipher } from '#common/encryption/cipher.js';
-import { newUid } from '#common/entities/ids.js';
-import { AddressGuard } from '#common/net/address-guard.js';
+import { webhooksConfig } from '#lib/config/webhooks.config.js';
+import { Cipher } from '#lib/encryption/cipher.js';
+import { newUid } from '#lib/entities/ids.js';
+import { AddressGuard } from '#lib/net/address-guard.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import {
   designWebhook,

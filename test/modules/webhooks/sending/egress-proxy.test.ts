@@ -10,11 +10,11 @@ import { join } from 'node:path';
 import type { TLSSocket } from 'node:tls';
 import { Agent, request } from 'undici';
 
-import { webhooksConfig } from '#common/config/webhooks.config.js';
-import { AddressGuard } from '#common/net/address-guard.js';
-import { connectTimeoutMs } from '#common/net/connect-limits.js';
-import { EgressProxy } from '#common/net/egress-proxy.js';
-import { guardedConnector, type TargetTls } from '#common/net/guarded-connector.js';
+import { webhooksConfig } from '#lib/config/webhooks.config.js';
+import { AddressGuard } from '#lib/net/address-guard.js';
+import { connectTimeoutMs } from '#lib/net/connect-limits.js';
+import { EgressProxy } from '#lib/net/egress-proxy.js';
+import { guardedConnector, type TargetTls } from '#lib/net/guarded-connector.js';
 import { designClientCertificate } from '#modules/subscriptions/domain/webhook/client-certificate.js';
 import { designOAuth2 } from '#modules/subscriptions/domain/webhook/oauth2-client.js';
 import { WebhookSender } from '#modules/webhooks/sending/webhook-sender.js';

@@ -1,5 +1,5 @@
-import { AddressGuard } from '#common/net/address-guard.js';
-import type { LookUp } from '#common/net/name-resolver.js';
+import { AddressGuard } from '#lib/net/address-guard.js';
+import type { LookUp } from '#lib/net/name-resolver.js';
 import { WebhookSender } from '#modules/webhooks/sending/webhook-sender.js';
 import { Receiver } from '../../../support/receiver.js';
 import { outgoing, targetAt } from './sending-harness.js';

@@ -2,8 +2,8 @@ import { jest } from '@jest/globals';
 import { Socket } from 'node:net';
 import pDefer from 'p-defer';
 
-import { AddressGuard } from '#common/net/address-guard.js';
-import { NameLookupTimedOut } from '#common/net/name-resolver.js';
+import { AddressGuard } from '#lib/net/address-guard.js';
+import { NameLookupTimedOut } from '#lib/net/name-resolver.js';
 import { plainEvent } from '#model/events/cloud-event.js';
 import { EventData } from '#model/events/event-data.js';
 import { IdleConnections } from '#modules/webhooks/sending/idle-connections.js';

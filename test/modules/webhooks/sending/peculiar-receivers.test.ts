@@ -1,4 +1,4 @@
-import { AddressGuard } from '#common/net/address-guard.js';
+import { AddressGuard } from '#lib/net/address-guard.js';
 import { WebhookSender } from '#modules/webhooks/sending/webhook-sender.js';
 import { misbehave, verifySignature } from '../../../support/receiver.js';
 import { outgoing, secret, SendingHarness, targetAt } from './sending-harness.js';

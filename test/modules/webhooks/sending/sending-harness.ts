@@ -2,7 +2,7 @@
 import { jest } from '@jest/globals';
 import { randomBytes } from 'node:crypto';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { AddressGuard } from '#common/net/address-guard.js';
+import { AddressGuard } from '#lib/net/address-guard.js';
 import type { CloudEvent } from '#model/events/cloud-event.js';
 import { EventData } from '#model/events/event-data.js';
 import type { OutgoingEvent } from '#modules/webhooks/domain/payload.js';

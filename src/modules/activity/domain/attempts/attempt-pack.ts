@@ -1,7 +1,7 @@
+import { unpackRanges, type AttemptRange } from '#kits/telemetry/attempt-log/attempt-ranges.js';
+import type { EventNames } from '#kits/telemetry/attempt-log/event-names.js';
 import type { AttemptFacts } from '#model/deliveries/attempt-report.js';
 import { debugInfoOf } from '#model/deliveries/delivery-shapes.js';
-import { unpackRanges, type AttemptRange } from '#shared/telemetry/attempt-log/attempt-ranges.js';
-import type { EventNames } from '#shared/telemetry/attempt-log/event-names.js';
 import { RESULTS, type Attempt } from './attempt.js';
 
 /** A row of the attempt log: attempts of one subscription in one partition with the same result. */

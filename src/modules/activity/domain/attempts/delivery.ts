@@ -1,4 +1,4 @@
-import { errorClass } from '#common/errors/millrace-error.js';
+import { errorClass } from '#lib/errors/millrace-error.js';
 import type { EventInTopic } from '#model/deliveries/delivery-shapes.js';
 import type { CloudEvent } from '#model/events/cloud-event.js';
 import { isMessageId, messageId } from '#model/events/message-id.js';

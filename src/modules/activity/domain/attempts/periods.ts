@@ -1,4 +1,4 @@
-import type { AttemptSettings } from '#common/config/attempts.config.js';
+import type { AttemptSettings } from '#lib/config/attempts.config.js';
 
 /** A partition of the table of attempts: all that was stored in one period of time. */
 export interface Period {

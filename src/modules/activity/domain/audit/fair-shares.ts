@@ -1,4 +1,4 @@
-import { groupBy } from '#common/collections/group-by.js';
+import { groupBy } from '#lib/collections/group-by.js';
 
 /** The entries of the audit log with one key, one action and one tenant of the subject. */
 export interface EntryGroup {

@@ -1,10 +1,10 @@
+import { healthOf } from '#kits/subscriptions/domain/health.js';
+import { ALL_DELIVERED, sumUndelivered } from '#kits/subscriptions/domain/undelivered.js';
 import type { Backlog } from '#model/deliveries/backlog.js';
 import type { Undelivered } from '#model/deliveries/delivery-shapes.js';
 import { healthStates, type Health, type HealthState } from '#model/subscriptions/health.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { subscribedTopics } from '#model/subscriptions/subscription-topics.js';
-import { healthOf } from '#shared/subscriptions/domain/health.js';
-import { ALL_DELIVERED, sumUndelivered } from '#shared/subscriptions/domain/undelivered.js';
 
 /** The length of each list of the overview. */
 export const LISTED = 10;

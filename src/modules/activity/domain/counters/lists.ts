@@ -1,4 +1,4 @@
-import { contains, type Sorting } from '#common/collections/sorted-page.js';
+import { contains, type Sorting } from '#lib/collections/sorted-page.js';
 import type { Undelivered } from '#model/deliveries/delivery-shapes.js';
 import type { Health, HealthState } from '#model/subscriptions/health.js';
 import { originOf } from '#model/subscriptions/stored-url.js';

@@ -1,6 +1,6 @@
+import { provenStatus } from '#kits/subscriptions/domain/proven-status.js';
 import type { DeliveryStatus } from '#model/deliveries/delivery-status.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
-import { provenStatus } from '#shared/subscriptions/domain/proven-status.js';
 import type { LocatedEvent, Match } from './match.js';
 
 /** Whether the filter's result can depend on `decode` and `raw`. */

@@ -1,7 +1,7 @@
-import { groupBy } from '#common/collections/group-by.js';
-import type { IdWindow } from '#common/collections/id-order.js';
-import { decodePageCursor, pageOf, type Page } from '#common/collections/paging.js';
-import { CursorInvalid } from '#common/http/request-errors.js';
+import { groupBy } from '#lib/collections/group-by.js';
+import type { IdWindow } from '#lib/collections/id-order.js';
+import { decodePageCursor, pageOf, type Page } from '#lib/collections/paging.js';
+import { CursorInvalid } from '#lib/http/request-errors.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { matchResultOf, matchResults, type MatchResult, type LocatedEvent } from './match.js';
 

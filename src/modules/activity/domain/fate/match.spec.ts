@@ -1,9 +1,9 @@
 import * as fc from 'fast-check';
 
+import { SubscriptionMatcher } from '#kits/subscriptions/domain/subscription-matcher.js';
+import { position, subscriptionState } from '#kits/subscriptions/testing/subscription-state.js';
 import { plainEvent } from '#model/events/cloud-event.js';
 import { compileFilter } from '#model/events/filter/compile-filter.js';
-import { SubscriptionMatcher } from '#shared/subscriptions/domain/subscription-matcher.js';
-import { position, subscriptionState } from '#shared/subscriptions/testing/subscription-state.js';
 import { anyFilter, filteredEvent } from '../../../../../test/support/filter-arbitraries.js';
 import { matchPage } from './match-page.js';
 import { explainMatch, matchResultOf, matchResults } from './match.js';

@@ -1,10 +1,10 @@
+import { startOffsetOf } from '#kits/subscriptions/domain/delivery-status.js';
+import { SubscriptionMatcher } from '#kits/subscriptions/domain/subscription-matcher.js';
 import type { EventPosition } from '#model/deliveries/delivery-status.js';
 import type { CloudEvent } from '#model/events/cloud-event.js';
 import { explainFilter, type Clause } from '#model/events/filter/explain-filter.js';
 import { withoutHidden } from '#model/events/transform/hidden-fields.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
-import { startOffsetOf } from '#shared/subscriptions/domain/delivery-status.js';
-import { SubscriptionMatcher } from '#shared/subscriptions/domain/subscription-matcher.js';
 
 const MAX_CLAUSES = 10;
 

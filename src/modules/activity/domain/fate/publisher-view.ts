@@ -1,4 +1,4 @@
-import type { Page } from '#common/collections/paging.js';
+import type { Page } from '#lib/collections/paging.js';
 import type { SubscriptionFate } from './subscription-fate.js';
 
 /** Stands in for a result or an error's text that the key may not read. */

@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto';
 
-import { CursorInvalid } from '#common/http/request-errors.js';
+import { CursorInvalid } from '#lib/http/request-errors.js';
 
 const LAST_TIME_MS = 8.64e15;
 const CURSOR = /^([\da-f]{10})-(\d{1,16})-(\d{1,16})((?:_[\da-f]{10}(?:\.\d{1,9}-\d{1,15})+)*)$/;

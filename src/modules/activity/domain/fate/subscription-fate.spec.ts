@@ -1,10 +1,10 @@
+import { subscriptionState } from '#kits/subscriptions/testing/subscription-state.js';
 import {
   offsetStates,
   pendingRecordStates,
   type DeliveryStatus,
 } from '#model/deliveries/delivery-status.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
-import { subscriptionState } from '#shared/subscriptions/testing/subscription-state.js';
 import type { Attempt } from '../attempts/attempt.js';
 import { checkedStatus } from './checked-status.js';
 import { matchResults, type Match, type MatchResult } from './match.js';

@@ -1,7 +1,7 @@
+import { briefError } from '#kits/subscriptions/domain/delivery-status.js';
 import type { DeliveryStatus } from '#model/deliveries/delivery-status.js';
 import { publicState, type ShownState } from '#model/deliveries/public-state.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
-import { briefError } from '#shared/subscriptions/domain/delivery-status.js';
 import type { Attempt } from '../attempts/attempt.js';
 import type { Match } from './match.js';
 import { isFinished, outcomeOf, type Outcome } from './outcome.js';

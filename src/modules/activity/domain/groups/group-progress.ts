@@ -4,9 +4,9 @@
  * Burrow, Millrace sees only the latest commit, so it measures how long events wait for the next
  * one (ADR 333). Times are Unix milliseconds. Pure.
  */
+import { lifeOf, type Place, type Retention } from '#kits/subscriptions/domain/wait-watch.js';
 import type { GroupInfo } from '#model/log/cluster-info.js';
 import type { TopicOffsets } from '#model/log/log-record.js';
-import { lifeOf, type Place, type Retention } from '#shared/subscriptions/domain/wait-watch.js';
 
 /** The states that need attention, mildest first. */
 export const groupTroubles = ['falling-behind', 'no-members', 'stuck', 'expiring'] as const;

@@ -1,6 +1,6 @@
 /** What users see of a consumer group. It claims no more than a commit proves. Pure. */
-import type { Sorting } from '#common/collections/sorted-page.js';
-import * as s from '#common/json/schema.js';
+import type { Sorting } from '#lib/collections/sorted-page.js';
+import * as s from '#lib/json/schema.js';
 import type { EventPosition } from '#model/deliveries/delivery-status.js';
 import {
   groupStates,

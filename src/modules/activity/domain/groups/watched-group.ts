@@ -1,7 +1,7 @@
 /** A consumer group in all registered topics, and when people should hear of it. Pure. */
 import { createHash } from 'node:crypto';
 
-import { errorClass } from '#common/errors/millrace-error.js';
+import { errorClass } from '#lib/errors/millrace-error.js';
 import type { GroupInfo, ListedGroup } from '#model/log/cluster-info.js';
 import {
   groupStates,

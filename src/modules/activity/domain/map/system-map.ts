@@ -1,5 +1,5 @@
 /** The map of who publishes to which topic, and who reads it. Pure. */
-import * as s from '#common/json/schema.js';
+import * as s from '#lib/json/schema.js';
 import { healthStates } from '#model/subscriptions/health.js';
 import {
   subscriptionKinds,

@@ -1,7 +1,9 @@
 import { createHash } from 'node:crypto';
 
-import { describeCopiedHeaders } from '#common/text/describe-copied-headers.js';
-import { describeFailover } from '#common/text/describe-failover.js';
+import { alertText, titleOf } from '#kits/subscriptions/domain/alert-text.js';
+import { healthOf } from '#kits/subscriptions/domain/health.js';
+import { describeCopiedHeaders } from '#lib/text/describe-copied-headers.js';
+import { describeFailover } from '#lib/text/describe-failover.js';
 import type { ExpiringKey } from '#model/access/key-state.js';
 import type { DeadLettersAdded } from '#model/deliveries/backlog.js';
 import { plainEvent, type CloudEvent } from '#model/events/cloud-event.js';
@@ -13,8 +15,6 @@ import type {
   SubscriptionState,
 } from '#model/subscriptions/subscription-state.js';
 import { subscribedTopics } from '#model/subscriptions/subscription-topics.js';
-import { alertText, titleOf } from '#shared/subscriptions/domain/alert-text.js';
-import { healthOf } from '#shared/subscriptions/domain/health.js';
 import { isPlainId, sentenceOf, type GroupIncident } from '../groups/watched-group.js';
 
 /** A change of a subscription that people should hear of. Subscription, type and time identify it. */

@@ -1,4 +1,4 @@
-import { maxBy } from '#common/collections/max-by.js';
+import { maxBy } from '#lib/collections/max-by.js';
 import type { EventPosition } from '#model/deliveries/delivery-status.js';
 import type { Reminder } from '#model/publishing/reminder.js';
 

@@ -4,9 +4,9 @@ import { HttpAdapterHost } from '@nestjs/core';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { setTimeout as pause } from 'node:timers/promises';
 
-import { portalConfig } from '#common/config/portal.config.js';
-import { sendProblem } from '#common/http/problem.js';
-import { RouteNotFound } from '#common/http/request-errors.js';
+import { portalConfig } from '#lib/config/portal.config.js';
+import { sendProblem } from '#lib/http/problem.js';
+import { RouteNotFound } from '#lib/http/request-errors.js';
 import { ConsoleFiles } from './console-files.js';
 
 /** No inline code, and no code from other hosts. */

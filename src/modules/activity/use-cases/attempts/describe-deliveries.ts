@@ -1,12 +1,12 @@
 import { Injectable } from '@nestjs/common';
 
+import { briefError } from '#kits/subscriptions/domain/delivery-status.js';
+import { shapeFor } from '#kits/subscriptions/domain/shape-for.js';
 import type { WaitingEvent } from '#model/deliveries/delivery-shapes.js';
 import type { DeliveryStatus } from '#model/deliveries/delivery-status.js';
 import type { CloudEvent } from '#model/events/cloud-event.js';
 import { recordTime } from '#model/events/record-time.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
-import { briefError } from '#shared/subscriptions/domain/delivery-status.js';
-import { shapeFor } from '#shared/subscriptions/domain/shape-for.js';
 import { AttemptLog, type Attempt } from '../../domain/attempts/attempt.js';
 import { progressOf, type DeliveryRecord } from '../../domain/attempts/delivery-record.js';
 import { attemptsAmong } from '../../domain/attempts/delivery.js';

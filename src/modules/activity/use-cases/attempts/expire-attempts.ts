@@ -1,9 +1,9 @@
 import { Inject, Injectable } from '@nestjs/common';
 import type { ConfigType } from '@nestjs/config';
 
-import { TaskRunner } from '#common/async/task-runner.js';
-import { attemptsConfig } from '#common/config/attempts.config.js';
-import { CLOCK, type Clock } from '#common/time/clock.js';
+import { TaskRunner } from '#lib/async/task-runner.js';
+import { attemptsConfig } from '#lib/config/attempts.config.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 import { PeriodStore } from '../../persistence/period.store.js';
 
 const EVERY_MS = 600_000;

@@ -1,7 +1,9 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import { chosenPosition } from '#common/http/chosen-position.js';
-import { CLOCK, type Clock } from '#common/time/clock.js';
+import { requireTopic } from '#kits/subscriptions/domain/require-topic.js';
+import { SubscriptionNotFound } from '#kits/subscriptions/subscription.errors.js';
+import { chosenPosition } from '#lib/http/chosen-position.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 import { attemptStatuses } from '#model/deliveries/attempt-report.js';
 import type {
   EventInTopic,
@@ -14,8 +16,6 @@ import { keyFieldsOf } from '#model/events/event-key.js';
 import { isMessageId, messageId } from '#model/events/message-id.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { inTopic, readTopics, topicViews } from '#model/subscriptions/subscription-topics.js';
-import { requireTopic } from '#shared/subscriptions/domain/require-topic.js';
-import { SubscriptionNotFound } from '#shared/subscriptions/subscription.errors.js';
 import { attemptOf, LAST_KEY, newestAttempts } from '../../domain/attempts/attempt-pack.js';
 import {
   attemptsAmong,

@@ -1,12 +1,12 @@
 import { Injectable } from '@nestjs/common';
 
+import { onlyOrigin } from '#kits/auth/narrow-scopes/masks.js';
+import { hasScope, tenantFor } from '#kits/auth/permissions.js';
+import type { AttemptedEvent } from '#kits/auth/portal/opaque-ids.js';
+import type { Principal } from '#kits/auth/principal.js';
 import type { RebuiltRequest } from '#model/deliveries/rebuilt-request.js';
 import type { SubscriptionOf } from '#model/subscriptions/subscription-state.js';
 import { HIDDEN_VALUE } from '#model/subscriptions/webhook-settings.js';
-import { onlyOrigin } from '#shared/auth/narrow-scopes/masks.js';
-import { hasScope, tenantFor } from '#shared/auth/permissions.js';
-import type { AttemptedEvent } from '#shared/auth/portal/opaque-ids.js';
-import type { Principal } from '#shared/auth/principal.js';
 import { MAX_ATTEMPTS_OF_EVENT } from '../../domain/attempts/attempt.js';
 import type { DeliveryName } from '../../domain/attempts/delivery.js';
 import { DeliveryModules } from '../../reading/delivery-modules.js';

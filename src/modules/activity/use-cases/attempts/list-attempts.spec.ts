@@ -1,7 +1,7 @@
 import { Registry } from 'prom-client';
 
-import { Quotas } from '#common/quota/quotas.js';
-import { ADMIN } from '#shared/auth/principal.js';
+import { ADMIN } from '#kits/auth/principal.js';
+import { Quotas } from '#lib/quota/quotas.js';
 import type { AttemptStore } from '../../persistence/attempt.store.js';
 import type { NamesInTopics } from '../../reading/names-in-topics.js';
 import type { VisibleSubscriptions } from '../../reading/visible-subscriptions.js';

@@ -1,21 +1,16 @@
 import { Injectable } from '@nestjs/common';
 
-import {
-  decodePageCursor,
-  encodePageCursor,
-  pageOf,
-  type Page,
-} from '#common/collections/paging.js';
-import { CursorInvalid, RequestInvalid } from '#common/http/request-errors.js';
-import { Quotas } from '#common/quota/quotas.js';
+import { holderOf } from '#kits/auth/holder.js';
+import { tenantFor, withVisibleDebugInfo } from '#kits/auth/permissions.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { requireTopic } from '#kits/subscriptions/domain/require-topic.js';
+import { keptName, type EventNames } from '#kits/telemetry/attempt-log/event-names.js';
+import { decodePageCursor, encodePageCursor, pageOf, type Page } from '#lib/collections/paging.js';
+import { CursorInvalid, RequestInvalid } from '#lib/http/request-errors.js';
+import { Quotas } from '#lib/quota/quotas.js';
 import { attemptStatuses, type AttemptStatus } from '#model/deliveries/attempt-report.js';
 import type { EventInTopic } from '#model/deliveries/delivery-shapes.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
-import { holderOf } from '#shared/auth/holder.js';
-import { tenantFor, withVisibleDebugInfo } from '#shared/auth/permissions.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { requireTopic } from '#shared/subscriptions/domain/require-topic.js';
-import { keptName, type EventNames } from '#shared/telemetry/attempt-log/event-names.js';
 import {
   attemptOf,
   compareKeys,

@@ -1,4 +1,4 @@
-import type { Principal } from '#shared/auth/principal.js';
+import type { Principal } from '#kits/auth/principal.js';
 import { ListDeliveries } from './list-deliveries.js';
 
 it.each([

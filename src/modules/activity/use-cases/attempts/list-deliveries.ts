@@ -1,19 +1,19 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import { groupBy } from '#common/collections/group-by.js';
-import { decodePageCursor, encodePageCursor, type Page } from '#common/collections/paging.js';
-import { RequestInvalid } from '#common/http/request-errors.js';
-import { CLOCK, type Clock } from '#common/time/clock.js';
 import { rowStates, type WaitingPage } from '#kafka/contracts/delivery-requests.js';
+import type { Principal } from '#kits/auth/principal.js';
+import type { RecordView } from '#kits/schema-registry/read-once.js';
+import { startOffsetOf } from '#kits/subscriptions/domain/delivery-status.js';
+import { ExpiredNotListed } from '#kits/subscriptions/subscription.errors.js';
+import { groupBy } from '#lib/collections/group-by.js';
+import { decodePageCursor, encodePageCursor, type Page } from '#lib/collections/paging.js';
+import { RequestInvalid } from '#lib/http/request-errors.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 import type { EventPosition } from '#model/deliveries/delivery-status.js';
 import type { PublicState } from '#model/deliveries/public-state.js';
 import { isMessageId } from '#model/events/message-id.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { topicViews } from '#model/subscriptions/subscription-topics.js';
-import type { Principal } from '#shared/auth/principal.js';
-import type { RecordView } from '#shared/schema-registry/read-once.js';
-import { startOffsetOf } from '#shared/subscriptions/domain/delivery-status.js';
-import { ExpiredNotListed } from '#shared/subscriptions/subscription.errors.js';
 import { hasType } from '../../domain/fate/event-text.js';
 import { matchResultOf } from '../../domain/fate/match.js';
 import { DeliveryModules } from '../../reading/delivery-modules.js';

@@ -1,15 +1,15 @@
 import { Injectable } from '@nestjs/common';
 
-import { Quotas } from '#common/quota/quotas.js';
 import type { locateDeliveries } from '#kafka/contracts/activity.contracts.js';
 import type { RequestOf } from '#kafka/contracts/contract.js';
 import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import { SubscriptionNotFound } from '#kits/subscriptions/subscription.errors.js';
+import { Quotas } from '#lib/quota/quotas.js';
 import type { EventInTopic } from '#model/deliveries/delivery-shapes.js';
 import { EventNotFound } from '#model/events/topic.errors.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
-import { SubscriptionNotFound } from '#shared/subscriptions/subscription.errors.js';
 import { DeliverySearchUnfinished } from '../../domain/attempts/delivery.js';
 import { FindDeliveries } from './find-deliveries.js';
 

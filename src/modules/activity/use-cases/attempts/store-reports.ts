@@ -1,13 +1,13 @@
 import { Injectable, Logger } from '@nestjs/common';
 import { Counter } from 'prom-client';
 
-import { messageOf } from '#common/errors/message-of.js';
-import { MetricsRegistry } from '#common/metrics/metrics-registry.js';
 import type { LogSlice } from '#kafka/client/event-log.js';
 import { ContractViolated } from '#kafka/transport/transport.errors.js';
+import { ReportTopic } from '#kits/telemetry/attempt-log/report-topic.js';
+import { messageOf } from '#lib/errors/message-of.js';
+import { MetricsRegistry } from '#lib/metrics/metrics-registry.js';
 import type { ActivityReport } from '#model/deliveries/attempt-report.js';
 import type { LogRecord } from '#model/log/log-record.js';
-import { ReportTopic } from '#shared/telemetry/attempt-log/report-topic.js';
 import {
   isCausedByReports,
   ReportStore,

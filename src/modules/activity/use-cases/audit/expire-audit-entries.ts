@@ -2,9 +2,9 @@ import { Inject, Injectable, Logger } from '@nestjs/common';
 import type { ConfigType } from '@nestjs/config';
 import { Counter } from 'prom-client';
 
-import { TaskRunner } from '#common/async/task-runner.js';
-import { auditConfig } from '#common/config/audit.config.js';
-import { MetricsRegistry } from '#common/metrics/metrics-registry.js';
+import { TaskRunner } from '#lib/async/task-runner.js';
+import { auditConfig } from '#lib/config/audit.config.js';
+import { MetricsRegistry } from '#lib/metrics/metrics-registry.js';
 import { crowdedGroups } from '../../domain/audit/fair-shares.js';
 import { AuditStore } from '../../persistence/audit.store.js';
 

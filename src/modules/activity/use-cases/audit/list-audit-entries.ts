@@ -1,18 +1,18 @@
 import { Injectable } from '@nestjs/common';
 import { isUUID } from 'class-validator';
 
+import type { AuditEntry } from '#kafka/contracts/audit.contracts.js';
+import { seesTenant } from '#kits/auth/permissions.js';
+import type { Principal } from '#kits/auth/principal.js';
 import {
   decodePageCursor,
   mapPage,
   readPage,
   type Page,
   type PageOrder,
-} from '#common/collections/paging.js';
-import { CursorInvalid } from '#common/http/request-errors.js';
-import { parseTimestamp } from '#common/time/timestamp.js';
-import type { AuditEntry } from '#kafka/contracts/audit.contracts.js';
-import { seesTenant } from '#shared/auth/permissions.js';
-import type { Principal } from '#shared/auth/principal.js';
+} from '#lib/collections/paging.js';
+import { CursorInvalid } from '#lib/http/request-errors.js';
+import { parseTimestamp } from '#lib/time/timestamp.js';
 import { AuditStore, type AuditFilter, type AuditPosition } from '../../persistence/audit.store.js';
 
 /** An entry as a key sees it. */

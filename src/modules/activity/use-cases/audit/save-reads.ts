@@ -1,7 +1,7 @@
 import { Injectable } from '@nestjs/common';
 
-import { TaskRunner } from '#common/async/task-runner.js';
 import type { AuditEntry } from '#kafka/contracts/audit.contracts.js';
+import { TaskRunner } from '#lib/async/task-runner.js';
 import { AuditStore } from '../../persistence/audit.store.js';
 import { ExpireAuditEntries } from './expire-audit-entries.js';
 

@@ -1,8 +1,8 @@
 import { Injectable } from '@nestjs/common';
 
 import type { TenantTrouble } from '#kafka/contracts/tenants.contracts.js';
+import { healthOf } from '#kits/subscriptions/domain/health.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
-import { healthOf } from '#shared/subscriptions/domain/health.js';
 import { urgencyOf } from '../../domain/counters/lists.js';
 import { VisibleSubscriptions } from '../../reading/visible-subscriptions.js';
 import { notableIn, SurveyBacklogs, type Survey } from './survey-backlogs.js';

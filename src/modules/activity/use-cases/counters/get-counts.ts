@@ -1,18 +1,18 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import { RequestInvalid } from '#common/http/request-errors.js';
-import { CLOCK, type Clock } from '#common/time/clock.js';
 import { queueRequests } from '#kafka/contracts/queues.contracts.js';
 import { webhookRequests } from '#kafka/contracts/webhooks.contracts.js';
 import type { RequestClient } from '#kafka/transport/client/request-client.js';
 import { InjectRequestClient } from '#kafka/transport/tokens.js';
+import { requireAnyScope, seesTopicFigures } from '#kits/auth/permissions.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { RequestInvalid } from '#lib/http/request-errors.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 import {
   isWaitingEstimated,
   stateCounts,
   type StateCounts,
 } from '#model/deliveries/state-counts.js';
-import { requireAnyScope, seesTopicFigures } from '#shared/auth/permissions.js';
-import type { Principal } from '#shared/auth/principal.js';
 import { minuteOf, startOf } from '../../domain/counters/minutes.js';
 import { CounterStore } from '../../persistence/counter.store.js';
 import { VisibleSubscriptions } from '../../reading/visible-subscriptions.js';

@@ -1,9 +1,9 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import { CLOCK, type Clock } from '#common/time/clock.js';
+import { seesTopicFigures } from '#kits/auth/permissions.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 import type { SubscriptionKind } from '#model/subscriptions/subscription-state.js';
-import { seesTopicFigures } from '#shared/auth/permissions.js';
-import type { Principal } from '#shared/auth/principal.js';
 import { attentionOf, topOf, type Attention, type Top } from '../../domain/counters/attention.js';
 import { addFlows, NO_FLOW, type Flow } from '../../domain/counters/counts.js';
 import { minuteOf, OVERVIEW_MINUTES, startOf } from '../../domain/counters/minutes.js';

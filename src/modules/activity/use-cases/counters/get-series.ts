@@ -1,7 +1,7 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import { CLOCK, type Clock } from '#common/time/clock.js';
-import type { Principal } from '#shared/auth/principal.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 import { addFlows, NO_FLOW, quantileSeconds, type Flow } from '../../domain/counters/counts.js';
 import { minuteOf, startOf } from '../../domain/counters/minutes.js';
 import { CounterStore } from '../../persistence/counter.store.js';

@@ -1,11 +1,11 @@
 import * as fc from 'fast-check';
 
-import { orders } from '#common/collections/sorted-page.js';
-import { systemClock } from '#common/time/clock.js';
 import { StateTable } from '#kafka/transport/state/state-table.js';
+import { ADMIN } from '#kits/auth/principal.js';
+import { subscriptionState } from '#kits/subscriptions/testing/subscription-state.js';
+import { orders } from '#lib/collections/sorted-page.js';
+import { systemClock } from '#lib/time/clock.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
-import { ADMIN } from '#shared/auth/principal.js';
-import { subscriptionState } from '#shared/subscriptions/testing/subscription-state.js';
 import { VisibleSubscriptions } from '../../reading/visible-subscriptions.js';
 import {
   ListSubscriptionFigures,

@@ -1,18 +1,22 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import { forEachYielding } from '#common/async/for-each-yielding.js';
-import type { Page } from '#common/collections/paging.js';
+import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { StateTable } from '#kafka/transport/state/state-table.js';
+import { InjectStateTable } from '#kafka/transport/tokens.js';
+import { hasScope } from '#kits/auth/permissions.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { healthOf } from '#kits/subscriptions/domain/health.js';
+import { ALL_DELIVERED } from '#kits/subscriptions/domain/undelivered.js';
+import { forEachYielding } from '#lib/async/for-each-yielding.js';
+import type { Page } from '#lib/collections/paging.js';
 import {
   nameInCursor,
   passes,
   sortedPage,
   type ColumnOf,
   type PageRequest,
-} from '#common/collections/sorted-page.js';
-import { CLOCK, type Clock } from '#common/time/clock.js';
-import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
-import type { StateTable } from '#kafka/transport/state/state-table.js';
-import { InjectStateTable } from '#kafka/transport/tokens.js';
+} from '#lib/collections/sorted-page.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 import type { Undelivered } from '#model/deliveries/delivery-shapes.js';
 import type { Health, HealthState } from '#model/subscriptions/health.js';
 import type {
@@ -20,10 +24,6 @@ import type {
   SubscriptionState,
 } from '#model/subscriptions/subscription-state.js';
 import { subscribedTopics } from '#model/subscriptions/subscription-topics.js';
-import { hasScope } from '#shared/auth/permissions.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { healthOf } from '#shared/subscriptions/domain/health.js';
-import { ALL_DELIVERED } from '#shared/subscriptions/domain/undelivered.js';
 import { NO_FLOW } from '../../domain/counters/counts.js';
 import {
   errorRateOf,

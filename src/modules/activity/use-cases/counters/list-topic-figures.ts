@@ -1,21 +1,21 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import { groupBy } from '#common/collections/group-by.js';
-import type { Page } from '#common/collections/paging.js';
+import { topicsState } from '#kafka/contracts/catalog.contracts.js';
+import type { StateTable } from '#kafka/transport/state/state-table.js';
+import { InjectStateTable } from '#kafka/transport/tokens.js';
+import { seesTopicFigures } from '#kits/auth/permissions.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { groupBy } from '#lib/collections/group-by.js';
+import type { Page } from '#lib/collections/paging.js';
 import {
   contains,
   sortedPage,
   type ColumnOf,
   type PageRequest,
-} from '#common/collections/sorted-page.js';
-import { CLOCK, type Clock } from '#common/time/clock.js';
-import { topicsState } from '#kafka/contracts/catalog.contracts.js';
-import type { StateTable } from '#kafka/transport/state/state-table.js';
-import { InjectStateTable } from '#kafka/transport/tokens.js';
+} from '#lib/collections/sorted-page.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 import { subscribedTopics, topicViews } from '#model/subscriptions/subscription-topics.js';
 import type { TopicState } from '#model/topics/topic-state.js';
-import { seesTopicFigures } from '#shared/auth/permissions.js';
-import type { Principal } from '#shared/auth/principal.js';
 import { topicList, trendOf, type TopicRow } from '../../domain/counters/lists.js';
 import {
   LIST_MINUTES,

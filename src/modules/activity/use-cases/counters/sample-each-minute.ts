@@ -1,12 +1,12 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import { TaskRunner } from '#common/async/task-runner.js';
-import { CLOCK, type Clock } from '#common/time/clock.js';
 import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { StateTables } from '#kafka/transport/state/state-tables.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import { TaskRunner } from '#lib/async/task-runner.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { topicViews } from '#model/subscriptions/subscription-topics.js';
 import type { TopicState } from '#model/topics/topic-state.js';

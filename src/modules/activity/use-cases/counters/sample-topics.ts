@@ -1,12 +1,12 @@
 import { Inject, Injectable, Logger } from '@nestjs/common';
 
-import { CachedReading } from '#common/async/cached-reading.js';
-import { CLOCK, type Clock } from '#common/time/clock.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
 import { TransportUnavailable } from '#kafka/transport/transport.errors.js';
+import { CachedReading } from '#lib/async/cached-reading.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 import type { TopicState } from '#model/topics/topic-state.js';
 import { Increments } from '../../domain/counters/counts.js';
 import { spread } from '../../domain/counters/minutes.js';

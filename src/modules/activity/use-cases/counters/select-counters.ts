@@ -3,10 +3,10 @@ import { Injectable } from '@nestjs/common';
 import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import { requireSubscription, requireTopic } from '#kits/auth/permissions.js';
+import type { Principal } from '#kits/auth/principal.js';
 import { subscribedTopics } from '#model/subscriptions/subscription-topics.js';
 import type { TopicState } from '#model/topics/topic-state.js';
-import { requireSubscription, requireTopic } from '#shared/auth/permissions.js';
-import type { Principal } from '#shared/auth/principal.js';
 import { ALL_TOPICS, type Selection } from '../../domain/counters/counts.js';
 import {
   membersOf,

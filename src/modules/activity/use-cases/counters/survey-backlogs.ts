@@ -1,11 +1,11 @@
 import { Inject, Injectable, Logger } from '@nestjs/common';
-import { CachedReading } from '#common/async/cached-reading.js';
 import { requestsByKind } from '#kafka/contracts/requests-by-kind.js';
+import { CachedReading } from '#lib/async/cached-reading.js';
 
-import { CLOCK, type Clock } from '#common/time/clock.js';
 import type { BacklogPage } from '#kafka/contracts/backlog.contracts.js';
 import type { RequestClient } from '#kafka/transport/client/request-client.js';
 import { InjectRequestClient } from '#kafka/transport/tokens.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 import type { Backlog } from '#model/deliveries/backlog.js';
 import {
   subscriptionKinds,

@@ -1,31 +1,31 @@
 import { Injectable } from '@nestjs/common';
 
-import { WakeUp } from '#common/async/wake-up.js';
-import { chunksOf } from '#common/collections/chunks-of.js';
-import { MillraceError } from '#common/errors/millrace-error.js';
-import { Quotas } from '#common/quota/quotas.js';
 import { locateScheduledEvents } from '#kafka/contracts/scheduler.contracts.js';
 import { MAX_RESULTS_BYTES, MAX_STATUSES } from '#kafka/contracts/status-requests.js';
 import type { RequestClient } from '#kafka/transport/client/request-client.js';
 import { InjectRequestClient } from '#kafka/transport/tokens.js';
 import { RemoteError } from '#kafka/transport/transport.errors.js';
-import type { ChosenEvent } from '#model/deliveries/delivery-shapes.js';
-import { EventNotFound } from '#model/events/topic.errors.js';
-import { holderOf } from '#shared/auth/holder.js';
+import { holderOf } from '#kits/auth/holder.js';
 import {
   hasScope,
   mayPublishTo,
   requirePublishing,
   requireScope,
   seesTopic,
-} from '#shared/auth/permissions.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { SubscriptionNotFound } from '#shared/subscriptions/subscription.errors.js';
+} from '#kits/auth/permissions.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { SubscriptionNotFound } from '#kits/subscriptions/subscription.errors.js';
 import {
   checkPeriodMs,
   REVIEW_EVERY_MS,
   StatusWaiter,
-} from '#shared/subscriptions/waits/status-waiter.js';
+} from '#kits/subscriptions/waits/status-waiter.js';
+import { WakeUp } from '#lib/async/wake-up.js';
+import { chunksOf } from '#lib/collections/chunks-of.js';
+import { MillraceError } from '#lib/errors/millrace-error.js';
+import { Quotas } from '#lib/quota/quotas.js';
+import type { ChosenEvent } from '#model/deliveries/delivery-shapes.js';
+import { EventNotFound } from '#model/events/topic.errors.js';
 import { isWanted } from '../../domain/fate/publisher-view.js';
 import type { SubscriptionFate } from '../../domain/fate/subscription-fate.js';
 import { DeliveryModules } from '../../reading/delivery-modules.js';

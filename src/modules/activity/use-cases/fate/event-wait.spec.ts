@@ -1,5 +1,5 @@
+import type { StatusWaiter } from '#kits/subscriptions/waits/status-waiter.js';
 import type { DeliveryStatus } from '#model/deliveries/delivery-status.js';
-import type { StatusWaiter } from '#shared/subscriptions/waits/status-waiter.js';
 import { EventWait } from './event-wait.js';
 import { sharingWaits, type Waiter } from './shared-waits.js';
 

@@ -1,6 +1,6 @@
-import { groupBy } from '#common/collections/group-by.js';
-import type { Holder } from '#common/quota/quota.js';
 import { MAX_RESULTS_BYTES } from '#kafka/contracts/status-requests.js';
+import { groupBy } from '#lib/collections/group-by.js';
+import type { Holder } from '#lib/quota/quota.js';
 import {
   isUnfinished,
   type DeliveryStatus,

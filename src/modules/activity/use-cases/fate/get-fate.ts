@@ -1,9 +1,19 @@
 import { Injectable } from '@nestjs/common';
 
-import type { Page } from '#common/collections/paging.js';
 import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import { NEEDS_BROWSE } from '#kits/auth/narrow-scopes/masks.js';
+import {
+  hasAnyScope,
+  hasScope,
+  mayPublishTo,
+  requireAnyScope,
+  withVisibleDebugInfo,
+} from '#kits/auth/permissions.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { RecordDecoder } from '#kits/schema-registry/record-decoder.js';
+import type { Page } from '#lib/collections/paging.js';
 import type { ChosenEvent } from '#model/deliveries/delivery-shapes.js';
 import { keyFieldsOf, type KeyFields } from '#model/events/event-key.js';
 import { messageId } from '#model/events/message-id.js';
@@ -11,16 +21,6 @@ import { recordTime } from '#model/events/record-time.js';
 import { EventNotFound } from '#model/events/topic.errors.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { topicViews } from '#model/subscriptions/subscription-topics.js';
-import { NEEDS_BROWSE } from '#shared/auth/narrow-scopes/masks.js';
-import {
-  hasAnyScope,
-  hasScope,
-  mayPublishTo,
-  requireAnyScope,
-  withVisibleDebugInfo,
-} from '#shared/auth/permissions.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
 import { AttemptLog } from '../../domain/attempts/attempt.js';
 import { checkedStatus } from '../../domain/fate/checked-status.js';
 import {

@@ -1,13 +1,13 @@
 import { Injectable } from '@nestjs/common';
 
+import { requireRightToFilter } from '#kits/auth/narrow-scopes/open-attributes.js';
+import { requireAnyScope } from '#kits/auth/permissions.js';
+import type { Principal } from '#kits/auth/principal.js';
 import type { ChosenEvent, EventSummary } from '#model/deliveries/delivery-shapes.js';
 import { keyFieldsOf } from '#model/events/event-key.js';
 import { compileFilter } from '#model/events/filter/compile-filter.js';
 import { messageId } from '#model/events/message-id.js';
 import { recordTime } from '#model/events/record-time.js';
-import { requireRightToFilter } from '#shared/auth/narrow-scopes/open-attributes.js';
-import { requireAnyScope } from '#shared/auth/permissions.js';
-import type { Principal } from '#shared/auth/principal.js';
 import { excerptOf } from '../../domain/fate/event-text.js';
 import { ReadableTopics } from '../../reading/readable-topics.js';
 import { SearchEvents, type Hit, type SearchQuery, type SearchResult } from './search-events.js';

@@ -1,17 +1,17 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import type { Page } from '#common/collections/paging.js';
-import { RequestInvalid } from '#common/http/request-errors.js';
-import { CLOCK, type Clock } from '#common/time/clock.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
+import { isOfTenant } from '#kits/schema-registry/is-of-tenant.js';
+import { readOnce, type RecordView } from '#kits/schema-registry/read-once.js';
+import { RecordDecoder } from '#kits/schema-registry/record-decoder.js';
+import type { Page } from '#lib/collections/paging.js';
+import { RequestInvalid } from '#lib/http/request-errors.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 import type { EventPosition } from '#model/deliveries/delivery-status.js';
 import type { CloudEvent } from '#model/events/cloud-event.js';
 import { fromRecord } from '#model/events/codec/kafka-binding.js';
 import { isMessageId, messageId } from '#model/events/message-id.js';
 import type { LogRecord } from '#model/log/log-record.js';
-import { isOfTenant } from '#shared/schema-registry/is-of-tenant.js';
-import { readOnce, type RecordView } from '#shared/schema-registry/read-once.js';
-import { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
 import { hasTerm } from '../../domain/blocks/terms.js';
 import { hasText, hasType } from '../../domain/fate/event-text.js';
 import { decodeSearch, encodeSearch } from '../../domain/fate/search-position.js';

@@ -1,7 +1,7 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import { defineGauge, MetricsRegistry, type Sample } from '#common/metrics/metrics-registry.js';
-import { CLOCK, type Clock } from '#common/time/clock.js';
+import { defineGauge, MetricsRegistry, type Sample } from '#lib/metrics/metrics-registry.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 import { isTrouble } from '../../domain/groups/group-progress.js';
 import { viewOf, weightOf } from '../../domain/groups/group-view.js';
 import { uidOfGroup } from '../../domain/groups/watched-group.js';

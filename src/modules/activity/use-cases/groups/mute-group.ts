@@ -1,12 +1,12 @@
 import { Injectable } from '@nestjs/common';
 
-import { shortened } from '#common/text/shortened.js';
 import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
-import { requireUnlimited } from '#shared/auth/permissions.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { auditEntry } from '#shared/telemetry/audit/audit-entry.js';
-import { recordAction } from '#shared/telemetry/audit/record-action.js';
+import { requireUnlimited } from '#kits/auth/permissions.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { auditEntry } from '#kits/telemetry/audit/audit-entry.js';
+import { recordAction } from '#kits/telemetry/audit/record-action.js';
+import { shortened } from '#lib/text/shortened.js';
 import { GroupNotWatched, uidOfGroup } from '../../domain/groups/watched-group.js';
 import { GroupStore } from '../../persistence/group.store.js';
 

@@ -1,19 +1,19 @@
 import { Inject, Injectable, Logger } from '@nestjs/common';
 import type { ConfigType } from '@nestjs/config';
 
-import { CachedReading } from '#common/async/cached-reading.js';
-import { TaskRunner } from '#common/async/task-runner.js';
-import { notificationsConfig } from '#common/config/notifications.config.js';
-import { messageOf } from '#common/errors/message-of.js';
-import { CLOCK, type Clock } from '#common/time/clock.js';
 import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { StateTables } from '#kafka/transport/state/state-tables.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import { EventSampler } from '#kits/subscriptions/health/event-sampler.js';
+import { CachedReading } from '#lib/async/cached-reading.js';
+import { TaskRunner } from '#lib/async/task-runner.js';
+import { notificationsConfig } from '#lib/config/notifications.config.js';
+import { messageOf } from '#lib/errors/message-of.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 import type { ListedGroup } from '#model/log/cluster-info.js';
 import { cutOverReasons, type SubscriptionState } from '#model/subscriptions/subscription-state.js';
-import { EventSampler } from '#shared/subscriptions/health/event-sampler.js';
 import {
   assess,
   BREAK_MS,

@@ -1,18 +1,18 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import { CachedReading } from '#common/async/cached-reading.js';
-import type { Page } from '#common/collections/paging.js';
+import { requireTopic, seesGroups, seesTopic } from '#kits/auth/permissions.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { CachedReading } from '#lib/async/cached-reading.js';
+import type { Page } from '#lib/collections/paging.js';
 import {
   contains,
   passes,
   sortedPage,
   type ColumnOf,
   type PageRequest,
-} from '#common/collections/sorted-page.js';
-import { CLOCK, type Clock } from '#common/time/clock.js';
+} from '#lib/collections/sorted-page.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 import type { EventPosition } from '#model/deliveries/delivery-status.js';
-import { requireTopic, seesGroups, seesTopic } from '#shared/auth/permissions.js';
-import type { Principal } from '#shared/auth/principal.js';
 import { follow, type GroupState } from '../../domain/groups/group-progress.js';
 import {
   groupList,

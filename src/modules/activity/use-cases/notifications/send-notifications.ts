@@ -1,14 +1,14 @@
 import { Inject, Injectable, Logger } from '@nestjs/common';
 import type { ConfigType } from '@nestjs/config';
 
-import { TaskRunner } from '#common/async/task-runner.js';
-import { notificationsConfig } from '#common/config/notifications.config.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
 import { TransportUnavailable } from '#kafka/transport/transport.errors.js';
+import { TaskRunner } from '#lib/async/task-runner.js';
+import { notificationsConfig } from '#lib/config/notifications.config.js';
 import type { CloudEvent } from '#model/events/cloud-event.js';
 import { toRecord } from '#model/events/codec/to-record.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';

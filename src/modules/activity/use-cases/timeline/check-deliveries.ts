@@ -1,13 +1,13 @@
 import { Injectable } from '@nestjs/common';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
-import { chunksOf } from '#common/collections/chunks-of.js';
-import { groupBy } from '#common/collections/group-by.js';
 import { MAX_LISTED_STATUSES, type ListedStatus } from '#kafka/contracts/status-requests.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { chunksOf } from '#lib/collections/chunks-of.js';
+import { groupBy } from '#lib/collections/group-by.js';
 import type { EventPosition } from '#model/deliveries/delivery-status.js';
 import { EventNotFound, TopicNotFound } from '#model/events/topic.errors.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
-import type { Principal } from '#shared/auth/principal.js';
 import type { Attempt } from '../../domain/attempts/attempt.js';
 import { checkedStatus } from '../../domain/fate/checked-status.js';
 import { explainMatch, matchResultOf, type LocatedEvent } from '../../domain/fate/match.js';

@@ -1,10 +1,10 @@
 import { Injectable } from '@nestjs/common';
 
-import { decodePageCursor, encodePageCursor } from '#common/collections/paging.js';
-import { CursorInvalid } from '#common/http/request-errors.js';
+import { requireAnyScope, withVisibleDebugInfo } from '#kits/auth/permissions.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { decodePageCursor, encodePageCursor } from '#lib/collections/paging.js';
+import { CursorInvalid } from '#lib/http/request-errors.js';
 import { causeOf } from '#model/events/correlation.js';
-import { requireAnyScope, withVisibleDebugInfo } from '#shared/auth/permissions.js';
-import type { Principal } from '#shared/auth/principal.js';
 import { excerptOf } from '../../domain/fate/event-text.js';
 import type { Entry } from '../../domain/timeline/chain.js';
 import { noTotals } from '../../domain/timeline/event-state.js';

@@ -1,11 +1,11 @@
 import { Injectable } from '@nestjs/common';
 import { getHeapStatistics } from 'node:v8';
 
-import { TaskRunner } from '#common/async/task-runner.js';
-import { groupBy } from '#common/collections/group-by.js';
-import { maxBy } from '#common/collections/max-by.js';
-import { tenantFor } from '#shared/auth/permissions.js';
-import type { Principal } from '#shared/auth/principal.js';
+import { tenantFor } from '#kits/auth/permissions.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { TaskRunner } from '#lib/async/task-runner.js';
+import { groupBy } from '#lib/collections/group-by.js';
+import { maxBy } from '#lib/collections/max-by.js';
 import { Chain, type Entry } from '../../domain/timeline/chain.js';
 import { COMPLETED, noTotals, type TimelineState } from '../../domain/timeline/event-state.js';
 import { eventStates, fold, treeOf, type EventState } from '../../domain/timeline/tree.js';

@@ -1,4 +1,4 @@
-import { errorClass } from '#common/errors/millrace-error.js';
+import { errorClass } from '#lib/errors/millrace-error.js';
 
 /**
  * No batch job has this id, or the key cannot see it. Millrace deletes a job 30 days after its end.

@@ -1,7 +1,7 @@
+import type { StartPosition } from '#kits/subscriptions/positions/start-position.js';
 import { compileFilter, type EventPredicate } from '#model/events/filter/compile-filter.js';
 import { batchLimits, type FilesSettings } from '#model/subscriptions/batch-settings.js';
 import type { FilterExpression } from '#model/subscriptions/subscription-state.js';
-import type { StartPosition } from '#shared/subscriptions/positions/start-position.js';
 import type { FolderOwner } from '../ports.js';
 
 const MIB = 1024 * 1024;

@@ -1,5 +1,5 @@
-import { FieldInvalid } from '#common/http/request-errors.js';
-import { stringifyKeepingDigits } from '#common/json/long-numbers.js';
+import { FieldInvalid } from '#lib/http/request-errors.js';
+import { stringifyKeepingDigits } from '#lib/json/long-numbers.js';
 import { PositionInvalid } from '#model/events/topic.errors.js';
 import type { Gap } from '#model/log/position.js';
 import {

@@ -2,11 +2,11 @@ import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource, IsNull, MoreThan, Not, type EntityManager } from 'typeorm';
 
-import { allRows } from '#common/database/all-rows.js';
-import { hasEnded } from '#common/database/deadlines.js';
-import { entityOf, rowOf } from '#common/database/entities.js';
-import { markSoleKey } from '#common/database/key-mark.js';
-import { mayHaveRows } from '#common/database/row-probe.js';
+import { allRows } from '#lib/database/all-rows.js';
+import { hasEnded } from '#lib/database/deadlines.js';
+import { entityOf, rowOf } from '#lib/database/entities.js';
+import { markSoleKey } from '#lib/database/key-mark.js';
+import { mayHaveRows } from '#lib/database/row-probe.js';
 import type { Job, JobDefinition, JobError } from '../../domain/jobs/job.js';
 import type { ExportFile } from '../../domain/jobs/slice.js';
 import { lockJob } from './job-rows.js';

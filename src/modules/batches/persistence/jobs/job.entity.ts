@@ -1,7 +1,7 @@
 import { Column, Entity, PrimaryColumn, VirtualColumn } from 'typeorm';
 
-import { asNumber } from '#common/database/entities.js';
-import { parseKeepingDigits } from '#common/json/long-numbers.js';
+import { asNumber } from '#lib/database/entities.js';
+import { parseKeepingDigits } from '#lib/json/long-numbers.js';
 import type {
   Job,
   JobDefinition,

@@ -2,10 +2,10 @@ import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource, IsNull, type EntityManager } from 'typeorm';
 
-import { hasEnded } from '#common/database/deadlines.js';
-import { entityOf, queryEntities } from '#common/database/entities.js';
-import { EPOCH_STEP } from '#common/database/failover/heartbeat.js';
-import { stringifyKeepingDigits } from '#common/json/long-numbers.js';
+import { hasEnded } from '#lib/database/deadlines.js';
+import { entityOf, queryEntities } from '#lib/database/entities.js';
+import { EPOCH_STEP } from '#lib/database/failover/heartbeat.js';
+import { stringifyKeepingDigits } from '#lib/json/long-numbers.js';
 import { JobNotFound } from '../../domain/jobs/job.errors.js';
 import type { Job, JobStatus } from '../../domain/jobs/job.js';
 import {

@@ -1,5 +1,5 @@
-import { errorClass } from '#common/errors/millrace-error.js';
-import { certificateAdvice } from '#common/net/certificate-advice.js';
+import { errorClass } from '#lib/errors/millrace-error.js';
+import { certificateAdvice } from '#lib/net/certificate-advice.js';
 
 /**
  * The store gave no answer, or answered 5xx, 408, 409 or 429 several times. A subscription or job

@@ -4,13 +4,13 @@ import { link, lstat, mkdir, open, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
-import { errorCode, expecting } from '#common/errors/error-code.js';
-import { makeDurableDirectory, syncDirectory } from '#common/files/durable-directory.js';
 import {
   directoryPathOf,
   type DirectoryPath,
-} from '#shared/subscriptions/file-settings/domain/files-url.js';
-import { PathOutsideRoot } from '#shared/subscriptions/file-settings/domain/files.errors.js';
+} from '#kits/subscriptions/file-settings/domain/files-url.js';
+import { PathOutsideRoot } from '#kits/subscriptions/file-settings/domain/files.errors.js';
+import { errorCode, expecting } from '#lib/errors/error-code.js';
+import { makeDurableDirectory, syncDirectory } from '#lib/files/durable-directory.js';
 import type { Destination, LocalFile } from '../../domain/ports.js';
 import { DirectoryUnwritable, MarkerMissing } from './destination.errors.js';
 import { OWN_FOLDER } from './probed-destination.js';

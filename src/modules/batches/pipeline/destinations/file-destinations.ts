@@ -1,12 +1,12 @@
 import { Inject, Injectable, type OnApplicationShutdown } from '@nestjs/common';
 import type { ConfigType } from '@nestjs/config';
 
-import { MachineCredentials } from '#common/aws/machine-credentials.js';
-import { filesConfig } from '#common/config/files.config.js';
-import { AddressGuard } from '#common/net/address-guard.js';
-import { Quotas } from '#common/quota/quotas.js';
+import { FilesDefinitions } from '#kits/subscriptions/file-settings/files-definitions.js';
+import { MachineCredentials } from '#lib/aws/machine-credentials.js';
+import { filesConfig } from '#lib/config/files.config.js';
+import { AddressGuard } from '#lib/net/address-guard.js';
+import { Quotas } from '#lib/quota/quotas.js';
 import type { FilesSettings } from '#model/subscriptions/batch-settings.js';
-import { FilesDefinitions } from '#shared/subscriptions/file-settings/files-definitions.js';
 import type { Destination, Destinations, FolderOwner } from '../../domain/ports.js';
 import { storeHolderOf } from '../../domain/store-holder.js';
 import { MarkerStore } from '../../persistence/marker.store.js';

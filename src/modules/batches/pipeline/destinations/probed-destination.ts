@@ -1,5 +1,5 @@
-import { WaitQueue } from '#common/async/wait-queue.js';
-import { unlessAborted } from '#common/async/wait.js';
+import { WaitQueue } from '#lib/async/wait-queue.js';
+import { unlessAborted } from '#lib/async/wait.js';
 import type { Destination, LocalFile } from '../../domain/ports.js';
 
 /** For Millrace's own files. Spark, Hive and pyarrow skip names that start with `_`. */

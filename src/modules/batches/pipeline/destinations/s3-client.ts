@@ -4,13 +4,13 @@ import { createReadStream } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import { Agent } from 'undici';
 
-import { errorCode } from '#common/errors/error-code.js';
-import type { MillraceError } from '#common/errors/millrace-error.js';
-import type { AddressGuard } from '#common/net/address-guard.js';
-import { guardedConnector } from '#common/net/guarded-connector.js';
-import { AddressForbidden } from '#common/net/guarded-lookup.js';
-import { FilesAddressForbidden } from '#shared/subscriptions/file-settings/domain/files.errors.js';
-import type { S3Credentials } from '#shared/subscriptions/file-settings/domain/s3-definition.js';
+import { FilesAddressForbidden } from '#kits/subscriptions/file-settings/domain/files.errors.js';
+import type { S3Credentials } from '#kits/subscriptions/file-settings/domain/s3-definition.js';
+import { errorCode } from '#lib/errors/error-code.js';
+import type { MillraceError } from '#lib/errors/millrace-error.js';
+import type { AddressGuard } from '#lib/net/address-guard.js';
+import { guardedConnector } from '#lib/net/guarded-connector.js';
+import { AddressForbidden } from '#lib/net/guarded-lookup.js';
 import type { LocalFile } from '../../domain/ports.js';
 import { AccessDenied, StoreRefused, StoreUnavailable } from './destination.errors.js';
 

@@ -1,10 +1,10 @@
-import { unlessAborted } from '#common/async/wait.js';
-import { bucketPathOf } from '#shared/subscriptions/file-settings/domain/files-url.js';
+import { bucketPathOf } from '#kits/subscriptions/file-settings/domain/files-url.js';
 import {
   bucketUrlOf,
   type S3Credentials,
   type S3Definition,
-} from '#shared/subscriptions/file-settings/domain/s3-definition.js';
+} from '#kits/subscriptions/file-settings/domain/s3-definition.js';
+import { unlessAborted } from '#lib/async/wait.js';
 import type { Destination, LocalFile } from '../../domain/ports.js';
 import { AccessDenied, StoreRefused, StoreUnavailable } from './destination.errors.js';
 import { OWN_FOLDER } from './probed-destination.js';

@@ -1,4 +1,4 @@
-import { Quota } from '#common/quota/quota.js';
+import { Quota } from '#lib/quota/quota.js';
 import type { Destination } from '../../domain/ports.js';
 import { SharedStore } from './shared-store.js';
 

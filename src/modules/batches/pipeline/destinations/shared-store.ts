@@ -1,4 +1,4 @@
-import type { Holder, Quota } from '#common/quota/quota.js';
+import type { Holder, Quota } from '#lib/quota/quota.js';
 import type { Destination, LocalFile } from '../../domain/ports.js';
 
 const TURN_WAIT_MS = 3_600_000;

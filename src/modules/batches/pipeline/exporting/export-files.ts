@@ -1,6 +1,6 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import { ownedBy } from '#common/quota/quota.js';
+import { ownedBy } from '#lib/quota/quota.js';
 import type { Gap } from '#model/log/position.js';
 import type { FilesSettings } from '#model/subscriptions/batch-settings.js';
 import { FilePeriod } from '../../domain/file-period.js';

@@ -1,10 +1,10 @@
 import { Inject, Injectable, Logger } from '@nestjs/common';
 
-import { TaskRunner } from '#common/async/task-runner.js';
-import { sleep, unlessAborted } from '#common/async/wait.js';
-import { messageOf } from '#common/errors/message-of.js';
-import { problemOf } from '#common/http/problem.js';
-import { Quotas } from '#common/quota/quotas.js';
+import { TaskRunner } from '#lib/async/task-runner.js';
+import { sleep, unlessAborted } from '#lib/async/wait.js';
+import { messageOf } from '#lib/errors/message-of.js';
+import { problemOf } from '#lib/http/problem.js';
+import { Quotas } from '#lib/quota/quotas.js';
 import { JobCancelled, JobNotFound, LeaseLost } from '../../domain/jobs/job.errors.js';
 import { folderOwnerOf, type Job } from '../../domain/jobs/job.js';
 import { released, type Slice } from '../../domain/jobs/slice.js';

@@ -3,7 +3,7 @@
  * in the order of the schema. A cell is its length and its bytes. The cell of a map or a list holds
  * a cell for each field of each entry. Integers are little-endian.
  */
-import type { JsonWriter } from '#common/json/json-writer.js';
+import type { JsonWriter } from '#lib/json/json-writer.js';
 import { ByteRange } from '#model/events/byte-range.js';
 import { knownAttributes, type CloudEvent } from '#model/events/cloud-event.js';
 import type { KafkaHeader } from '#model/events/codec/kafka-binding.js';

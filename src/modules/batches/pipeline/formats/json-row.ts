@@ -1,5 +1,5 @@
 /** An event as a line of an NDJSON file, in the columns of docs/reference/files.md. */
-import { Fragment, type JsonWriter } from '#common/json/json-writer.js';
+import { Fragment, type JsonWriter } from '#lib/json/json-writer.js';
 import { ByteRange } from '#model/events/byte-range.js';
 import { knownAttributes, type CloudEvent } from '#model/events/cloud-event.js';
 import type { KafkaHeader } from '#model/events/codec/kafka-binding.js';

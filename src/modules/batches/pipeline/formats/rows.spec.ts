@@ -2,9 +2,9 @@ import * as fc from 'fast-check';
 import { parquetMetadata } from 'hyparquet';
 
 import { encodeBatch } from '@millrace/kafka-protocol/records/encode-batch.js';
-import { JsonWriter } from '#common/json/json-writer.js';
 import { decodeRecords } from '#kafka/client/protocol/decode-records.js';
 import { intactBatches } from '#kafka/client/protocol/split-batches.js';
+import { JsonWriter } from '#lib/json/json-writer.js';
 import { fromRecord, type ReadRecord } from '#model/events/codec/kafka-binding.js';
 import { hostileRecord } from '#model/events/testing/hostile-records.js';
 import { referenceEvent } from '#model/events/testing/reference-reader.js';

@@ -1,20 +1,20 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import { unlessAborted } from '#common/async/wait.js';
-import { JsonWriter } from '#common/json/json-writer.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import { LogUnavailable } from '#kafka/client/log.errors.js';
 import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import { RecordDecoder } from '#kits/schema-registry/record-decoder.js';
+import { RegistryUnavailable } from '#kits/schema-registry/registry.errors.js';
+import { unlessAborted } from '#lib/async/wait.js';
+import { JsonWriter } from '#lib/json/json-writer.js';
 import type { CloudEvent } from '#model/events/cloud-event.js';
 import { positionOf, writeEnvelope } from '#model/events/event-envelope.js';
 import { compileMightPass } from '#model/events/filter/compile-filter.js';
 import type { LogRecord } from '#model/log/log-record.js';
 import type { Gap } from '#model/log/position.js';
 import type { TopicState } from '#model/topics/topic-state.js';
-import { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
-import { RegistryUnavailable } from '#shared/schema-registry/registry.errors.js';
 import { matcherOf, type Job } from '../../domain/jobs/job.js';
 import type { PartitionRange } from '../../domain/jobs/slice.js';
 import type { FileEvent } from '../../domain/ports.js';

@@ -1,10 +1,10 @@
 /** Turns records into the events of files and jobs, with or without a schema registry. */
+import { isOfTenant } from '#kits/schema-registry/is-of-tenant.js';
+import type { RecordDecoder } from '#kits/schema-registry/record-decoder.js';
+import { RegistryUnavailable } from '#kits/schema-registry/registry.errors.js';
 import type { CloudEvent } from '#model/events/cloud-event.js';
 import { fromRecord, type ReadRecord } from '#model/events/codec/kafka-binding.js';
 import type { LogRecord } from '#model/log/log-record.js';
-import { isOfTenant } from '#shared/schema-registry/is-of-tenant.js';
-import type { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
-import { RegistryUnavailable } from '#shared/schema-registry/registry.errors.js';
 import type { FileEvent } from '../../domain/ports.js';
 
 /** The decoder, as batches use it. */

@@ -2,8 +2,8 @@ import { Logger, type OnApplicationShutdown, type OnModuleInit } from '@nestjs/c
 import { setFlagsFromString } from 'node:v8';
 import pLimit from 'p-limit';
 
-import { messageOf } from '#common/errors/message-of.js';
-import type { Quota } from '#common/quota/quota.js';
+import { messageOf } from '#lib/errors/message-of.js';
+import type { Quota } from '#lib/quota/quota.js';
 import type { Draft, DraftOptions, Spool } from '../../domain/ports.js';
 import { DiskDraft, type SpoolParts } from './disk-draft.js';
 import { Encoder } from './encoder.js';

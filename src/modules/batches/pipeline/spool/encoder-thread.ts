@@ -11,8 +11,8 @@ import {
 } from 'node:fs';
 import { parentPort } from 'node:worker_threads';
 
-import { collectGarbage } from '#common/health/garbage.js';
-import { HAS_SMALL_MEMORY } from '#common/quota/small-memory.js';
+import { collectGarbage } from '#lib/health/garbage.js';
+import { HAS_SMALL_MEMORY } from '#lib/quota/small-memory.js';
 import { fittingBlock, type Format } from '../formats/format.js';
 import { ndjson } from '../formats/ndjson.js';
 import type { EncoderReply, EncoderResult, EncoderTask } from './encoder.js';

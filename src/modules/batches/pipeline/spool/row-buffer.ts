@@ -1,4 +1,4 @@
-import { JsonWriter } from '#common/json/json-writer.js';
+import { JsonWriter } from '#lib/json/json-writer.js';
 import type { DraftOptions, FileEvent } from '../../domain/ports.js';
 import { writeBinaryRow } from '../formats/binary-row.js';
 import { writeJsonRow } from '../formats/json-row.js';

@@ -4,7 +4,7 @@ import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import pLimit from 'p-limit';
 
-import { StartRefused } from '#common/config/start-refused.js';
+import { StartRefused } from '#lib/config/start-refused.js';
 import { lockDataDir, type DataDirLock } from '#platform/data-dir-lock.js';
 
 const PRIVATE = { recursive: true, mode: 0o700 };

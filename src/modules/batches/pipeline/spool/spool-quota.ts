@@ -1,5 +1,5 @@
-import { WaitQueue } from '#common/async/wait-queue.js';
-import type { Holder, Quota } from '#common/quota/quota.js';
+import { WaitQueue } from '#lib/async/wait-queue.js';
+import type { Holder, Quota } from '#lib/quota/quota.js';
 
 /** A closed draft may wait for a destination that is down. After this time, the next one closes. */
 const CLOSE_NEXT_AFTER_MS = 1000;

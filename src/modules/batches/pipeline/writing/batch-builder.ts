@@ -1,7 +1,7 @@
 import type { LogSlice } from '#kafka/client/event-log.js';
 import { FRESH_MS } from '#kafka/client/read/chunk-cache.js';
+import { SubscriptionMatcher } from '#kits/subscriptions/domain/subscription-matcher.js';
 import type { LogRecord } from '#model/log/log-record.js';
-import { SubscriptionMatcher } from '#shared/subscriptions/domain/subscription-matcher.js';
 import { FilePeriod } from '../../domain/file-period.js';
 import type { FileEvent } from '../../domain/ports.js';
 import type { EpochPosition, Progress } from '../../domain/progress.js';

@@ -1,11 +1,8 @@
 import { LogOffsetOutOfRange, LogTopicGone } from '#kafka/client/log.errors.js';
 import type { PositionLost } from '#kafka/client/partition-loop.js';
 import { skippedAfter } from '#kafka/client/skipped-after.js';
+import { newestRevision, rematchOffset } from '#kits/subscriptions/domain/subscription-matcher.js';
 import { reconcile, type Reconciled } from '#model/log/position.js';
-import {
-  newestRevision,
-  rematchOffset,
-} from '#shared/subscriptions/domain/subscription-matcher.js';
 import { movedTo, type Progress } from '../../domain/progress.js';
 import type { OwnedPartition } from './owned-partition.js';
 import type { WriterServices } from './writer-ports.js';

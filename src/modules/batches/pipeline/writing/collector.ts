@@ -1,6 +1,3 @@
-import type { Permit } from '#common/async/semaphore.js';
-import { sleep } from '#common/async/wait.js';
-import { messageOf } from '#common/errors/message-of.js';
 import type { LogSlice } from '#kafka/client/event-log.js';
 import {
   PartitionLoop,
@@ -8,6 +5,9 @@ import {
   type PositionLost,
   type ReadFrom,
 } from '#kafka/client/partition-loop.js';
+import type { Permit } from '#lib/async/semaphore.js';
+import { sleep } from '#lib/async/wait.js';
+import { messageOf } from '#lib/errors/message-of.js';
 import { SLICE_BYTES } from '../reading/read-range.js';
 import { BatchBuilder } from './batch-builder.js';
 import type { OwnedPartition } from './owned-partition.js';

@@ -1,14 +1,14 @@
 import { isDeepStrictEqual } from 'node:util';
 
-import { coalesced } from '#common/async/coalesced.js';
-import { forEachYielding } from '#common/async/for-each-yielding.js';
-import { Semaphore } from '#common/async/semaphore.js';
-import { groupBy } from '#common/collections/group-by.js';
-import { throttledWarning } from '#common/logging/throttled-warning.js';
 import type { EventLog, PartitionGroup, PartitionGroupListener } from '#kafka/client/event-log.js';
 import { isSurelyMember } from '#kafka/client/group/is-surely-member.js';
+import { outsideGroup, type UnservedPartition } from '#kits/subscriptions/domain/unserved.js';
+import { coalesced } from '#lib/async/coalesced.js';
+import { forEachYielding } from '#lib/async/for-each-yielding.js';
+import { Semaphore } from '#lib/async/semaphore.js';
+import { groupBy } from '#lib/collections/group-by.js';
+import { throttledWarning } from '#lib/logging/throttled-warning.js';
 import type { TopicPartition } from '#model/log/log-record.js';
-import { outsideGroup, type UnservedPartition } from '#shared/subscriptions/domain/unserved.js';
 import type { Destinations } from '../../domain/ports.js';
 import { PartitionWriter } from './partition-writer.js';
 import type { BatchSubscription, WriterServices } from './writer-ports.js';

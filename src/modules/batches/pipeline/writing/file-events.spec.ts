@@ -1,6 +1,6 @@
 import { jest } from '@jest/globals';
 
-import { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
+import { DeliveryCounts } from '#kits/subscriptions/domain/delivery-counts.js';
 import type { FileEvent } from '../../domain/ports.js';
 import { FileOffsets } from './file-events.js';
 

@@ -1,9 +1,9 @@
+import type { DeliveryCounts } from '#kits/subscriptions/domain/delivery-counts.js';
+import { shapeFor } from '#kits/subscriptions/domain/shape-for.js';
+import type { SubscriptionMatcher } from '#kits/subscriptions/domain/subscription-matcher.js';
+import type { OffsetRange } from '#kits/telemetry/attempt-log/attempt-ranges.js';
 import type { AttemptFault } from '#model/deliveries/delivery-shapes.js';
 import type { LogRecord } from '#model/log/log-record.js';
-import type { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
-import { shapeFor } from '#shared/subscriptions/domain/shape-for.js';
-import type { SubscriptionMatcher } from '#shared/subscriptions/domain/subscription-matcher.js';
-import type { OffsetRange } from '#shared/telemetry/attempt-log/attempt-ranges.js';
 import type { FileEvent } from '../../domain/ports.js';
 import {
   countUndecodable,

@@ -1,6 +1,6 @@
 import { LogUnavailable } from '#kafka/client/log.errors.js';
+import { batchWaitMs } from '#kits/subscriptions/domain/batch-wait.js';
 import type { LogRecord } from '#model/log/log-record.js';
-import { batchWaitMs } from '#shared/subscriptions/domain/batch-wait.js';
 import type { Progress } from '../../domain/progress.js';
 import type { Retention } from '../../domain/retention-risk.js';
 import { decoderFor, resolveRecords, type Decoder } from '../reading/select-events.js';

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 
+import { unpackRanges } from '#kits/telemetry/attempt-log/attempt-ranges.js';
 import type { LogRecord } from '#model/log/log-record.js';
-import { unpackRanges } from '#shared/telemetry/attempt-log/attempt-ranges.js';
 import { cases } from '../../../../../test/support/property-cases.js';
 import { folderOf, HOUR_MS } from '../../domain/layout.js';
 import { until, WriterSimulation } from './testing/writer-simulation.js';

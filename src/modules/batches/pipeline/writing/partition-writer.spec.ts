@@ -1,5 +1,5 @@
-import { Semaphore } from '#common/async/semaphore.js';
 import { LogUnavailable } from '#kafka/client/log.errors.js';
+import { Semaphore } from '#lib/async/semaphore.js';
 import { headerOf } from '../../../../../test/support/foreign-record.js';
 import { folderOf, HOUR_MS, hourOf } from '../../domain/layout.js';
 import { floorOf } from '../../domain/progress.js';

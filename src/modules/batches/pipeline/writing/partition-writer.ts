@@ -1,9 +1,9 @@
 import { once } from 'node:events';
 
-import { backOffMs } from '#common/async/back-off.js';
-import { sleep, unlessAborted } from '#common/async/wait.js';
-import { messageOf } from '#common/errors/message-of.js';
 import { LogError } from '#kafka/client/log.errors.js';
+import { backOffMs } from '#lib/async/back-off.js';
+import { sleep, unlessAborted } from '#lib/async/wait.js';
+import { messageOf } from '#lib/errors/message-of.js';
 import { floorOf } from '../../domain/progress.js';
 import { faultOf, SpoolFailed } from '../../domain/writer.errors.js';
 import { checkPosition, rematched, requirePartition } from './check-position.js';

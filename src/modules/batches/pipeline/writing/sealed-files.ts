@@ -5,11 +5,11 @@
  */
 import { randomBytes } from 'node:crypto';
 
-import { sleep } from '#common/async/wait.js';
 import { LogError } from '#kafka/client/log.errors.js';
 import { FRESH_MS } from '#kafka/client/read/chunk-cache.js';
+import { SubscriptionMatcher } from '#kits/subscriptions/domain/subscription-matcher.js';
+import { sleep } from '#lib/async/wait.js';
 import type { Gap } from '#model/log/position.js';
-import { SubscriptionMatcher } from '#shared/subscriptions/domain/subscription-matcher.js';
 import type { FilePeriod } from '../../domain/file-period.js';
 import { fileNameOf, folderOf } from '../../domain/layout.js';
 import type { Draft, LocalFile } from '../../domain/ports.js';

@@ -1,13 +1,13 @@
-import type { Semaphore } from '#common/async/semaphore.js';
-import type { Clock } from '#common/time/clock.js';
 import type { EventLog, LogAdmin } from '#kafka/client/event-log.js';
 import type { WrittenFile } from '#kafka/contracts/batches.contracts.js';
+import type { DeliveryCounts } from '#kits/subscriptions/domain/delivery-counts.js';
+import type { DecodingReports } from '#kits/subscriptions/health/decoding-reports.js';
+import type { AttemptRecorder } from '#kits/telemetry/attempt-log/ports.js';
+import type { Semaphore } from '#lib/async/semaphore.js';
+import type { Clock } from '#lib/time/clock.js';
 import type { AttemptFault } from '#model/deliveries/delivery-shapes.js';
 import type { Gap } from '#model/log/position.js';
 import type { SubscriptionOf } from '#model/subscriptions/subscription-state.js';
-import type { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
-import type { DecodingReports } from '#shared/subscriptions/health/decoding-reports.js';
-import type { AttemptRecorder } from '#shared/telemetry/attempt-log/ports.js';
 import type { Folder } from '../../domain/layout.js';
 import type { Destination, Spool } from '../../domain/ports.js';
 import type { Progress } from '../../domain/progress.js';

@@ -2,26 +2,26 @@ import { Injectable } from '@nestjs/common';
 import { createHash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 
-import { newUid } from '#common/entities/ids.js';
 import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import { requireChoiceOfId, requireTopic, tenantFor } from '#kits/auth/permissions.js';
+import type { Principal } from '#kits/auth/principal.js';
+import {
+  showFiles,
+  type FilesInput,
+} from '#kits/subscriptions/file-settings/domain/files-definition.js';
+import type { InputOf } from '#kits/subscriptions/file-settings/domain/s3-definition.js';
+import { FilesDefinitions } from '#kits/subscriptions/file-settings/files-definitions.js';
+import { LogPositions } from '#kits/subscriptions/positions/log-positions.js';
+import { parseStart } from '#kits/subscriptions/positions/start-position.js';
+import { auditEntry, subjectOf } from '#kits/telemetry/audit/audit-entry.js';
+import { newUid } from '#lib/entities/ids.js';
 import { compileFilter } from '#model/events/filter/compile-filter.js';
 import { requireAudience } from '#model/events/tenant-rule.js';
 import { TopicNotFound } from '#model/events/topic.errors.js';
 import { usesRegistry, type TopicState } from '#model/topics/topic-state.js';
-import { requireChoiceOfId, requireTopic, tenantFor } from '#shared/auth/permissions.js';
-import type { Principal } from '#shared/auth/principal.js';
-import {
-  showFiles,
-  type FilesInput,
-} from '#shared/subscriptions/file-settings/domain/files-definition.js';
-import type { InputOf } from '#shared/subscriptions/file-settings/domain/s3-definition.js';
-import { FilesDefinitions } from '#shared/subscriptions/file-settings/files-definitions.js';
-import { LogPositions } from '#shared/subscriptions/positions/log-positions.js';
-import { parseStart } from '#shared/subscriptions/positions/start-position.js';
-import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
 import { JobIdTaken } from '../../domain/jobs/job.errors.js';
 import { jobLimits, type JobDefinition, type JobProgress } from '../../domain/jobs/job.js';
 import { planSlices, type PartitionRange } from '../../domain/jobs/slice.js';

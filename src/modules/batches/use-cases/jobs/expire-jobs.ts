@@ -1,6 +1,6 @@
 import { Injectable } from '@nestjs/common';
 
-import { TaskRunner } from '#common/async/task-runner.js';
+import { TaskRunner } from '#lib/async/task-runner.js';
 import { JobStore } from '../../persistence/jobs/job.store.js';
 
 const KEEP_DAYS = 30;

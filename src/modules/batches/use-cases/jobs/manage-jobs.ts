@@ -1,11 +1,11 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import { byInteger, byText, mapPage, readPage, type Page } from '#common/collections/paging.js';
 import type { ClearRequest } from '#kafka/contracts/tenant-deletion.contracts.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
-import { recordAction } from '#shared/telemetry/audit/record-action.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { auditEntry, subjectOf } from '#kits/telemetry/audit/audit-entry.js';
+import { recordAction } from '#kits/telemetry/audit/record-action.js';
+import { byInteger, byText, mapPage, readPage, type Page } from '#lib/collections/paging.js';
 import {
   folderOwnerOf,
   type Job,

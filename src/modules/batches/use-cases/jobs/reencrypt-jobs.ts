@@ -1,12 +1,12 @@
 import { Inject, Injectable } from '@nestjs/common';
 import type { ConfigType } from '@nestjs/config';
 
-import { keysConfig } from '#common/config/keys.config.js';
-import { Cipher, type Reencrypted } from '#common/encryption/cipher.js';
-import { keyRingOf } from '#common/encryption/key-ring.js';
-import { reencryptRows, type EncryptedRows } from '#common/encryption/reencrypt-rows.js';
 import type { Reencryption, ReencryptionRequest } from '#kafka/contracts/encryption.contracts.js';
-import { withCredentials } from '#shared/subscriptions/file-settings/domain/files-definition.js';
+import { withCredentials } from '#kits/subscriptions/file-settings/domain/files-definition.js';
+import { keysConfig } from '#lib/config/keys.config.js';
+import { Cipher, type Reencrypted } from '#lib/encryption/cipher.js';
+import { keyRingOf } from '#lib/encryption/key-ring.js';
+import { reencryptRows, type EncryptedRows } from '#lib/encryption/reencrypt-rows.js';
 import type { Job, JobDefinition } from '../../domain/jobs/job.js';
 import { ExportStore } from '../../persistence/jobs/export.store.js';
 

@@ -1,7 +1,7 @@
 import { Injectable } from '@nestjs/common';
 
-import type { Principal } from '#shared/auth/principal.js';
-import { RegistryUnavailable } from '#shared/schema-registry/registry.errors.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { RegistryUnavailable } from '#kits/schema-registry/registry.errors.js';
 import { JobIsExport } from '../../domain/jobs/job.errors.js';
 import type { Job } from '../../domain/jobs/job.js';
 import {

@@ -1,4 +1,4 @@
-import { isJsonObject, type JsonObject } from '#common/json/json-object.js';
+import { isJsonObject, type JsonObject } from '#lib/json/json-object.js';
 import type { SchemaDocument } from '../event-schema.js';
 
 /** A schema as an object; `true` is `{}`. */

@@ -1,11 +1,11 @@
-import { newUid } from '#common/entities/ids.js';
 import { LogUnavailable } from '#kafka/client/log.errors.js';
 import { partitionFor } from '#kafka/client/publish/batcher.js';
-import type { AcceptedEvent } from '#shared/publishing/domain/accept-event.js';
+import type { AcceptedEvent } from '#kits/publishing/domain/accept-event.js';
+import type { Position, PublishOutcome } from '#kits/publishing/domain/stored-events.js';
+import { newUid } from '#lib/entities/ids.js';
 import type { Place, Plan } from '../../domain/deduplication.js';
-import type { Position, PublishOutcome } from '#shared/publishing/domain/stored-events.js';
-import { RESERVATION_HEADER, markOf } from './reservation-terms.js';
 import type { Reservation, ReservationId, PartitionEnd, StoredOffsets } from './ports.js';
+import { RESERVATION_HEADER, markOf } from './reservation-terms.js';
 
 /** Kafka's outcomes by the index in the request. Repeats were not sent, and have none. */
 export type SentOutcomes = readonly (PublishOutcome | undefined)[];

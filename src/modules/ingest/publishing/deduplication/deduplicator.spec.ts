@@ -1,11 +1,11 @@
 import * as fc from 'fast-check';
 
 import { LogDiskFull, LogOverloaded } from '#kafka/client/log.errors.js';
+import type { AcceptedEvent } from '#kits/publishing/domain/accept-event.js';
+import { RepeatUndecided } from '#kits/publishing/domain/ingest.errors.js';
+import type { Position, PublishOutcome } from '#kits/publishing/domain/stored-events.js';
+import { IdempotencyKeyReused } from '#kits/publishing/idempotency-key.js';
 import { toRecord } from '#model/events/codec/to-record.js';
-import type { AcceptedEvent } from '#shared/publishing/domain/accept-event.js';
-import { RepeatUndecided } from '#shared/publishing/domain/ingest.errors.js';
-import type { Position, PublishOutcome } from '#shared/publishing/domain/stored-events.js';
-import { IdempotencyKeyReused } from '#shared/publishing/idempotency-key.js';
 import { cases } from '../../../../../test/support/property-cases.js';
 import { randomNumbers } from '../../../../../test/support/random-numbers.js';
 import { identitiesOf, type Deduplication } from '../../domain/deduplication.js';

@@ -1,14 +1,14 @@
-import { backOffMs } from '#common/async/back-off.js';
-import type { Clock } from '#common/time/clock.js';
-import type { AcceptedEvent } from '#shared/publishing/domain/accept-event.js';
-import { IdempotencyKeyReused, repeats } from '#shared/publishing/idempotency-key.js';
+import type { AcceptedEvent } from '#kits/publishing/domain/accept-event.js';
+import { RepeatUndecided } from '#kits/publishing/domain/ingest.errors.js';
+import type { Position, PublishOutcome } from '#kits/publishing/domain/stored-events.js';
+import { IdempotencyKeyReused, repeats } from '#kits/publishing/idempotency-key.js';
+import { backOffMs } from '#lib/async/back-off.js';
+import type { Clock } from '#lib/time/clock.js';
 import { planOf, type Identity } from '../../domain/deduplication.js';
-import { RepeatUndecided } from '#shared/publishing/domain/ingest.errors.js';
-import type { Position, PublishOutcome } from '#shared/publishing/domain/stored-events.js';
 import { Attempt, duplicateOf } from './attempt.js';
-import { LEASE_MS, SEND_WITHIN_MS } from './reservation-terms.js';
 import { Originals } from './originals.js';
 import type { Reservation, ReservationId, ReservationStore, TopicLog } from './ports.js';
+import { LEASE_MS, SEND_WITHIN_MS } from './reservation-terms.js';
 
 /** Long enough to outlast the lease of a publisher that has died. */
 const DECIDE_WITHIN_MS = LEASE_MS + 5_000;

@@ -1,7 +1,7 @@
-import { groupBy } from '#common/collections/group-by.js';
+import { groupBy } from '#lib/collections/group-by.js';
 import type { Identity, Original, Place } from '../../domain/deduplication.js';
-import { LEASE_MS, markOf } from './reservation-terms.js';
 import type { ReservationStore, HeldReservation, SearchRange, TopicLog } from './ports.js';
+import { LEASE_MS, markOf } from './reservation-terms.js';
 
 /** A living publisher has mostly saved its stored offsets by then, which spares the search. */
 const SEARCH_AFTER_MS = 250;

@@ -1,13 +1,13 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { Inject, Injectable } from '@nestjs/common';
 
-import { waitAtMost } from '#common/async/wait.js';
-import type { Holder } from '#common/quota/quota.js';
-import { Quotas } from '#common/quota/quotas.js';
-import { CLOCK, type Clock } from '#common/time/clock.js';
 import { BoundedScan } from '#kafka/client/bounded-scan.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import { LogOffsetOutOfRange, LogTopicGone, LogUnavailable } from '#kafka/client/log.errors.js';
+import { waitAtMost } from '#lib/async/wait.js';
+import type { Holder } from '#lib/quota/quota.js';
+import { Quotas } from '#lib/quota/quotas.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 import type { TopicState } from '#model/topics/topic-state.js';
 import type { Place } from '../../domain/deduplication.js';
 import type { PartitionEnd, SearchRange, TopicLog } from './ports.js';

@@ -1,9 +1,9 @@
-import type { DelayKeeper } from '#shared/delivery/core/delays/lane-delays.js';
-import { defaultLaneLimits, type Offer } from '#shared/delivery/core/lane/lane-options.js';
-import { PendingBudget } from '#shared/delivery/core/lane/pending-budget.js';
+import type { DelayKeeper } from '#engine/core/delays/lane-delays.js';
+import { defaultLaneLimits, type Offer } from '#engine/core/lane/lane-options.js';
+import { PendingBudget } from '#engine/core/lane/pending-budget.js';
 import { LeasingLane } from './leasing-lane.js';
 import type { QueueDelivery } from './queue-delivery.js';
-import '#shared/delivery/core/testing/check-transitions.js';
+import '#engine/core/testing/check-transitions.js';
 
 const FAULT = { code: 'TEST.FAILED', message: 'failed' };
 const LIVE_OFFSET = 1e6;

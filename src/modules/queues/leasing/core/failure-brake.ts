@@ -1,4 +1,4 @@
-import type { Delivery } from '#shared/delivery/core/delivery.js';
+import type { Delivery } from '#engine/core/delivery.js';
 
 /** While the brake is on, workers get this many new messages a second. */
 export const BRAKED_PER_SECOND = 10;

@@ -1,10 +1,10 @@
 /** The part of a queue's list that only a lane's memory knows. Pure. */
+import type { StoredRun } from '#engine/core/checkpoint.js';
+import { spans, type StoredFloods } from '#engine/core/floods/flood.js';
 import type { DebugInfo } from '#model/deliveries/delivery-shapes.js';
 import type { DeliveryStatus } from '#model/deliveries/delivery-status.js';
 import type { ListQuestion, ListState } from '#model/deliveries/lease-shapes.js';
 import { recordTime } from '#model/events/record-time.js';
-import type { StoredRun } from '#shared/delivery/core/checkpoint.js';
-import { spans, type StoredFloods } from '#shared/delivery/core/floods/flood.js';
 import type { LeasingLane } from './leasing-lane.js';
 import type { LiveStatus } from './live-status.js';
 import { hasFailed, type MessageState } from './message-counts.js';

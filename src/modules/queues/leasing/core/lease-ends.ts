@@ -1,4 +1,4 @@
-import { DueHeap } from '#shared/delivery/core/due-heap.js';
+import { DueHeap } from '#engine/core/due-heap.js';
 import type { LeaseGroup, QueueDelivery } from './queue-delivery.js';
 
 /**

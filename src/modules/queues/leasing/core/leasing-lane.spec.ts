@@ -1,8 +1,8 @@
-import { defaultLaneLimits } from '#shared/delivery/core/lane/lane-options.js';
-import { PendingBudget } from '#shared/delivery/core/lane/pending-budget.js';
+import { defaultLaneLimits } from '#engine/core/lane/lane-options.js';
+import { PendingBudget } from '#engine/core/lane/pending-budget.js';
 import { listLane } from './lane-listing.js';
 import { LeasingLane } from './leasing-lane.js';
-import '#shared/delivery/core/testing/check-transitions.js';
+import '#engine/core/testing/check-transitions.js';
 
 const record = { key: null, value: null, headers: [], timestamp: 0 };
 const FAULT = { code: 'TEST.REFUSED', message: 'refused' };

@@ -1,17 +1,17 @@
-import type { AttemptFault } from '#model/deliveries/delivery-shapes.js';
-import type { AckResult } from '#model/deliveries/lease-shapes.js';
 import type {
   EndedLease,
   KeptRecord,
   LeaseId,
   PendingRecord,
   ResultWrite,
-} from '#shared/delivery/core/checkpoint.js';
-import type { Delivery } from '#shared/delivery/core/delivery.js';
-import { Lane, type LaneSetup } from '#shared/delivery/core/lane.js';
-import type { LaneChanges } from '#shared/delivery/core/lane/lane-journal.js';
-import type { LaneKind, Offer } from '#shared/delivery/core/lane/lane-options.js';
-import { type GroupedEvent, isUnique } from '#shared/delivery/core/order-key.js';
+} from '#engine/core/checkpoint.js';
+import type { Delivery } from '#engine/core/delivery.js';
+import { Lane, type LaneSetup } from '#engine/core/lane.js';
+import type { LaneChanges } from '#engine/core/lane/lane-journal.js';
+import type { LaneKind, Offer } from '#engine/core/lane/lane-options.js';
+import { type GroupedEvent, isUnique } from '#engine/core/order-key.js';
+import type { AttemptFault } from '#model/deliveries/delivery-shapes.js';
+import type { AckResult } from '#model/deliveries/lease-shapes.js';
 import { LeaseEnds } from './lease-ends.js';
 import type { MessageState } from './message-counts.js';
 import { ofQueue, QueueDelivery } from './queue-delivery.js';

@@ -1,6 +1,6 @@
+import type { Delivery } from '#engine/core/delivery.js';
+import type { LaneLimiter } from '#engine/core/limits/lane-limiter.js';
 import type { MessageCounts } from '#model/deliveries/lease-shapes.js';
-import type { Delivery } from '#shared/delivery/core/delivery.js';
-import type { LaneLimiter } from '#shared/delivery/core/limits/lane-limiter.js';
 
 /** A message waits for a worker, a worker's result, a time, or only an earlier one of its key. */
 export type MessageState = 'ready' | 'leased' | 'delayed' | 'blocked';

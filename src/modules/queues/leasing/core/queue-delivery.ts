@@ -1,13 +1,8 @@
+import type { EndedLease, LeaseId, PendingRecord, PendingWrite } from '#engine/core/checkpoint.js';
+import { Delivery } from '#engine/core/delivery.js';
+import { placeOf } from '#engine/core/failure-cause.js';
 import type { AttemptFault, DebugInfo } from '#model/deliveries/delivery-shapes.js';
 import type { RetryOptions } from '#model/events/retry-options.js';
-import type {
-  EndedLease,
-  LeaseId,
-  PendingRecord,
-  PendingWrite,
-} from '#shared/delivery/core/checkpoint.js';
-import { Delivery } from '#shared/delivery/core/delivery.js';
-import { placeOf } from '#shared/delivery/core/failure-cause.js';
 import type { Failure } from './failures.js';
 
 /** This id sorts after every real lease, so an old receipt cannot acknowledge a redriven event. */

@@ -1,8 +1,5 @@
+import { storageMessages, type StorageLevel } from '#kits/subscriptions/domain/failure-storage.js';
 import type { Hold } from '#model/deliveries/lease-shapes.js';
-import {
-  storageMessages,
-  type StorageLevel,
-} from '#shared/subscriptions/domain/failure-storage.js';
 import { BRAKED_PER_SECOND } from './failure-brake.js';
 
 /** The state of a queue that hands out nothing at the moment. */

@@ -1,6 +1,6 @@
 /** When and how a message returns to the workers of a queue. Pure. */
+import type { RetrySchedule } from '#engine/core/retry-schedule.js';
 import { maxAttemptsOf } from '#model/events/retry-options.js';
-import type { RetrySchedule } from '#shared/delivery/core/retry-schedule.js';
 import type { QueueDelivery } from './queue-delivery.js';
 
 /** The settings that decide about a message whose delivery has failed. */

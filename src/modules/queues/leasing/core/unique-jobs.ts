@@ -1,13 +1,13 @@
-import type { DebounceOptions } from '#shared/delivery/core/debounce/bursts.js';
-import { supersede } from '#shared/delivery/core/debounce/supersede.js';
-import { NEAR_MS, type LaneDelays } from '#shared/delivery/core/delays/lane-delays.js';
-import type { Delivery } from '#shared/delivery/core/delivery.js';
-import { DueHeap } from '#shared/delivery/core/due-heap.js';
-import type { LaneChanges } from '#shared/delivery/core/lane/lane-journal.js';
-import type { Offer } from '#shared/delivery/core/lane/lane-options.js';
-import type { LaneParts } from '#shared/delivery/core/lane/lane-parts.js';
-import type { LaneRule } from '#shared/delivery/core/lane/lane-rules.js';
-import { isUnique } from '#shared/delivery/core/order-key.js';
+import type { DebounceOptions } from '#engine/core/debounce/bursts.js';
+import { supersede } from '#engine/core/debounce/supersede.js';
+import { NEAR_MS, type LaneDelays } from '#engine/core/delays/lane-delays.js';
+import type { Delivery } from '#engine/core/delivery.js';
+import { DueHeap } from '#engine/core/due-heap.js';
+import type { LaneChanges } from '#engine/core/lane/lane-journal.js';
+import type { Offer } from '#engine/core/lane/lane-options.js';
+import type { LaneParts } from '#engine/core/lane/lane-parts.js';
+import type { LaneRule } from '#engine/core/lane/lane-rules.js';
+import { isUnique } from '#engine/core/order-key.js';
 import { ofQueue } from './queue-delivery.js';
 
 /** A job that has left memory again, to return with further duplicates. */

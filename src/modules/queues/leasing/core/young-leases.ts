@@ -1,9 +1,9 @@
-import type { PackedLeases } from '#shared/delivery/core/checkpoint.js';
-import type { LaneSetup } from '#shared/delivery/core/lane.js';
-import type { LaneChanges } from '#shared/delivery/core/lane/lane-journal.js';
-import type { Offer } from '#shared/delivery/core/lane/lane-options.js';
-import type { LaneParts } from '#shared/delivery/core/lane/lane-parts.js';
-import { isUnique } from '#shared/delivery/core/order-key.js';
+import type { PackedLeases } from '#engine/core/checkpoint.js';
+import type { LaneSetup } from '#engine/core/lane.js';
+import type { LaneChanges } from '#engine/core/lane/lane-journal.js';
+import type { Offer } from '#engine/core/lane/lane-options.js';
+import type { LaneParts } from '#engine/core/lane/lane-parts.js';
+import { isUnique } from '#engine/core/order-key.js';
 import type { LeaseEnds } from './lease-ends.js';
 import type { QueueDelivery } from './queue-delivery.js';
 

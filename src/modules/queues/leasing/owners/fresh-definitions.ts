@@ -1,4 +1,4 @@
-import { waitAtMost } from '#common/async/wait.js';
+import { waitAtMost } from '#lib/async/wait.js';
 import { DEFINITION_MAX_AGE_MS } from '#model/subscriptions/queue-settings.js';
 
 /** After this time, workers go on with the known definitions, until Kafka responds again. */

@@ -1,7 +1,7 @@
-import { OwnerUnavailable } from '#shared/subscriptions/queue-owners/owner.js';
+import { OwnerUnavailable } from '#kits/subscriptions/queue-owners/owner.js';
 import { Receipts } from '../../domain/receipt.js';
-import type { PullSubscriber } from '../engine/pull-subscriber.js';
-import { QueueRun } from '../engine/testing/queue-run.js';
+import type { PullSubscriber } from '../runtime/pull-subscriber.js';
+import { QueueRun } from '../runtime/testing/queue-run.js';
 import { LocalOwner } from './local-owner.js';
 
 describe('an owner that loses a partition during a request', () => {

@@ -1,6 +1,14 @@
 import { setImmediate as nextTurn, setTimeout as pause } from 'node:timers/promises';
 import type { Counter } from 'prom-client';
 
+import type { LoggedEvent } from '#engine/runtime/ports.js';
+import { shapeFor, type ShapeListener } from '#kits/subscriptions/domain/shape-for.js';
+import {
+  OwnerUnavailable,
+  Turns,
+  WATCH_MS,
+  type Owner,
+} from '#kits/subscriptions/queue-owners/owner.js';
 import type {
   Cancellation,
   CancelResult,
@@ -18,14 +26,6 @@ import type {
 import { TransformFailed } from '#model/events/transform/transform.errors.js';
 import { transformFailureOf } from '#model/events/transform/transform.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
-import type { LoggedEvent } from '#shared/delivery/engine/ports.js';
-import { shapeFor, type ShapeListener } from '#shared/subscriptions/domain/shape-for.js';
-import {
-  OwnerUnavailable,
-  Turns,
-  WATCH_MS,
-  type Owner,
-} from '#shared/subscriptions/queue-owners/owner.js';
 import {
   leasedMessages,
   MAX_RESPONSE_BYTES,
@@ -36,8 +36,8 @@ import {
 import { ResultsNotSaved } from '../../domain/queues.errors.js';
 import type { Receipts } from '../../domain/receipt.js';
 import type { LaneListing } from '../core/lane-listing.js';
-import type { LeasedRun } from '../engine/lane-leases.js';
-import type { PullSubscriber } from '../engine/pull-subscriber.js';
+import type { LeasedRun } from '../runtime/lane-leases.js';
+import type { PullSubscriber } from '../runtime/pull-subscriber.js';
 import type { FreshDefinitions } from './fresh-definitions.js';
 import type { QueueSpans } from './queue-spans.js';
 

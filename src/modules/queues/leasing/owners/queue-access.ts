@@ -1,21 +1,21 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import { CLOCK, type Clock } from '#common/time/clock.js';
 import { keysState } from '#kafka/contracts/access.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
-import type { KeyState } from '#model/access/key-state.js';
-import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
-import { KeyInvalid } from '#shared/auth/auth.errors.js';
-import { requireUnexpired } from '#shared/auth/expiry.js';
-import { OpenTopics } from '#shared/auth/open-topics.js';
-import { seesSubscription } from '#shared/auth/permissions.js';
-import { ADMIN, type Principal } from '#shared/auth/principal.js';
-import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
+import { KeyInvalid } from '#kits/auth/auth.errors.js';
+import { requireUnexpired } from '#kits/auth/expiry.js';
+import { OpenTopics } from '#kits/auth/open-topics.js';
+import { seesSubscription } from '#kits/auth/permissions.js';
+import { ADMIN, type Principal } from '#kits/auth/principal.js';
+import { SubscriptionDirectory } from '#kits/subscriptions/subscription-directory.js';
 import {
   SubscriptionBroken,
   SubscriptionNotFound,
-} from '#shared/subscriptions/subscription.errors.js';
+} from '#kits/subscriptions/subscription.errors.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
+import type { KeyState } from '#model/access/key-state.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 
 /** Checks that a caller may use a queue, also while it waits for messages. */
 @Injectable()

@@ -1,11 +1,18 @@
 import { Injectable, Logger, Optional, type OnModuleDestroy } from '@nestjs/common';
 import { Counter } from 'prom-client';
 
-import { newUid } from '#common/entities/ids.js';
-import { JsonWriter } from '#common/json/json-writer.js';
-import { MetricsRegistry } from '#common/metrics/metrics-registry.js';
 import type { RequestClient } from '#kafka/transport/client/request-client.js';
 import { InjectRequestClient } from '#kafka/transport/tokens.js';
+import { DecodingReports } from '#kits/subscriptions/health/decoding-reports.js';
+import { OwnerDirectory } from '#kits/subscriptions/queue-owners/owner-directory.js';
+import { OwnerUnavailable } from '#kits/subscriptions/queue-owners/owner.js';
+import type { QueueRoutes } from '#kits/subscriptions/queue-owners/queue-routes.js';
+import type { RemoteOwner } from '#kits/subscriptions/queue-owners/remote-owner.js';
+import { SubscriptionDirectory } from '#kits/subscriptions/subscription-directory.js';
+import { EventTracer } from '#kits/telemetry/tracing/event-tracer.js';
+import { newUid } from '#lib/entities/ids.js';
+import { JsonWriter } from '#lib/json/json-writer.js';
+import { MetricsRegistry } from '#lib/metrics/metrics-registry.js';
 import type {
   Demand,
   LeasedOffsets,
@@ -13,17 +20,10 @@ import type {
   SettleResult,
   QueueCounts,
 } from '#model/deliveries/lease-shapes.js';
-import { DecodingReports } from '#shared/subscriptions/health/decoding-reports.js';
-import { OwnerDirectory } from '#shared/subscriptions/queue-owners/owner-directory.js';
-import { OwnerUnavailable } from '#shared/subscriptions/queue-owners/owner.js';
-import type { QueueRoutes } from '#shared/subscriptions/queue-owners/queue-routes.js';
-import type { RemoteOwner } from '#shared/subscriptions/queue-owners/remote-owner.js';
-import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
-import { EventTracer } from '#shared/telemetry/tracing/event-tracer.js';
 import { noMessages, type LeasedMessages } from '../../domain/message-list.js';
 import { Receipts } from '../../domain/receipt.js';
-import { PullDelivery } from '../engine/pull-delivery.js';
-import type { PullSubscriber } from '../engine/pull-subscriber.js';
+import { PullDelivery } from '../runtime/pull-delivery.js';
+import type { PullSubscriber } from '../runtime/pull-subscriber.js';
 import { FreshDefinitions } from './fresh-definitions.js';
 import { LocalOwner } from './local-owner.js';
 import { QueueSpans } from './queue-spans.js';

@@ -1,10 +1,10 @@
-import type { Settlement, SettleResult } from '#model/deliveries/lease-shapes.js';
 import {
   recordedSpans,
   SAMPLED,
   UNSAMPLED,
-} from '#shared/telemetry/tracing/testing/recorded-spans.js';
-import type { LeasedRun } from '../engine/lane-leases.js';
+} from '#kits/telemetry/tracing/testing/recorded-spans.js';
+import type { Settlement, SettleResult } from '#model/deliveries/lease-shapes.js';
+import type { LeasedRun } from '../runtime/lane-leases.js';
 import { MOST_TRACED_LEASES, QueueSpans } from './queue-spans.js';
 
 const queue = { uid: 'uid-1', id: 'payments', topic: 'orders' };

@@ -1,4 +1,9 @@
-import type { Span } from '#common/tracing/tracer.js';
+import {
+  tracedEvent,
+  type EventTracer,
+  type TracedEvent,
+} from '#kits/telemetry/tracing/event-tracer.js';
+import type { Span } from '#lib/tracing/tracer.js';
 import type {
   LeasedOffsets,
   LeaseName,
@@ -6,12 +11,7 @@ import type {
   SettleResult,
 } from '#model/deliveries/lease-shapes.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
-import {
-  tracedEvent,
-  type EventTracer,
-  type TracedEvent,
-} from '#shared/telemetry/tracing/event-tracer.js';
-import type { LeasedRun } from '../engine/lane-leases.js';
+import type { LeasedRun } from '../runtime/lane-leases.js';
 
 /** The most leases whose traces are kept. Expired leases are never settled, and would pile up. */
 export const MOST_TRACED_LEASES = 10_000;

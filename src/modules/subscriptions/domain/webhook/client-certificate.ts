@@ -1,10 +1,10 @@
 import { createPrivateKey, X509Certificate, type KeyObject } from 'node:crypto';
 import { createSecureContext } from 'node:tls';
 
-import { errorCode } from '#common/errors/error-code.js';
+import type { InputOf } from '#kits/subscriptions/file-settings/domain/s3-definition.js';
+import { errorCode } from '#lib/errors/error-code.js';
 import type { ClientCertificate } from '#model/subscriptions/webhook-credentials.js';
 import { HIDDEN_VALUE } from '#model/subscriptions/webhook-settings.js';
-import type { InputOf } from '#shared/subscriptions/file-settings/domain/s3-definition.js';
 import { WebhookCredentialsInvalid } from './webhook.errors.js';
 
 /** The field `webhook.clientCertificate` in a request. */

@@ -1,5 +1,5 @@
 /** The filters that customers can write and read: lists of event types. */
-import { isJsonObject } from '#common/json/json-object.js';
+import { isJsonObject } from '#lib/json/json-object.js';
 import type { FilterExpression } from '#model/subscriptions/subscription-state.js';
 
 /** Whether a text is a pattern such as `order.*`, which matches the types that start with `order.`. */

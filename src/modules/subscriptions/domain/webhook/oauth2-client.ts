@@ -1,6 +1,6 @@
-import * as s from '#common/json/schema.js';
+import type { InputOf } from '#kits/subscriptions/file-settings/domain/s3-definition.js';
+import * as s from '#lib/json/schema.js';
 import { oauth2Schema, type OAuth2Client } from '#model/subscriptions/webhook-credentials.js';
-import type { InputOf } from '#shared/subscriptions/file-settings/domain/s3-definition.js';
 import { requireWebhookUrl } from './webhook-url.js';
 import { WebhookCredentialsInvalid, WebhookUrlInvalid } from './webhook.errors.js';
 

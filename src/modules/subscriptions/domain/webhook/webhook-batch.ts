@@ -1,4 +1,4 @@
-import * as s from '#common/json/schema.js';
+import * as s from '#lib/json/schema.js';
 import { flowOf, type FlowSettings, type Ordering } from '#model/subscriptions/flow-settings.js';
 import type { KindAndSettings } from '#model/subscriptions/subscription-state.js';
 import {

@@ -1,4 +1,4 @@
-import * as s from '#common/json/schema.js';
+import * as s from '#lib/json/schema.js';
 import type { SubscriptionInput } from '#model/subscriptions/subscription-shapes.js';
 import {
   webhookFields,

@@ -1,10 +1,10 @@
-import type { CloudEvent } from '#model/events/cloud-event.js';
-import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
-import { inTopic } from '#model/subscriptions/subscription-topics.js';
 import {
   rematchOffset,
   SubscriptionMatcher,
-} from '#shared/subscriptions/domain/subscription-matcher.js';
+} from '#kits/subscriptions/domain/subscription-matcher.js';
+import type { CloudEvent } from '#model/events/cloud-event.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
+import { inTopic } from '#model/subscriptions/subscription-topics.js';
 import { selectTopics, type Selection, type TopicName } from './webhook-topics.js';
 
 const bills = { topic: 'bills', topicUid: 'b1' };

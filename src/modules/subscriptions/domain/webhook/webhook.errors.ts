@@ -1,5 +1,5 @@
-import { errorClass } from '#common/errors/millrace-error.js';
-import { FieldInvalid } from '#common/http/request-errors.js';
+import { errorClass } from '#lib/errors/millrace-error.js';
+import { FieldInvalid } from '#lib/http/request-errors.js';
 
 /**
  * The webhook's `url` is missing, is not an absolute http or https URL, is too long, or has a user

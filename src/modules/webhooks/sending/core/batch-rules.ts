@@ -1,5 +1,5 @@
-import type { StoredBatch } from '#shared/delivery/core/checkpoint.js';
-import type { RetrySchedule } from '#shared/delivery/core/retry-schedule.js';
+import type { StoredBatch } from '#engine/core/checkpoint.js';
+import type { RetrySchedule } from '#engine/core/retry-schedule.js';
 
 /** A batch closes as soon as it reaches one of these limits. */
 export interface BatchLimits {

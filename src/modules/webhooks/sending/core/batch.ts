@@ -1,5 +1,5 @@
-import type { KeptRecord, StoredBatch } from '#shared/delivery/core/checkpoint.js';
-import { Delivery } from '#shared/delivery/core/delivery.js';
+import type { KeptRecord, StoredBatch } from '#engine/core/checkpoint.js';
+import { Delivery } from '#engine/core/delivery.js';
 
 /** A webhook's delivery, which may be sent in a batch. */
 export class BatchMember extends Delivery {

@@ -1,11 +1,11 @@
+import type { LaneRow, StoredBatch } from '#engine/core/checkpoint.js';
+import { Lane, type LaneSetup } from '#engine/core/lane.js';
+import type { LaneChanges, LaneJournal } from '#engine/core/lane/lane-journal.js';
+import { pushKind, type LaneKind } from '#engine/core/lane/lane-options.js';
+import { DELIVERY_BYTES } from '#engine/core/lane/lane-reading.js';
+import type { LaneRule } from '#engine/core/lane/lane-rules.js';
+import { dueUnder, type PauseWithEnd } from '#engine/core/retry-schedule.js';
 import type { AttemptFault } from '#model/deliveries/delivery-shapes.js';
-import type { LaneRow, StoredBatch } from '#shared/delivery/core/checkpoint.js';
-import { Lane, type LaneSetup } from '#shared/delivery/core/lane.js';
-import type { LaneChanges, LaneJournal } from '#shared/delivery/core/lane/lane-journal.js';
-import { pushKind, type LaneKind } from '#shared/delivery/core/lane/lane-options.js';
-import { DELIVERY_BYTES } from '#shared/delivery/core/lane/lane-reading.js';
-import type { LaneRule } from '#shared/delivery/core/lane/lane-rules.js';
-import { dueUnder, type PauseWithEnd } from '#shared/delivery/core/retry-schedule.js';
 import { BatchFill, nextPauseOf, type BatchLimits } from './batch-rules.js';
 import { Batch, BatchMember } from './batch.js';
 

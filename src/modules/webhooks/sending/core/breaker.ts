@@ -1,5 +1,5 @@
-import type { Delivery } from '#shared/delivery/core/delivery.js';
-import type { Lane } from '#shared/delivery/core/lane.js';
+import type { Delivery } from '#engine/core/delivery.js';
+import type { Lane } from '#engine/core/lane.js';
 
 /** Settings of a breaker. */
 export interface BreakerOptions {

@@ -1,5 +1,5 @@
-import type { Delivery } from '#shared/delivery/core/delivery.js';
-import type { Lane } from '#shared/delivery/core/lane.js';
+import type { Delivery } from '#engine/core/delivery.js';
+import type { Lane } from '#engine/core/lane.js';
 
 /** More failures in a row open the breaker, unless they are known bad events. */
 const MOST_SUSPECTS = 100;

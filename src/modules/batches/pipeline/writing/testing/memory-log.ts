@@ -1,7 +1,7 @@
-import { WaitQueue } from '#common/async/wait-queue.js';
 import type { LogSlice, PartitionReader, PartitionReadOptions } from '#kafka/client/event-log.js';
 import { LogOffsetOutOfRange, LogTopicGone } from '#kafka/client/log.errors.js';
 import { recordAt } from '#kafka/client/testing/log-record.js';
+import { WaitQueue } from '#lib/async/wait-queue.js';
 import type { LogRecord } from '#model/log/log-record.js';
 import type { WriterServices } from '../writer-ports.js';
 

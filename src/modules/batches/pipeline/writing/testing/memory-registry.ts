@@ -1,6 +1,6 @@
+import { RegistryUnavailable } from '#kits/schema-registry/registry.errors.js';
 import type { CloudEvent } from '#model/events/cloud-event.js';
 import { fromRecord, type ReadRecord } from '#model/events/codec/kafka-binding.js';
-import { RegistryUnavailable } from '#shared/schema-registry/registry.errors.js';
 import type { Decoder } from '../../reading/select-events.js';
 
 const schemaOf = ({ key }: ReadRecord): string => String(key)[0]!;

@@ -1,10 +1,10 @@
 import { setImmediate as tick } from 'node:timers/promises';
 
-import { Semaphore } from '#common/async/semaphore.js';
+import { DeliveryCounts } from '#kits/subscriptions/domain/delivery-counts.js';
+import { AttemptTally } from '#kits/telemetry/attempt-log/attempt-tally.js';
+import { Semaphore } from '#lib/async/semaphore.js';
 import type { Gap } from '#model/log/position.js';
 import type { BatchSettings } from '#model/subscriptions/batch-settings.js';
-import { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
-import { AttemptTally } from '#shared/telemetry/attempt-log/attempt-tally.js';
 import type { Destination, Draft, DraftOptions } from '../../../domain/ports.js';
 import { movedTo, type Progress } from '../../../domain/progress.js';
 import { PartitionWriter } from '../partition-writer.js';

@@ -1,10 +1,10 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
 import { LogDiskFull, LogUnavailable } from '#kafka/client/log.errors.js';
-import type { AcceptedEvent } from '#shared/publishing/domain/accept-event.js';
-import type { PublishOutcome } from '#shared/publishing/domain/stored-events.js';
-import { RESERVATION_HEADER } from '../reservation-terms.js';
+import type { AcceptedEvent } from '#kits/publishing/domain/accept-event.js';
+import type { PublishOutcome } from '#kits/publishing/domain/stored-events.js';
 import type { Reservation, ReservationStore, StoredOffsets, TopicLog } from '../ports.js';
+import { RESERVATION_HEADER } from '../reservation-terms.js';
 
 /** A record of the simulated log. */
 export interface SimulatedRecord {

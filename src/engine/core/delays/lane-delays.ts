@@ -1,0 +1,394 @@
+import { groupBy } from '#lib/collections/group-by.js';
+import type { Burst, PendingRecord } from '../checkpoint.js';
+import type { Delivery } from '../delivery.js';
+import type { LaneChanges } from '../lane/lane-journal.js';
+import type { LaneOptions } from '../lane/lane-options.js';
+import type { LaneParts } from '../lane/lane-parts.js';
+import type { LaneRule } from '../lane/lane-rules.js';
+import { isUnique } from '../order-key.js';
+import { DeferredKeys } from './deferred-keys.js';
+
+/** A delivery that is due within this time is near. All others are distant. */
+export const NEAR_MS = 5_000;
+const READ_ON_MS = 60_000;
+/** With more retries in memory, most checkpoints look only at the new failures. */
+const MANY_RETRIES = 256;
+const REVIEW_MANY_EVERY_MS = 500;
+
+/** A subscription, as its lanes use it to defer deliveries. Times are Unix milliseconds. */
+export interface DelayKeeper {
+  readonly now: number;
+  /** Whether the subscription may have `delayed` rows. */
+  readonly hasRows: boolean;
+  /** Whether those rows are being read. */
+  readonly isRecalling: boolean;
+  /** Whether the receiver takes no events at present. */
+  readonly isDown: boolean;
+  /** Whether a retry should stay in memory, because it may be needed before its time. */
+  keeps(delivery: Delivery): boolean;
+  /** A row may be due at this time. -Infinity forces a search. */
+  deferred(due: number): void;
+}
+
+/** The settings of a lane's delays. */
+export interface DelayOptions extends LaneOptions {
+  /** Without this option, all deliveries stay in memory. */
+  readonly keeper?: DelayKeeper;
+}
+
+/** Moves a delivery's burst from the lane's debouncing to its row, and back. */
+interface BurstStore {
+  take(delivery: Delivery): Burst | undefined;
+  /** Whether the lane has no room for further debounced keys. */
+  isFull(): boolean;
+  put(delivery: Delivery, burst: Burst): void;
+}
+
+/**
+ * Keeps deliveries that wait for a time from filling a lane: delayed messages, retries, and the
+ * events behind their keys. Such a delivery is deferred: it becomes a `delayed` row, leaves memory,
+ * and counts against no limit of the lane. It is recalled when it is nearly due (ADR 269). Pure.
+ */
+export class LaneDelays implements LaneRule {
+  readonly keys: DeferredKeys;
+  /** Recalled deliveries that wait for their attempt. They have a limit of their own. */
+  readonly recalled = new Set<Delivery>();
+  /** The lane must learn its `delayed` rows from this offset on, before it reads there again. */
+  unknownFrom: number | undefined;
+  /** False if the last review has skipped retries, so that the lane needs another one. */
+  isReviewed = true;
+  private reviewedAt = -Infinity;
+  /** Deliveries in memory that keep a key's order, and whose first due time is distant. */
+  private readonly distant = new Set<Delivery>();
+  /** Deliveries in memory that have failed. */
+  private readonly retries = new Set<Delivery>();
+  /** Those of them that have failed since the last review. */
+  private readonly newFailures = new Set<Delivery>();
+  /** The deliveries that are `deferring` or `recalling`, and what they need on their return. */
+  private readonly moving = new Map<Delivery, { burst?: Burst | undefined; isHeld?: true }>();
+  /** The newest deferred offset at the last `keepOvertaken`, and how many were deferred since. */
+  private overtaking = { from: 0, count: 0 };
+  /** The new events that were deferred during an outage, and until when they count. */
+  private whileDown = { count: 0, until: 0 };
+  /** Ends of pauses that the store does not have yet, and whether the last search missed one. */
+  private unsavedShifts = 0;
+  private missesShift = false;
+
+  constructor(
+    private readonly options: DelayOptions,
+    private readonly parts: LaneParts,
+    private readonly bursts: BurstStore,
+  ) {
+    this.keys = new DeferredKeys(parts, options);
+    if (options.row?.hasDelayed) options.keeper?.deferred(-Infinity);
+  }
+
+  /**
+   * An outage must not turn the backlog behind deferred keys into rows. But the lane reads on once a
+   * minute, because it may have no event for a probe yet.
+   */
+  get overflows(): boolean {
+    const { count, until } = this.whileDown;
+    return count > this.options.limits.maxWaiting && this.keeper.isDown && this.keeper.now < until;
+  }
+
+  get stopsReading(): boolean {
+    return this.unknownFrom !== undefined || this.overflows;
+  }
+
+  /** Whether a delivery waits for a retry or a long delay, or behind one that does. */
+  holdsUp(delivery: Delivery): boolean {
+    const first = this.parts.order.firstOf(delivery);
+    return first.isRetry || this.distant.has(delivery) || this.distant.has(first);
+  }
+
+  /** Looks at a delivery that was read, restored or recalled. */
+  admit(delivery: Delivery): void {
+    const { state, orderKey, isRetry, operationId, due } = delivery;
+    if (isRetry) this.retries.add(delivery);
+    if (isRetry || operationId !== null || !this.parts.kind.hasDelays) return;
+    // Debounce needs its deliveries in memory, so that a newer event can supersede them.
+    if (this.parts.rules.schedules(delivery) || (due ?? 0) <= this.keeper.now + NEAR_MS) return;
+    // One that was recalled early, to merge, must not take the room of those that are due.
+    this.recalled.delete(delivery);
+    if (orderKey !== null) this.distant.add(delivery);
+    else if (state === 'retrying') this.deferLine(delivery);
+  }
+
+  /** Defers a new delivery if it may follow deferred ones of its key. @returns whether it did */
+  follow(delivery: Delivery): boolean {
+    if (!this.keys.takeFollower(delivery)) return false;
+    const { now, isDown } = this.keeper;
+    if (now >= this.whileDown.until) this.whileDown = { count: 0, until: now + READ_ON_MS };
+    if (isDown) this.whileDown.count += 1;
+    this.defer(delivery);
+    return true;
+  }
+
+  /**
+   * Prepares a checkpoint. A few distant retries stay in memory, which spares most subscriptions the
+   * searches. When rows get scarce, even near ones leave. New failures go first, because this
+   * checkpoint writes their rows anyway.
+   */
+  reviewRetries(): void {
+    const { budget, limits, keeper } = this.options;
+    this.isReviewed = true;
+    if (keeper === undefined || this.retries.size === 0) return;
+    const hasMany = this.retries.size > MANY_RETRIES;
+    if (hasMany || budget.isFilling) this.deferRetries(this.newFailures, budget.isFilling, 0);
+    this.newFailures.clear();
+    const isCrowded = budget.isCrowded || this.parts.rows.pinned > limits.lookAhead;
+    if (hasMany && !isCrowded && Math.abs(keeper.now - this.reviewedAt) < REVIEW_MANY_EVERY_MS) {
+      this.isReviewed = false;
+      return;
+    }
+    this.reviewedAt = keeper.now;
+    this.deferRetries(this.retries, isCrowded, limits.keptRetries);
+  }
+
+  /** @param kept how many distant retries may stay, unless the lane is crowded */
+  private deferRetries(retries: Iterable<Delivery>, isCrowded: boolean, kept: number): void {
+    const { keeper } = this;
+    const { limits } = this.options;
+    const { order, rows, rules } = this.parts;
+    const { now, isDown } = keeper;
+    // Debounce collapses only events in memory, so its keys leave as late as possible.
+    let places = rules.readsAhead === 'records' ? Infinity : kept;
+    for (const delivery of retries) {
+      if (delivery.state !== 'retrying' || delivery.skipsSchedule) continue;
+      const inMs = delivery.startsAt - now;
+      if (inMs > NEAR_MS) this.recalled.delete(delivery);
+      if (!isCrowded && (inMs <= NEAR_MS || (places -= 1) >= 0)) continue;
+      const followers = order.followers(delivery);
+      // One short pause must not turn the whole backlog of a busy key into rows.
+      const isBrief = delivery.attempts <= 1 && inMs <= 2 * NEAR_MS;
+      if (isBrief && followers.length > limits.maxWaiting) continue;
+      const isNeeded = keeper.keeps(delivery) || (delivery.isEarly(now) && inMs <= NEAR_MS);
+      if (!this.recalled.has(delivery) && (!isNeeded || rows.full)) this.deferLine(delivery);
+      else if (isCrowded && !isDown && followers[0]) this.deferLine(followers[0]);
+    }
+  }
+
+  /**
+   * Defers a queue's ordered messages that would fill the lane's memory or its rows.
+   * @param readBefore deliveries that were read earlier have waited long for their key
+   */
+  reviewKeys(readBefore: number): void {
+    const { budget, limits } = this.options;
+    const nearUntil = this.keeper.now + NEAR_MS;
+    const isCrowded = !budget.mayPark || this.distant.size > limits.catchUpWaiting / 2;
+    const candidates: Delivery[] = [];
+    for (const delivery of this.distant) {
+      if ((delivery.due ?? 0) <= nearUntil) this.distant.delete(delivery);
+      else if (delivery.state === 'retrying' && isCrowded) candidates.push(delivery);
+    }
+    for (const delivery of budget.mayPark ? [] : this.parts.contents.withoutRow) {
+      if (delivery.readAt > readBefore) break;
+      if (delivery.state === 'blocked' && !this.parts.rules.schedules(delivery))
+        candidates.push(delivery);
+    }
+    for (const [first] of groupBy(candidates, ({ orderKey }) => orderKey).values())
+      this.deferLine(first!);
+  }
+
+  /** The redriven and resent deliveries in memory, without the recalled ones. */
+  get redriven(): readonly Delivery[] {
+    const { rows } = this.options.budget;
+    return [...rows].filter((each) => each.operationId !== null && !this.recalled.has(each));
+  }
+
+  /**
+   * Defers redriven deliveries that wait for their tenant or key, so that those of others can follow.
+   * @returns how many deliveries leave
+   */
+  deferLimitedRedrives(): number {
+    const { size } = this.moving;
+    const waiting = this.redriven.filter(
+      (each) => each.state === 'blocked' || this.parts.order.limits.waitsFor(each),
+    );
+    for (const [first] of groupBy(waiting, (each) => each.orderKey ?? each).values())
+      this.deferLine(first!);
+    return this.moving.size - size;
+  }
+
+  /** Defers a waiting delivery and all later ones of its key, if that is safe. */
+  deferLine(first: Delivery): void {
+    if (first.orderKey === null) this.parts.order.withdraw(first);
+    const line = first.orderKey === null ? [first] : this.keys.takeTail(first);
+    for (const delivery of line) this.defer(delivery);
+  }
+
+  /**
+   * Call it before `heir` supersedes a delivery whose time it has taken. The room of a recalled one
+   * stays in use, or a queue without workers would recall all its rows.
+   * @returns whether the heir's row now counts as recalled
+   */
+  passOn(delivery: Delivery, heir: Delivery): boolean {
+    this.dismiss(heir);
+    this.admit(heir);
+    if (!this.recalled.has(delivery) || this.options.budget.pinned.has(heir)) return false;
+    this.recalled.add(heir);
+    return true;
+  }
+
+  /** Call it before each read of the lane's `delayed` rows. */
+  beginSearch(): void {
+    this.keys.beginSearch();
+    this.missesShift = this.unsavedShifts > 0;
+  }
+
+  /** Whether a row is up to date, and the lane knows every event that it may have to wait for. */
+  mayRecall(stored: PendingRecord, liveOffset: number): boolean {
+    const { position } = this.parts;
+    if (stored.pause !== null && this.missesShift) return false;
+    if (stored.keySlot === undefined) return true;
+    if (position.isSearching || (stored.burst && (this.stopsReading || this.bursts.isFull())))
+      return false;
+    const isRead =
+      stored.offset <= position.unreadFrom(liveOffset) || stored.topicId !== this.options.topicId;
+    return isRead && this.keys.hasSeenAllBefore(stored);
+  }
+
+  /**
+   * Takes a `delayed` row. Its delivery waits until a checkpoint has changed the row: a new owner
+   * does not load `delayed` rows, so it would accept an ack and deliver the event again.
+   * @returns undefined if the event is still in memory
+   */
+  recall(stored: PendingRecord, readAt: number): Delivery | undefined {
+    const { contents, journal } = this.parts;
+    if (contents.deliveries.find(stored) !== undefined) return undefined;
+    const delivery = contents.addStored(stored, readAt);
+    delivery.restartIfAhead(this.keeper.now);
+    delivery.recall();
+    this.moving.set(delivery, { burst: stored.burst });
+    this.recalled.add(delivery);
+    if (stored.keySlot !== undefined) this.keys.recall(delivery, stored.keySlot);
+    journal.write(delivery);
+    return delivery;
+  }
+
+  /** Returns a delivery that is `deferring` or `recalling` to the lane's order. */
+  reenter(delivery: Delivery): void {
+    const { order, position, rows, journal } = this.parts;
+    const { burst, isHeld = position.isSearching } = this.moving.get(delivery)!;
+    const { isRetry, orderKey, due } = delivery;
+    this.moving.delete(delivery);
+    this.keys.returned(delivery);
+    rows.count(delivery);
+    // It has waited only for its key. As a new event, it need not wait for all older retries.
+    // A unique job keeps its time, and with that its place if it is deferred again.
+    const isNew = !isRetry && orderKey !== null && !isUnique(orderKey);
+    if (isNew && due! <= this.keeper.now) delivery.clearDue();
+    if (burst) this.bursts.put(delivery, burst);
+    order.enter(delivery);
+    if (isHeld && delivery.keepsOrder) {
+      // A newer filter may still match an earlier event of its key.
+      order.hold([delivery]);
+      journal.rowMoved();
+    }
+    if (burst || delivery.state === 'blocked') this.recalled.delete(delivery);
+    if (isRetry || isUnique(orderKey)) this.admit(delivery);
+  }
+
+  /** The lane is about to read settled events again, from this offset on. */
+  readsAgain(from: number): void {
+    for (const [{ offset }, move] of this.moving) if (offset > from) move.isHeld = true;
+    if (this.options.keeper?.hasRows !== true) return;
+    this.unknownFrom = Math.min(from, this.unknownFrom ?? from);
+    this.keeper.deferred(-Infinity);
+  }
+
+  /** Takes the offsets of all `delayed` rows from `from` on. See `unknownFrom`. */
+  learn(from: number, offsets: readonly number[]): void {
+    for (const offset of offsets) this.parts.contents.skipAt(offset);
+    if (from === this.unknownFrom) this.unknownFrom = undefined;
+  }
+
+  /** A pause has ended, which postpones the rows of retries with the next checkpoint. */
+  shifted(): void {
+    this.unsavedShifts += 1;
+    this.missesShift = true;
+  }
+
+  /** A delivery no longer waits for its time. */
+  dismiss(delivery: Delivery): void {
+    if (this.recalled.size > 0) this.recalled.delete(delivery);
+    if (this.distant.size > 0) this.distant.delete(delivery);
+  }
+
+  failed(delivery: Delivery): void {
+    this.dismiss(delivery);
+    if (!delivery.isRetry) return;
+    this.retries.add(delivery);
+    this.newFailures.add(delivery);
+  }
+
+  left(delivery: Delivery): void {
+    this.dismiss(delivery);
+    if (this.retries.size > 0 && this.retries.delete(delivery)) this.newFailures.delete(delivery);
+    if (this.moving.size > 0) this.moving.delete(delivery);
+    this.keys.forget(delivery);
+  }
+
+  /** It also stops counting recalled deliveries that are now held for a changed filter. */
+  dropped(): void {
+    for (const each of this.distant) if (each.state === 'finished') this.distant.delete(each);
+    for (const each of this.recalled) if (each.state === 'blocked') this.recalled.delete(each);
+  }
+
+  collect(changes: LaneChanges): LaneChanges {
+    for (const [index, delivery] of changes.written.entries()) {
+      const burst = this.moving.get(delivery)?.burst;
+      if (burst) Object.assign(changes.writes[index]!, { burst });
+    }
+    return this.keys.collect(changes);
+  }
+
+  /** Deferred deliveries leave memory now, and recalled ones enter the lane's order. */
+  stored(changes: LaneChanges): void {
+    this.unsavedShifts -= changes.shifts.length;
+    // The next row of a freed key may be due already, so request a search now.
+    if (this.keys.stored(changes)) this.keeper.deferred(0);
+    for (const [index, delivery] of changes.written.entries()) {
+      if (delivery.state === 'recalling') this.reenter(delivery);
+      if (delivery.state === 'deferring' && changes.writes[index]?.state === 'delayed')
+        this.endDeferred(delivery);
+    }
+  }
+
+  private get keeper(): DelayKeeper {
+    return this.options.keeper!;
+  }
+
+  /** Stores a withdrawn delivery as `delayed` with the next checkpoint. */
+  private defer(delivery: Delivery): void {
+    this.dismiss(delivery);
+    this.moving.set(delivery, { burst: this.bursts.take(delivery) });
+    this.parts.rows.uncount(delivery);
+    if (!delivery.due) delivery.makeDueSince(this.keeper.now);
+    delivery.defer();
+    this.parts.journal.write(delivery);
+  }
+
+  /** Removes a deferred delivery from memory, because its row is stored now. */
+  private endDeferred(delivery: Delivery): void {
+    this.keeper.deferred(delivery.isRequested ? 0 : delivery.due!);
+    this.parts.contents.leaveToRow(delivery);
+    if (delivery.isRetry) return;
+    this.overtaking.count += 1;
+    if (this.overtaking.count > this.options.limits.maxWaiting) this.keepOvertaken(delivery.offset);
+  }
+
+  /**
+   * Gives rows to old ready events, so that the floor can pass them and the many deferred events
+   * after them. Until it does, the lane remembers each deferred offset, and a new owner loads the
+   * row of each.
+   */
+  private keepOvertaken(offset: number): void {
+    for (const delivery of this.parts.contents.withoutRow) {
+      const isOvertaken = delivery.state === 'ready' && delivery.offset < this.overtaking.from;
+      if (isOvertaken && !this.parts.rows.full) this.parts.rows.keep(delivery);
+    }
+    this.overtaking = { from: offset, count: 0 };
+  }
+}

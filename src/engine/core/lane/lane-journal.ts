@@ -1,0 +1,318 @@
+import type { OperationStep } from '#kits/subscriptions/domain/operation.js';
+import type { EventSummary } from '#model/deliveries/delivery-shapes.js';
+import type { AckResult } from '#model/deliveries/lease-shapes.js';
+import type { Gap } from '#model/log/position.js';
+import type {
+  CountedOnce,
+  EarlyCause,
+  EarlyEnd,
+  PendingEnd,
+  PendingWrite,
+  LaneGap,
+  LaneRow,
+  MessageEnd,
+  OutcomeWrite,
+  ResultWrite,
+  RetryShift,
+  FailedRetry,
+  FreedKey,
+} from '../checkpoint.js';
+import type { Delivery } from '../delivery.js';
+import { slotOf, storedOrderKey } from '../order-key.js';
+
+/** One lane's part of a checkpoint. */
+export interface LaneChanges {
+  readonly row: LaneRow | undefined;
+  readonly writes: readonly PendingWrite[];
+  readonly ends: readonly PendingEnd[];
+  readonly earlyEnds: readonly EarlyEnd[];
+  readonly freedKeys?: readonly FreedKey[];
+  readonly results: readonly ResultWrite[];
+  readonly outcomes: readonly OutcomeWrite[];
+  readonly shifts: readonly (RetryShift & CountedOnce)[];
+  readonly gaps: readonly LaneGap[];
+  readonly operations: readonly (OperationStep & CountedOnce)[];
+  readonly failedRetries: readonly FailedRetry[];
+  /** The deliveries of `writes`, in the same order. */
+  readonly written: readonly Delivery[];
+  /** Deliveries that have ended. Their keys go on once the checkpoint is stored. */
+  readonly ended: readonly Delivery[];
+  /** Once the checkpoint is stored, no new owner reads an offset below this one. */
+  readonly coveredBelow: number;
+}
+
+/** The properties of a checkpoint that its lanes need. */
+export interface CheckpointMoment {
+  readonly floor: number;
+  readonly sequence: number;
+  /** When another owner may repeat an attempt that is running now, Unix ms. */
+  readonly inFlightDue: number;
+}
+
+/** The properties of a checkpoint that one lane's journal needs. */
+export interface JournalMoment extends Omit<CheckpointMoment, 'floor'> {
+  /** Offsets of `topicId` below this are not read again after the checkpoint. */
+  readonly coveredBelow: number;
+  readonly topicId: string;
+}
+
+type Position = Pick<Delivery, 'offset' | 'topicId'>;
+
+/** Creates the summary of a delivery's event for lists. The delivery's record is in memory. */
+export type Summarise = (delivery: Delivery) => EventSummary;
+
+/** Describes the end of a delivery; undefined: its subscription publishes no outcome for it. */
+export type OutcomeOf = (
+  delivery: Delivery,
+  end: MessageEnd,
+  result?: AckResult | null,
+) => OutcomeWrite | undefined;
+
+/** Dependencies of a journal. */
+export interface JournalOptions {
+  readonly subscriptionUid: string;
+  readonly summarise: Summarise;
+  readonly outcomeOf?: OutcomeOf | undefined;
+  /** Whether rows of waiting events contain their records. Otherwise only dead letters do. */
+  readonly keepsRecords: boolean;
+  /** See `LaneRows.pin`. */
+  readonly pinned: ReadonlySet<Delivery>;
+  /** Unix milliseconds; null: the lane has no clock. */
+  readonly now?: () => number | null;
+}
+
+const stateOf = (
+  delivery: Delivery,
+  { keepsRecords, pinned }: JournalOptions,
+): PendingWrite['state'] => {
+  if (delivery.state === 'dead-lettering') return 'dead';
+  if (delivery.state === 'acknowledged') return 'done';
+  if (delivery.state === 'deferring') return 'delayed';
+  // The record is only in the log. For a `retry`, a new owner would look in the row and miss it.
+  if (keepsRecords && !delivery.rowHasRecord && delivery.record === undefined) return 'parked';
+  const waits =
+    delivery.state === 'blocked' || (delivery.state === 'ready' && pinned.has(delivery));
+  if (waits && delivery.due === null && !delivery.rowHasRecord) {
+    return 'parked';
+  }
+  return 'retry';
+};
+
+/** Collects a lane's changes and keeps them until they are stored. Pure. */
+export class LaneJournal {
+  /** Offsets that were settled since the lane's row was stored. */
+  unsaved: number[] = [];
+  private readonly dirty = new Set<Delivery>();
+  private ended: Position[] = [];
+  private earlyEnds: EarlyEnd[] = [];
+  /** Rows in the state `done`, kept until the stored floor has passed them. */
+  private readonly done = new Map<string, Position>();
+  private results: ResultWrite[] = [];
+  private outcomes: OutcomeWrite[] = [];
+  private shifts: (RetryShift & Partial<CountedOnce>)[] = [];
+  private gaps: Gap[] = [];
+  private operations: (OperationStep & Partial<CountedOnce>)[] = [];
+  private failedRetries: FailedRetry[] = [];
+  private rowChanged = false;
+  private waitingKeys: Delivery[] = [];
+
+  constructor(private readonly options: JournalOptions) {}
+
+  /** Whether there are changes that cannot wait until the floor moves. */
+  get hasChanges(): boolean {
+    return (
+      this.rowChanged ||
+      this.waitingKeys.length > 0 ||
+      this.dirty.size > 0 ||
+      this.ended.length > 0 ||
+      this.results.length > 0 ||
+      this.outcomes.length > 0 ||
+      this.shifts.length > 0 ||
+      this.gaps.length > 0 ||
+      this.operations.length > 0 ||
+      this.failedRetries.length > 0
+    );
+  }
+
+  /** Whether `done` rows wait for the stored floor to pass them. */
+  get hasDone(): boolean {
+    return this.done.size > 0;
+  }
+
+  /** The rows that the next checkpoint ends. */
+  get endingRows(): readonly Position[] {
+    return this.ended;
+  }
+
+  hasUnsavedEnd(offset: number): boolean {
+    return this.unsaved.includes(offset) || this.ended.some((end) => end.offset === offset);
+  }
+
+  rowMoved(): void {
+    this.rowChanged = true;
+  }
+
+  write(delivery: Delivery): void {
+    this.dirty.add(delivery);
+  }
+
+  dropWrite(delivery: Delivery): void {
+    this.dirty.delete(delivery);
+  }
+
+  willWrite(delivery: Delivery): boolean {
+    return this.dirty.has(delivery);
+  }
+
+  /** Records the end of a delivery. If it may have a row, the row ends too. */
+  end(delivery: Delivery): void {
+    this.dirty.delete(delivery);
+    if (delivery.rowState !== 'none') this.ended.push(delivery);
+  }
+
+  /** Records why an event was not delivered. The lane's row stores that it is settled. */
+  endedEarly({ topicId, offset }: Position, cause: EarlyCause): void {
+    this.earlyEnds.push({ subscriptionUid: this.options.subscriptionUid, topicId, offset, cause });
+    this.rowMoved();
+  }
+
+  /** Keeps the key of an ended delivery blocked until a checkpoint has stored the end. */
+  keyWaits(delivery: Delivery): void {
+    this.waitingKeys.push(delivery);
+  }
+
+  /** Records a stored row in the state `done`. */
+  found(offset: number, topicId: string): void {
+    this.done.set(`${topicId}/${offset}`, { offset, topicId });
+  }
+
+  /** Cancels the end of a row that is needed again. @returns whether it was ending or `done` */
+  revived({ offset, topicId }: Position): boolean {
+    if (this.done.size === 0 && this.ended.length === 0) return false;
+    const wasDone = this.done.delete(`${topicId}/${offset}`);
+    const isSame = (end: Position): boolean => end.offset === offset && end.topicId === topicId;
+    if (!this.ended.some(isSame)) return wasDone;
+    this.ended = this.ended.filter((end) => !isSame(end));
+    return true;
+  }
+
+  result(write: ResultWrite): void {
+    this.results.push(write);
+  }
+
+  /** Call it in the same turn of the event loop as the end, so that one checkpoint stores both. */
+  outcome(delivery: Delivery, end: MessageEnd, result?: AckResult | null): void {
+    const write = this.options.outcomeOf?.(delivery, end, result);
+    if (write !== undefined) this.outcomes.push(write);
+  }
+
+  shift(byMs: number): void {
+    this.shifts.push({ byMs });
+  }
+
+  /** Records events that were gone before they were delivered. */
+  gap(gap: Gap): void {
+    this.gaps.push(gap);
+  }
+
+  step(step: OperationStep): void {
+    this.operations.push(step);
+  }
+
+  /** Records a requested retry that ended without delivering the event. */
+  retryFailed({ topicId, offset }: Position, operationId: string): void {
+    const { subscriptionUid } = this.options;
+    this.failedRetries.push({ subscriptionUid, topicId, offset, operationId });
+  }
+
+  collect(row: () => LaneRow, moment: JournalMoment): LaneChanges {
+    const { coveredBelow, topicId, inFlightDue, sequence: since } = moment;
+    const written = [...this.dirty].filter(({ state }) => state !== 'finished');
+    for (const outcome of this.outcomes) outcome.since ??= since;
+    const changes: LaneChanges = {
+      row: this.rowChanged ? row() : undefined,
+      writes: written.map((delivery) => this.writeOf(delivery, inFlightDue)),
+      ends: this.takeEnds(coveredBelow, topicId),
+      earlyEnds: this.earlyEnds.splice(0),
+      results: this.results.splice(0),
+      outcomes: this.outcomes.splice(0),
+      shifts: this.shifts.map((shift) => ({ since, ...shift })),
+      gaps: this.gaps.map((gap) => ({ subscriptionUid: this.options.subscriptionUid, gap })),
+      operations: this.operations.map((step) => ({ since, ...step })),
+      failedRetries: this.failedRetries,
+      written,
+      ended: this.waitingKeys,
+      coveredBelow,
+    };
+    this.dirty.clear();
+    this.waitingKeys = [];
+    this.shifts = [];
+    this.gaps = [];
+    this.operations = [];
+    this.failedRetries = [];
+    this.rowChanged = false;
+    return changes;
+  }
+
+  /** Takes back the changes of a checkpoint that was not confirmed. */
+  restore(changes: LaneChanges): void {
+    if (changes.row !== undefined) this.rowChanged = true;
+    for (const delivery of changes.written) if (delivery.state !== 'finished') this.write(delivery);
+    this.waitingKeys = [...changes.ended, ...this.waitingKeys];
+    this.ended = [...changes.ends, ...this.ended];
+    this.earlyEnds = [...changes.earlyEnds, ...this.earlyEnds];
+    this.results = [...changes.results, ...this.results];
+    this.outcomes = [...changes.outcomes, ...this.outcomes];
+    this.shifts = [...changes.shifts, ...this.shifts];
+    this.gaps = [...changes.gaps.map(({ gap }) => gap), ...this.gaps];
+    this.operations = [...changes.operations, ...this.operations];
+    this.failedRetries = [...changes.failedRetries, ...this.failedRetries];
+  }
+
+  private takeEnds(coveredBelow: number, topicId: string): readonly PendingEnd[] {
+    const isCovered = (end: Position): boolean =>
+      end.topicId !== topicId || end.offset < coveredBelow;
+    const { subscriptionUid } = this.options;
+    const ends: PendingEnd[] = [];
+    for (const { offset, topicId: of } of this.ended.splice(0)) {
+      const covered = isCovered({ offset, topicId: of });
+      ends.push({ subscriptionUid, topicId: of, offset, covered });
+      if (!covered) this.found(offset, of);
+    }
+    for (const [name, { offset, topicId: of }] of this.done) {
+      if (!isCovered({ offset, topicId: of })) continue;
+      this.done.delete(name);
+      ends.push({ subscriptionUid, topicId: of, offset, covered: true });
+    }
+    return ends;
+  }
+
+  private writeOf(delivery: Delivery, inFlightDue: number): PendingWrite {
+    const { subscriptionUid, summarise, keepsRecords } = this.options;
+    const state = stateOf(delivery, this.options);
+    const record = delivery.rowHasRecord ? null : (delivery.record ?? null);
+    const { orderKey } = delivery;
+    const isRetry = state === 'retry' || (state === 'delayed' && delivery.pause !== null);
+    const isStored = state === 'dead' || (isRetry && keepsRecords);
+    const hasDue = state === 'retry' || state === 'delayed';
+    const timedAt = hasDue && delivery.due === null ? this.options.now?.() : delivery.timedAt;
+    return {
+      // V8 is slow to add many properties after a spread, so this does not use `nameFor`.
+      subscriptionUid,
+      topicId: delivery.topicId,
+      offset: delivery.offset,
+      state,
+      orderKey: storedOrderKey(delivery.recordKey),
+      tenant: delivery.tenant,
+      keySlot: state === 'delayed' && orderKey !== null ? slotOf(orderKey) : undefined,
+      attempts: delivery.attempts,
+      due: hasDue ? (delivery.due ?? inFlightDue) : null,
+      timedAt: timedAt ?? undefined,
+      pause: delivery.pause,
+      record: isStored ? record : null,
+      summary: state === 'dead' || record !== null ? summarise(delivery) : delivery.summary,
+      error: delivery.error,
+      operationId: delivery.operationId,
+    };
+  }
+}

@@ -1,0 +1,153 @@
+import {
+  Inject,
+  Injectable,
+  Logger,
+  type OnApplicationBootstrap,
+  type OnModuleDestroy,
+} from '@nestjs/common';
+import type { ConfigType } from '@nestjs/config';
+import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
+import type { StatusAddress } from '#kafka/contracts/status-requests.js';
+import { StateTables } from '#kafka/transport/state/state-tables.js';
+import { RecordDecoder } from '#kits/schema-registry/record-decoder.js';
+import { DecodingReports } from '#kits/subscriptions/health/decoding-reports.js';
+import { PartitionWatch } from '#kits/subscriptions/health/partition-watch.js';
+import { SummedLog } from '#kits/subscriptions/health/summed-log.js';
+import { SubscriptionDirectory } from '#kits/subscriptions/subscription-directory.js';
+import { SubscriptionNotFound } from '#kits/subscriptions/subscription.errors.js';
+import { AwaitedEvents } from '#kits/subscriptions/waits/awaited-events.js';
+import { TaskRunner } from '#lib/async/task-runner.js';
+import { kafkaConfig } from '#lib/config/kafka.config.js';
+import { FailoverWatch } from '#lib/database/failover/failover-watch.js';
+import { Quotas } from '#lib/quota/quotas.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
+import type { OperationState } from '#model/deliveries/delivery-shapes.js';
+import {
+  DELIVERY_LIMITS,
+  DELIVERY_MODE,
+  DELIVERY_OPTIONS,
+  type DeliveryMode,
+  type DeliveryModuleOptions,
+} from './delivery-module.options.js';
+import { PostgresCheckpointStore } from './persistence/checkpoint.store.js';
+import { DelayedStore } from './persistence/delayed.store.js';
+import { LimitReportStore } from './persistence/limit-reports.js';
+import { PendingTotals } from './persistence/pending-totals.js';
+import { RateBucketStore } from './persistence/rate-buckets.js';
+import { DeliveryEngine, type DeliveryLimits } from './runtime/delivery-engine.js';
+
+const REPORT_LIMITS_EVERY_MS = 1_000;
+const READ_SHARES_EVERY_MS = 2_000;
+
+/** Runs the delivery engine of a module for the lifetime of the process. */
+@Injectable()
+export class DeliveryProcess implements OnApplicationBootstrap, OnModuleDestroy {
+  private readonly logger: Logger;
+  private readonly engine: DeliveryEngine;
+  private ending = false;
+
+  constructor(
+    @Inject(DELIVERY_OPTIONS) options: DeliveryModuleOptions,
+    @Inject(DELIVERY_MODE) private readonly mode: DeliveryMode,
+    @Inject(DELIVERY_LIMITS) limits: DeliveryLimits,
+    @Inject(kafkaConfig.KEY) kafka: ConfigType<typeof kafkaConfig>,
+    @Inject(EVENT_LOG) eventLog: EventLog,
+    @Inject(CLOCK) clock: Clock,
+    private readonly tables: StateTables,
+    partitions: PartitionWatch,
+    store: PostgresCheckpointStore,
+    delayedRows: DelayedStore,
+    buckets: RateBucketStore,
+    subscriptions: SubscriptionDirectory,
+    quotas: Quotas,
+    decoder: RecordDecoder,
+    decodingListener: DecodingReports,
+    private readonly limitReports: LimitReportStore,
+    totals: PendingTotals,
+    tasks: TaskRunner,
+    awaited: AwaitedEvents,
+    failovers: FailoverWatch,
+  ) {
+    const { module } = options;
+    this.logger = new Logger(`Delivery ${module}`);
+    const summed = new SummedLog(this.logger, subscriptions.kind, 'warnings', tasks);
+    this.engine = new DeliveryEngine({
+      groupId: `${kafka.prefix}${module}.delivery`,
+      eventLog,
+      store,
+      delayedRows,
+      buckets,
+      subscriptions,
+      kind: mode,
+      decoder,
+      decodingListener,
+      clock,
+      log: {
+        log: (text) => this.logger.log(text),
+        warn: (...line) => summed.write('warn', ...line),
+      },
+      limits,
+      awaited,
+      lookAhead: quotas.of('look_ahead_bytes'),
+    });
+    failovers.onFailover(module, () => this.engine.startOver());
+    mode.watch(this.engine);
+    partitions.watch(module, this.engine);
+    tasks.add({
+      name: `Reading which ${module} have no room for failures`,
+      pollEveryMs: READ_SHARES_EVERY_MS,
+      runsAtStart: true,
+      run: async () => this.engine.useFailureShares(await totals.fullShares()),
+    });
+    tasks.add({
+      name: `Reporting the limits of ${module}`,
+      everyMs: REPORT_LIMITS_EVERY_MS,
+      run: () => this.reportLimits(clock.now().getTime()),
+    });
+  }
+
+  /** Starts when all subscriptions are known, because the floor passes events of unknown ones. */
+  onApplicationBootstrap(): void {
+    this.begin().catch((error: unknown) => {
+      this.logger.error(`Delivery cannot start: ${String(error)}`);
+    });
+  }
+
+  /**
+   * Makes the engine look for the work of an operation now. Other processes look every second.
+   * @param operation as stored; undefined or another subscription's: this one was deleted
+   * @throws SubscriptionNotFound
+   */
+  carryOut(subscriptionUid: string, operation: OperationState | undefined): OperationState {
+    if (operation?.subscriptionUid !== subscriptionUid)
+      throw new SubscriptionNotFound(subscriptionUid);
+    this.engine.wake();
+    return operation;
+  }
+
+  /** See `DeliveryEngine.saveResults`. */
+  saveResults(events: readonly StatusAddress[]): Promise<void> {
+    return this.engine.saveResults(events);
+  }
+
+  private reportLimits(now: number): Promise<void> {
+    const reports = [...this.engine.allSubscribers].flatMap(
+      ({ hasFlowControl, state, limitWatch }) =>
+        hasFlowControl || limitWatch.hasNews || this.limitReports.hasWaitsOf(state.uid)
+          ? limitWatch.reports(now)
+          : limitWatch.heldReports(now),
+    );
+    return this.limitReports.put(reports);
+  }
+
+  private async begin(): Promise<void> {
+    await this.tables.complete();
+    if (!this.ending) await this.engine.start();
+  }
+
+  async onModuleDestroy(): Promise<void> {
+    this.ending = true;
+    await this.engine.stop();
+    await this.mode.close?.();
+  }
+}

@@ -1,0 +1,129 @@
+import { Inject, Injectable } from '@nestjs/common';
+import { setTimeout as pause } from 'node:timers/promises';
+
+import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
+import { findRecord } from '#kafka/client/read-record.js';
+import type { StatusAddress } from '#kafka/contracts/status-requests.js';
+import { oneOwnerKey, oneOwnerStats } from '#kits/subscriptions/domain/one-owner.js';
+import type { Progress } from '#kits/subscriptions/domain/progress.js';
+import type { KindAdapter, Seek } from '#kits/subscriptions/kind-adapter.js';
+import { OperationStore } from '#kits/subscriptions/persistence/operations.js';
+import { SubscriptionDirectory } from '#kits/subscriptions/subscription-directory.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
+import type { OperationState } from '#model/deliveries/delivery-shapes.js';
+import type { DeliveryStatus, EventPosition } from '#model/deliveries/delivery-status.js';
+import { flowSettingsOf, type SubscriptionState } from '#model/subscriptions/subscription-state.js';
+import { waitsIn, type StoredFloods } from './core/floods/flood.js';
+import {
+  DELIVERY_LIMITS,
+  DELIVERY_OPTIONS,
+  DELIVERY_POLICIES,
+  DELIVERY_STATS,
+  type DeliveryModuleOptions,
+  type StatsSource,
+} from './delivery-module.options.js';
+import { DeliveryProcess } from './delivery-process.js';
+import { unpackFloods } from './persistence/lanes.js';
+import { LimitReportStore } from './persistence/limit-reports.js';
+import { SeekStore } from './persistence/seeks.js';
+import type { DeliveryLimits } from './runtime/delivery-engine.js';
+import type { DeliveryPolicies } from './runtime/ports.js';
+import { ReadEvent } from './runtime/read-event.js';
+import { laneStatus, type LaneStatusRow } from './status/lane-status.js';
+import { limitAmong } from './status/limit-waits.js';
+
+const SEEK_WAIT_MS = 3_000;
+const READ_WITHIN_MS = 1_000;
+const POLL_EVERY_MS = 25;
+
+/** Connects the kinds that run the delivery engine to the subscription kit. */
+@Injectable()
+export class LaneAdapter implements KindAdapter<LaneStatusRow> {
+  private readonly withOneOwner = this.directory.indexBy(oneOwnerKey);
+
+  constructor(
+    @Inject(DELIVERY_OPTIONS) private readonly options: DeliveryModuleOptions,
+    @Inject(DELIVERY_POLICIES) private readonly policies: DeliveryPolicies,
+    @Inject(DELIVERY_STATS) private readonly statsSource: StatsSource,
+    @Inject(DELIVERY_LIMITS) private readonly limits: DeliveryLimits,
+    @Inject(CLOCK) private readonly clock: Clock,
+    @Inject(EVENT_LOG) private readonly log: EventLog,
+    private readonly seeks: SeekStore,
+    private readonly operations: OperationStore,
+    private readonly delivery: DeliveryProcess,
+    private readonly limitReports: LimitReportStore,
+    private readonly directory: SubscriptionDirectory,
+  ) {}
+
+  get maxPending(): number | undefined {
+    return this.options.reportsStalls ? undefined : this.limits.maxPending;
+  }
+
+  async stats(
+    subscription: SubscriptionState,
+    progress: Progress,
+    ownEventsOnly?: boolean,
+  ): Promise<object> {
+    const stats = await this.statsSource.execute(subscription, progress, ownEventsOnly);
+    const reported = await this.limitReports.stats(subscription.uid, flowSettingsOf(subscription));
+    const others = this.withOneOwner.groups().map(({ first }) => first);
+    const owners = ownEventsOnly ? {} : oneOwnerStats(subscription, others);
+    // A queue's own count of `limited` is newer.
+    return { ...reported, ...owners, ...stats };
+  }
+
+  /** Makes the partitions' owners move the subscription. See also `awaitsSeeks`. */
+  async seek({ uid, topic, status }: SubscriptionState, seek: Seek): Promise<OperationState> {
+    const { operationId: id, type, onStart } = seek;
+    const stored = await this.seeks.ask(
+      { id, subscriptionUid: uid, type, onStart },
+      { ...seek, topic },
+    );
+    let operation = this.delivery.carryOut(uid, stored);
+    // A resume may follow at once. Before the move, it would send from the former position.
+    if (!this.options.awaitsSeeks && status === 'active') return operation;
+    const deadline = this.clock.monotonicMs() + SEEK_WAIT_MS;
+    while (operation.status === 'running' && this.clock.monotonicMs() < deadline) {
+      await pause(POLL_EVERY_MS);
+      operation = this.delivery.carryOut(uid, await this.operations.find(id));
+    }
+    return operation;
+  }
+
+  saveResults(events: readonly StatusAddress[]): Promise<void> {
+    return this.delivery.saveResults(events);
+  }
+
+  readsLog({ floods }: LaneStatusRow): boolean {
+    return Boolean(floods);
+  }
+
+  async statusOf(
+    subscription: SubscriptionState,
+    position: EventPosition,
+    row: LaneStatusRow,
+  ): Promise<DeliveryStatus> {
+    const flood = row.floods
+      ? await this.waitIn(unpackFloods(row.floods), subscription, position)
+      : undefined;
+    const policy = this.policies.policyOf(subscription);
+    return laneStatus(
+      { subscription, policy, position, isInFlood: !!flood, now: this.clock.now().getTime() },
+      { ...row, awaitedLimit: row.awaitedLimit ?? flood?.limit },
+    );
+  }
+
+  /**
+   * The limit of an event's flood; undefined: it is in none. Only its tenant and key can tell,
+   * so it reads the event.
+   * @throws LogUnavailable, DatabaseUnavailable
+   */
+  private async waitIn(floods: StoredFloods, { uid }: SubscriptionState, position: EventPosition) {
+    if (!waitsIn(floods, position.offset)) return undefined;
+    const record = await findRecord(this.log, position, READ_WITHIN_MS);
+    const event = record && ReadEvent.of(record).grouped;
+    if (!waitsIn(floods, position.offset, event)) return undefined;
+    const groups = await this.limitReports.groups(uid, position);
+    return { limit: event && limitAmong(groups, event) };
+  }
+}

@@ -1,0 +1,289 @@
+import type { DataSource, EntityManager } from 'typeorm';
+
+import type { RecordPosition } from '#kafka/client/read-record.js';
+import { briefError } from '#kits/subscriptions/domain/delivery-status.js';
+import { keepSubscriptions } from '#kits/subscriptions/persistence/deleted-subscriptions.js';
+import {
+  OFFSET_COLUMNS,
+  recordOffsets,
+  type SubscriptionOffset,
+} from '#kits/subscriptions/persistence/offset-history.js';
+import { columnsOf } from '#lib/database/columns-of.js';
+import type { InTransaction } from '#lib/database/in-transaction.js';
+import type {
+  AttemptFault,
+  ChosenEvent,
+  DeadLetterSummary,
+  DebugInfo,
+  EventSummary,
+} from '#model/deliveries/delivery-shapes.js';
+import { isMessageId } from '#model/events/message-id.js';
+import type { KeptRecord } from '../core/checkpoint.js';
+import { DeadLetterAmbiguous } from '../delivery.errors.js';
+import { shareFloorsOfLanes } from './floors.js';
+import { RECORD_COLUMNS, recordOf, type RecordColumns } from './kept-records.js';
+import { PASSED, WITH_POSITIONS } from './lane-positions.js';
+import { SETTLED } from './pending-records.js';
+import { writeResults } from './results.js';
+import { IS_NAMED, MESSAGE_ID } from './waiting.store.js';
+
+/** Whether a text from outside can be the id of a row. */
+export const isRowId = (text: string): boolean => /^[1-9]\d{0,17}$/.test(text);
+
+/** A dead letter and its event. */
+export interface StoredDeadLetter {
+  readonly summary: DeadLetterSummary;
+  readonly position: RecordPosition;
+  readonly record: KeptRecord;
+  /** Only `find` reads it. */
+  readonly debug?: DebugInfo | undefined;
+}
+
+/** A dead letter that a topic has taken, with the tenant of its event. */
+export type MovedLetter = DeadLetterSummary & { readonly tenant?: string };
+
+/** A position in a list of dead letters: after this one. */
+export interface DeadLetterPosition {
+  readonly deadAt: Date;
+  readonly id: string;
+}
+
+/** Before all dead letters. */
+export const FIRST_DEAD: DeadLetterPosition = { deadAt: new Date(0), id: '0' };
+
+/**
+ * The dead letters of subscriptions. Their ids here are those of rows, which callers never see. An
+ * event gets its row at its first failure, so lists are sorted by `dead_at`.
+ */
+export class DeadLetterStore {
+  constructor(private readonly dataSource: DataSource) {}
+
+  /** A page of a subscription's dead letters, oldest first, without their events. */
+  async list(
+    subscriptionUid: string,
+    limit: number,
+    after: DeadLetterPosition = FIRST_DEAD,
+    namesTopics = false,
+  ): Promise<readonly DeadLetterSummary[]> {
+    const rows = await this.dataSource.query<SummaryRow[]>(
+      `SELECT ${DEAD_COLUMNS}, e.summary FROM pending_records e
+       WHERE e.subscription_uid = $1 AND e.state = 'dead'
+         AND (e.dead_at, e.id) > ($2::timestamptz, $3::bigint)
+       ORDER BY e.dead_at, e.id LIMIT $4`,
+      [subscriptionUid, after.deadAt, after.id, limit],
+    );
+    return rows.map((row) => ({ ...summaryOf(row), ...(namesTopics && { topic: row.topic }) }));
+  }
+
+  /** Like `list`, with the events. The page ends with the letter that reaches `bytes`. */
+  async listWithRecords(
+    subscriptionUid: string,
+    limit: { readonly letters: number; readonly bytes: number },
+    after: DeadLetterPosition,
+    partitions: readonly number[],
+  ): Promise<readonly StoredDeadLetter[]> {
+    const rows = await this.dataSource.query<DeadLetterRow[]>(
+      `SELECT ${DEAD_COLUMNS}, e.topic_id, ${RECORD_COLUMNS} FROM (
+         SELECT *, sum(bytes) OVER (ORDER BY dead_at, id) - bytes AS bytes_before FROM (
+           SELECT *, coalesce(octet_length(record_value), 0)
+             + octet_length(record_headers::text) AS bytes
+           FROM pending_records
+           WHERE subscription_uid = $1 AND state = 'dead' AND record_headers IS NOT NULL
+             AND (dead_at, id) > ($2::timestamptz, $3::bigint) AND partition = ANY ($6::int[])
+           ORDER BY dead_at, id LIMIT $4) AS page) AS e
+       WHERE e.bytes_before < $5 ORDER BY e.dead_at, e.id`,
+      [subscriptionUid, after.deadAt, after.id, limit.letters, limit.bytes, partitions],
+    );
+    return rows.flatMap((row) => letterOf(row) ?? []);
+  }
+
+  /**
+   * Finds the events that are not finished. `dead`: it is a dead letter, or was one until a redrive
+   * just now. `ended`: it waits for another delivery.
+   */
+  async unfinishedAmong<Name extends Pick<RecordPosition, 'topicId' | 'partition' | 'offset'>>(
+    subscriptionUid: string,
+    names: readonly Name[],
+  ): Promise<ReadonlyMap<Name, 'dead' | 'ended'>> {
+    const rows = await this.dataSource.query<{ ordinal: string; isDead: boolean }[]>(
+      `SELECT n.ordinal, e.state = 'dead' OR (e.operation_id IS NOT NULL AND e.attempts = 0) AS "isDead"
+       FROM pending_records e
+         JOIN unnest($2::text[], $3::int[], $4::bigint[])
+             WITH ORDINALITY AS n (topic_id, partition, "offset", ordinal)
+           ON e.topic_id = n.topic_id AND e.partition = n.partition AND e."offset" = n."offset"
+       WHERE e.subscription_uid = $1 AND e.state <> 'done'`,
+      [subscriptionUid, ...columnsOf(names, 'topicId', 'partition', 'offset')],
+    );
+    return new Map(
+      rows.map(({ ordinal, isDead }) => [names[Number(ordinal) - 1]!, isDead ? 'dead' : 'ended']),
+    );
+  }
+
+  /** The rows of the dead letters with these message ids. Of duplicates, the one `at` or the newest counts. */
+  async rowIds(
+    subscriptionUid: string,
+    messageIds: readonly string[],
+    at?: ChosenEvent,
+  ): Promise<readonly string[]> {
+    return (await this.named(subscriptionUid, messageIds, at)).map(({ id }) => id);
+  }
+
+  /** Like `rowIds`, but each id must name one event. @throws DeadLetterAmbiguous */
+  async exactRowIds(uid: string, messageIds: readonly string[], at?: ChosenEvent) {
+    const rows = await this.named(uid, messageIds, at);
+    const shared = rows.find(({ isShared }) => isShared);
+    if (shared) throw new DeadLetterAmbiguous(shared.messageId);
+    return rows.map(({ id }) => id);
+  }
+
+  private named(subscriptionUid: string, messageIds: readonly string[], at?: ChosenEvent) {
+    return this.dataSource.query<{ id: string; messageId: string; isShared: boolean }[]>(
+      `SELECT DISTINCT ON (${MESSAGE_ID}) id, ${MESSAGE_ID} AS "messageId",
+         min(ARRAY[partition, "offset"]) OVER copies
+           <> max(ARRAY[partition, "offset"]) OVER copies AS "isShared"
+       FROM pending_records
+       WHERE subscription_uid = $1 AND state = 'dead' AND ${IS_NAMED}
+       WINDOW copies AS (PARTITION BY ${MESSAGE_ID})
+       ORDER BY ${MESSAGE_ID}, record_timestamp DESC NULLS LAST, "offset" DESC`,
+      [subscriptionUid, messageIds.filter(isMessageId), at?.partition, at?.offset],
+    );
+  }
+
+  /** One of a subscription's dead letters. */
+  async find(subscriptionUid: string, id: string): Promise<StoredDeadLetter | undefined> {
+    if (!isRowId(id)) return undefined;
+    const [row] = await this.dataSource.query<DeadLetterRow[]>(
+      `SELECT ${DEAD_COLUMNS}, e.topic_id, e.debug, ${RECORD_COLUMNS} FROM pending_records e
+       WHERE e.subscription_uid = $1 AND e.state = 'dead' AND e.id = $2::bigint`,
+      [subscriptionUid, id],
+    );
+    return row && letterOf(row);
+  }
+
+  /**
+   * Deletes a dead letter for good. If its event might be read again, a row that marks it as
+   * settled remains until `sweepDone`.
+   * @returns false if there is none
+   */
+  async remove(subscriptionUid: string, id: string, onRemoved?: InTransaction): Promise<boolean> {
+    if (!isRowId(id)) return false;
+    return this.dataSource.transaction(async (manager) => {
+      const removed = await removeDead(manager, subscriptionUid, 'e.id = $2::bigint', [id]);
+      if (removed.length > 0) await onRemoved?.(manager);
+      return removed.length > 0;
+    });
+  }
+
+  /**
+   * Like `remove`, for those of these letters that have stayed dead since they were read.
+   * @param seconds how long the status of each event still shows its last error
+   */
+  async removeMoved(uid: string, letters: readonly MovedLetter[], seconds: number): Promise<void> {
+    if (letters.length === 0) return;
+    const condition = `e.id = ANY ($2::bigint[])
+      AND e.dead_at = ($3::timestamptz[])[array_position($2::bigint[], e.id)]`;
+    await this.dataSource.transaction(async (manager) => {
+      const removed = await removeDead(manager, uid, condition, columnsOf(letters, 'id', 'deadAt'));
+      const errors = removed.map((row) => {
+        const { tenant, error } = letters.find(({ id }) => id === row.id)!;
+        return { ...row, tenant, json: JSON.stringify(briefError(error)), seconds };
+      });
+      await writeResults(manager, errors, { failed: true });
+    });
+  }
+
+  /** Stores why dead letters were not moved. It skips those that somebody is changing. */
+  async setMoveErrors(errorsById: ReadonlyMap<string, AttemptFault>): Promise<void> {
+    if (errorsById.size === 0) return;
+    await this.dataSource.query(
+      `UPDATE pending_records SET move_error = ($2::json[])[array_position($1::bigint[], id)]
+       WHERE id IN (SELECT id FROM pending_records
+         WHERE id = ANY ($1::bigint[]) AND state = 'dead' FOR UPDATE SKIP LOCKED)`,
+      [[...errorsById.keys()], Array.from(errorsById.values(), (error) => JSON.stringify(error))],
+    );
+  }
+}
+
+type RemovedRow = SubscriptionOffset & { readonly id: string };
+
+/** Removes dead letters, and records that they were no successes. */
+export async function removeDead(
+  manager: EntityManager,
+  uid: string,
+  condition: string,
+  values: readonly unknown[],
+): Promise<readonly RemovedRow[]> {
+  await keepSubscriptions(manager);
+  // A seek must see either the letter or the record of its removal.
+  await shareFloorsOfLanes(manager, uid);
+  const removed = await manager.query<RemovedRow[]>(removing(condition), [uid, ...values]);
+  await recordOffsets(manager, 'removed', removed);
+  return removed;
+}
+
+/**
+ * The statement that removes the dead letters `e` of the subscription $1 that meet a condition on
+ * their ids. IS TRUE hides the other indexes: with stale statistics, Postgres would read all letters.
+ */
+const removing = (condition: string): string => `
+  WITH target AS (
+    SELECT e.id, ${OFFSET_COLUMNS}, ${PASSED} AS passed FROM ${WITH_POSITIONS}
+    WHERE (e.subscription_uid = $1 AND e.state = 'dead') IS TRUE AND ${condition}
+    ORDER BY e.id FOR UPDATE OF e
+  ), dropped AS (
+    DELETE FROM pending_records e USING target t WHERE e.id = t.id AND t.passed
+  ), settled AS (
+    UPDATE pending_records e SET ${SETTLED} FROM target t
+    WHERE e.id = t.id AND t.passed IS NOT TRUE
+  )
+  SELECT * FROM target`;
+
+const DEAD_COLUMNS = `e.id, e.topic, e.partition, e."offset", e.attempts, e.dead_at, e.error,
+  e.move_error`;
+
+interface SummaryRow {
+  readonly id: string;
+  readonly topic: string;
+  readonly partition: number;
+  readonly offset: string;
+  readonly attempts: number;
+  readonly dead_at: Date;
+  readonly summary: EventSummary;
+  readonly error: AttemptFault;
+  readonly move_error: AttemptFault | null;
+}
+
+interface DeadLetterRow extends SummaryRow, Omit<RecordColumns, 'summary'> {
+  readonly topic_id: string;
+  readonly debug?: DebugInfo | null;
+}
+
+const summaryOf = (row: SummaryRow): DeadLetterSummary => ({
+  ...row.summary,
+  id: row.id,
+  partition: row.partition,
+  offset: Number(row.offset),
+  attempts: row.attempts,
+  deadAt: row.dead_at.toISOString(),
+  error: row.error,
+  ...(row.move_error && { moveError: row.move_error }),
+});
+
+function letterOf(row: DeadLetterRow): StoredDeadLetter | undefined {
+  const record = recordOf(row);
+  return (
+    record && {
+      summary: summaryOf(row),
+      position: positionOf(row),
+      record,
+      debug: row.debug ?? undefined,
+    }
+  );
+}
+
+const positionOf = (row: DeadLetterRow): RecordPosition => ({
+  topic: row.topic,
+  topicId: row.topic_id,
+  partition: row.partition,
+  offset: Number(row.offset),
+});

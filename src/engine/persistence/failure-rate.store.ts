@@ -1,0 +1,55 @@
+import type { DataSource, EntityManager } from 'typeorm';
+
+import { mayFail, type FailureRate } from '#kits/subscriptions/domain/failure-rate.js';
+import {
+  keepSubscriptions,
+  OF_KNOWN_SUBSCRIPTION,
+} from '#kits/subscriptions/persistence/deleted-subscriptions.js';
+import { lockKey } from '#lib/database/advisory-lock.js';
+
+async function ratesOf(manager: EntityManager, uids: readonly string[]) {
+  const rows = await manager.query<{ uid: string; rate: FailureRate }[]>(
+    `SELECT subscription_uid AS uid, rate FROM failure_rates WHERE subscription_uid = ANY ($1)`,
+    [uids],
+  );
+  return new Map(rows.map(({ uid, rate }) => [uid, rate]));
+}
+
+/** Stores the `FailureRate` of each subscription that has one. */
+export class FailureRateStore {
+  constructor(private readonly dataSource: DataSource) {}
+
+  /** By uid. */
+  find(uids: readonly string[]): Promise<ReadonlyMap<string, FailureRate>> {
+    return ratesOf(this.dataSource.manager, uids);
+  }
+
+  /** Replaces rates, one process at a time. @param next returns undefined to delete one */
+  async change(
+    uids: readonly string[],
+    next: (uid: string, stored: FailureRate | undefined) => FailureRate | undefined,
+  ): Promise<void> {
+    await this.dataSource.transaction(async (manager) => {
+      await keepSubscriptions(manager);
+      await manager.query(
+        `SELECT pg_advisory_xact_lock(${lockKey.schema('millrace.failure-rates').sql})`,
+      );
+      const stored = await ratesOf(manager, uids);
+      const rates = uids.map((uid) => next(uid, stored.get(uid)));
+      await manager.query(
+        `WITH ended AS (DELETE FROM failure_rates WHERE subscription_uid = ANY ($4))
+         INSERT INTO failure_rates SELECT * FROM unnest($1::uuid[], $2::json[], $3::timestamptz[])
+           AS w (subscription_uid, rate, alarming_at)
+         WHERE rate IS NOT NULL AND ${OF_KNOWN_SUBSCRIPTION}
+         ON CONFLICT (subscription_uid) DO UPDATE
+         SET rate = excluded.rate, alarming_at = excluded.alarming_at`,
+        [
+          uids,
+          rates.map((rate) => (rate ? JSON.stringify(rate) : null)),
+          rates.map((rate) => (rate && mayFail(rate) ? new Date(rate.lastFailure!.at) : null)),
+          uids.filter((_, at) => rates[at] === undefined),
+        ],
+      );
+    });
+  }
+}

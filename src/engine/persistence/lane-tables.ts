@@ -1,0 +1,241 @@
+import { healthLimits } from '#kits/subscriptions/domain/assess-health.js';
+import type { KindTables } from '#kits/subscriptions/kind-adapter.js';
+import { deleteFrom } from '#kits/subscriptions/persistence/deleted-subscriptions.js';
+import { isRecent } from '#lib/database/deadlines.js';
+import { columnWithoutSeek, IS_SENDING, stateIn, WAITS_IN_MEMORY } from '../core/stored-states.js';
+import { removePending } from './delayed.store.js';
+import { CANCELLED_AT, EARLY_END, removeEarlyEnds, successors } from './early-ends.js';
+import { FLOOR_POSITIONS, LANE_POSITIONS, OFF_THE_FLOOR } from './lane-positions.js';
+import { AWAITED_LIMIT, LIMIT_FACTS } from './limit-reports.js';
+import { owedOutcomes } from './outcomes.js';
+import { containsOffset } from './packed-offsets.js';
+import { pendingFacts } from './pending-facts.js';
+import { firstOfKey, postponed } from './pending-records.js';
+import { CLASS, countOf, type PendingClass } from './pending-totals.js';
+import { removeResults } from './results.js';
+import { heldUntilOf, retryingBeside } from './waiting.store.js';
+
+const REMOVED_PARTS = 5;
+const SMALL_TABLES = [
+  'lanes',
+  'covered_lanes',
+  'requested_retries',
+  'operation_parts',
+  'endpoints',
+  'failure_rates',
+  'seeks',
+  'dead_letter_announcements',
+  'dead_letter_deletions',
+  'new_dead_letters',
+  'stalls',
+  'limit_reports',
+  'rate_buckets',
+  'request_places',
+];
+
+const milliseconds = (column: string): string => `round(extract(epoch FROM ${column}) * 1000)`;
+
+/**
+ * The OFFSET hides the topic from the lookup of a lane. Without statistics, Postgres would otherwise
+ * scan all lanes of the partition.
+ */
+const JOINS = `
+  LEFT JOIN LATERAL (
+    SELECT * FROM ${LANE_POSITIONS} l
+    WHERE subscription_uid = asked.uid AND partition = asked.partition
+    OFFSET 0) l ON l.topic = asked.topic AND l.topic_id = asked.topic_id
+  LEFT JOIN endpoints p ON p.subscription_uid = asked.uid
+  LEFT JOIN seeks s
+    ON s.subscription_uid = asked.uid AND s.partition = asked.partition AND s.topic_id = asked.topic_id`;
+
+/** A lane keeps the reason `breaker` while it catches up after its endpoint has recovered. */
+const LANE = `
+  s."offset"::float8 AS "requestedSeek",
+  CASE WHEN asked."offset" >= l.floods_from THEN l.floods END AS floods,
+  CASE WHEN l.subscription_uid IS NOT NULL THEN json_build_object(
+    'offset', l.passed,
+    'reason', CASE WHEN l.reason = 'breaker' AND p.failing_since IS NULL THEN 'full' ELSE l.reason END,
+    'filterRevision', l.filter_revision, 'leaderEpoch', coalesce(l.leader_epoch, -1),
+    'hasSettled', coalesce(asked."offset" < l.settled_until
+      AND NOT ${containsOffset('l.unsettled', 'asked."offset"')}, false)) END AS lane`;
+
+/** A `delayed` row that waits only for its key shows as `parked`. */
+const SHOWN_STATE = `CASE WHEN e.blocked AND e.due <= now() THEN 'parked' ELSE e.state END`;
+
+/** All states are named, so that the index by partition leads to the offset. */
+const PENDING = `(
+  SELECT coalesce(json_agg(json_build_object(
+    'id', e.id::text, 'state', ${SHOWN_STATE}, 'attempts', e.attempts, 'error', e.error,
+    'burst', e.burst, 'progress', e.progress,
+    'startedAt', ${milliseconds('e.first_delivered_at')}, 'finishedAt', ${milliseconds('e.dead_at')},
+    'isSetAside', e.topic_id <> asked.topic_id, 'isLeased', e.lease IS NOT NULL,
+    'lease', e.lease, 'due', ${milliseconds(postponed('due'))}, 'heldUntil', ${heldUntilOf('asked.uid')},
+    'sentAt', CASE WHEN ${IS_SENDING} THEN ${milliseconds('e.sent_at')} END,
+    'pause', CASE WHEN e.waits_since IS NOT NULL THEN json_build_object(
+      'since', ${milliseconds(postponed('waits_since'))}, 'notBefore', ${milliseconds(postponed('not_before'))}) END,
+    'waitsForOffset', CASE WHEN ${SHOWN_STATE} = 'parked' THEN coalesce(
+      (SELECT "offset" FROM (${firstOfKey('e')}) AS h),
+      (SELECT min(h."offset") FROM (${retryingBeside('e')}) AS h
+       WHERE h.topic_id = e.topic_id AND h.order_key = e.order_key)) END) ORDER BY e.id DESC), '[]')
+  FROM pending_records e
+  WHERE e.topic = asked.topic AND e.partition = asked.partition AND e."offset" = asked."offset"
+    AND ${stateIn('all', 'e.state')}
+    AND e.subscription_uid = asked.uid
+    AND ${columnWithoutSeek('e.topic_id')} = asked.topic_id) AS pending`;
+
+const RESULT = `(
+  SELECT json_build_object('json', r.value, 'error', r.error, 'failed', r.failed, 'progress', r.progress,
+    'attempts', r.attempts, 'startedAt', r.started_ms, 'finishedAt', r.finished_ms)
+  FROM results r
+  WHERE r.subscription_uid = asked.uid AND r.topic_id = asked.topic_id
+    AND r.partition = asked.partition AND r."offset" = asked."offset" AND r.expires_at > now()) AS result`;
+
+/** An index leads to the first of any number of `delayed` rows. A retry is no first delay. */
+const FIRST_DELAYED = `
+  SELECT uid, due AS delayed_due FROM unnest($1::uuid[]) AS asked (uid), LATERAL (
+    SELECT due FROM pending_records WHERE subscription_uid = uid AND state = 'delayed'
+      AND NOT blocked AND attempts = 0 AND error IS NULL
+    ORDER BY coalesce(waits_since, due) LIMIT 1) AS first`;
+
+/** A stall that its owner does not renew has ended. */
+export const STALL_GOES_ON = isRecent('stalls.seen_at', 120);
+
+/** Unsent outcomes count as a stall after 10 s with an error, or after a minute without. */
+const UNSENT_OUTCOMES = `
+  SELECT uid, 'outcomes-unsent', error, stored_at FROM unnest($1::uuid[]) AS asked (uid), LATERAL (
+    (SELECT error, stored_at FROM outcomes WHERE subscription_uid = uid AND error IS NOT NULL
+      AND stored_at < now() - interval '10 s' ORDER BY stored_at LIMIT 1)
+    UNION ALL SELECT 'Outcomes wait for over a minute. Check that Kafka has the queue''s topic.', stored_at
+    FROM (SELECT stored_at FROM outcomes WHERE subscription_uid = uid ORDER BY refused_at, id LIMIT 1) AS head
+    WHERE stored_at < now() - interval '60 s' LIMIT 1) AS oldest`;
+
+/** Rows (uid, stall) of the subscriptions `$1`: the oldest of each. Unsent outcomes rank last. */
+const PRESENT_STALLS = `
+  SELECT DISTINCT ON (uid) subscription_uid AS uid,
+    json_build_object('reason', reason, 'message', message,
+    'since', to_char(since AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"')) AS stall
+  FROM (SELECT subscription_uid, reason, message, since FROM stalls
+    WHERE subscription_uid = ANY ($1) AND ${STALL_GOES_ON} UNION ALL ${UNSENT_OUTCOMES}) AS causes
+  ORDER BY uid, reason = 'outcomes-unsent', since`;
+
+const UNTRIED = `state = 'retry' AND attempts = 0 AND lease IS NULL`;
+
+const IN_LANE = `e.subscription_uid = uid AND e.topic_id = l.topic_id AND e.partition = l.partition`;
+
+/** The lowest row of a class that lacks its record. With BETWEEN, only one index has this order. */
+const lowestOf = (name: PendingClass): string => `(
+  SELECT "offset", due FROM pending_records e
+  WHERE ${IN_LANE} AND state = 'delayed' AND record_headers IS NULL
+    AND ${CLASS} BETWEEN '${name}' AND '${name}' ORDER BY ${CLASS}, "offset" LIMIT 1)`;
+
+/** The OFFSET keeps Postgres from walking the unique index, past any number of dead letters. */
+const loadedWhere = (condition: string): string => `(
+  SELECT "offset", due FROM (
+    SELECT * FROM pending_records WHERE subscription_uid = uid AND ${condition} OFFSET 0) AS e
+  WHERE ${IN_LANE})`;
+
+/** The oldest event of each partition that a delay has held back. */
+const LOWEST_DELAYED = `(
+  SELECT json_object_agg(l.partition, json_build_array(l.topic_id, "offset", ${milliseconds('due')}))
+  FROM ${LANE_POSITIONS} l, LATERAL (
+    ${lowestOf('delayed')} UNION ALL ${loadedWhere(UNTRIED)} ORDER BY "offset" LIMIT 1) AS first
+  WHERE l.subscription_uid = uid)`;
+
+/** See `BacklogFacts.parked`. The window of a flood is older than its range. */
+const LOWEST_PARKED = `(
+  SELECT json_object_agg(l.partition, json_build_array(l.topic_id, "offset"))
+  FROM partition_floors l, LATERAL (
+    ${lowestOf('retry')} UNION ALL ${lowestOf('parked')} UNION ALL ${loadedWhere(`state = 'parked'`)}
+    ORDER BY "offset" LIMIT 1) AS first
+  WHERE l.topic = counted.topic)`;
+
+const POSITIONS = `
+  SELECT subscription_uid AS uid, topic,
+    json_object_agg(partition, json_build_array(topic_id, position)) AS positions,
+    json_object_agg(partition, behind) FILTER (WHERE behind IS NOT NULL) AS behind
+  FROM ${LANE_POSITIONS} l WHERE subscription_uid = ANY ($1::uuid[]) GROUP BY 1, 2`;
+
+/** It counts only the rows that owners have in memory. The totals stand for the others. */
+const ROW_COUNTS = `
+  SELECT uid, topic, coalesce(loaded, 0) + coalesce(deferred, 0) AS waiting, deferred,
+    coalesce(failed, 0) + coalesce(retries, 0) AS failed, coalesce(debounced, 0) AS debounced,
+    coalesce(dead, 0) AS "deadLetters", untried_due
+  FROM (SELECT subscription_uid AS uid, topic, count(*)::int AS loaded,
+      count(*) FILTER (WHERE ${stateIn('retrying')} AND error IS NOT NULL)::int AS failed,
+      count(burst)::int AS debounced, min(due) FILTER (WHERE ${UNTRIED}) AS untried_due
+    FROM pending_records WHERE subscription_uid = ANY ($1) AND ${WAITS_IN_MEMORY}
+    GROUP BY 1, 2) AS in_memory
+  FULL JOIN (SELECT subscription_uid AS uid, topic, ${countOf('retry', 'redriven', 'parked')} AS deferred,
+      ${countOf('retry', 'redriven')} AS retries, ${countOf('dead')} AS dead
+    FROM pending_counts WHERE subscription_uid = ANY ($1) AND class <> 'delayed'
+    GROUP BY 1, 2 HAVING sum(amount) > 0) AS totals USING (uid, topic)`;
+
+const FAILING_ENDPOINTS = `
+  SELECT subscription_uid AS uid, failing_since AS "failingSince", error AS failure
+  FROM endpoints WHERE subscription_uid = ANY ($1) AND failing_since IS NOT NULL`;
+
+/**
+ * The `BacklogFacts` of the subscriptions `$1`, all of one moment. Any part can lack a subscription
+ * that another has, so the joins are full. The last three parts hold for all of its topics.
+ */
+const BACKLOGS = `
+  SELECT uid, topic, positions, behind, waiting, failed, debounced, deferred, "deadLetters",
+    (SELECT level FROM failure_shares WHERE subscription_uid = uid) AS storage,
+    "limitedAt", "onlyLimitedAt", "withoutKeyAt", "heldBy", "failingSince", failure, stall,
+    (SELECT rate FROM failure_rates WHERE subscription_uid = uid) AS "failureRate",
+    CASE WHEN deferred > 0 OR (waiting > 0 AND limited.uid IS NOT NULL)
+      THEN ${LOWEST_PARKED} END AS parked,
+    least(untried_due, delayed_due) AS "firstDue",
+    CASE WHEN least(untried_due, delayed_due) IS NOT NULL THEN ${LOWEST_DELAYED} END AS delayed
+  FROM (${POSITIONS}) AS positioned
+  FULL JOIN (${ROW_COUNTS}) AS counted USING (uid, topic)
+  FULL JOIN (${LIMIT_FACTS}) AS limited USING (uid, topic)
+  FULL JOIN (${FAILING_ENDPOINTS}) AS failing USING (uid)
+  FULL JOIN (${FIRST_DELAYED}) AS delayed USING (uid)
+  FULL JOIN (${PRESENT_STALLS}) AS stalled USING (uid)`;
+
+/** SQL: the subscriptions with rows in a table. An index leads from one to the next. */
+export const subscriptionsIn = (table: string): string => `
+  WITH RECURSIVE found (uid) AS (
+    (SELECT subscription_uid FROM ${table} ORDER BY 1 LIMIT 1)
+    UNION ALL SELECT (
+      SELECT subscription_uid FROM ${table} WHERE subscription_uid > uid ORDER BY 1 LIMIT 1)
+    FROM found WHERE uid IS NOT NULL)
+  SELECT uid FROM found WHERE uid IS NOT NULL`;
+
+/** It must cover each part of `BACKLOGS` that can show trouble by itself. */
+const BUSY = `
+  ${OFF_THE_FLOOR}
+  UNION ALL (${subscriptionsIn('pending_records')})
+  UNION ALL (${subscriptionsIn('outcomes')})
+  UNION ALL SELECT subscription_uid FROM endpoints WHERE failing_since IS NOT NULL
+  UNION ALL SELECT subscription_uid FROM failure_rates
+    WHERE alarming_at > now() - ${healthLimits.skipFailsForMs} * interval '1 ms'
+  UNION ALL SELECT subscription_uid FROM stalls WHERE ${STALL_GOES_ON}`;
+
+/** The floors, pending records and failures of webhooks and queues, for the subscription kit. */
+export const laneTables: KindTables = {
+  status: {
+    columns: `${LANE}, ${AWAITED_LIMIT}, ${PENDING}, ${RESULT}, ${EARLY_END} AS "earlyEnd",
+      ${CANCELLED_AT} AS "cancelledAt"`,
+    joins: JOINS,
+  },
+
+  successors,
+
+  owedOutcomes,
+
+  backlogs: (manager, uids) => manager.query(BACKLOGS, [uids]),
+
+  floors: { positions: FLOOR_POSITIONS, busy: BUSY },
+
+  pending: pendingFacts,
+
+  async deleteRows(manager, uid) {
+    // All checkpoints wait for this transaction, so a sweep deletes any further ones.
+    for (let part = 0; part < REMOVED_PARTS && (await removePending(manager, uid));) part += 1;
+    await removeEarlyEnds(manager, uid);
+    await removeResults(manager, 'subscription_uid = $1', [uid]);
+    await deleteFrom(manager, SMALL_TABLES, uid);
+  },
+};

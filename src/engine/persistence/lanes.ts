@@ -1,0 +1,199 @@
+import type { EntityManager } from 'typeorm';
+
+import { OF_KNOWN_SUBSCRIPTION } from '#kits/subscriptions/persistence/deleted-subscriptions.js';
+import { chunksOf, ROWS_PER_STATEMENT } from '#lib/collections/chunks-of.js';
+import { columnsOf, lastOfEach } from '#lib/database/columns-of.js';
+import type {
+  StoredBatch,
+  LaneRow,
+  PartitionCheckpoint,
+  PartitionName,
+} from '../core/checkpoint.js';
+import { SlotCounts } from '../core/delays/slot-counts.js';
+import { rangeOf, type StoredFloods } from '../core/floods/flood.js';
+import { IS_OWNED, rowsOfArrays, type Statement } from './floors.js';
+import { LANES_IN_RANGE, rangeParameters, RANGES, type PageRange } from './lane-pages.js';
+import { packOffsets, unpackOffsets } from './packed-offsets.js';
+import { countOf } from './pending-totals.js';
+
+type PartitionLanes = Pick<PartitionCheckpoint, 'topic' | 'partition' | 'lanes'>;
+
+/** The types of the parameters of `upsertOf`, in their order. */
+const COLUMNS = {
+  topic: 'text',
+  partition: 'int',
+  subscription_uid: 'uuid',
+  from_offset: 'bigint',
+  reason: 'text',
+  halted_at: 'timestamptz',
+  filter_revision: 'int',
+  settled_until: 'bigint',
+  unsettled: 'text',
+  floods: 'text',
+  floods_from: 'bigint',
+  seek: 'bigint',
+  put_at: 'bigint',
+  batches: 'json',
+  put_epoch: 'int',
+  leases: 'text',
+};
+const LANE_ROWS = `${rowsOfArrays(Object.values(COLUMNS))} AS w (${Object.keys(COLUMNS).join()})`;
+
+const packFloods = ({ all, except }: StoredFloods): string =>
+  JSON.stringify({ all, except: packOffsets(except) });
+
+/** Reads the column `lanes.floods`. */
+export function unpackFloods(text: string): StoredFloods {
+  const { all, except } = JSON.parse(text) as StoredFloods;
+  return { all, except: unpackOffsets(except) };
+}
+
+/** Stores the lanes of partitions whose floors the transaction has locked. */
+export async function storeLanes(
+  manager: EntityManager,
+  checkpoints: readonly PartitionLanes[],
+): Promise<void> {
+  for (const { topic, partition, lanes: all } of checkpoints) {
+    for (const lanes of chunksOf(all)) {
+      const { sql, parameters } = upsertOf([{ topic, partition, lanes }], 'true');
+      await manager.query(sql, [...parameters]);
+    }
+  }
+}
+
+/** `storeLanes` as statements for `storeFloors`; undefined: there are too many lanes for that. */
+export function lanesWithFloors(checkpoints: readonly PartitionLanes[]): Statement[] | undefined {
+  const count = checkpoints.reduce((sum, { lanes }) => sum + lanes.length, 0);
+  if (count > ROWS_PER_STATEMENT) return undefined;
+  return count === 0 ? [] : [{ name: 'lanes', ...upsertOf(checkpoints, IS_OWNED) }];
+}
+
+function upsertOf(
+  checkpoints: readonly PartitionLanes[],
+  condition: string,
+): Omit<Statement, 'name'> {
+  const lanes = lastOfEach(
+    checkpoints.flatMap(({ topic, partition, lanes: rows }) =>
+      rows.map((row) => ({ topic, partition, ...row })),
+    ),
+    ({ subscriptionUid, topic, partition }) => `${subscriptionUid}/${topic}/${partition}`,
+  );
+  return {
+    sql: `INSERT INTO lanes
+       (subscription_uid, topic, partition, from_offset, reason, halted_at, filter_revision,
+         settled_until, unsettled, seek, put_at, batches, put_epoch, leases, floods, floods_from)
+     SELECT subscription_uid, topic, partition, from_offset, reason, halted_at, filter_revision,
+       settled_until, unsettled::bigint[], seek, put_at, batches, put_epoch, leases, floods, floods_from
+     FROM ${LANE_ROWS}
+     WHERE ${condition} AND ${OF_KNOWN_SUBSCRIPTION}
+     ON CONFLICT (subscription_uid, partition, topic) DO UPDATE
+     SET from_offset = excluded.from_offset, reason = excluded.reason,
+       halted_at = excluded.halted_at, filter_revision = excluded.filter_revision,
+       settled_until = excluded.settled_until, unsettled = excluded.unsettled,
+       floods = excluded.floods, floods_from = excluded.floods_from,
+       seek = excluded.seek, put_at = excluded.put_at, put_epoch = excluded.put_epoch,
+       batches = excluded.batches, leases = excluded.leases, updated_at = clock_timestamp()`,
+    parameters: [
+      ...columnsOf(lanes, 'topic', 'partition', 'subscriptionUid', 'fromOffset', 'reason'),
+      lanes.map(({ haltedAt }) => (haltedAt === null ? null : new Date(haltedAt))),
+      lanes.map(({ filterRevision }) => filterRevision),
+      lanes.map(({ settled }) => settled?.until ?? null),
+      // An array of arrays would have to be rectangular.
+      lanes.map(({ settled }) => settled && `{${packOffsets(settled.except).join()}}`),
+      lanes.map(({ floods }) => (floods ? packFloods(floods) : null)),
+      lanes.map(({ floods }) => (floods ? rangeOf(floods.all).from : null)),
+      lanes.map(({ seek }) => seek),
+      lanes.map(({ putAt }) => putAt),
+      lanes.map(({ batches = [] }) => (batches.length === 0 ? null : JSON.stringify(batches))),
+      lanes.map(({ putEpoch }) => putEpoch ?? null),
+      lanes.map(({ leases = [] }) => (leases.length === 0 ? null : JSON.stringify(leases))),
+    ],
+  };
+}
+
+/** A lane and its partition. */
+export interface StoredLane extends PartitionName {
+  readonly lane: LaneRow;
+}
+
+/** The lanes in these ranges. */
+export async function lanesOf(
+  manager: EntityManager,
+  ranges: readonly PageRange[],
+): Promise<readonly StoredLane[]> {
+  const rows = await manager.query<
+    (StoredLane & {
+      batches: StoredBatch[] | null;
+      putEpoch: number | null;
+      floods: string | null;
+      hasKeySlots: true | null;
+      hasDelayed: true | null;
+    })[]
+  >(
+    `SELECT p.topic, p.partition, batches, floods, put_epoch AS "putEpoch",
+       (${HAS_KEY_SLOTS}) AS "hasKeySlots",
+       nullif(0 < (${DELAYED_ROWS}), false) AS "hasDelayed",
+       json_build_object('subscriptionUid', subscription_uid,
+       'fromOffset', from_offset, 'reason', reason, 'filterRevision', filter_revision,
+       'seek', seek, 'putAt', put_at, 'haltedAt', round(extract(epoch FROM halted_at) * 1000),
+       'leases', leases::json,
+       'settled', CASE WHEN settled_until IS NOT NULL
+         THEN json_build_object('until', settled_until, 'except', unsettled) END) AS lane
+     FROM ${RANGES}, LATERAL (${LANES_IN_RANGE}) AS lanes`,
+    rangeParameters(ranges),
+  );
+  const stored: StoredLane[] = [];
+  for (const { batches, putEpoch, floods, hasKeySlots, hasDelayed, lane, ...name } of rows) {
+    stored.push({
+      ...name,
+      lane: {
+        ...lane,
+        settled: lane.settled && { ...lane.settled, except: unpackOffsets(lane.settled.except) },
+        floods: floods === null ? undefined : unpackFloods(floods),
+        keySlots: hasKeySlots ? await countKeySlots(manager, { ...name, lane }) : undefined,
+        hasDelayed: hasDelayed ?? undefined,
+        leases: lane.leases ?? undefined,
+        batches: batches ?? undefined,
+        putEpoch: putEpoch ?? undefined,
+      },
+    });
+  }
+  return stored;
+}
+
+const DELAYED_ROWS = `SELECT ${countOf('retry', 'parked', 'delayed')} FROM pending_counts c
+  WHERE c.subscription_uid = lanes.subscription_uid`;
+
+/**
+ * The ORDER BY selects the index that has only such rows. After a purge it may have a million
+ * deleted ones until the next vacuum, so the totals are asked first.
+ */
+const HAS_KEY_SLOTS = `SELECT true FROM pending_records e
+  WHERE e.subscription_uid = lanes.subscription_uid AND e.partition = lanes.partition
+    AND e.topic = lanes.topic AND key_slot IS NOT NULL
+    AND 0 < (${DELAYED_ROWS} AND c.partition = lanes.partition)
+  ORDER BY sha256(order_key) LIMIT 1`;
+
+/** A lane's key slots are read in pages of this many rows. */
+export const SLOTS_AT_ONCE = 20_000;
+
+/** IS TRUE hides the indexes that would need the rows themselves. */
+async function countKeySlots(
+  manager: EntityManager,
+  { topic, partition, lane }: StoredLane,
+): Promise<LaneRow['keySlots']> {
+  const counts = new SlotCounts();
+  for (let after = -1; ;) {
+    const [{ slots, last }] = await manager.query<[{ slots: number[]; last: number }]>(
+      `SELECT coalesce(array_to_json(array_agg(key_slot)), '[]') AS slots, max("offset")::float8 AS last FROM (
+         SELECT key_slot, "offset" FROM pending_records
+         WHERE subscription_uid = $1 AND state = 'delayed' AND partition = $2 AND "offset" > $4
+           AND (topic = $3 AND key_slot IS NOT NULL) IS TRUE
+         ORDER BY "offset" FETCH FIRST ${SLOTS_AT_ONCE} ROWS WITH TIES) AS page`,
+      [lane.subscriptionUid, partition, topic, after],
+    );
+    for (const slot of slots) counts.add(slot, 1);
+    if (slots.length < SLOTS_AT_ONCE) return counts;
+    after = last;
+  }
+}

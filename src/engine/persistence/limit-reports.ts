@@ -1,0 +1,133 @@
+import type { DataSource } from 'typeorm';
+
+import {
+  keepSubscriptions,
+  OF_KNOWN_SUBSCRIPTION,
+} from '#kits/subscriptions/persistence/deleted-subscriptions.js';
+import { columnsOf } from '#lib/database/columns-of.js';
+import { isRecent } from '#lib/database/deadlines.js';
+import type { LimitedGroup, LimitStats } from '#model/deliveries/limit-stats.js';
+import type { FlowSettings } from '#model/subscriptions/flow-settings.js';
+import type { PartitionName } from '../core/checkpoint.js';
+import { RENEW_HELD_MS, type LimitReport } from '../runtime/limit-watch.js';
+import { largestGroups } from '../status/limit-waits.js';
+import { containsOffset, packOffsets } from './packed-offsets.js';
+
+/** Waits that their owner does not renew have ended. */
+const GOES_ON = isRecent('r.seen_at', 10);
+/** A wait for a condition survives one failed renewal. */
+const STILL_HELD = isRecent('seen_at', (2 * RENEW_HELD_MS) / 1_000 + 5);
+const TIMES = ['limited_at', 'only_limited_at', 'without_tenant_at', 'without_key_at'];
+
+/** SQL: the column of a status row with the limit that the event waits for. */
+export const AWAITED_LIMIT = `(
+  SELECT o.key FROM limit_reports r, json_each_text(r.offsets) o
+  WHERE r.subscription_uid = asked.uid AND r.topic = asked.topic AND r.partition = asked.partition
+    AND ${GOES_ON}
+    AND ${containsOffset('o.value::bigint[]', 'asked."offset"')} LIMIT 1) AS "awaitedLimit"`;
+
+/** SQL: the `BacklogFacts` about the limits of the subscriptions `$1`. */
+export const LIMIT_FACTS = `
+  SELECT subscription_uid AS uid, topic, json_object_agg(partition, limited_at) AS "limitedAt",
+    max(only_limited_at) AS "onlyLimitedAt", max(without_key_at) AS "withoutKeyAt",
+    min(held_by) FILTER (WHERE ${STILL_HELD}) AS "heldBy"
+  FROM limit_reports WHERE subscription_uid = ANY ($1) GROUP BY 1, 2`;
+
+/** A report is not written while this text stays the same. Empty: it is always written. */
+function idleText(report: LimitReport): string {
+  if (report.limited > 0) return '';
+  const period = Math.floor(performance.now() / RENEW_HELD_MS);
+  return JSON.stringify(report.heldBy ? { ...report, limitedAt: period } : report);
+}
+
+function rowOf(report: LimitReport) {
+  const packed = Object.entries(report.offsets).map(([limit, offsets]) => [
+    limit,
+    `{${packOffsets(offsets.toSorted((a, b) => a - b))}}`,
+  ]);
+  const offsets = JSON.stringify(Object.fromEntries(packed));
+  return { ...report, groups: JSON.stringify(report.groups), offsets };
+}
+
+/** Stores who waits for which limit, so that every process can report it. */
+export class LimitReportStore {
+  /** The reports without waits that this process has stored. They need no renewal. */
+  private idle = new Set<string>();
+  /** The subscriptions whose last reports had waits. */
+  private uids = new Set<string>();
+
+  constructor(private readonly dataSource: DataSource) {}
+
+  /** Whether a subscription needs another report, even if it has no limits any more. */
+  hasWaitsOf(uid: string): boolean {
+    return this.uids.has(uid);
+  }
+
+  /** Replaces the reports of these lanes, also those of a former owner. */
+  async put(reports: readonly LimitReport[]): Promise<void> {
+    const idle = reports.map(idleText);
+    const rows = reports.filter((_, at) => !this.idle.has(idle[at]!)).map(rowOf);
+    // After a failure, the table may have the old reports or the new ones.
+    this.idle.clear();
+    if (rows.length > 0) await this.upsert(rows);
+    this.idle = new Set(idle.filter(Boolean));
+    this.uids = new Set(reports.flatMap(({ uid, limited }) => (limited > 0 ? [uid] : [])));
+  }
+
+  /** The stats that belong to these settings. Without any, it reads nothing. */
+  async stats(uid: string, { perTenant, perKey, debounce }: FlowSettings): Promise<LimitStats> {
+    if (!(perTenant || perKey || debounce)) return {};
+    const rows = await this.dataSource.query<(LimitReport & { goesOn: boolean })[]>(
+      `SELECT limited, groups, ${GOES_ON} AS "goesOn",
+         max(without_tenant_at) OVER () AS "withoutTenantAt",
+         max(without_key_at) OVER () AS "withoutKeyAt"
+       FROM limit_reports r WHERE subscription_uid = $1`,
+      [uid],
+    );
+    const present = rows.filter(({ goesOn }) => goesOn);
+    return {
+      ...((perTenant || perKey) && {
+        limited: present.reduce((sum, { limited }) => sum + limited, 0),
+        limitedGroups: largestGroups(present.flatMap(({ groups }) => groups)),
+      }),
+      lastWithoutTenantAt: iso(perTenant && rows[0]?.withoutTenantAt),
+      lastWithoutKeyAt: iso((perKey || debounce) && rows[0]?.withoutKeyAt),
+    };
+  }
+
+  /** The largest groups that wait in one partition. */
+  async groups(uid: string, { topic, partition }: PartitionName): Promise<readonly LimitedGroup[]> {
+    const [row] = await this.dataSource.query<Pick<LimitReport, 'groups'>[]>(
+      `SELECT groups FROM limit_reports r
+       WHERE subscription_uid = $1 AND partition = $2 AND topic = $3 AND ${GOES_ON}`,
+      [uid, partition, topic],
+    );
+    return row?.groups ?? [];
+  }
+
+  private upsert(rows: readonly ReturnType<typeof rowOf>[]): Promise<void> {
+    const columns = `subscription_uid, partition, limited, groups, offsets, ${TIMES}, topic, held_by`;
+    return this.dataSource.transaction(async (manager) => {
+      await keepSubscriptions(manager);
+      await manager.query(
+        `INSERT INTO limit_reports AS r (${columns})
+         SELECT * FROM unnest($1::uuid[], $2::int[], $3::int[], $4::json[], $5::json[],
+           $6::float8[], $7::float8[], $8::float8[], $9::float8[], $10::text[], $11::text[])
+           AS w (${columns})
+         WHERE ${OF_KNOWN_SUBSCRIPTION} ORDER BY subscription_uid, partition, topic
+         ON CONFLICT (subscription_uid, partition, topic) DO UPDATE
+         SET limited = excluded.limited, groups = excluded.groups, offsets = excluded.offsets,
+           seen_at = excluded.seen_at, held_by = excluded.held_by,
+           ${TIMES.map((time) => `${time} = greatest(excluded.${time}, r.${time})`)}`,
+        [
+          ...columnsOf(rows, 'uid', 'partition', 'limited', 'groups', 'offsets'),
+          ...columnsOf(rows, 'limitedAt', 'onlyLimitedAt', 'withoutTenantAt', 'withoutKeyAt'),
+          ...columnsOf(rows, 'topic', 'heldBy'),
+        ],
+      );
+    });
+  }
+}
+
+const iso = (ms: number | null | undefined) =>
+  ms == null ? undefined : new Date(ms).toISOString();

@@ -1,0 +1,395 @@
+/** Reads, takes and ends pending records. `pending-writes.ts` stores them. */
+import type { DataSource, EntityManager } from 'typeorm';
+
+import {
+  recordedAt,
+  recordOffsets,
+  type SubscriptionOffset,
+} from '#kits/subscriptions/persistence/offset-history.js';
+import { chunksOf } from '#lib/collections/chunks-of.js';
+import { groupBy } from '#lib/collections/group-by.js';
+import { LOWEST_UID } from '#lib/database/all-rows.js';
+import { columnsOf } from '#lib/database/columns-of.js';
+import { pagesOf } from '#lib/database/pages-of.js';
+import { mayHaveRows } from '#lib/database/row-probe.js';
+import type {
+  PartitionCheckpoint,
+  PartitionName,
+  PendingEnd,
+  PendingRecord,
+  PendingWrite,
+  RedriveRoom,
+} from '../core/checkpoint.js';
+import type { RetryPause } from '../core/retry-schedule.js';
+import { columnWithoutSeek, IS_LOADED } from '../core/stored-states.js';
+import {
+  LANES_IN_RANGE,
+  PENDING_IN_RANGE,
+  rangeParameters,
+  RANGES,
+  type PageRange,
+} from './lane-pages.js';
+import { filter, lanesAt, pendingAt, topicIdOf } from './plans.js';
+
+/**
+ * Condition of every change that an owner makes to rows `e`. The owner does not know a `redrive`
+ * row that it has not taken, so its change is about the row's former state.
+ */
+export const NOT_TO_BE_TAKEN = `(e.state <> 'redrive' OR e.taken)`;
+
+/** The columns of rows `e` that `pendingRecordOf` needs. */
+export const COLUMNS = `e.subscription_uid AS "subscriptionUid", e.topic, e.topic_id AS "topicId",
+  e.partition, e."offset"::float8 AS "offset", e.state, e.order_key AS "orderKey", e.attempts, e.due,
+  e.waits_since, e.not_before, e.lease, e.operation_id AS "operationId",
+  e.expired_leases AS "expiredLeases", e.first_delivered_at, e.ended_lease AS "endedLease",
+  e.key_slot AS "keySlot", e.tenant, e.burst, e.progress, e.timed_at`;
+
+const fromFloor = (state: string): string => `(
+  SELECT * FROM pending_records WHERE topic = p.topic AND partition = p.partition
+    AND state = '${state}' AND "offset" >= coalesce(p.floor, 0) ORDER BY "offset" OFFSET 0)`;
+
+/**
+ * Returns the pending records that a new owner needs: those that belong in memory, and those whose
+ * events it will read again, from the floor or from their lane's offset on. A redriven row that
+ * waits for room still shows as `dead`, or it would overtake lower offsets. The others count as taken.
+ * The caller's lock on the floors keeps redrives out meanwhile.
+ */
+export async function takePending(
+  manager: EntityManager,
+  ranges: readonly PageRange[],
+): Promise<readonly PendingRecord[]> {
+  const found: PendingRecord[] = [];
+  const pages = pagesOf<PendingRow & { id: string; taken: boolean }>(
+    manager,
+    `WITH p AS MATERIALIZED (
+       SELECT p.*, topic_id, floor FROM partition_floors JOIN ${RANGES} USING (topic, partition))
+     SELECT id, taken, ${COLUMNS} FROM (
+       SELECT e.* FROM p, LATERAL (${PENDING_IN_RANGE}) AS e
+       UNION ALL
+       SELECT e.* FROM p, LATERAL (${fromFloor('dead')} UNION ALL ${fromFloor('redrive')}) AS e
+       WHERE NOT (${IS_LOADED}) AND e.topic_id = coalesce(p.topic_id, e.topic_id)
+         AND (subscription_uid <= p.after OR subscription_uid > p.until) IS NOT TRUE
+       UNION ALL
+       SELECT e.* FROM p, LATERAL (${LANES_IN_RANGE}) AS l, LATERAL (
+         SELECT * FROM pending_records
+         WHERE subscription_uid = l.subscription_uid AND topic_id = p.topic_id
+           AND partition = p.partition AND "offset" >= least(l.from_offset, p.floor)
+         ORDER BY "offset" OFFSET 0) AS e
+       WHERE e.state = 'delayed' OR (NOT (${IS_LOADED}) AND e."offset" < p.floor)) AS e`,
+    rangeParameters(ranges),
+  );
+  for await (const rows of pages) {
+    const untaken: string[] = [];
+    for (const { id, taken, ...row } of rows) {
+      const waitsForRoom = !taken && row.due !== null;
+      found.push(pendingRecordOf(waitsForRoom ? { ...row, state: 'dead' } : row));
+      if (!taken && !waitsForRoom) untaken.push(id);
+    }
+    if (untaken.length > 0) await manager.query(taking('$1'), [untaken]);
+  }
+  return found.sort((one, other) => one.offset - other.offset);
+}
+
+/** SQL: marks rows `e` as taken. It skips those that a deletion has locked. @param ids an array */
+export const taking = (ids: string): string => `
+  UPDATE pending_records e SET taken = true WHERE id = ANY (ARRAY(
+    SELECT id FROM pending_records WHERE id = ANY (${ids}) FOR UPDATE SKIP LOCKED))`;
+
+const REQUESTS = [
+  `pending_records WHERE state = 'redrive' AND NOT taken`,
+  'requested_retries',
+  'seeks',
+];
+
+/** Whether any redriven pending record waits to be taken, or any retry or seek is requested. */
+export async function hasRequests(source: DataSource): Promise<boolean> {
+  const possible = await Promise.all(REQUESTS.map((rows) => mayHaveRows(source, rows)));
+  if (!possible.includes(true)) return false;
+  const [row] = await source.query<{ found: boolean }[]>(
+    `SELECT ${REQUESTS.map((rows) => `EXISTS (SELECT FROM ${rows})`).join(' OR ')} AS found`,
+  );
+  return row?.found === true;
+}
+
+/** The waiting and `done` pending records of one lane, except those that wait to be taken. */
+export async function pendingOf(
+  manager: EntityManager,
+  subscriptionUid: string,
+  { topic, partition }: PartitionName,
+): Promise<readonly PendingRecord[]> {
+  const rows = await manager.query<PendingRow[]>(
+    `SELECT ${COLUMNS} FROM pending_records e
+     WHERE subscription_uid = $1 AND topic = $2 AND partition = $3
+       AND ${IS_LOADED} AND taken`,
+    [subscriptionUid, topic, partition],
+  );
+  return rows.map(pendingRecordOf);
+}
+
+/** A partition and the owner epoch of the caller. */
+export interface OwnedPartition extends PartitionName {
+  readonly ownerEpoch: number;
+}
+
+const UNTAKEN = `pending_records WHERE topic = p.topic AND partition = p.partition
+  AND state = 'redrive' AND NOT taken`;
+
+/** How many `redrive` rows a lane takes now, besides those without a due time. */
+interface Portion extends OwnedPartition {
+  readonly subscriptionUid: string;
+  readonly rows: number;
+}
+
+/**
+ * Divides each subscription's room among its lanes that have rows to take. The index leads from one
+ * lane to the next. A lane that is about to seek gets no portion, because the seek changes those rows.
+ */
+export async function portionsOf(
+  dataSource: DataSource,
+  partitions: readonly OwnedPartition[],
+  roomOf: RedriveRoom,
+): Promise<readonly Portion[]> {
+  const lanes = await dataSource.query<Omit<Portion, 'rows'>[]>(
+    `WITH RECURSIVE p (topic, partition, epoch, uid) AS (
+       SELECT *, $4::uuid FROM unnest($1::text[], $2::int[], $3::float8[])
+       UNION ALL SELECT topic, partition, epoch, (
+         SELECT subscription_uid FROM ${UNTAKEN} AND subscription_uid > uid ORDER BY 1 LIMIT 1)
+       FROM p WHERE uid IS NOT NULL)
+     SELECT topic, partition, epoch AS "ownerEpoch", uid AS "subscriptionUid" FROM p
+     WHERE uid > $4 AND (uid, topic, partition) NOT IN (
+       SELECT subscription_uid, topic, partition FROM seeks s WHERE topic_id = ${topicIdOf('s')})`,
+    [...columnsOf(partitions, 'topic', 'partition', 'ownerEpoch'), LOWEST_UID],
+  );
+  return [...groupBy(lanes, (lane) => lane.subscriptionUid)].flatMap(([uid, own]) =>
+    roomOf(uid, own).map((rows, at) => Object.assign(own[at]!, { rows })),
+  );
+}
+
+const OF_PORTION = `SELECT id FROM ${UNTAKEN} AND subscription_uid = p.uid`;
+
+/**
+ * Takes rows that became `redrive`, in the order of offsets. A former owner gets none: the epoch row
+ * is locked against acquisitions.
+ * @param again the partitions whose rows are returned although they were taken before
+ */
+export async function takeRedriven(
+  manager: EntityManager,
+  portions: readonly Portion[],
+  again: readonly OwnedPartition[],
+): Promise<readonly PendingRecord[]> {
+  const wanted: readonly Partial<Portion>[] = [...portions, ...again];
+  if (wanted.length === 0) return [];
+  const ids = `ARRAY(SELECT id FROM owned p, LATERAL (
+    ${OF_PORTION} AND due IS NULL
+    UNION ALL (${OF_PORTION} ORDER BY due IS NULL, "offset" LIMIT p.rows)
+    UNION ALL SELECT id FROM pending_records WHERE p.uid IS NULL
+      AND topic = p.topic AND partition = p.partition AND state = 'redrive' AND taken) AS e)`;
+  const rows = await manager.query<PendingRow[]>(
+    `WITH owned AS MATERIALIZED (
+       SELECT p.* FROM partition_floors f
+         JOIN unnest($1::text[], $2::int[], $3::bigint[], $4::uuid[], $5::int[])
+           AS p (topic, partition, owner_epoch, uid, rows) USING (topic, partition, owner_epoch)
+       ORDER BY f.topic, f.partition FOR SHARE OF f
+     ), taken AS (${taking(ids)} RETURNING ${COLUMNS})
+     SELECT * FROM taken ORDER BY topic, partition, "offset"`,
+    columnsOf(wanted, 'topic', 'partition', 'ownerEpoch', 'subscriptionUid', 'rows'),
+  );
+  return rows.map(pendingRecordOf);
+}
+
+/** The columns of a row that describe its retry pause. */
+export interface PauseColumns {
+  readonly waits_since: Date | null;
+  readonly not_before: Date | null;
+}
+
+/** The `COLUMNS` of a row. */
+export type PendingRow = Omit<PendingRecord, 'due' | 'pause' | 'tenant'> &
+  PauseColumns & {
+    readonly due: Date | null;
+    readonly first_delivered_at: Date | null;
+    readonly timed_at: Date | null;
+    readonly tenant: Buffer | null;
+  };
+
+/** The retry pause of a row; null: the row contains none. */
+export const pauseOf = ({ waits_since, not_before }: PauseColumns): RetryPause | null =>
+  waits_since && { since: waits_since.getTime(), notBefore: not_before?.getTime() ?? null };
+
+/** Converts the `COLUMNS` of a row. */
+export const pendingRecordOf = ({
+  waits_since,
+  not_before,
+  first_delivered_at,
+  timed_at,
+  due,
+  ...row
+}: PendingRow): PendingRecord => ({
+  ...row,
+  tenant: row.tenant?.toString(),
+  keySlot: row.keySlot ?? undefined,
+  burst: row.burst ?? undefined,
+  progress: row.progress ?? row.lease?.progress,
+  lease: row.lease ?? undefined,
+  expiredLeases: row.expiredLeases ?? undefined,
+  firstDeliveredAt: first_delivered_at?.getTime(),
+  endedLease: row.endedLease ?? undefined,
+  due: due?.getTime() ?? null,
+  timedAt: timed_at?.getTime(),
+  pause: pauseOf({ waits_since, not_before }),
+});
+
+/** The value of the column `tenant`. */
+export const storedTenant = ({ tenant }: Pick<PendingWrite, 'tenant'>): Buffer | null =>
+  tenant === undefined ? null : Buffer.from(tenant);
+
+/** SQL: the sum of the pauses of a row's lane. */
+export const pausedMsOfLane = (row: string): string =>
+  `(SELECT paused_ms FROM ${lanesAt(row)} AS l WHERE l.topic = ${row}.topic)`;
+
+/** SQL: the milliseconds by which pauses have postponed the `delayed` row `e` since it was written. */
+export const POSTPONED_MS = `CASE WHEN e.state = 'delayed' AND e.paused_ms IS NOT NULL
+  THEN greatest(${pausedMsOfLane('e')} - e.paused_ms, 0) ELSE 0 END`;
+
+/** SQL: a time of the row `e`, after `POSTPONED_MS`. */
+export const postponed = (column: 'due' | 'waits_since' | 'not_before'): string =>
+  `(e.${column} + ${POSTPONED_MS} * interval '1 millisecond')`;
+
+/** SQL: the `delayed` rows that keep the order of the key `k (uid, topic, partition, order_key)`. */
+export const ROWS_OF_KEY = `SELECT * FROM pending_records e
+  WHERE e.subscription_uid = k.uid AND e.partition = k.partition AND e.key_slot IS NOT NULL
+    AND sha256(e.order_key) = sha256(k.order_key) AND ${filter('e.topic = k.topic')}`;
+
+/** SQL: the row of the key `k` that is not blocked, if any, and up to `limit` of the first blocked ones. */
+export const firstRowsOfKey = (limit: string): string => `
+  (${ROWS_OF_KEY} AND NOT blocked ORDER BY "offset" LIMIT 1)
+  UNION ALL (${ROWS_OF_KEY} AND blocked ORDER BY "offset" LIMIT ${limit})`;
+
+/** SQL: the `delayed` row that a blocked row waits for. There is none if an event in memory is first. */
+export const firstOfKey = (row: string): string => `
+  SELECT first.* FROM (
+    SELECT ${row}.subscription_uid AS uid, ${row}.topic, ${row}.partition, ${row}.order_key
+    WHERE ${row}.blocked) AS k, LATERAL (${ROWS_OF_KEY} AND NOT blocked LIMIT 1) AS first`;
+
+/** Reduces a row to the information that its event is settled. */
+export const SETTLED = `state = 'done', order_key = NULL, due = NULL, waits_since = NULL,
+  lease = NULL, not_before = NULL, record_key = NULL, record_value = NULL, record_headers = NULL,
+  record_timestamp = NULL, summary = NULL, error = NULL, move_error = NULL,
+  key_slot = NULL, blocked = false, tenant = NULL, debug = NULL, burst = NULL, progress = NULL,
+  operation_id = NULL, taken = true, dead_at = NULL, updated_at = clock_timestamp()`;
+
+type PartitionEnd = PendingEnd & PartitionName;
+
+const NAMED = `WHERE id = ANY (ARRAY(
+  SELECT id FROM unnest($1::uuid[], $2::text[], $3::int[], $4::bigint[])
+    AS n (subscription_uid, topic_id, partition, "offset"), LATERAL ${pendingAt('n')} AS e))
+  AND ${NOT_TO_BE_TAKEN}`;
+
+/** Deletes covered pending records and marks the others as settled. Missing ones are ignored. */
+export async function endPending(
+  manager: EntityManager,
+  checkpoints: readonly PartitionCheckpoint[],
+): Promise<void> {
+  const ends = checkpoints.flatMap(({ topic, partition, ends: list }) =>
+    list.map((end) => ({ ...end, topic, partition })),
+  );
+  const covered = ends.filter((end) => end.covered);
+  const settled = ends.filter((end) => !end.covered);
+  for (const part of chunksOf(covered))
+    await endRows(manager, `DELETE FROM pending_records e ${NAMED}`, part);
+  for (const part of chunksOf(settled))
+    await endRows(manager, `UPDATE pending_records e SET ${SETTLED} ${NAMED}`, part);
+}
+
+/**
+ * A success cancels its event's exception in the offset history, for example after a resend. The
+ * SELECT sees the rows from before the change. A `done` one may stand for a removed dead letter.
+ */
+async function endRows(
+  manager: EntityManager,
+  change: string,
+  ends: readonly PartitionEnd[],
+): Promise<void> {
+  const succeeded = await manager.query<SubscriptionOffset[]>(
+    `WITH ended AS (${change} RETURNING id, subscription_uid, topic_id, partition, "offset")
+     SELECT e.subscription_uid AS "subscriptionUid", history.topic_id AS "topicId", e.partition,
+       e."offset"::float8 AS "offset"
+     FROM ended e, LATERAL (
+       SELECT * FROM offset_history WHERE subscription_uid = e.subscription_uid
+         AND topic_id = ${columnWithoutSeek('e.topic_id')} AND partition = e.partition OFFSET 0) AS history
+     WHERE ${recordedAt('e."offset"')} <> 'succeeded'
+       AND (SELECT state FROM pending_records WHERE id = e.id) <> 'done'`,
+    parametersOf(ends),
+  );
+  await recordOffsets(manager, 'succeeded', succeeded);
+}
+
+const parametersOf = (ends: readonly PartitionEnd[]): unknown[] =>
+  columnsOf(ends, 'subscriptionUid', 'topicId', 'partition', 'offset');
+
+/** Postpones retries after a pause. `delayed` ones may be millions: see `POSTPONED_MS`. */
+export async function shiftRetries(
+  manager: EntityManager,
+  checkpoints: readonly PartitionCheckpoint[],
+): Promise<void> {
+  const shifts = checkpoints.flatMap(({ topic, partition, shifts: list }) =>
+    list.map((shift) => ({ ...shift, topic, partition })),
+  );
+  if (shifts.length === 0) return;
+  await manager.query(
+    `WITH s AS (
+       SELECT topic, partition, subscription_uid, sum(by_ms) AS ms,
+         sum(by_ms) * interval '1 millisecond' AS delay
+       FROM unnest($1::text[], $2::int[], $3::uuid[], $4::float8[])
+         AS given (topic, partition, subscription_uid, by_ms)
+       GROUP BY topic, partition, subscription_uid
+     ), summed AS (
+       UPDATE lanes l SET paused_ms = l.paused_ms + s.ms FROM s
+       WHERE (l.subscription_uid, l.partition, l.topic) = (s.subscription_uid, s.partition, s.topic)
+     )
+     UPDATE pending_records e SET due = e.due + s.delay, waits_since = e.waits_since + s.delay,
+       not_before = e.not_before + s.delay, timed_at = e.timed_at + s.delay
+     FROM s
+     WHERE e.topic = s.topic AND e.partition = s.partition
+       AND e.subscription_uid = s.subscription_uid AND e.state = 'retry' AND e.waits_since IS NOT NULL`,
+    columnsOf(shifts, 'topic', 'partition', 'subscriptionUid', 'byMs'),
+  );
+}
+
+/** Records from an offset on that the log has lost, and their new topic id. */
+interface LostRecords extends PartitionName {
+  readonly topicId: string;
+  readonly fromOffset: number;
+  readonly as: string;
+}
+
+/**
+ * Moves the pending records and requested retries of lost records to another topic id, in all
+ * partitions.
+ */
+export async function retireLost(
+  manager: EntityManager,
+  checkpoints: readonly PartitionCheckpoint[],
+): Promise<void> {
+  const lost = checkpoints.flatMap(({ topic, partition, topicId, retire }) =>
+    retire === null ? [] : [{ topic, partition, topicId, ...retire }],
+  );
+  if (lost.length === 0) return;
+  for (const table of ['pending_records', 'requested_retries'])
+    await retireFrom(manager, table, lost);
+}
+
+async function retireFrom(
+  manager: EntityManager,
+  table: string,
+  lost: readonly LostRecords[],
+): Promise<void> {
+  await manager.query(
+    `UPDATE ${table} e SET topic_id = l.former_id
+     FROM unnest($1::text[], $2::int[], $3::text[], $4::bigint[], $5::text[])
+       AS l (topic, partition, topic_id, from_offset, former_id)
+     WHERE e.topic = l.topic AND e.partition = l.partition AND e.topic_id = l.topic_id
+       AND e."offset" >= l.from_offset`,
+    columnsOf(lost, 'topic', 'partition', 'topicId', 'fromOffset', 'as'),
+  );
+}

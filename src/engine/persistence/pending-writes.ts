@@ -1,0 +1,211 @@
+/** Stores the pending records of checkpoints. */
+import type { EntityManager } from 'typeorm';
+
+import { OF_KNOWN_SUBSCRIPTION } from '#kits/subscriptions/persistence/deleted-subscriptions.js';
+import { binaryArray, type ArrayItems } from '#lib/database/binary-array.js';
+import { lastOfEach } from '#lib/database/columns-of.js';
+import { prepared } from '#lib/database/session.js';
+import type { PartitionCheckpoint, PartitionName, PendingWrite } from '../core/checkpoint.js';
+import { causeOf } from '../core/failure-cause.js';
+import { IS_OWNED, type Statement } from './floors.js';
+import { recordParameters, statementParts } from './kept-records.js';
+import { notingDeadLetters } from './new-dead-letters.js';
+import { NOT_TO_BE_TAKEN, pausedMsOfLane, storedTenant } from './pending-records.js';
+
+/** A pending record and its partition. */
+type PartitionWrite = PendingWrite & PartitionName;
+
+/** A column of `pending_records` whose values a statement gets as one array. */
+interface Column {
+  /** The type of the array's items. */
+  readonly type: keyof ArrayItems;
+  readonly parameterOf: (writes: readonly PartitionWrite[]) => unknown;
+  /** SQL that converts an item, if Postgres does not do that by itself. */
+  readonly convert?: (item: string) => string;
+  /** A write replaces the value in an existing row, unless this field limits that. */
+  readonly change?: 'never' | 'if given';
+}
+
+type ValueOf<Value> = (write: PartitionWrite) => Value | null | undefined;
+
+const column = <Type extends keyof ArrayItems>(
+  type: Type,
+  valueOf: ValueOf<ArrayItems[Type]>,
+): Column => ({
+  type,
+  parameterOf(writes) {
+    const values = writes.map(valueOf);
+    // `unnest` fills an empty column with nulls.
+    return values.every((value) => value == null) ? '{}' : binaryArray(type, values);
+  },
+});
+
+const text = (valueOf: ValueOf<string>): Column => column('text', valueOf);
+const number = (valueOf: ValueOf<number>): Column => column('float8', valueOf);
+const json = (valueOf: ValueOf<object>): Column =>
+  column('json', (write) => {
+    const value = valueOf(write);
+    return value && JSON.stringify(value);
+  });
+/** Times travel as Unix milliseconds, so neither side formats or parses a date. */
+const time = (valueOf: ValueOf<number>): Column => ({
+  ...number(valueOf),
+  convert: (item) => `to_timestamp(trunc(${item}) / 1000)`,
+});
+const cast = (type: string, sent: Column): Column => ({
+  ...sent,
+  convert: (item) => `${item}::${type}`,
+});
+const fixed = (of: Column): Column => ({ ...of, change: 'never' });
+const ifGiven = (of: Column): Column => ({ ...of, change: 'if given' });
+
+/** The columns that a write gives, except those of its record. */
+const GIVEN: Readonly<Record<string, Column>> = {
+  topic: fixed(text((write) => write.topic)),
+  partition: fixed(
+    cast(
+      'int',
+      number((write) => write.partition),
+    ),
+  ),
+  subscription_uid: fixed(
+    cast(
+      'uuid',
+      text((write) => write.subscriptionUid),
+    ),
+  ),
+  topic_id: fixed(text((write) => write.topicId)),
+  '"offset"': fixed(number((write) => write.offset)),
+  state: text((write) => write.state),
+  order_key: column('bytea', (write) => write.orderKey),
+  key_slot: number((write) => write.keySlot),
+  tenant: column('bytea', storedTenant),
+  summary: ifGiven(json((write) => write.summary)),
+  attempts: number((write) => write.attempts),
+  due: time((write) => write.due),
+  timed_at: time((write) => write.timedAt),
+  waits_since: time((write) => write.pause?.since),
+  not_before: time((write) => write.pause?.notBefore),
+  error: ifGiven(json((write) => write.error)),
+  cause: ifGiven(text(({ error, place }) => error && JSON.stringify(causeOf(error, place)))),
+  debug: json((write) => write.debug),
+  operation_id: text((write) => write.operationId),
+  burst: json((write) => write.burst),
+  lease: json((write) => write.lease),
+  ended_lease: json((write) => write.endedLease),
+  expired_leases: number((write) => write.expiredLeases),
+  first_delivered_at: time((write) => write.firstDeliveredAt),
+  progress: text((write) => write.progress),
+};
+const given = Object.entries(GIVEN);
+
+/** The columns of the record, from the first six parameters. A write without one keeps the stored one. */
+const RECORD = {
+  record_key: 'record_key',
+  record_headers: 'record_headers',
+  record_timestamp: 'record_timestamp',
+  record_value: 'substring($6::bytea FROM value_start FOR value_size)',
+};
+
+/**
+ * A new row that comes with its failure group skips the trigger `group_new_failure`, which would take
+ * a fifth of the insert. The rule must match that of the trigger, which regroups changed rows.
+ */
+const FAILURE_GROUP = `left(encode(sha256(convert_to(
+  concat(cause, readable(summary) ->> 'type'), 'UTF8')), 'hex'), 16)`;
+const ifFailed = (value: string): string =>
+  `CASE WHEN cause IS NOT NULL AND summary IS NOT NULL THEN ${value} END`;
+
+/** The columns that follow from others. A lane that gets its row in the same statement had no pause. */
+const DERIVED = {
+  blocked: 'key_slot IS NOT NULL',
+  paused_ms: `CASE WHEN state = 'delayed' AND waits_since IS NOT NULL
+    THEN coalesce(${pausedMsOfLane('w')}, 0) END`,
+  dead_at: `CASE WHEN state = 'dead' THEN date_trunc('milliseconds', clock_timestamp()) END`,
+  failure_group: ifFailed(FAILURE_GROUP),
+  first_failed_at: ifFailed('now()'),
+  last_failed_at: ifFailed('now()'),
+};
+
+const inserted = Object.entries({
+  ...Object.fromEntries(given.map(([name]) => [name, name])),
+  ...RECORD,
+  ...DERIVED,
+});
+
+const changes = [
+  ...given.flatMap(([name, { change }]) => {
+    if (change === 'never') return [];
+    return `${name} = ${change ? `coalesce(excluded.${name}, e.${name})` : `excluded.${name}`}`;
+  }),
+  ...Object.keys(RECORD).map(
+    (name) =>
+      `${name} = CASE WHEN excluded.record_headers IS NULL THEN e.${name} ELSE excluded.${name} END`,
+  ),
+  'blocked = excluded.blocked, paused_ms = excluded.paused_ms',
+  `dead_at = CASE WHEN excluded.state = 'dead' THEN coalesce(e.dead_at, excluded.dead_at) END`,
+  'taken = true, move_error = NULL, updated_at = clock_timestamp()',
+];
+
+const items = given.map(([, { type, convert }], at) => {
+  const item = `unnest($${at + 7}::${type}[])`;
+  return convert?.(item) ?? item;
+});
+
+const storeIf = (condition: string): string => `
+  INSERT INTO pending_records AS e (${inserted.map(([name]) => name).join(', ')})
+  SELECT ${inserted.map(([, value]) => value).join(', ')}
+  FROM (SELECT unnest($1::bytea[]), unnest($2::json[]), unnest($3::bigint[]), unnest($4::int[]),
+      unnest($5::int[]), ${items.join(', ')})
+    AS w (record_key, record_headers, record_timestamp, value_start, value_size,
+      ${given.map(([name]) => name).join(', ')})
+  WHERE ${condition} AND ${OF_KNOWN_SUBSCRIPTION}
+  ON CONFLICT (subscription_uid, topic_id, partition, "offset") DO UPDATE SET ${changes.join(', ')}
+  WHERE ${NOT_TO_BE_TAKEN}`;
+const STORE = storeIf('true');
+const STORE_IF_OWNED = storeIf(IS_OWNED);
+
+const parametersOf = (writes: readonly PartitionWrite[]): unknown[] => [
+  ...recordParameters(
+    writes.some(({ record }) => record) ? writes.map(({ record }) => record) : [],
+  ),
+  ...given.map(([, { parameterOf }]) => parameterOf(writes)),
+];
+
+function writesOf(checkpoints: readonly PartitionCheckpoint[]): readonly PartitionWrite[] {
+  return lastOfEach(
+    checkpoints.flatMap(({ topic, partition, writes: list }) =>
+      list.map((write) => ({ topic, partition, ...write })),
+    ),
+    ({ subscriptionUid, topicId, partition, offset }) =>
+      `${subscriptionUid}/${topicId}/${partition}/${offset}`,
+  );
+}
+
+/**
+ * Stores the pending records of all partitions together. A missing record, summary or error leaves
+ * the stored one unchanged. So does a `redrive` row that its owner has not taken: the owner does
+ * not know of the redrive yet.
+ */
+export async function storePending(
+  manager: EntityManager,
+  checkpoints: readonly PartitionCheckpoint[],
+): Promise<void> {
+  for (const writes of statementParts(writesOf(checkpoints))) {
+    const hasDeadLetters = writes.some(({ state }) => state === 'dead');
+    const sql = hasDeadLetters ? notingDeadLetters(STORE) : prepared('pending', STORE);
+    await manager.query(sql, parametersOf(writes));
+  }
+}
+
+/** `storePending` as statements for `storeFloors`; undefined: the rows need statements of their own. */
+export function pendingWithFloors(
+  checkpoints: readonly PartitionCheckpoint[],
+): Statement[] | undefined {
+  if (checkpoints.every(({ writes }) => writes.length === 0)) return [];
+  const [writes = [], more] = statementParts(writesOf(checkpoints));
+  // Such rows also need `notingDeadLetters`, `endRequestedRetries` or `unblockFirstRows`.
+  if (more || writes.some(({ state, keySlot }) => state === 'dead' || keySlot !== undefined))
+    return undefined;
+  return [{ name: 'pending', sql: STORE_IF_OWNED, parameters: parametersOf(writes) }];
+}

@@ -1,0 +1,108 @@
+import type { EntityManager } from 'typeorm';
+
+import { OF_KNOWN_SUBSCRIPTION } from '#kits/subscriptions/persistence/deleted-subscriptions.js';
+import { columnsOf, lastOfEach } from '#lib/database/columns-of.js';
+import type { PartitionCheckpoint, ResultWrite } from '../core/checkpoint.js';
+import { withoutSeek } from '../core/stored-states.js';
+import { IS_OWNED, type Statement } from './floors.js';
+
+/** One statement deletes at most so many results. */
+export const RESULTS_AT_ONCE = 1_000;
+
+const KEY = `subscription_uid, topic_id, partition, "offset"`;
+const KEY_FIELDS = ['subscriptionUid', 'topicId', 'partition', 'offset'] as const;
+/** An event's tenant can be too long for an index. A registered one has up to 256 characters. */
+const TENANT = `left(tenant, 300)`;
+
+const VALUES = `value, error, attempts, started_ms, finished_ms, progress`;
+const FIELDS = `${KEY}, tenant, ${VALUES}, seconds`;
+const ARRAYS = `$1::uuid[], $2::text[], $3::int[], $4::bigint[], $5::text[], $6::text[], $7::text[],
+  $8::int[], $9::bigint[], $10::bigint[], $11::text[], $12::int[]`;
+
+/** $13: whether the values are last errors. Such a value never replaces the result of a success. */
+const upsert = (rows: string, condition = 'true'): string => `
+  INSERT INTO results (${KEY}, tenant, ${VALUES}, failed, expires_at)
+  SELECT ${KEY}, ${TENANT}, ${VALUES}, $13::boolean, now() + make_interval(secs => seconds)
+  FROM ${rows} WHERE ${condition} AND ${OF_KNOWN_SUBSCRIPTION}
+  ON CONFLICT (${KEY}) DO UPDATE
+  SET tenant = excluded.tenant, value = excluded.value, error = excluded.error, failed = $13,
+    attempts = excluded.attempts, started_ms = excluded.started_ms, finished_ms = excluded.finished_ms,
+    progress = excluded.progress, stored_at = excluded.stored_at, expires_at = excluded.expires_at
+  WHERE results.failed OR NOT $13`;
+
+const ADD = upsert(`unnest(${ARRAYS}) AS w (${FIELDS})`);
+const ADD_OWNED = upsert(`unnest(${ARRAYS}, $14::text[]) AS w (${FIELDS}, topic)`, IS_OWNED);
+
+type PartitionResult = ResultWrite & { readonly partition: number };
+
+const keyOf = (row: PartitionResult): string => KEY_FIELDS.map((field) => row[field]).join();
+
+const arraysOf = (rows: readonly PartitionResult[]): unknown[] =>
+  columnsOf(
+    rows,
+    ...KEY_FIELDS,
+    'tenant',
+    'json',
+    'error',
+    'attempts',
+    'startedAt',
+    'finishedAt',
+    'progress',
+    'seconds',
+  );
+
+const resultsOf = (checkpoints: readonly PartitionCheckpoint[]) =>
+  checkpoints.flatMap(({ topic, partition, results = [] }) =>
+    results.map((each) => ({ topic, partition, ...each, topicId: withoutSeek(each.topicId) })),
+  );
+
+/** The results of acks as statements for `storeFloors`. */
+export function resultsWithFloors(checkpoints: readonly PartitionCheckpoint[]): Statement[] {
+  const rows = lastOfEach(resultsOf(checkpoints), keyOf);
+  if (rows.length === 0) return [];
+  const parameters = [...arraysOf(rows), false, rows.map(({ topic }) => topic)];
+  return [{ name: 'results', sql: ADD_OWNED, parameters }];
+}
+
+/** Stores the results of acks. Deletes those of offsets that a truncated log gives to new events. */
+export async function storeResults(
+  manager: EntityManager,
+  checkpoints: readonly PartitionCheckpoint[],
+): Promise<void> {
+  for (const { retire, topicId, partition } of checkpoints) {
+    if (retire === null) continue;
+    await manager.query(
+      `DELETE FROM results WHERE topic_id = $1 AND partition = $2 AND "offset" >= $3`,
+      [topicId, partition, retire.fromOffset],
+    );
+  }
+  await writeResults(manager, resultsOf(checkpoints), { failed: false });
+}
+
+/** Stores the results of acks, or with `failed` the last errors of moved dead letters. */
+export async function writeResults(
+  manager: EntityManager,
+  all: readonly PartitionResult[],
+  { failed }: { readonly failed: boolean },
+): Promise<void> {
+  if (all.length === 0) return;
+  await manager.query(ADD, [...arraysOf(lastOfEach(all, keyOf)), failed]);
+}
+
+/**
+ * Deletes up to `RESULTS_AT_ONCE` results. It waits for no lock, so it cannot deadlock with a checkpoint.
+ * @param condition SQL
+ * @returns how many
+ */
+export async function removeResults(
+  manager: EntityManager,
+  condition: string,
+  parameters: unknown[] = [],
+): Promise<number> {
+  const [, removed] = await manager.query<[unknown[], number]>(
+    `DELETE FROM results WHERE ctid = ANY (ARRAY(
+       SELECT ctid FROM results WHERE ${condition} LIMIT ${RESULTS_AT_ONCE} FOR UPDATE SKIP LOCKED))`,
+    parameters,
+  );
+  return removed;
+}

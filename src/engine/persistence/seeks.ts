@@ -1,0 +1,299 @@
+import type { DataSource, EntityManager } from 'typeorm';
+
+import type { OperationStep } from '#kits/subscriptions/domain/operation.js';
+import { keepSubscriptions } from '#kits/subscriptions/persistence/deleted-subscriptions.js';
+import {
+  OFFSET_COLUMNS,
+  recordOffsets,
+  recordSeek,
+  type SubscriptionOffset,
+} from '#kits/subscriptions/persistence/offset-history.js';
+import {
+  runOnce,
+  stepOperations,
+  type NewOperation,
+} from '#kits/subscriptions/persistence/operations.js';
+import type { OperationState } from '#model/deliveries/delivery-shapes.js';
+import type { LeaderEpochs, PartitionOffsets } from '#model/subscriptions/subscription-state.js';
+import type { LaneMove, PartitionName, StoredSeek } from '../core/checkpoint.js';
+import { IS_LOADED, setAsideBy } from '../core/stored-states.js';
+import { lastingEnds, restoreEnds } from './early-ends.js';
+import { namesOf } from './floors.js';
+import { storeLanes } from './lanes.js';
+import { announceSeek } from './outcomes.js';
+import { postponed, taking } from './pending-records.js';
+import { FOLLOW_INDEXES } from './plans.js';
+import { SAME_EVENT, stepsOf, type EndedRetry } from './requested-retries.js';
+
+const ENDED_AT_ONCE = 1_000;
+/** A transaction changes this many parts outside memory, because all checkpoints wait for it. */
+const PARTS = 5;
+/** The new lane begins with this many more redriven rows. */
+const FIRST_REDRIVEN = 250;
+/** A seek reads this many of a lane's last rows. The fates of the events before them become unknown. */
+const LISTED_ROWS = 25_000;
+
+/** An operation's progress by one failure. */
+export const failedStep = (operationId: string): OperationStep => ({
+  operationId,
+  delivered: 0,
+  failed: 1,
+});
+
+/** Requested seeks in these partitions. */
+export async function requestedSeeks(
+  manager: EntityManager,
+  partitions: readonly PartitionName[],
+): Promise<readonly StoredSeek[]> {
+  return manager.query<StoredSeek[]>(
+    `SELECT subscription_uid AS "subscriptionUid", topic, partition, topic_id AS "topicId",
+       "offset"::float8 AS "offset", filter_revision AS "filterRevision", number::float8 AS number,
+       leader_epoch AS "leaderEpoch"
+     FROM seeks JOIN unnest($1::text[], $2::int[]) AS p (topic, partition) USING (topic, partition)
+     ORDER BY number`,
+    namesOf(partitions),
+  );
+}
+
+/**
+ * Carries out a seek.
+ * @returns false if a newer seek or a newer owner has replaced it, or if rows remain for a further call
+ */
+export async function moveLane(manager: EntityManager, move: LaneMove): Promise<boolean> {
+  await keepSubscriptions(manager);
+  if (!(await isOwner(manager, move))) return false;
+  const operationIds = await lockSeek(manager, move.seek);
+  if (operationIds === undefined) return false;
+  const purged = await purgedBy(manager, operationIds);
+  if (!(await clearOutsideMemory(manager, move.seek, purged))) return false;
+  await manager.query(`DELETE FROM seeks WHERE ${THE_SEEK}`, keyOf(move.seek));
+  const lasting = await lastingEnds(manager, move.seek);
+  if (move.isAnnounced) await announceSeek(manager, move.seek, operationIds);
+  await keepSuccesses(manager, move);
+  await storeLanes(manager, [{ ...move.seek, lanes: [move.row] }]);
+  const ended = await endWaiting(manager, move.seek, purged);
+  await manager.query(TAKE_FIRST, laneOf(move.seek));
+  await restoreEnds(manager, lasting);
+  const moved = operationIds.map((operationId) => ({ operationId, delivered: 1, failed: 0 }));
+  await stepOperations(manager, [...ended, ...moved]);
+  return true;
+}
+
+/** A settled event has succeeded, unless it still has a row that waits or is dead. */
+async function keepSuccesses(manager: EntityManager, { seek, passed }: LaneMove): Promise<void> {
+  const rows = await manager.query<{ offset: number; state: string }[]>(
+    `SELECT "offset"::float8, state FROM pending_records e
+     WHERE subscription_uid = $1 AND topic_id = $2 AND partition = $3
+     ORDER BY e."offset" DESC LIMIT ${LISTED_ROWS}`,
+    [seek.subscriptionUid, seek.topicId, seek.partition],
+  );
+  const except = [...passed.except];
+  const done: number[] = [];
+  for (const { offset, state } of rows) (state === 'done' ? done : except).push(offset);
+  const cut = rows[LISTED_ROWS - 1]?.offset;
+  const mixed = cut ? { from: 0, until: Math.max(cut, passed.mixed?.until ?? 0) } : passed.mixed;
+  await recordSeek(manager, seek, { ...passed, except, mixed }, done);
+}
+
+/** Locks the floor, like a checkpoint does. */
+async function isOwner(
+  manager: EntityManager,
+  { seek: { topic, partition }, ownerEpoch }: LaneMove,
+): Promise<boolean> {
+  const rows = await manager.query<unknown[]>(
+    `SELECT 1 FROM partition_floors
+     WHERE topic = $1 AND partition = $2 AND owner_epoch = $3 FOR NO KEY UPDATE`,
+    [topic, partition, ownerEpoch],
+  );
+  return rows.length > 0;
+}
+
+const THE_SEEK = `subscription_uid = $1 AND partition = $2 AND number = $3`;
+const keyOf = (seek: StoredSeek) => [seek.subscriptionUid, seek.partition, seek.number];
+
+/** @returns the operations that wait for the seek; undefined: a newer one has replaced it */
+async function lockSeek(manager: EntityManager, seek: StoredSeek): Promise<string[] | undefined> {
+  const [found] = await manager.query<{ ids: string[] }[]>(
+    `SELECT operation_ids AS ids FROM seeks WHERE ${THE_SEEK} FOR UPDATE`,
+    keyOf(seek),
+  );
+  return found?.ids;
+}
+
+/** The operations that started before a purge among the given ones, and still run. */
+async function purgedBy(
+  manager: EntityManager,
+  operationIds: readonly string[],
+): Promise<readonly string[]> {
+  const rows = await manager.query<{ id: string }[]>(
+    `SELECT DISTINCT o.id FROM operations purge JOIN operations o USING (subscription_uid)
+     WHERE purge.id = ANY ($1) AND purge.type = 'purge'
+       AND o.created_at < purge.created_at AND o.finished_at IS NULL`,
+    [operationIds],
+  );
+  return rows.map(({ id }) => id);
+}
+
+/**
+ * Ends waiting events and their requested retries. It deletes in parts, so no statement reaches its
+ * time limit, even with large events.
+ * @param purged redriven and resent events stay, except those of these operations
+ * @returns the progress of the events' operations
+ */
+async function endWaiting(
+  manager: EntityManager,
+  { subscriptionUid, topic, partition }: StoredSeek,
+  purged: readonly string[],
+): Promise<readonly OperationStep[]> {
+  const steps: OperationStep[] = [];
+  for (;;) {
+    const parameters = [subscriptionUid, topic, partition, purged];
+    const [part] = await manager.query<[ChangedPart]>(END_WAITING, parameters);
+    steps.push(...stepsOfPart(part));
+    if (part.offsets.length < ENDED_AT_ONCE) return steps;
+  }
+}
+
+/**
+ * Ends or sets aside the rows of which a lane may have millions. That may be stored before the move,
+ * because the requested seek stays until it, or a newer one, is carried out.
+ * @returns whether none remain
+ */
+async function clearOutsideMemory(
+  manager: EntityManager,
+  seek: StoredSeek,
+  purged: readonly string[],
+): Promise<boolean> {
+  await manager.query(FOLLOW_INDEXES);
+  const inLane = [...laneOf(seek), purged];
+  const changes: [string, unknown[]][] = [[END_DELAYED, inLane]];
+  if (purged.length > 0) changes.push([END_REDRIVEN, inLane]);
+  changes.push([SET_ASIDE, [...laneOf(seek), seek.topicId, seek.offset, setAsideBy(seek)]]);
+  const parts: ChangedPart[] = [];
+  for (let full = 0; full < PARTS && changes.length > 0;) {
+    const [part] = await manager.query<[ChangedPart]>(...changes[0]!);
+    parts.push(part);
+    if (part.offsets.length < ENDED_AT_ONCE) changes.shift();
+    else full += 1;
+  }
+  await recordOffsets(
+    manager,
+    'skipped',
+    parts.flatMap(({ offsets }) => offsets),
+  );
+  await stepOperations(manager, parts.flatMap(stepsOfPart));
+  return changes.length === 0;
+}
+
+interface ChangedPart {
+  /** One for each event that was sent on request, and has ended. */
+  readonly operationIds: readonly string[];
+  readonly retries: readonly EndedRetry[];
+  readonly offsets: readonly SubscriptionOffset[];
+}
+
+const stepsOfPart = ({ operationIds, retries }: ChangedPart): readonly OperationStep[] => [
+  ...operationIds.map(failedStep),
+  ...stepsOf(retries),
+];
+
+/** SQL: a `ChangedPart`. It deletes the rows for which `ends` holds, and changes the others. */
+const changePart = (ids: string, ends = 'true', change = 'taken = true'): string => `
+  WITH part AS (
+    SELECT id, subscription_uid, topic_id, partition, "offset", operation_id, ${ends} AS ends
+    FROM pending_records WHERE id = ANY (ARRAY(${ids} LIMIT ${ENDED_AT_ONCE}))
+  ), ended AS (
+    DELETE FROM pending_records WHERE id = ANY (ARRAY(SELECT id FROM part WHERE ends))
+  ), kept AS (
+    UPDATE pending_records e SET ${change} WHERE id = ANY (ARRAY(SELECT id FROM part WHERE NOT ends))
+  ), retries AS (
+    DELETE FROM requested_retries r USING part e WHERE ${SAME_EVENT}
+    RETURNING r.operation_id AS "operationId", r."offset", false AS delivered
+  )
+  SELECT array_remove(ARRAY(SELECT operation_id FROM part WHERE ends), NULL) AS "operationIds",
+    (SELECT coalesce(json_agg(o), '[]') FROM (SELECT ${OFFSET_COLUMNS} FROM part e) o) AS offsets,
+    (SELECT coalesce(json_agg(retries), '[]') FROM retries) AS retries`;
+
+const IN_LANE = `SELECT id FROM pending_records
+  WHERE subscription_uid = $1 AND topic = $2 AND partition = $3`;
+const ENDS = `(operation_id IS NULL OR operation_id = ANY ($4))`;
+const END_WAITING = changePart(`${IN_LANE} AND ${IS_LOADED} AND ${ENDS}`);
+const END_REDRIVEN = changePart(`${IN_LANE} AND state = 'redrive' AND NOT taken AND ${ENDS}`);
+
+/** The new lane knows no deferred keys, so it must take the rows that stay like a redrive. */
+const END_DELAYED = changePart(
+  `${IN_LANE} AND state = 'delayed' ORDER BY "offset"`,
+  ENDS,
+  `state = 'redrive', taken = false, key_slot = NULL, blocked = false, due = ${postponed('due')},
+   waits_since = ${postponed('waits_since')}, not_before = ${postponed('not_before')},
+   updated_at = clock_timestamp()`,
+);
+
+const laneOf = (seek: StoredSeek) => [seek.subscriptionUid, seek.topic, seek.partition];
+
+const FIRST_UNTAKEN = `${IN_LANE} AND state = 'redrive' AND NOT taken
+  ORDER BY "offset" FETCH FIRST ${FIRST_REDRIVEN} ROWS WITH TIES`;
+const TAKE_FIRST = taking(`ARRAY(${FIRST_UNTAKEN})`);
+
+/**
+ * Dead letters stay, but their events are delivered again and may become dead letters again. So the
+ * present ones get another topic id, like those of a former incarnation. So do the redriven ones that
+ * the new lane does not load. The OFFSET selects the only index that lacks those set aside before.
+ */
+const SET_ASIDE = changePart(
+  `SELECT id FROM (
+     SELECT id, state, taken FROM pending_records WHERE subscription_uid = $1 AND topic_id = $4
+       AND partition = $3 AND "offset" >= $5 ORDER BY "offset" OFFSET 0) AS e
+   WHERE state = 'dead' OR (NOT taken AND id <> ALL (ARRAY(${FIRST_UNTAKEN})))`,
+  'false',
+  'topic_id = $6',
+);
+
+/** Where a user wants a subscription to continue. */
+interface WantedSeek {
+  readonly topic: string;
+  readonly topicId: string;
+  readonly offsets: PartitionOffsets;
+  readonly leaderEpochs?: LeaderEpochs;
+  readonly filterRevision: number;
+}
+
+/** Stores requested seeks. The partitions' owners carry them out. */
+export class SeekStore {
+  constructor(private readonly dataSource: DataSource) {}
+
+  /**
+   * Replaces earlier seeks that are not carried out yet. Their operations end with this one. If the
+   * operation's id exists, nothing changes.
+   * @returns undefined if the subscription was deleted
+   */
+  async ask(operation: NewOperation, seek: WantedSeek): Promise<OperationState | undefined> {
+    const partitions = Object.keys(seek.offsets).map(Number);
+    return runOnce(this.dataSource, operation, async (manager) => {
+      await manager.query(
+        `INSERT INTO seeks
+           (subscription_uid, operation_ids, topic, topic_id, filter_revision, partition, "offset",
+             leader_epoch)
+         SELECT $1::uuid, ARRAY[$2::text], $3, $4, $5::int, partition, "offset", leader_epoch
+         FROM unnest($6::int[], $7::bigint[], $8::int[]) AS p (partition, "offset", leader_epoch)
+         ORDER BY partition
+         ON CONFLICT (subscription_uid, partition, topic) DO UPDATE
+         SET topic_id = excluded.topic_id, "offset" = excluded."offset",
+           filter_revision = excluded.filter_revision, number = excluded.number,
+           requested_at = excluded.requested_at, leader_epoch = excluded.leader_epoch,
+           operation_ids = seeks.operation_ids || excluded.operation_ids`,
+        [
+          operation.subscriptionUid,
+          operation.id,
+          seek.topic,
+          seek.topicId,
+          seek.filterRevision,
+          partitions,
+          Object.values(seek.offsets),
+          partitions.map((partition) => seek.leaderEpochs?.[partition] ?? null),
+        ],
+      );
+      return partitions.length;
+    });
+  }
+}

@@ -1,0 +1,222 @@
+import type { EpochEnd, LogSlice } from '#kafka/client/event-log.js';
+import {
+  PartitionLoop,
+  type LoopOwner,
+  type PositionLost,
+  type ReadFrom,
+} from '#kafka/client/partition-loop.js';
+import { skippedAfter } from '#kafka/client/skipped-after.js';
+import { GroupCommits } from '#lib/async/group-commit.js';
+import { groupBy } from '#lib/collections/group-by.js';
+import type { Gap } from '#model/log/position.js';
+import { nameOf } from '../core/checkpoint.js';
+import type { LaneOwner } from './lane-owner.js';
+import { ReadEvent } from './read-event.js';
+
+const SLICE_RECORDS = 256;
+const SLICE_BYTES = 256 * 1024;
+/** A slice with at least this many records waits for `BulkPace`. */
+export const BULK_RECORDS = 32;
+/** The longest wait of a read. It is short, because the log has these offsets already. */
+const EMPTY_AFTER_MS = 50;
+/** Moving a lane costs about as much as offering it this many events. */
+const LANE_COST = 8;
+
+/** How to read one slice of events that the live reader has passed. */
+export const sliceAt = ({ name, topicId }: LaneOwner, offset: number): ReadFrom => ({
+  topic: name.topic,
+  partition: name.partition,
+  topicId,
+  offset,
+  maxRecords: SLICE_RECORDS,
+  maxBytes: SLICE_BYTES,
+  maxWaitMs: EMPTY_AFTER_MS,
+});
+
+/** A lane that is behind, as the reader sees it. */
+export interface BehindLane {
+  /** Null: it may want the events of all tenants. */
+  readonly tenant: string | null;
+  /** The next offset that it needs. */
+  readonly offset: number;
+  /** Its tenant has no event before `until`. @returns false if it must `take` that instead */
+  skip(until: number): boolean;
+  /** @param events all of its tenant before `until`; they may begin before its offset */
+  take(events: readonly ReadEvent[], until: number): void;
+  lose(gap: Gap): void;
+  /** The live reader may have passed events of its tenant from this offset on. */
+  overtaken(offset: number): void;
+  /** Decides again whether it reads. */
+  begin(): void;
+}
+
+/**
+ * Reads for all lanes of a partition that are behind, and never past the live reader. A slice serves
+ * each lane whose offset lies in it, and a tenant's lane sees only that tenant's events (ADR 267).
+ */
+export class CatchUpReader implements LoopOwner {
+  /** The lanes that want events. The first one has waited longest. */
+  private readonly reading = new Set<BehindLane>();
+  /** The lanes that wait at the live offset, by tenant. */
+  private readonly atLive = new Map<string | null, Set<BehindLane>>();
+  private readonly epochEnds = new GroupCommits<number, EpochEnd | undefined>(([epoch]) => {
+    const { name, services } = this.owner;
+    return services.eventLog.admin.epochEnd(name.topic, name.partition, epoch!);
+  });
+  private readonly loop: PartitionLoop;
+  private offset = 0;
+  private isLowestTurn = false;
+
+  constructor(private readonly owner: LaneOwner) {
+    this.loop = new PartitionLoop(owner.services.eventLog, this);
+  }
+
+  /** Gives a lane slices until it leaves. */
+  read(lane: BehindLane): void {
+    if (this.reading.has(lane)) return;
+    this.reading.add(lane);
+    // Lanes that come in the same step share the first slice too.
+    if (this.reading.size === 1) queueMicrotask(() => this.run());
+  }
+
+  isReading(lane: BehindLane): boolean {
+    return this.reading.has(lane);
+  }
+
+  /** @returns whether the lane was reading */
+  leave(lane: BehindLane): boolean {
+    return this.reading.delete(lane);
+  }
+
+  /** Calls a lane's `overtaken` and `begin` once, at the next live event of its tenant. */
+  watch(lane: BehindLane): void {
+    this.atLive.set(lane.tenant, (this.atLive.get(lane.tenant) ?? new Set()).add(lane));
+  }
+
+  unwatch(lane: BehindLane): void {
+    const lanes = this.atLive.get(lane.tenant);
+    if (lanes?.delete(lane) && lanes.size === 0) this.atLive.delete(lane.tenant);
+  }
+
+  /** Call this as soon as the live offset has moved on. @param events undefined: it passed a gap */
+  liveMoved(from: number, events?: readonly ReadEvent[]): void {
+    const { atLive } = this;
+    const hasTenants = atLive.size > (atLive.has(null) ? 1 : 0);
+    const tenants = hasTenants && events?.map(({ event }) => event.tenant ?? null);
+    const lanes = [null, ...(tenants || atLive.keys())].flatMap((tenant) => {
+      const found = [...(atLive.get(tenant) ?? [])];
+      atLive.delete(tenant);
+      return found;
+    });
+    for (const lane of lanes) lane.overtaken(from);
+    for (const lane of lanes) lane.begin();
+  }
+
+  /**
+   * Asks Kafka where a leader epoch ends. Callers share the next request: the answer to an earlier
+   * one could lie before their offset only because the log has grown since.
+   * @throws LogUnavailable, LogTopicGone
+   */
+  epochEnd(epoch: number): Promise<EpochEnd | undefined> {
+    return this.epochEnds.run(String(epoch), epoch, 0);
+  }
+
+  close(): void {
+    this.loop.close();
+  }
+
+  get next(): ReadFrom {
+    const { owner, offset } = this;
+    // The loop forgets its epoch when it jumps ahead, and would then miss a truncation.
+    return { ...sliceAt(owner, offset), leaderEpoch: owner.leaderEpochOf(offset) };
+  }
+
+  /**
+   * Every second slice is for the lowest offset, so that lanes meet and then read together. The
+   * others are for the lane that has waited longest, so that a long replay stops nobody.
+   */
+  async ready(): Promise<boolean> {
+    let [chosen] = this.reading;
+    if (chosen === undefined) return this.loop.release().then(() => false);
+    this.isLowestTurn = !this.isLowestTurn;
+    if (this.isLowestTurn)
+      for (const lane of this.reading) if (lane.offset < chosen.offset) chosen = lane;
+    chosen.begin();
+    if (!this.reading.has(chosen)) {
+      // Its reason to stop, such as a lost membership, may hold for all.
+      for (const lane of this.reading) lane.begin();
+      return this.ready();
+    }
+    this.offset = chosen.offset;
+    this.hadTurn(chosen);
+    return true;
+  }
+
+  /** Hands the slice out in steps, between which live events go first. */
+  async beforeTake({ records, nextOffset }: LogSlice): Promise<void> {
+    if (records.length >= BULK_RECORDS) await this.owner.services.bulk.turn();
+    const { liveOffset, recentEvents, services } = this.owner;
+    const until = Math.min(nextOffset, liveOffset);
+    const now = services.clock.monotonicMs();
+    const events = records
+      .filter(({ offset }) => offset < until)
+      .map((record) => recentEvents?.of(record, now) ?? ReadEvent.of(record));
+    let byTenant: ReadonlyMap<string | undefined, readonly ReadEvent[]> | undefined;
+    let cost = 0;
+    // A copy, because each turn moves a lane to the end.
+    const lanes = [...this.reading];
+    for (const lane of lanes) {
+      if (cost >= SLICE_RECORDS && this.isIn(lane, until)) {
+        cost = 0;
+        await services.bulk.turn();
+      }
+      if (!this.isIn(lane, until)) continue;
+      this.hadTurn(lane);
+      const own =
+        lane.tenant === null
+          ? events
+          : ((byTenant ??= groupBy(events, ({ event }) => event.tenant)).get(lane.tenant) ?? []);
+      if (own.length === 0 && lane.skip(until)) continue;
+      cost += LANE_COST + own.length;
+      lane.take(own, until);
+    }
+  }
+
+  take(): void {
+    // `beforeTake` has handed the slice out, and `ready` chooses the next offset.
+  }
+
+  /** Records gaps for lost or unreadable events. The next acquisition handles a truncated log. */
+  onLost(error: PositionLost): boolean {
+    const { topicId, liveOffset } = this.owner;
+    const gap = skippedAfter(error, { topicId, offset: this.offset });
+    if (gap === undefined) return false;
+    const to = Math.min(gap.to, liveOffset);
+    for (const lane of this.reading)
+      if (this.isIn(lane, to)) lane.lose({ ...gap, from: lane.offset, to });
+    return true;
+  }
+
+  onFailure(error: unknown, failures: number): void {
+    if (failures > 1) return;
+    const id = nameOf(this.owner.name);
+    const text = `Reading ${id} from ${this.offset} failed, will retry: ${String(error)}`;
+    this.owner.services.log.warn(text, { id, noun: 'partition', did: 'could not be read' });
+  }
+
+  private isIn(lane: BehindLane, until: number): boolean {
+    const { offset } = lane;
+    return offset >= this.offset && offset < until && this.reading.has(lane);
+  }
+
+  private hadTurn(lane: BehindLane): void {
+    this.reading.delete(lane);
+    this.reading.add(lane);
+  }
+
+  private run(): void {
+    const { loop, reading } = this;
+    if (!loop.isRunning && !loop.isClosed && reading.size > 0)
+      void loop.run().then(() => this.run());
+  }
+}

@@ -1,0 +1,133 @@
+/** Gives the events of a subscription their form: JSON from the schema registry, or bytes. */
+import { decodesFor } from '#kits/schema-registry/read-once.js';
+import { RegistryUnavailable } from '#kits/schema-registry/registry.errors.js';
+import type { Clock } from '#lib/time/clock.js';
+import type { ReadRecord } from '#model/events/codec/kafka-binding.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
+import type { KeptRecord } from '../core/checkpoint.js';
+import type { Delivery } from '../core/delivery.js';
+import type { Decoder, DecodingListener } from './ports.js';
+import type { ReadEvent } from './read-event.js';
+
+/** How long a reader holds back a slice for a schema. After that it takes what it can. */
+export const BRIEFLY_MS = 200;
+/** How long an attempt or a request waits for a schema. The registry's answer is cached anyway. */
+export const PATIENTLY_MS = 3_000;
+/** A wait for the registry counts as over if no request has failed for this long. */
+const WAITS_FOR_MS = 2 * PATIENTLY_MS;
+
+/** Finds the schemas of records. @throws RegistryUnavailable, also after `withinMs` */
+async function resolve(
+  decoder: Decoder,
+  records: readonly ReadRecord[],
+  withinMs: number,
+): Promise<void> {
+  if (decoder.resolveCached(records) < 0) return;
+  const signal = AbortSignal.timeout(withinMs);
+  try {
+    await decoder.resolve(records, signal);
+  } catch (error) {
+    throw signal.aborted ? new RegistryUnavailable('does not answer in time.') : error;
+  }
+}
+
+/** Awaits `work`. @returns false if it throws `RegistryUnavailable`; other errors are rethrown */
+export async function succeeds(work: Promise<unknown>): Promise<boolean> {
+  try {
+    await work;
+    return true;
+  } catch (error) {
+    if (error instanceof RegistryUnavailable) return false;
+    throw error;
+  }
+}
+
+/** Looks up the schemas of records. @returns false if the registry fails or is too slow */
+export const tryToResolve = (...args: Parameters<typeof resolve>): Promise<boolean> =>
+  succeeds(resolve(...args));
+
+/** An event as a subscription gets it now. @throws RegistryUnavailable */
+export async function asDelivered(
+  decoder: Decoder,
+  { raw }: Pick<SubscriptionState, 'raw'>,
+  read: ReadEvent,
+): Promise<ReadEvent> {
+  if (!decodesFor(decoder, { topic: read.topic, raw })) return read.decodedBy(undefined);
+  await resolve(decoder, [read.record], PATIENTLY_MS);
+  return read.decodedBy(decoder);
+}
+
+/** The process's services for decoding. */
+export interface DecodingServices {
+  readonly clock: Clock;
+  readonly decoder: Decoder;
+  readonly decodingListener: DecodingListener;
+}
+
+/** Decodes for the deliveries of one subscription, and reports when they wait for the registry. */
+export class SubscriptionDecoding {
+  /**
+   * The waiters for which the registry was unavailable. Only a success of one of them ends the
+   * wait, because other records may decode with cached schemas during an outage.
+   */
+  private failed: WeakSet<object> | undefined;
+  private failedAt = -Infinity;
+
+  constructor(
+    private readonly subscriber: { readonly state: SubscriptionState },
+    private readonly services: DecodingServices,
+  ) {}
+
+  /**
+   * The decoder, or undefined if the subscription gets raw records. That can change at any time.
+   */
+  get decoder(): Decoder | undefined {
+    const { decoder } = this.services;
+    return decodesFor(decoder, this.subscriber.state) ? decoder : undefined;
+  }
+
+  /** Whether events of the subscription wait for the schema registry. */
+  get isWaiting(): boolean {
+    return this.failed !== undefined && this.now - this.failedAt < WAITS_FOR_MS;
+  }
+
+  /** Whether a delivery's record is in memory, in the form that the subscription gets now. */
+  isLoaded({ record }: Pick<Delivery, 'record'>): boolean {
+    return record !== undefined && (record.isDecoded === true) === (this.decoder !== undefined);
+  }
+
+  /** Like `asDelivered`, and reports waits. @param waiter pass the same object with each retry */
+  async of(read: ReadEvent, waiter: object): Promise<ReadEvent> {
+    const { decoder, decodingListener } = this.services;
+    const { state } = this.subscriber;
+    try {
+      const event = await asDelivered(decoder, state, read);
+      if (this.failed?.has(waiter)) this.goOn();
+      return event;
+    } catch (error) {
+      if (error instanceof RegistryUnavailable) {
+        (this.failed ??= new WeakSet()).add(waiter);
+        this.failedAt = this.now;
+        decodingListener.waits(state.uid);
+      }
+      throw error;
+    }
+  }
+
+  /** Ends the wait, because the registry has answered or is no longer needed. */
+  goOn(): void {
+    if (this.failed === undefined) return;
+    this.failed = undefined;
+    this.services.decodingListener.goesOn(this.subscriber.state.uid);
+  }
+
+  /** Reports an undecodable record when a receiver or a worker gets it. */
+  handedOut(record: KeptRecord | undefined): void {
+    if (record?.isUndecodable)
+      this.services.decodingListener.undecodable(this.subscriber.state.uid);
+  }
+
+  private get now(): number {
+    return this.services.clock.monotonicMs();
+  }
+}

@@ -1,0 +1,78 @@
+import { isOfTenant } from '#kits/schema-registry/is-of-tenant.js';
+import { sleep } from '#lib/async/wait.js';
+import type { LogRecord } from '#model/log/log-record.js';
+import type { LaneLimits } from '../core/lane/lane-options.js';
+import { BRIEFLY_MS, PATIENTLY_MS, succeeds, tryToResolve } from './decoding.js';
+import type { Decoder } from './ports.js';
+import { ReadEvent } from './read-event.js';
+import type { LoadingLane } from './record-loader.js';
+
+/** A lane, as decoding uses it. */
+export type DecodingLane = Pick<LoadingLane, 'tenant' | 'decoding'>;
+
+/**
+ * Decodes for a reader that serves one lane. The reader stops before the first record without a
+ * schema, and keeps only that record while it waits for the registry.
+ */
+export class LaneDecoding {
+  private lacking: ReadEvent | undefined;
+  /** Whether the next slice waits longer for schemas, because the registry is slow but answers. */
+  private isPatient = false;
+
+  constructor(
+    private readonly owned: DecodingLane,
+    private readonly limits: LaneLimits,
+  ) {}
+
+  /** Whether the reader has stopped at this offset for a schema. */
+  lacksAt(offset: number): boolean {
+    return this.lacking?.offset === offset;
+  }
+
+  /** Asks for the lacking schema once, and pauses if the registry fails. */
+  async ask(signal: AbortSignal): Promise<void> {
+    this.isPatient = await succeeds(this.owned.decoding.of(this.lacking!, this));
+    if (this.isPatient) this.lacking = undefined;
+    else await sleep(this.limits.askRegistryAgainMs, signal);
+  }
+
+  /** Gives the registry a moment to deliver the schemas of a slice. */
+  async prepare(records: readonly LogRecord[]): Promise<void> {
+    const { decoder } = this.owned.decoding;
+    const withinMs = this.isPatient ? PATIENTLY_MS : BRIEFLY_MS;
+    this.isPatient = false;
+    if (decoder === undefined) return;
+    const own = records.filter((record) => this.isOwn(record));
+    await tryToResolve(decoder, own, withinMs);
+  }
+
+  /** The events of the first records: as many as have their schemas and fit into `catchUpBytes`. */
+  eventsOf(
+    records: readonly LogRecord[],
+    read: (record: LogRecord, decoder?: Decoder) => ReadEvent = ReadEvent.of,
+  ): readonly ReadEvent[] {
+    const { decoder } = this.owned.decoding;
+    this.lacking = undefined;
+    if (decoder === undefined) return records.map((record) => read(record));
+    const events: ReadEvent[] = [];
+    let cost = 0;
+    for (const record of records) {
+      const isOwn = this.isOwn(record);
+      if (isOwn && decoder.resolveCached([record]) >= 0) {
+        this.lacking = ReadEvent.of(record);
+        this.lacking.detach();
+        break;
+      }
+      const event = read(record, isOwn ? decoder : undefined);
+      events.push(event);
+      cost += event.decodedBytes;
+      if (cost > this.limits.catchUpBytes) break;
+    }
+    return events;
+  }
+
+  /** Other tenants' records are not decoded, so their missing schemas cannot stop this lane. */
+  private isOwn(record: LogRecord): boolean {
+    return isOfTenant(this.owned.tenant, record);
+  }
+}

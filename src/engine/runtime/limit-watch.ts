@@ -1,0 +1,134 @@
+import type { Clock } from '#lib/time/clock.js';
+import { flowSettingsOf, type SubscriptionState } from '#model/subscriptions/subscription-state.js';
+import type { PartitionName } from '../core/checkpoint.js';
+import type { Gate, Why } from '../core/gate.js';
+import type { Lane } from '../core/lane.js';
+import { limitWaitsOf, type LimitWaits } from '../status/limit-waits.js';
+import type { DeliveryLog } from './ports.js';
+import type { ReadEvent } from './read-event.js';
+
+/** Shorter waits for a condition are common, and cause no write. */
+const HELD_AFTER_MS = 5_000;
+/** Thousands of subscriptions may wait for hours, so their reports are renewed only this often. */
+export const RENEW_HELD_MS = 20_000;
+const ORDER_NEWS_EVERY_MS = 60_000;
+
+/** How conditions, limits and debounce affect a lane. Times are Unix ms; null keeps the stored time. */
+export interface LimitReport extends LimitWaits, PartitionName {
+  readonly uid: string;
+  /** See `BacklogFacts`. */
+  readonly limitedAt: number | null;
+  readonly onlyLimitedAt: number | null;
+  readonly heldBy: string | null;
+  readonly withoutTenantAt: number | null;
+  readonly withoutKeyAt: number | null;
+}
+
+interface WatchedLane {
+  readonly lane: Lane;
+  readonly owner: { readonly name: PartitionName; readonly liveOffset: number };
+}
+
+interface WatchedSubscriber {
+  readonly state: SubscriptionState;
+  readonly busy: number;
+  readonly gate: Pick<Gate<never>, 'why' | 'since'>;
+}
+
+/** Observes a subscription's limits for stats, fate and health. It never affects a delivery. */
+export class LimitWatch {
+  /** The timestamps of the newest events without the tenant or the key that a setting needs. */
+  private readonly lacked: Record<'tenant' | 'key', number | null> = { tenant: null, key: null };
+  private hasLogged = false;
+  /** The newest of `lacked.key` that a report has had. */
+  private reportedKey: number | null = null;
+  /** Monotonic. */
+  private renewAt = 0;
+
+  constructor(
+    private readonly subscriber: WatchedSubscriber,
+    private readonly lanes: ReadonlySet<WatchedLane>,
+    private readonly services: {
+      readonly log: DeliveryLog;
+      readonly clock: Pick<Clock, 'monotonicMs'>;
+    },
+  ) {}
+
+  /** Whether it has logged a warning, which a new watch would repeat. */
+  get hasWarned(): boolean {
+    return this.hasLogged;
+  }
+
+  /** Whether an event without a key has come since the last report. */
+  get hasNews(): boolean {
+    return this.lacked.key !== this.reportedKey;
+  }
+
+  /** Notes an event that `ordering: key` cannot apply to, for the subscription's health. */
+  lacksOrder({ timestamp }: ReadEvent): void {
+    // Without the step, each second of such events would cost a write.
+    if (timestamp > (this.lacked.key ?? -Infinity) + ORDER_NEWS_EVERY_MS)
+      this.lacked.key = timestamp;
+  }
+
+  /** Notes a matching event that a limit or the debounce cannot apply to. Logs the first one. */
+  check(read: ReadEvent): void {
+    const { perTenant, perKey, debounce } = flowSettingsOf(this.subscriber.state);
+    if (perTenant && read.event.tenant === undefined) this.lacks(read, 'tenant', 'perTenant');
+    if ((perKey || debounce) && read.orderKey === null)
+      this.lacks(read, 'key', debounce ? 'debounce' : 'perKey');
+  }
+
+  /** Returns only the reports of lanes whose events wait for a condition, and only when they are due. */
+  heldReports(now: number): readonly LimitReport[] {
+    const mono = this.services.clock.monotonicMs();
+    if (mono < this.renewAt || this.lanes.size === 0 || !this.longWait) return [];
+    this.renewAt = mono + RENEW_HELD_MS;
+    return this.reports(now).filter(({ heldBy }) => heldBy !== null);
+  }
+
+  /** Returns a report for each lane. @param now Unix milliseconds */
+  reports(now: number): readonly LimitReport[] {
+    const { state, busy } = this.subscriber;
+    const { tenant, key } = this.lacked;
+    this.reportedKey = key;
+    const lanes = [...this.lanes];
+    const keepsUp = !lanes.some(({ lane }) => lane.hasReady(now));
+    const { longWait } = this;
+    return lanes.map(({ lane, owner }) => {
+      const waits = limitWaitsOf(lane);
+      const isHeld = waits.limited > 0 || !lane.floods.isEmpty;
+      const isLimited = (waits.limited > 0 && keepsUp) || (isHeld && busy > 0);
+      const hasEvents = isHeld || lane.hasReady(now) || lane.position.isBefore(owner.liveOffset);
+      const why = hasEvents ? longWait : undefined;
+      return {
+        uid: state.uid,
+        ...owner.name,
+        ...waits,
+        heldBy: why?.message ?? null,
+        limitedAt: isLimited || why?.stalls === false ? now : null,
+        onlyLimitedAt: waits.limited > 0 && keepsUp ? now : null,
+        // A producer may set a future timestamp, so the reported times are capped at `now`.
+        withoutTenantAt: tenant && Math.min(tenant, now),
+        withoutKeyAt: key && Math.min(key, now),
+      };
+    });
+  }
+
+  private get longWait(): Why | undefined {
+    const { busy, gate } = this.subscriber;
+    const isLong = this.services.clock.monotonicMs() - gate.since >= HELD_AFTER_MS;
+    return isLong && busy === 0 ? gate.why : undefined;
+  }
+
+  private lacks({ timestamp }: ReadEvent, what: 'tenant' | 'key', setting: string): void {
+    const { kind, id } = this.subscriber.state;
+    if (this.lacked[what] === null)
+      this.services.log.warn(
+        `The ${kind} ${id} has ${setting}, which does not apply to its events without a ${what}. Publish them with one.`,
+        { id, did: `got events without the ${what} that a setting needs` },
+      );
+    this.hasLogged = true;
+    this.lacked[what] = Math.max(this.lacked[what] ?? 0, timestamp);
+  }
+}

@@ -1,0 +1,327 @@
+import { startOffsetOf, type PassedOffsets } from '#kits/subscriptions/domain/delivery-status.js';
+import { newestRevision, rematchOffset } from '#kits/subscriptions/domain/subscription-matcher.js';
+import { ownedBy, type Holder } from '#lib/quota/quota.js';
+import type { BehindReason } from '#model/deliveries/delivery-shapes.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
+import { nameOf, type LaneRow, type StoredSeek } from '../core/checkpoint.js';
+import type { Delivery } from '../core/delivery.js';
+import { rangeOf } from '../core/floods/flood.js';
+import type { Lane } from '../core/lane.js';
+import type { Offer } from '../core/lane/lane-options.js';
+import type { PendingShare } from '../core/lane/pending-budget.js';
+import type { CatchUpReader } from './catch-up-reader.js';
+import { CatchUp, type CatchUpLane } from './catch-up.js';
+import type { SubscriptionDecoding } from './decoding.js';
+import { FloodReader } from './flood-reader.js';
+import { startIn } from './known-subscriptions.js';
+import type { LaneOwner } from './lane-owner.js';
+import { ReadEvent } from './read-event.js';
+import { hasStaleRecord } from './record-loader.js';
+import type { SubscriberTopic } from './subscriber-topic.js';
+import type { Subscriber, SubscriberLane } from './subscriber.js';
+
+/** A partition, with the reader that its lanes share while they are behind. */
+export type ReadingOwner = LaneOwner & { readonly behind: CatchUpReader };
+
+/** One subscription in one partition that this process owns. */
+export class OwnedLane implements SubscriberLane, CatchUpLane {
+  readonly lane: Lane;
+  /** Running attempts. */
+  inFlight = 0;
+  /** Set during a handover, so that the lane starts no further attempt. Unrelated to `HeldKeys`. */
+  isHeld = false;
+  /** When a checkpoint last found it idle, in monotonic milliseconds. */
+  idleSince = Infinity;
+  private readonly topic: SubscriberTopic;
+  private readonly budget: PendingShare;
+  private readonly catchUp: CatchUp;
+  /** Created on demand, because most lanes never have a flood. */
+  private floodReader: FloodReader | undefined;
+  private missedEvents: { close(): void } | undefined;
+  private closed = false;
+  /** The bytes that this lane has taken from the quota `look_ahead_bytes`. */
+  private lookAheadBytes = 0;
+  private holder: Holder | undefined;
+  /**
+   * The quota's answer at the last `countLookAhead`. If it changed unnoticed by the catch-up
+   * reader, requests would wait for a reader that sleeps.
+   */
+  private mayLookAhead = true;
+
+  constructor(
+    readonly owner: ReadingOwner,
+    readonly subscriber: Subscriber,
+    row: LaneRow | undefined,
+  ) {
+    this.topic = subscriber.topics.get(owner.name.topic)!;
+    const { state } = this;
+    this.budget = subscriber.budget.share();
+    this.lane = subscriber.createLane({
+      subscriptionUid: state.uid,
+      topicId: owner.topicId,
+      ordered: () => subscriber.ordered,
+      takesTurns: () => subscriber.takesTurns,
+      mayLookAhead: () => this.mayLookAhead,
+      failureShare: () => subscriber.failureShare,
+      debounce: {
+        settings: () => subscriber.debounce,
+        log: () => (subscriber.readsOn ? owner : undefined),
+        now: () => owner.services.clock.now().getTime(),
+        onSuperseded: () => {
+          subscriber.countSuperseded(state.topic);
+          owner.laneChanged(state.uid);
+        },
+      },
+      schedule: () => subscriber.schedule,
+      budget: this.budget,
+      groups: subscriber.groups,
+      limits: owner.services.laneLimits,
+      summarise: (delivery) => this.eventOf(delivery).summary,
+      outcomeOf: subscriber.outcomesOf?.(this),
+      keeper: subscriber.delayed,
+      row,
+      ...startIn(state, owner),
+      liveOffset: owner.liveOffset,
+      filterRevision: newestRevision(state),
+    });
+    this.catchUp = new CatchUp(this, owner.behind);
+    subscriber.attach(this);
+  }
+
+  /** Starts catching up. Call it once all rows are restored. */
+  start(): void {
+    this.lane.followClock(this.owner.services.clock.now().getTime());
+    this.subscriber.restored?.(this);
+    this.lane.restored(this.owner.liveOffset);
+    this.subscriptionChanged();
+  }
+
+  get mayDeliver(): boolean {
+    return !this.closed && !this.isHeld && this.owner.mayDeliver;
+  }
+
+  get state(): SubscriptionState {
+    return this.topic.state;
+  }
+
+  get tenant(): string | null {
+    return this.subscriber.state.tenant;
+  }
+
+  get decoding(): SubscriptionDecoding {
+    return this.topic.decoding;
+  }
+
+  get followsLive(): boolean {
+    return this.lane.position.followsLive;
+  }
+
+  /** Whether no rule needs to see each checkpoint, or each move of the position. */
+  get mayIdle(): boolean {
+    return this.subscriber.wakesLanes && this.lane.floods.isEmpty;
+  }
+
+  /** Whether the lane only waits for something that reports a change, such as a retry or a slice. */
+  private get onlyWaits(): boolean {
+    const { checkpoints, position } = this.lane;
+    if (!this.mayIdle || this.inFlight > 0 || !this.mayDeliver) return false;
+    if (!checkpoints.isReviewed || !this.lane.delays.isReviewed) return false;
+    if (position.followsLive) return position.liveBound === undefined;
+    return this.subscriber.rests || this.subscriber.sendsNothing || this.catchUp.isReading;
+  }
+
+  /** Whether checkpoints and slices may skip the lane until it reports a change. */
+  get isIdle(): boolean {
+    const { checkpoints, position } = this.lane;
+    if (this.onlyWaits) return true;
+    if (!checkpoints.isIdle) return false;
+    if (!this.lane.floods.isEmpty && !this.subscriber.rests) return false;
+    return position.followsLive ? position.liveBound === undefined : this.subscriber.rests;
+  }
+
+  /** The offsets that the lane settled before a seek, up to where it used an outdated filter. */
+  get passed(): PassedOffsets {
+    const { state } = this;
+    const { topicId, name } = this.owner;
+    const { position, floods } = this.lane;
+    const { until, except } = position.settledOffsets();
+    const offset = Math.max(until, position.fromOffset ?? 0);
+    const matched = { topicId, offset, filterRevision: position.filterRevision };
+    const start = startOffsetOf(state, { ...name, topicId });
+    const mixed = floods.isEmpty ? undefined : rangeOf(floods.all);
+    return { start, until: rematchOffset(state, name.partition, matched), except, mixed };
+  }
+
+  /** The lane's row, if that is all there is to know of the lane. @param floor the stored one */
+  wholeRow(floor: number): LaneRow | undefined {
+    const isEmpty = !this.closed && this.inFlight === 0;
+    return isEmpty && !this.subscriber.needsItsLanes ? this.lane.wholeRow(floor) : undefined;
+  }
+
+  /** Makes the next checkpoint store an event's end. @returns false if there is none to store */
+  savesEnd(offset: number): boolean {
+    if (!this.lane.checkpoints.savesEnd(offset)) return false;
+    this.owner.laneChanged(this.lane.subscriptionUid);
+    return true;
+  }
+
+  /** Prepares a checkpoint, and lets the readers go on. @param readBefore see `Lane.review` */
+  review(readBefore: number): void {
+    this.lane.review(readBefore, this.owner.liveOffset);
+    this.lane.checkpoints.detachOld(readBefore);
+    this.countLookAhead();
+    if (!this.followsLive && this.subscriber.readsOn) this.progressed();
+    else this.feedFloods();
+  }
+
+  /** Counts the lane's look-ahead against its share, and decides whether it may grow. */
+  countLookAhead(): void {
+    const held = this.closed ? 0 : this.lane.lookAheadBytes;
+    if (held === 0 && this.lookAheadBytes === 0) return;
+    const { name, services } = this.owner;
+    const { state, isDown } = this.subscriber;
+    const own = [`subscription ${state.id}`, `partition ${nameOf(name)}`];
+    // They have one share together, so that any number of them leaves room for the healthy ones.
+    const holder = isDown ? ['receivers that are down', ...ownedBy(state.tenant, ...own)] : own;
+    services.lookAhead.add(this.holder ?? holder, -this.lookAheadBytes);
+    services.lookAhead.add(holder, held);
+    this.holder = holder;
+    this.lookAheadBytes = held;
+    this.mayLookAhead = held === 0 || services.lookAhead.allows(holder);
+  }
+
+  /** The event of a delivery. Its record must be in memory. */
+  eventOf({ record, topicId, offset }: Delivery): ReadEvent {
+    if (record === undefined) throw new Error('The record is not loaded.');
+    if (record instanceof ReadEvent) return record;
+    const { topic, partition } = this.owner.name;
+    return ReadEvent.at(record, { topic, partition, topicId, offset });
+  }
+
+  dropStaleRecord(delivery: Delivery, now: number, alsoFailed?: boolean): void {
+    if (hasStaleRecord(delivery, now, alsoFailed)) delivery.unload(this.eventOf(delivery).summary);
+    // The record about to be loaded counts as fresh. A rate limit cancels an attempt after a slow
+    // load, and the next attempt would otherwise load again.
+    if (delivery.record === undefined) delivery.loadedAt = now;
+  }
+
+  /**
+   * Offers an event to the lane if it matches. Call `detachIfFew` after the slice.
+   * @returns whether the event matches the subscription
+   */
+  offer(read: ReadEvent, readAt: number): boolean {
+    const offer = this.offerOf(read);
+    if (offer !== undefined) this.lane.offer(offer, readAt);
+    return offer !== undefined;
+  }
+
+  /** An event as the lane takes it; undefined: the subscription does not want it. */
+  offerOf(read: ReadEvent): Offer | undefined {
+    if (!this.topic.matcher.matches(this.owner.topicId, read)) return undefined;
+    const { offset } = read;
+    const { ordering, hasFlowControl, limitWatch } = this.subscriber;
+    const recordKey = read.orderKeyUnder(ordering);
+    // A tenant's flood must still find its events after a webhook has changed to batches.
+    const needsTenant = this.subscriber.takesTurns || this.lane.floods.hasTenants;
+    const tenant = needsTenant ? read.event.tenant : undefined;
+    if (hasFlowControl) limitWatch.check(read);
+    if (ordering === 'key' && recordKey === null) limitWatch.lacksOrder(read);
+    const first = this.subscriber.firstDue(read);
+    const due = typeof first === 'number' ? first : null;
+    const fault = typeof first === 'number' ? undefined : (first ?? undefined);
+    return { offset, recordKey, tenant, record: read, due, fault };
+  }
+
+  /** Reads further events of the floods that have room. */
+  feedFloods(): void {
+    if (!this.lane.floods.isEmpty) (this.floodReader ??= new FloodReader(this)).begin();
+  }
+
+  attemptStarted(): void {
+    this.inFlight += 1;
+    if (this.inFlight === 1) this.owner.laneChanged(this.lane.subscriptionUid);
+  }
+
+  attemptEnded(): void {
+    this.inFlight -= 1;
+    this.deliveryEnded();
+  }
+
+  /** A delivery has changes to store, and there may be room for others. */
+  deliveryEnded(): void {
+    this.owner.attemptEnded();
+    this.owner.laneChanged(this.lane.subscriptionUid);
+    this.catchUp.begin();
+    this.feedFloods();
+  }
+
+  /** Includes the lane in the next checkpoint, and starts or wakes the lane's own readers. */
+  progressed(): void {
+    this.owner.laneChanged(this.lane.subscriptionUid);
+    this.catchUp.begin();
+    this.feedFloods();
+  }
+
+  goBehind(reason: BehindReason): void {
+    this.lane.goBehind(reason, this.owner.liveOffset);
+    this.progressed();
+  }
+
+  /** Applies the subscription's present status, schedule and newest filter. */
+  subscriptionChanged(): void {
+    const { state, halted } = this.subscriber;
+    const since = Date.parse(state.since);
+    if (halted) this.lane.halt(since, this.owner.liveOffset);
+    else this.lane.resume(since);
+    this.lane.applySettings(this.owner.liveOffset);
+    this.rematch();
+    this.progressed();
+  }
+
+  /**
+   * Stops the lane, so that a seek can replace it.
+   * @returns whether all attempts have ended, all changes are stored, and this process knows the
+   *   filters from before the seek. A filter that arrived later would move the new lane back.
+   */
+  stopForSeek({ filterRevision }: StoredSeek): boolean {
+    if (!this.closed) {
+      // Close first. Otherwise the catch-up reader could make the lane rejoin the live reader.
+      this.close();
+      this.goBehind('seek');
+    }
+    const knowsFilters = newestRevision(this.subscriber.state) >= filterRevision;
+    return knowsFilters && this.inFlight === 0 && !this.lane.checkpoints.hasChanges;
+  }
+
+  /** Stops reading and sending. Running attempts may still end. */
+  close(): void {
+    if (this.closed) return;
+    this.closed = true;
+    this.catchUp.close();
+    this.floodReader?.close();
+    this.missedEvents?.close();
+    this.subscriber.detach(this);
+    this.budget.release();
+    this.countLookAhead();
+  }
+
+  private rematch(): void {
+    const { state } = this;
+    const { position } = this.lane;
+    const { filterRevision, matchedUntil } = position;
+    const newest = newestRevision(state);
+    if (newest === filterRevision) return;
+    const reads = position.followsLive ? this.owner.liveOffset : position.readUntil;
+    const offset = Math.max(reads, matchedUntil);
+    const matched = { topicId: this.owner.topicId, offset, filterRevision };
+    const from = rematchOffset(state, this.owner.name.partition, matched);
+    if (this.subscriber.findMissed !== undefined && from < offset) {
+      this.missedEvents?.close();
+      this.missedEvents = this.subscriber.findMissed(this, from);
+      return;
+    }
+    this.lane.useFilter(newest, from, this.owner.liveOffset);
+    if (from >= reads) return;
+    this.lane.jump(Math.min(from, position.lowestUnsettled ?? from), 'filter', from);
+  }
+}

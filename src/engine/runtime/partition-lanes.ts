@@ -1,0 +1,347 @@
+import { groupBy } from '#lib/collections/group-by.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
+import type { CoveredLane, LaneRow, PendingRecord } from '../core/checkpoint.js';
+import type { ReconciledState } from '../core/reconcile.js';
+import { coveredRow, maySleep, needsRow, obeys } from '../core/sleeping-lane.js';
+import { definitionIn, startIn, type KnownSubscription } from './known-subscriptions.js';
+import type { LaneOwner } from './lane-owner.js';
+import { OwnedLane, type ReadingOwner } from './owned-lane.js';
+import type { ReadEvent } from './read-event.js';
+import type { Subscriber } from './subscriber.js';
+import type { TopicSubscribers } from './topic-subscribers.js';
+
+/** Only a lane that is awake reports its limits, so such a lane waits for several reports. */
+const LONGER_WITH_LIMITS = 10;
+
+/** One checkpoint of a partition stores at most this many proofs. */
+const COVERED_AT_ONCE = 200;
+
+/** The lanes' partition. */
+interface Partition extends ReadingOwner {
+  /** The stored floor. */
+  readonly floor: number;
+  readonly services: LaneOwner['services'] & {
+    /** Whether one more lane may be built now although no event needs it. Each call counts. */
+    readonly mayWake: () => boolean;
+  };
+  /** Requests a checkpoint. */
+  changed(): void;
+}
+
+/** The stored state of a subscription in a partition. */
+interface StoredLane {
+  readonly row?: LaneRow | undefined;
+  readonly pending: PendingRecord[];
+}
+
+/**
+ * The lanes of an owned partition. A lane without unfinished events sleeps, and whatever concerns it
+ * builds it again (ADR 262). Most sleeping lanes are covered: they are at the floor, with their
+ * subscription's present filter. Those are in none of the collections here, and have no row (ADR 265).
+ */
+export class PartitionLanes {
+  /** The lanes that may have events or changes. Checkpoints skip all other lanes. */
+  readonly active = new Set<OwnedLane>();
+  /** During a handover: whether a lane that appears must start no attempt. */
+  holds: ((subscriber: Subscriber) => boolean) | undefined;
+  /** Subscriptions that have left the topic. One that returns must replace its outdated proof at once. */
+  readonly left = new Set<string>();
+  private readonly awake = new Map<string, OwnedLane>();
+  /** The rows of sleeping lanes that are not covered; undefined: the lane is at its start. */
+  private readonly sleeping = new Map<string, LaneRow | undefined>();
+  /** Sleeping lanes that must read or apply a change, in the order of their turns. */
+  private readonly due = new Set<string>();
+  /** The proofs that are not stored yet. */
+  private readonly unsaved = new Map<string, CoveredLane>();
+  /** The subscriptions of the acquisition that `add` has not got yet, with their proofs' filters. */
+  private readonly unstarted = new Map<string, number | undefined>();
+  private isCleared = false;
+  /** Stored state of subscriptions that this process does not know yet. */
+  private readonly unattached = new Map<string, StoredLane>();
+
+  constructor(
+    private readonly owner: Partition,
+    private readonly subscribers: TopicSubscribers,
+    { lanes, covered, pending: rows }: ReconciledState,
+  ) {
+    const { unattached, unstarted } = this;
+    for (const row of lanes) unattached.set(row.subscriptionUid, { row, pending: [] });
+    for (const [uid, pending] of groupBy(rows, ({ subscriptionUid }) => subscriptionUid))
+      unattached.set(uid, { ...unattached.get(uid), pending });
+    const mark = Symbol();
+    for (const { uids, filterRevision } of covered) {
+      const row = coveredRow('', filterRevision);
+      for (const uid of uids) {
+        const known = subscribers.get(uid);
+        if (known === undefined) continue;
+        known.provenIn = mark;
+        // Nearly all lanes need nothing from `add`.
+        if (
+          known.awake ||
+          unattached.has(uid) ||
+          !obeys(row, definitionIn(known.state, owner.name.topic))
+        )
+          unstarted.set(uid, filterRevision);
+      }
+    }
+    for (const known of subscribers)
+      if (known.provenIn !== mark) unstarted.set(known.state.uid, undefined);
+  }
+
+  get size(): number {
+    return this.subscribers.size - this.unstarted.size;
+  }
+
+  /** The subscriptions that the owner must `add` before it reads. */
+  *toStart(): Iterable<KnownSubscription> {
+    for (const uid of this.unstarted.keys()) yield this.subscribers.get(uid)!;
+  }
+
+  get hasProofs(): boolean {
+    return this.unsaved.size > 0;
+  }
+
+  /** The proofs for the next checkpoint. Report them to `proofsStored`. */
+  nextProofs(): readonly CoveredLane[] {
+    const proofs: CoveredLane[] = [];
+    for (const proof of this.unsaved.values()) if (proofs.push(proof) === COVERED_AT_ONCE) break;
+    return proofs;
+  }
+
+  proofsStored(proofs: readonly CoveredLane[]): void {
+    for (const proof of proofs)
+      if (this.unsaved.get(proof.subscriptionUid) === proof)
+        this.unsaved.delete(proof.subscriptionUid);
+  }
+
+  get awakeCount(): number {
+    return this.awake.size;
+  }
+
+  get allAwake(): readonly OwnedLane[] {
+    return [...this.awake.values()];
+  }
+
+  /** The subscriptions whose lanes sleep and follow the live reader. */
+  *liveSleepers(): Iterable<string> {
+    for (const { state } of this.subscribers)
+      if (!this.awake.has(state.uid) && this.followsLive(state.uid)) yield state.uid;
+  }
+
+  ifAwake(uid: string): OwnedLane | undefined {
+    return this.awake.get(uid);
+  }
+
+  followsLive(uid: string): boolean {
+    if (this.isCovered(uid)) return true;
+    return this.awake.get(uid)?.followsLive ?? this.sleeping.get(uid)?.fromOffset === null;
+  }
+
+  /** The first offset that a sleeping lane has not seen; undefined: it is awake, or not here yet. */
+  sleepsAt(uid: string): number | undefined {
+    const { owner } = this;
+    if (!this.sleeping.has(uid)) return this.isCovered(uid) ? owner.liveOffset : undefined;
+    const row = this.sleeping.get(uid);
+    if (row === undefined) return startIn(this.subscribers.get(uid)!.state, owner).startOffset;
+    return row.fromOffset ?? owner.liveOffset;
+  }
+
+  /** Wakes a lane that has events to read or a change to apply, without waiting for its turn. */
+  wakeIfBehind(uid: string): void {
+    if (this.due.has(uid) || !this.followsLive(uid)) this.wake(uid);
+  }
+
+  /** A subscription's lane, which wakes if it sleeps; undefined: it has none here yet. */
+  wake(uid: string): OwnedLane | undefined {
+    const isCovered = this.isCovered(uid);
+    if (!isCovered && !this.sleeping.has(uid)) return this.awake.get(uid);
+    const { subscriber, state } = this.subscribers.get(uid)!;
+    const row = isCovered ? this.rowOfCovered(state) : this.sleeping.get(uid);
+    return this.open(subscriber, row, []);
+  }
+
+  /** The lane to offer a live event to. A sleeping lane wakes only for an event that matches. */
+  wakeFor(known: KnownSubscription, read: ReadEvent): OwnedLane | undefined {
+    const { uid } = known.state;
+    const awake = this.awake.get(uid);
+    if (awake !== undefined || !(this.followsLive(uid) || this.due.has(uid))) return awake;
+    const { matcher } = known.subscriber.topics.get(this.owner.name.topic)!;
+    return matcher.matches(this.owner.topicId, read) ? this.wake(uid) : undefined;
+  }
+
+  /** Announces a subscription that is about to join the topic. It has no lane here until `add`. */
+  expect(uid: string): void {
+    this.unstarted.set(uid, undefined);
+  }
+
+  /** Adds a subscription of `toStart` or `expect`. */
+  add(known: KnownSubscription): void {
+    const { state } = known;
+    const { uid } = state;
+    const proven = this.unstarted.get(uid);
+    const { row: stored, pending = [] } = this.unattached.get(uid) ?? {};
+    this.unstarted.delete(uid);
+    this.unattached.delete(uid);
+    known.awake?.partitionGained();
+    const row = proven === undefined ? stored : this.rowOfCovered(state, proven);
+    if (this.left.delete(uid) || pending.length > 0 || !this.maySleep(row))
+      this.open(known.subscriber, row, pending);
+    else if (row === undefined && this.startsAtFloor(state))
+      this.putToSleep(state, this.rowOfCovered(state), false);
+    else this.putToSleep(state, row, proven !== undefined);
+    this.wakeInTurn(known);
+  }
+
+  /**
+   * Notes a sleeping lane that must apply a pause, its end, or a new filter. Call it before anybody
+   * knows the new state: a covered lane that woke meanwhile would claim to have applied it.
+   */
+  willChange(state: SubscriptionState, former: SubscriptionState): void {
+    const row = this.isCovered(state.uid)
+      ? this.rowOfCovered(former)
+      : this.sleeping.get(state.uid);
+    if (row && !obeys(row, definitionIn(state, this.owner.name.topic)))
+      this.makeDue(state.uid, row);
+  }
+
+  /**
+   * Wakes a lane that is due, or leaves it to `toWake`. An import, a new partition or a new topic of
+   * the portal would otherwise build all lanes at once.
+   */
+  wakeInTurn({ state: { uid }, isAsked }: KnownSubscription): void {
+    if (this.due.has(uid) && (isAsked || this.owner.services.mayWake())) this.wake(uid);
+  }
+
+  /** Builds a lane from stored state, and starts it. */
+  open(
+    subscriber: Subscriber,
+    row: LaneRow | undefined,
+    pending: readonly PendingRecord[],
+  ): OwnedLane {
+    const { uid } = subscriber.state;
+    const owned = new OwnedLane(this.owner, subscriber, row);
+    owned.isHeld = this.holds?.(subscriber) === true;
+    const now = this.owner.services.clock.monotonicMs();
+    // A leased event keeps its key, even before a redriven one with a lower offset.
+    const rank = ({ lease }: PendingRecord): number => (lease === undefined ? 1 : 0);
+    const inOrder = pending.toSorted(
+      (one, other) => rank(one) - rank(other) || one.offset - other.offset,
+    );
+    for (const one of inOrder)
+      owned.lane[one.state === 'redrive' ? 'redrive' : 'restore'](one, now);
+    // The proof must not follow a newer row of the lane, so the lane stores its position itself.
+    if (this.unsaved.delete(uid)) owned.lane.checkpoints.saveRow();
+    this.sleeping.delete(uid);
+    this.due.delete(uid);
+    this.awake.set(uid, owned);
+    subscriber.awakeLanes += 1;
+    owned.start();
+    subscriber.pump();
+    return owned;
+  }
+
+  /** Keeps a redriven row until this process knows its subscription. */
+  keepUnattached(one: PendingRecord): void {
+    const stored: StoredLane = this.unattached.get(one.subscriptionUid) ?? { pending: [] };
+    stored.pending.push(one);
+    this.unattached.set(one.subscriptionUid, stored);
+  }
+
+  /**
+   * Lets the lanes sleep that have been idle for long enough. A lane is `active` until its last
+   * checkpoint is confirmed, so this may run at any moment. @param now monotonic milliseconds
+   */
+  sleep(now: number): void {
+    const { sleepAfterMs } = this.owner.services.laneLimits;
+    if (this.holds !== undefined) return;
+    for (const [uid, owned] of this.awake) {
+      const afterMs = sleepAfterMs * (owned.subscriber.hasFlowControl ? LONGER_WITH_LIMITS : 1);
+      if (this.active.has(owned) || now - owned.idleSince < afterMs) continue;
+      const row = owned.wholeRow(this.owner.floor);
+      if (row === undefined || !this.maySleep(row)) continue;
+      const { state } = this.subscribers.get(uid)!;
+      if (!obeys(row, definitionIn(state, this.owner.name.topic))) continue;
+      this.close(uid);
+      this.putToSleep(state, row, !owned.lane.checkpoints.hasRow);
+    }
+  }
+
+  /** The lanes that have waited for their turn, and may `wake` now. */
+  *toWake(): Iterable<string> {
+    for (const uid of this.due) {
+      if (this.holds !== undefined || !this.owner.services.mayWake()) return;
+      yield uid;
+    }
+  }
+
+  remove(uid: string): void {
+    // Forget the stored position. The floor moves on, so a subscription that returns would
+    // otherwise miss events. It reads from its start instead.
+    for (const each of [this.unattached, this.unstarted, this.sleeping, this.due, this.unsaved])
+      each.delete(uid);
+    this.close(uid);
+  }
+
+  /** Removes all lanes, because the partition is lost. */
+  clear(): void {
+    this.isCleared = true;
+    for (const each of [this.sleeping, this.due, this.unsaved]) each.clear();
+    for (const uid of this.awake.keys()) this.close(uid);
+  }
+
+  private isCovered(uid: string): boolean {
+    const isListed = this.awake.has(uid) || this.sleeping.has(uid) || this.unstarted.has(uid);
+    return !isListed && !this.isCleared && this.subscribers.has(uid);
+  }
+
+  private rowOfCovered(
+    state: SubscriptionState,
+    filterRevision = definitionIn(state, this.owner.name.topic).filterRevision,
+  ): LaneRow {
+    return coveredRow(state.uid, filterRevision, startIn(state, this.owner).startOffset);
+  }
+
+  /** Whether a new subscription has missed nothing, and a new owner would give it nothing older. */
+  private startsAtFloor(state: SubscriptionState): boolean {
+    const { floor, liveOffset } = this.owner;
+    const { startOffset, startEpoch = -1 } = startIn(state, this.owner);
+    if (state.status !== 'active' || startOffset !== floor || floor !== liveOffset) return false;
+    // A newer leader may have cut the log and written other events up to the same offset.
+    const epoch = this.owner.leaderEpochOf(floor - 1);
+    return floor === 0 || startEpoch < 0 || (epoch >= 0 && epoch <= startEpoch);
+  }
+
+  private maySleep(row: LaneRow | undefined): boolean {
+    if (row === undefined) return true;
+    const { kind, isAsked } = this.subscribers.get(row.subscriptionUid)!;
+    // Even a paused queue reads, so that users can count its messages.
+    if (isAsked && row.fromOffset !== null) return false;
+    return maySleep(row, this.owner.floor, kind.isPulled);
+  }
+
+  /** @param isProven whether the store has the lane's proof, and no row */
+  private putToSleep(state: SubscriptionState, row: LaneRow | undefined, isProven: boolean): void {
+    const { uid } = state;
+    if (row === undefined || !obeys(row, definitionIn(state, this.owner.name.topic)))
+      this.makeDue(uid, row);
+    else if (needsRow(row)) this.sleeping.set(uid, row);
+    else if (!isProven) {
+      this.unsaved.set(uid, { subscriptionUid: uid, filterRevision: row.filterRevision });
+      this.owner.changed();
+    }
+  }
+
+  private makeDue(uid: string, row: LaneRow | undefined): void {
+    this.sleeping.set(uid, row);
+    this.due.add(uid);
+  }
+
+  private close(uid: string): void {
+    const owned = this.awake.get(uid);
+    if (owned === undefined) return;
+    owned.close();
+    owned.subscriber.awakeLanes -= 1;
+    this.active.delete(owned);
+    this.awake.delete(uid);
+  }
+}

@@ -1,0 +1,519 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
+
+import type { LogSlice } from '#kafka/client/event-log.js';
+import {
+  PartitionLoop,
+  type LoopOwner,
+  type PositionLost,
+  type ReadFrom,
+} from '#kafka/client/partition-loop.js';
+import { skippedAfter } from '#kafka/client/skipped-after.js';
+import { newestRevision } from '#kits/subscriptions/domain/subscription-matcher.js';
+import { forEachYielding } from '#lib/async/for-each-yielding.js';
+import { WakeUp } from '#lib/async/wake-up.js';
+import { messageOf } from '#lib/errors/message-of.js';
+import {
+  nameOf,
+  type CheckpointStore,
+  type LaneGap,
+  type LaneRow,
+  type PartitionCheckpoint,
+  type PartitionName,
+  type PendingRecord,
+  type StoredRetry,
+  type StoredSeek,
+} from '../core/checkpoint.js';
+import type { LaneChanges } from '../core/lane/lane-journal.js';
+import { ReadWindow, type WindowLimits } from '../core/read-window.js';
+import type { ReconciledState } from '../core/reconcile.js';
+import { CatchUpReader } from './catch-up-reader.js';
+import type { KnownSubscription } from './known-subscriptions.js';
+import type { LaneOwner, LaneServices } from './lane-owner.js';
+import { LiveDecoding } from './live-decoding.js';
+import { LivePace } from './live-pace.js';
+import type { OwnedLane } from './owned-lane.js';
+import { PartitionLanes } from './partition-lanes.js';
+import type { Decoder } from './ports.js';
+import { detachIfFew, ReadEvent } from './read-event.js';
+import { RecentEvents } from './recent-events.js';
+import type { Subscriber } from './subscriber.js';
+import type { TopicSubscribers } from './topic-subscribers.js';
+
+/** Sequence of the checkpoint that the acquisition writes. */
+export const FIRST_SEQUENCE = 1;
+
+const SLICE_RECORDS = 500;
+const SLICE_BYTES = 1024 * 1024;
+/**
+ * The live reader lets the event loop run after it has woken this many lanes. In a burst for many
+ * customers, the first lanes then finish and leave memory before the last ones are built.
+ */
+export const WAKES_PER_TURN = 5;
+
+/** The result of an acquisition. */
+export interface Ownership {
+  readonly name: PartitionName;
+  readonly topicId: string;
+  readonly ownerEpoch: number;
+  readonly endOffset: number;
+  readonly reconciled: ReconciledState;
+}
+
+/** The engine provides these services and callbacks to each partition. */
+export interface PartitionServices extends LaneServices {
+  readonly windowLimits: WindowLimits;
+  /** Whether this process is certain to be a member of the group. */
+  readonly mayDeliver: () => boolean;
+  readonly mayWake: () => boolean;
+  readonly subscribers: TopicSubscribers;
+  readonly decoder: Decoder;
+  /** The partition must be acquired again, because its log has changed. */
+  readonly onLogLost: (owner: PartitionOwner) => void;
+  /** The partition has changes to store, or unsettled events. Called often. */
+  readonly onChange: (owner: PartitionOwner) => void;
+}
+
+/** A checkpoint and the lanes' parts of it. */
+export interface OwnedCheckpoint {
+  readonly checkpoint: PartitionCheckpoint;
+  readonly parts: readonly (readonly [OwnedLane, LaneChanges])[];
+  /** How many of its gaps belong to sleeping lanes. */
+  readonly sleeperGaps: number;
+}
+
+/** A partition that this process owns. It reads the partition once for all subscriptions. */
+export class PartitionOwner implements LaneOwner, LoopOwner {
+  readonly name: PartitionName;
+  readonly topicId: string;
+  readonly ownerEpoch: number;
+  endOffset: number;
+  recentEvents: RecentEvents | undefined;
+  readonly lanes: PartitionLanes;
+  readonly behind: CatchUpReader;
+  readonly pace = new LivePace(() => this.services.subscribers.awaitsEvents);
+  private readonly live: PartitionLoop;
+  private readonly window: ReadWindow;
+  private readonly decoding: LiveDecoding;
+  private readonly roomMade = new WakeUp();
+  /** The gaps of sleeping lanes. Each checkpoint has them until one is confirmed. */
+  private readonly sleeperGaps: LaneGap[] = [];
+  private nextOffset: number;
+  /** The part of the last slice that waits for a later turn. */
+  private rest: LogSlice | undefined;
+  private sequence = FIRST_SEQUENCE;
+  private storedSequence = FIRST_SEQUENCE;
+  private storedFloor: number;
+  private hasAllLanes = false;
+  private isStartCancelled = false;
+  /** Why the live reader's last read has failed. */
+  private readError: string | undefined;
+  private ending = false;
+  /** Whether `drop` has removed the lanes. A later checkpoint would miss their unsettled events. */
+  private dropped = false;
+  /** Counts the attempts that ended since the last checkpoint was collected. */
+  private endedAttempts = 0;
+  /** Counts the ended attempts whose checkpoint is collected, but not stored yet. */
+  private collectedAttempts = 0;
+
+  constructor(
+    ownership: Ownership,
+    readonly services: PartitionServices,
+  ) {
+    const { reconciled } = ownership;
+    this.name = ownership.name;
+    this.topicId = ownership.topicId;
+    this.ownerEpoch = ownership.ownerEpoch;
+    this.endOffset = ownership.endOffset;
+    this.lanes = new PartitionLanes(this, services.subscribers, reconciled);
+    this.nextOffset = reconciled.floor;
+    this.behind = new CatchUpReader(this);
+    this.window = new ReadWindow(services.windowLimits);
+    this.decoding = new LiveDecoding(services, this.lanes);
+    const { floor: offset, leaderEpoch, readUntil } = reconciled;
+    const taken = { topicId: ownership.topicId, offset, leaderEpoch };
+    this.live = new PartitionLoop(services.eventLog, this, taken, readUntil);
+    this.storedFloor = reconciled.floor;
+  }
+
+  get liveOffset(): number {
+    return this.nextOffset;
+  }
+  get mayDeliver(): boolean {
+    return !this.ending && this.services.mayDeliver();
+  }
+  /** A new owner's live reader would start here. Lanes that are behind store their own offsets. */
+  get floor(): number {
+    return this.storedFloor;
+  }
+  /** The lanes that are awake. */
+  get allLanes(): readonly OwnedLane[] {
+    return this.lanes.allAwake;
+  }
+  /** Events read beyond the stored floor. */
+  get beyondFloor(): number {
+    return this.window.size;
+  }
+
+  /** Estimates how many deliveries a crash would repeat now. */
+  get unsaved(): number {
+    return Math.max(this.beyondFloor, this.collectedAttempts + this.endedAttempts);
+  }
+  /** Whether there are changes that should be stored soon. */
+  get hasChanges(): boolean {
+    for (const { lane } of this.lanes.active) if (lane.checkpoints.hasChanges) return true;
+    return this.lanes.hasProofs;
+  }
+  /** Whether nothing changes until the next call of `onChange`. */
+  get isIdle(): boolean {
+    const { active, hasProofs } = this.lanes;
+    return this.storedFloor === this.nextOffset && active.size === 0 && !hasProofs;
+  }
+
+  /** Why the partition's new events are not delivered; undefined: there is no problem. */
+  get unservedReason(): string | undefined {
+    if (this.hasAllLanes) return this.readError;
+    return `${this.lanes.size} of ${this.services.subscribers.size} subscriptions started`;
+  }
+
+  leaderEpochOf(offset: number): number {
+    return this.live.leaderEpochAt({ topicId: this.topicId, offset: offset + 1 });
+  }
+
+  laneChanged(subscriptionUid: string): void {
+    const lane = this.lanes.ifAwake(subscriptionUid);
+    if (lane === undefined) return;
+    this.lanes.active.add(lane);
+    this.changed();
+  }
+
+  attemptEnded(): void {
+    this.endedAttempts += 1;
+  }
+
+  /**
+   * Creates the lanes of all subscriptions, and then starts reading. The floor stands still until
+   * then, so it covers the lanes that do not exist yet.
+   */
+  async start(): Promise<void> {
+    await forEachYielding(
+      this.lanes.toStart(),
+      (each) => this.lanes.add(each),
+      () => this.isStartCancelled,
+    );
+    this.hasAllLanes = !this.isStartCancelled;
+    if (this.hasAllLanes) void this.live.run();
+  }
+
+  remove(uid: string): void {
+    this.lanes.remove(uid);
+    this.changed();
+  }
+
+  /** Takes pending records that users redrove or resent. */
+  redrive(stored: readonly PendingRecord[]): void {
+    const now = this.services.clock.monotonicMs();
+    for (const one of stored) {
+      const owned = this.lanes.wake(one.subscriptionUid);
+      if (owned !== undefined) owned.lane.redrive(one, now);
+      else this.lanes.keepUnattached(one);
+      this.laneChanged(one.subscriptionUid);
+    }
+    for (const { subscriptionUid } of stored)
+      this.lanes.ifAwake(subscriptionUid)?.subscriber.pump();
+  }
+
+  /** Takes requested retries, except those of subscriptions that this process does not know yet. */
+  retryNow(retries: readonly StoredRetry[]): void {
+    const touched = new Set<Subscriber>();
+    for (const one of retries) {
+      const owned = this.lanes.wake(one.subscriptionUid);
+      if (owned === undefined || owned.lane.knowsRetry(one, one.operationId)) continue;
+      owned.lane.retryNow(one, one.operationId);
+      this.lanes.active.add(owned);
+      touched.add(owned.subscriber);
+    }
+    for (const subscriber of touched) subscriber.retryNow();
+    this.changed();
+  }
+
+  /**
+   * Replaces a lane by one at a seek's position. No checkpoint may be under way. The lane stops at
+   * once, but moves only after its attempts have ended: a late one could break its key's order.
+   * @returns whether to try again soon
+   * @throws if the store may or may not have moved the lane: then acquire the partition again
+   */
+  async seek(seek: StoredSeek, store: Pick<CheckpointStore, 'seek'>): Promise<boolean> {
+    const { subscriptionUid, offset } = seek;
+    const owned = this.lanes.wake(subscriptionUid);
+    if (owned === undefined || seek.topicId !== this.topicId) return false;
+    if (!owned.stopForSeek(seek)) return true;
+    const row: LaneRow = {
+      subscriptionUid,
+      fromOffset: offset,
+      reason: 'seek',
+      haltedAt: null,
+      filterRevision: newestRevision(owned.subscriber.state),
+      settled: null,
+      seek: seek.number,
+      putAt: offset,
+      putEpoch: seek.leaderEpoch ?? undefined,
+    };
+    const { passed } = owned;
+    const isAnnounced = owned.subscriber.hasOutcomes;
+    const kept = await store.seek({ seek, ownerEpoch: this.ownerEpoch, row, passed, isAnnounced });
+    if (kept === undefined || this.lanes.ifAwake(subscriptionUid) !== owned) return true;
+    this.remove(subscriptionUid);
+    this.lanes.open(owned.subscriber, row, kept);
+    return false;
+  }
+
+  /** The live reader calls the members from here to `onFailure`. `LoopOwner` describes them. */
+  get next(): ReadFrom {
+    const { topicId, nextOffset: offset } = this;
+    // Read without waiting, so that `readError` and `isAway` clear even if no new event comes.
+    const maxWaitMs = this.readError === undefined && !this.pace.isAway ? undefined : 0;
+    return {
+      topic: this.name.topic,
+      partition: this.name.partition,
+      topicId,
+      offset,
+      maxRecords: SLICE_RECORDS,
+      maxBytes: SLICE_BYTES,
+      maxWaitMs,
+    };
+  }
+
+  async ready(signal: AbortSignal): Promise<boolean> {
+    while (this.rest !== undefined) {
+      await nextTurn();
+      if (signal.aborted) return true;
+      this.take(this.rest);
+    }
+    if (this.pace.shouldPause) {
+      // An open reader would keep the partition in the tail's long poll.
+      await this.live.release();
+      await this.pace.pause(signal);
+    }
+    while (this.window.full && !signal.aborted) await this.roomMade.wait(1_000, signal);
+    return true;
+  }
+
+  async beforeTake({ records }: LogSlice): Promise<void> {
+    if (this.services.decoder.decodes(this.name.topic)) await this.decoding.prepare(records);
+  }
+
+  take(slice: LogSlice): void {
+    this.readError = undefined;
+    this.rest = undefined;
+    const { subscribers, decoder } = this.services;
+    const readAt = this.services.clock.monotonicMs();
+    const touched = new Set<Subscriber>();
+    const taken: ReadEvent[] = [];
+    let bytes = 0;
+    const offer = (read: ReadEvent, candidates: readonly KnownSubscription[]): void => {
+      let isTaken = false;
+      for (const known of candidates) {
+        const lane = this.lanes.wakeFor(known, read);
+        if (lane?.followsLive !== true || !lane.offer(read, readAt)) continue;
+        this.lanes.active.add(lane);
+        touched.add(lane.subscriber);
+        isTaken = true;
+      }
+      if (!isTaken) return;
+      taken.push(read);
+      bytes += read.decodedBytes;
+    };
+    const offerDecoded = decoder.decodes(this.name.topic) ? this.decoding.slice(offer) : undefined;
+    const events: ReadEvent[] = [];
+    const mostAwake = this.lanes.awakeCount + WAKES_PER_TURN;
+    for (const record of slice.records) {
+      if (this.lanes.awakeCount >= mostAwake) break;
+      const read = ReadEvent.of(record);
+      events.push(read);
+      bytes += read.bytes;
+      offer(read, (offerDecoded ? subscribers.raw : subscribers).candidates(read));
+      offerDecoded?.(read);
+    }
+    detachIfFew(taken);
+    const from = this.nextOffset;
+    const left = slice.records.slice(events.length);
+    if (left.length > 0) this.rest = { ...slice, records: left };
+    else this.pace.took(slice, readAt);
+    this.nextOffset = Math.max(from, left[0]?.offset ?? slice.nextOffset);
+    this.endOffset = slice.endOffset;
+    this.behind.liveMoved(from, events);
+    this.window.add({ nextOffset: this.nextOffset, records: events.length, bytes });
+    for (const subscriber of touched) subscriber.pump();
+    for (const lane of this.lanes.active) if (!lane.followsLive) lane.progressed();
+    this.changed();
+  }
+
+  onLost(error: PositionLost): boolean {
+    const gap = skippedAfter(error, { topicId: this.topicId, offset: this.nextOffset });
+    if (gap === undefined) {
+      this.services.log.warn(`The log of ${nameOf(this.name)} has changed: ${error.message}`);
+      this.live.close();
+      this.services.onLogLost(this);
+      return true;
+    }
+    for (const subscriptionUid of this.lanes.liveSleepers())
+      this.sleeperGaps.push({ subscriptionUid, gap });
+    for (const lane of this.allLanes) {
+      if (!lane.followsLive) continue;
+      lane.lane.recordGap(gap);
+      this.lanes.active.add(lane);
+    }
+    this.nextOffset = gap.to;
+    this.behind.liveMoved(gap.from);
+    this.changed();
+    return true;
+  }
+
+  onFailure(error: unknown, failures: number): void {
+    this.readError = `reading fails: ${messageOf(error)}`;
+    this.pace.interrupted();
+    if (failures > 1) return;
+    this.services.log.warn(`Reading ${nameOf(this.name)} failed, will retry: ${String(error)}`);
+  }
+
+  /** The next checkpoint; undefined: nothing has changed. */
+  nextCheckpoint(): OwnedCheckpoint | undefined {
+    if (this.dropped) return undefined;
+    const { laneLimits, clock } = this.services;
+    const now = clock.monotonicMs();
+    const readBefore = now - laneLimits.settleWithinMs;
+    for (const lane of this.lanes.active) lane.review(readBefore);
+    const floor = this.presentFloor();
+    for (const lane of this.lanes.active) {
+      lane.lane.checkpoints.reviewSettled(floor);
+      // A lane with a part in this checkpoint is not idle, so it stays until the next one.
+      if (!lane.isIdle) continue;
+      this.lanes.active.delete(lane);
+      lane.idleSince = now;
+    }
+    this.reviewRecentEvents();
+    this.recentEvents?.forgetIfUnusedSince(readBefore);
+    const moved = floor !== this.storedFloor;
+    const changed = [...this.lanes.active].filter(({ lane }) => lane.checkpoints.hasPart(moved));
+    if (!moved && changed.length === 0 && !this.lanes.hasProofs) return undefined;
+    this.collectedAttempts += this.endedAttempts;
+    this.endedAttempts = 0;
+    return this.checkpointOf(floor, changed);
+  }
+
+  stored({ checkpoint, parts, sleeperGaps }: OwnedCheckpoint): void {
+    this.sleeperGaps.splice(0, sleeperGaps);
+    this.lanes.proofsStored(checkpoint.covered ?? []);
+    this.storedSequence = checkpoint.sequence;
+    this.storedFloor = checkpoint.floor;
+    this.collectedAttempts = 0;
+    this.window.passed(checkpoint.floor);
+    this.roomMade.wake();
+    for (const [lane, changes] of parts) {
+      lane.lane.checkpoints.stored(changes);
+      if (changes.written.length + changes.ended.length > 0 || changes.freedKeys)
+        lane.subscriber.pump();
+    }
+  }
+
+  notStored({ parts }: OwnedCheckpoint): void {
+    for (const [lane, changes] of parts) lane.lane.checkpoints.notStored(changes);
+  }
+
+  cancelStart(): void {
+    this.isStartCancelled = true;
+  }
+
+  /** Stops reading and sending. Running attempts continue. */
+  stopTaking(): void {
+    this.cancelStart();
+    this.ending = true;
+    this.pace.interrupted();
+    this.live.close();
+  }
+
+  /**
+   * Prepares a handover. Lanes with unsettled events go behind and store their own offsets. The
+   * floor can then advance, so the next owner does not repeat the events of the other lanes.
+   */
+  separateLanes(): void {
+    for (const { lane } of this.lanes.active) {
+      lane.review(Infinity, this.nextOffset);
+      const { followsLive, lowestUnsettled } = lane.position;
+      if (followsLive && lowestUnsettled !== undefined) lane.goBehind('full', this.nextOffset);
+    }
+    this.changed();
+  }
+
+  /** Closes all lanes without a checkpoint. The next owner repeats the work that was not saved. */
+  drop(): void {
+    this.dropped = true;
+    this.stopTaking();
+    this.behind.close();
+    this.lanes.clear();
+  }
+
+  /** Requests a checkpoint. */
+  changed(): void {
+    if (!this.dropped) this.services.onChange(this);
+  }
+
+  /** Keeps a cache of parsed events only while several lanes catch up and can share it. */
+  private reviewRecentEvents(): void {
+    let readers = 0;
+    for (const { lane, subscriber } of this.lanes.active)
+      if (!lane.position.followsLive && subscriber.readsOn) readers += 1;
+    this.recentEvents = readers > 1 ? (this.recentEvents ?? new RecentEvents()) : undefined;
+  }
+
+  private presentFloor(): number {
+    let floor = this.nextOffset;
+    for (const { lane } of this.lanes.active) {
+      const bound = lane.position.liveBound;
+      if (bound !== undefined && bound < floor) floor = bound;
+    }
+    return Math.max(floor, this.storedFloor);
+  }
+
+  private checkpointOf(floor: number, lanes: readonly OwnedLane[]): OwnedCheckpoint {
+    const now = this.services.clock.now().getTime();
+    const sequence = (this.sequence += 1);
+    const parts: (readonly [OwnedLane, LaneChanges])[] = [];
+    try {
+      for (const lane of lanes) {
+        const inFlightDue = now + lane.subscriber.attemptTimeoutMs;
+        parts.push([lane, lane.lane.checkpoints.collect({ floor, sequence, inFlightDue })]);
+      }
+    } catch (error) {
+      for (const [lane, collected] of parts) lane.lane.checkpoints.notStored(collected);
+      throw error;
+    }
+    const changes = parts.map(([, part]) => part);
+    const checkpoint: PartitionCheckpoint = {
+      topic: this.name.topic,
+      partition: this.name.partition,
+      topicId: this.topicId,
+      ownerEpoch: this.ownerEpoch,
+      sequence,
+      buildsOn: this.storedSequence,
+      floor,
+      leaderEpoch: this.live.leaderEpochAt(this.next),
+      retire: null,
+      lanes: changes.flatMap(({ row }) => row ?? []),
+      covered: this.lanes.nextProofs(),
+      writes: changes.flatMap(({ writes }) => writes),
+      ends: changes.flatMap(({ ends }) => ends),
+      earlyEnds: changes.flatMap(({ earlyEnds }) => earlyEnds),
+      freedKeys: changes.flatMap(({ freedKeys }) => freedKeys ?? []),
+      results: changes.flatMap(({ results }) => results),
+      outcomes: changes.flatMap(({ outcomes }) => outcomes),
+      shifts: parts.flatMap(([{ lane }, { shifts }]) =>
+        shifts.map((shift) => ({ ...shift, subscriptionUid: lane.subscriptionUid })),
+      ),
+      gaps: [...this.sleeperGaps, ...changes.flatMap(({ gaps }) => gaps)],
+      operations: changes.flatMap(({ operations }) => operations),
+      failedRetries: changes.flatMap(({ failedRetries }) => failedRetries),
+    };
+    return { checkpoint, parts, sleeperGaps: this.sleeperGaps.length };
+  }
+}

@@ -1,0 +1,201 @@
+import {
+  briefError,
+  isBeforeStart,
+  passedStatus,
+  type StatusRow,
+} from '#kits/subscriptions/domain/delivery-status.js';
+import { rematchOffset } from '#kits/subscriptions/domain/subscription-matcher.js';
+import { parseKeepingDigits } from '#lib/json/long-numbers.js';
+import type { AttemptFault, BehindReason } from '#model/deliveries/delivery-shapes.js';
+import type { DeliveryStatus, EventPosition } from '#model/deliveries/delivery-status.js';
+import type { LimitSetting } from '#model/deliveries/limit-stats.js';
+import { recordTime } from '#model/events/record-time.js';
+import type { FlowSettings } from '#model/subscriptions/flow-settings.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
+import type { EarlyCause, LeaseId, StoredRun } from '../core/checkpoint.js';
+import { isIn } from '../core/stored-states.js';
+import type { DeliveryPolicy } from '../runtime/ports.js';
+import { nextAttemptOf, type ScheduledRecord, type SchedulingPolicy } from './next-attempt.js';
+
+/** A pending record of the event in question. */
+export interface EventPendingRecord extends ScheduledRecord, Omit<StoredRun, 'attempts'> {
+  readonly id: string;
+  readonly error: AttemptFault | null;
+  /** Whether it is from before a seek that delivers the event again. */
+  readonly isSetAside: boolean;
+  readonly isLeased: boolean;
+  readonly lease?: LeaseId | null;
+  /** When a webhook's request began that is still in flight, in Unix milliseconds. */
+  readonly sentAt?: number | null;
+  readonly progress?: string | null;
+  readonly waitsForOffset: number | null;
+}
+
+/** What the delivery tables contain about an event and a subscription. */
+export interface LaneStatusRow extends StatusRow {
+  /** The offset of a seek that the partition's owner has not carried out yet. */
+  readonly requestedSeek: number | null;
+  /** The lane's packed floods, if they begin at or before the event. */
+  readonly floods?: string | null;
+  /** Null: no owner has read the partition for the subscription yet. */
+  readonly lane: {
+    /** Its own position if it is behind, otherwise the partition's floor. */
+    readonly offset: number;
+    readonly reason: BehindReason | null;
+    readonly filterRevision: number;
+    readonly leaderEpoch: number;
+    /** Whether the event is among the settled ones beyond `offset`. */
+    readonly hasSettled: boolean;
+  } | null;
+  readonly earlyEnd?: EarlyCause | null;
+  /** Unix milliseconds. Version 0.2.0 did not store it. */
+  readonly cancelledAt?: number | null;
+  /** The result of the event's newest ack, or with `failed` its last error, until it expires. */
+  readonly result?: Readonly<
+    {
+      json: string | null;
+      error: string | null;
+      failed: boolean;
+      progress?: string | null;
+    } & StoredRun
+  > | null;
+  /** The limit that the event waited for at the owner's last report. */
+  readonly awaitedLimit?: LimitSetting | null;
+  /** Newest first. */
+  readonly pending: readonly EventPendingRecord[];
+}
+
+/** Names the event, the subscription and the time for which `laneStatus` finds the status. */
+export interface LaneQuestion {
+  readonly subscription: SubscriptionState;
+  readonly policy: SchedulingPolicy &
+    FlowSettings &
+    Partial<Pick<DeliveryPolicy, 'ordered' | 'allowsUniqueJobs'>>;
+  readonly position: EventPosition;
+  /** Whether the event waits in a flood; default: no. */
+  readonly isInFlood?: boolean;
+  /** Unix milliseconds. */
+  readonly now: number;
+}
+
+/**
+ * An event's delivery status in a webhook or a queue. A success leaves no row, so it follows from
+ * the position and the lack of an exception. Pure.
+ */
+export function laneStatus(question: LaneQuestion, row: LaneStatusRow): DeliveryStatus {
+  const status = storedStatus(question, row);
+  const { state, heldBy } = status;
+  if (!row.awaitedLimit || !MAY_BE_LIMITED.has(state) || heldBy === 'breaker') return status;
+  // It has its key's turn, and its time has come.
+  const turn = {
+    state: state === 'parked' ? 'due' : state,
+    waitsForOffset: undefined,
+    until: undefined,
+  };
+  return { ...status, ...turn, heldBy: row.awaitedLimit };
+}
+
+const MAY_BE_LIMITED = new Set<DeliveryStatus['state']>(['pending', 'due', 'retrying', 'parked']);
+
+function storedStatus(question: LaneQuestion, row: LaneStatusRow): DeliveryStatus {
+  const waiting = row.pending.find(({ state }) => isIn('undelivered', state));
+  const dead = row.pending.find(({ state }) => state === 'dead');
+  const error = (waiting ?? dead)?.error;
+  const facts = { deadLetterId: dead?.id, error: error ? briefError(error) : undefined };
+  if (waiting !== undefined) {
+    const heldBy = row.lane?.reason === 'breaker' ? 'breaker' : undefined;
+    const progress = parsed(waiting.progress ?? waiting.lease?.progress);
+    return {
+      ...facts,
+      heldBy,
+      progress,
+      ...runOfRow({
+        attempts: waiting.attempts + (waiting.isLeased ? 1 : 0),
+        startedAt: waiting.startedAt,
+      }),
+      ...waitingStatus(question, waiting),
+    };
+  }
+  if (dead?.isSetAside === false)
+    return {
+      ...facts,
+      state: 'dead-letter',
+      progress: parsed(dead.progress),
+      ...runOfRow(dead),
+    };
+  const status = { ...facts, ...offsetStatus(question, row) };
+  if (status.state === 'dead-letter-removed' && row.result?.failed)
+    return { ...status, error: parsed(row.result.json) as DeliveryStatus['error'] };
+  if (status.state !== 'delivered' || !row.result || row.result.failed) return status;
+  const { json, error: resultError } = row.result;
+  const kept = resultError === null ? ({ resultKept: true } as const) : { resultError };
+  const progress = parsed(row.result.progress);
+  return { ...status, progress, result: parsed(json), ...kept, ...runOf(row.result) };
+}
+
+const runOf = ({ attempts, startedAt, finishedAt }: StoredRun) => ({
+  attempts: attempts ?? undefined,
+  startedAt: recordTime(startedAt ?? -1),
+  finishedAt: recordTime(finishedAt ?? -1),
+});
+
+/** The attempts and times of a pending record, which stores only the start of the first attempt. */
+export const runOfRow = (row: StoredRun) =>
+  runOf(row.attempts === 1 ? row : { ...row, startedAt: null });
+
+const parsed = (json: string | null | undefined): unknown =>
+  json ? parseKeepingDigits(json) : undefined;
+
+function waitingStatus({ policy, now }: LaneQuestion, waiting: EventPendingRecord): DeliveryStatus {
+  const { sentAt, attempts } = waiting;
+  if (sentAt)
+    return { state: 'leased', attempts: attempts + 1, startedAt: new Date(sentAt).toISOString() };
+  // Beside a flood, an event is parked although its key is free. So is a unique job's successor.
+  const isUnordered = policy.allowsUniqueJobs && !policy.ordered;
+  const isFree =
+    waiting.waitsForOffset === null && (policy.perTenant ?? policy.perKey ?? isUnordered);
+  if (waiting.state === 'parked' && !isFree)
+    return { state: 'parked', waitsForOffset: waiting.waitsForOffset ?? undefined };
+  const until = nextAttemptOf(policy, waiting);
+  if (until === null) return { state: 'due' };
+  if (waiting.isLeased) return { state: 'leased', until, cancelling: waiting.lease?.cancelled };
+  // After its backoff, a job waits for a worker like any other. Lists and counts have this rule too.
+  if (policy.keepsDueTimes && Date.parse(until) <= now) return { state: 'due' };
+  const hasFailed = waiting.attempts > 0 || (policy.keepsDueTimes && waiting.error);
+  if (hasFailed || waiting.pause !== null) return { state: 'retrying', until };
+  return Date.parse(until) > now ? { state: 'delayed', until } : { state: 'due' };
+}
+
+const holdsByReason: Partial<Record<BehindReason, DeliveryStatus['heldBy']>> = {
+  breaker: 'breaker',
+  full: 'backlog',
+};
+
+function offsetStatus(question: LaneQuestion, row: LaneStatusRow): DeliveryStatus {
+  const { subscription, position } = question;
+  const { lane, requestedSeek } = row;
+  const heldBy = lane?.reason ? holdsByReason[lane.reason] : undefined;
+  // A requested seek skips nothing yet, because a running attempt may still succeed.
+  if (position.offset >= (requestedSeek ?? Infinity)) return { state: 'pending', heldBy };
+  if (row.earlyEnd === 'cancelled')
+    return { state: 'cancelled', finishedAt: recordTime(row.cancelledAt ?? -1) };
+  if (row.earlyEnd != null) return { state: 'superseded', supersededByOffset: row.earlyEnd };
+  if (isBeforeStart(subscription, position, row)) return { state: 'skipped' };
+  if (question.isInFlood) return { state: 'pending', heldBy: heldBy ?? 'backlog' };
+  if (lane === null || !hasPassed(question, lane, row)) return { state: 'pending', heldBy };
+  const { filterRevision, leaderEpoch } = lane;
+  const success = { state: 'delivered', seen: { filterRevision, leaderEpoch } } as const;
+  const status = passedStatus(row, success);
+  // Only an ack stores a result.
+  return status.state === 'passed' && row.result?.failed === false ? success : status;
+}
+
+function hasPassed(
+  { subscription, position: { topicId, partition, offset } }: LaneQuestion,
+  lane: NonNullable<LaneStatusRow['lane']>,
+  { pending }: LaneStatusRow,
+): boolean {
+  if (pending.some(({ state, isSetAside }) => state === 'done' && !isSetAside)) return true;
+  const next = lane.hasSettled ? offset + 1 : lane.offset;
+  return offset < rematchOffset(subscription, partition, { ...lane, topicId, offset: next });
+}

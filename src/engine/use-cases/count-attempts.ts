@@ -1,0 +1,75 @@
+import { Inject, Injectable } from '@nestjs/common';
+
+import type { HealthLimits } from '#kits/subscriptions/domain/assess-health.js';
+import {
+  noAttempts,
+  withAttempts,
+  type Attempts,
+} from '#kits/subscriptions/domain/failure-rate.js';
+import { HEALTH_LIMITS } from '#kits/subscriptions/health/health-limits.js';
+import { TaskRunner } from '#lib/async/task-runner.js';
+import { chunksOf } from '#lib/collections/chunks-of.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
+import type { AttemptFault } from '#model/deliveries/delivery-shapes.js';
+import { FailureRateStore } from '../persistence/failure-rate.store.js';
+
+const LAST_SAVE_MS = 500;
+
+/** Counts the attempts of this process, and adds them to the stored rates that health reads. */
+@Injectable()
+export class CountAttempts {
+  private unsaved = new Map<string, Attempts>();
+
+  constructor(
+    @Inject(HEALTH_LIMITS) private readonly limits: HealthLimits,
+    @Inject(CLOCK) private readonly clock: Clock,
+    private readonly store: FailureRateStore,
+    tasks: TaskRunner,
+  ) {
+    tasks.add({
+      name: 'Saving the rates of failures',
+      everyMs: limits.checkEveryMs / 2,
+      run: () => this.save(),
+      lastSaveMs: LAST_SAVE_MS,
+    });
+  }
+
+  succeeded(uid: string): void {
+    const attempts = this.of(uid);
+    attempts.succeeded += 1;
+    attempts.endsWithSuccess = true;
+  }
+
+  /** @param isFirst whether the event has not failed before */
+  failed(uid: string, { code, status }: AttemptFault, isFirst: boolean): void {
+    const attempts = this.of(uid);
+    attempts.failed += 1;
+    if (isFirst) attempts.failedFirst += 1;
+    attempts.lastFailure = { at: this.clock.now().getTime(), error: { code, status } };
+    attempts.isMixed ||= attempts.endsWithSuccess;
+    attempts.endsWithSuccess = false;
+  }
+
+  /**
+   * A subscription without failures costs no write. A failed save loses its counts, which hardly
+   * changes a rate. @throws DatabaseUnavailable
+   */
+  async save(): Promise<void> {
+    const news = this.unsaved;
+    this.unsaved = new Map();
+    for (const uids of chunksOf([...news.keys()])) {
+      const known = await this.store.find(uids);
+      const changed = uids.filter((uid) => known.has(uid) || news.get(uid)!.failed > 0);
+      if (changed.length === 0) continue;
+      await this.store.change(changed, (uid, stored) =>
+        withAttempts(stored, news.get(uid)!, this.clock.now().getTime(), this.limits.failsAfterMs),
+      );
+    }
+  }
+
+  private of(uid: string): Attempts {
+    let attempts = this.unsaved.get(uid);
+    if (attempts === undefined) this.unsaved.set(uid, (attempts = noAttempts()));
+    return attempts;
+  }
+}

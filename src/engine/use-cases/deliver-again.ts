@@ -1,0 +1,272 @@
+import { Injectable, Inject, Optional } from '@nestjs/common';
+import { EVENT_LOG, type EventLog, type TopicDescription } from '#kafka/client/event-log.js';
+import { findRecord } from '#kafka/client/read-record.js';
+import type {
+  OperationRequest,
+  RedriveRequest,
+  ResendRequest,
+  RetryRequest,
+} from '#kafka/contracts/delivery-requests.js';
+import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
+import { RecordDecoder } from '#kits/schema-registry/record-decoder.js';
+import { newOperationId } from '#kits/subscriptions/domain/operation.js';
+import { requireTopic } from '#kits/subscriptions/domain/require-topic.js';
+import {
+  SubscriptionMatcher,
+  wasSubscribedAt,
+} from '#kits/subscriptions/domain/subscription-matcher.js';
+import { requestedOperation } from '#kits/subscriptions/persistence/operations.js';
+import { SubscriptionDirectory } from '#kits/subscriptions/subscription-directory.js';
+import type { PeriodicTask } from '#lib/async/periodic-task.js';
+import { TaskRunner } from '#lib/async/task-runner.js';
+import { chunksOf } from '#lib/collections/chunks-of.js';
+import type {
+  ConfirmedRedrive,
+  OperationState,
+  RedriveCount,
+  ChosenEvent,
+} from '#model/deliveries/delivery-shapes.js';
+import { compileFilter } from '#model/events/filter/compile-filter.js';
+import { EventNotFound } from '#model/events/topic.errors.js';
+import { withoutHidden } from '#model/events/transform/hidden-fields.js';
+import type { LogRecord } from '#model/log/log-record.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
+import { topicViews } from '#model/subscriptions/subscription-topics.js';
+import { storedOrderKey } from '../core/order-key.js';
+import {
+  DELIVERY_OPTIONS,
+  Successors,
+  type DeliveryModuleOptions,
+} from '../delivery-module.options.js';
+import { DeliveryProcess } from '../delivery-process.js';
+import { ChosenEventsTooLarge } from '../delivery.errors.js';
+import { DeadLetterStore } from '../persistence/dead-letter.store.js';
+import {
+  RedriveStore,
+  type DeadLetterSelection,
+  type ChosenRecord,
+} from '../persistence/redrive.store.js';
+import { RequestedRetryStore } from '../persistence/requested-retries.js';
+import { WaitingStore } from '../persistence/waiting.store.js';
+import { asDelivered } from '../runtime/decoding.js';
+import { ReadEvent } from '../runtime/read-event.js';
+
+const READ_WITHIN_MS = 2_000;
+const READ_AT_ONCE = 16;
+/** All events are in memory before the first is stored, so either all are sent or none. */
+const MAX_BYTES = 32 * 1024 * 1024;
+
+/** Checkpoints wait for each part of a large operation, and get their turn in the shortest pause. */
+const PAUSES_MS = { applied: 50, waiting: 500, none: 15_000 };
+
+type TopicLog = TopicDescription & { readonly ends: ReadonlyMap<number, number> };
+
+/** Starts redrives, resends and retries. Repeating an operation id starts nothing. */
+@Injectable()
+export class DeliverAgain {
+  private readonly steps: PeriodicTask;
+
+  constructor(
+    @Inject(EVENT_LOG) private readonly log: EventLog,
+    private readonly directory: SubscriptionDirectory,
+    private readonly redrives: RedriveStore,
+    private readonly delivery: DeliveryProcess,
+    private readonly unitOfWork: UnitOfWork,
+    private readonly decoder: RecordDecoder,
+    @Inject(DELIVERY_OPTIONS) private readonly options: DeliveryModuleOptions,
+    private readonly waiting: WaitingStore,
+    private readonly retries: RequestedRetryStore,
+    private readonly deadLetters: DeadLetterStore,
+    tasks: TaskRunner,
+    @Optional() private readonly successors?: Successors,
+  ) {
+    let pauseMs = PAUSES_MS.none;
+    this.steps = tasks.add({
+      name: `Continuing redrives and retries of ${options.kind}s`,
+      run: async () => {
+        pauseMs = Math.min(PAUSES_MS[await redrives.step()], PAUSES_MS[await retries.step()]);
+        if (pauseMs > PAUSES_MS.applied && !options.hasDelays) await retries.failBlocked();
+      },
+      pauseMs: () => (this.steps.isFailing ? PAUSES_MS.none : pauseMs),
+    });
+  }
+
+  /**
+   * Gives dead letters all their attempts again.
+   * @throws FilterInvalid, SubscriptionNotFound, TransportUnavailable, DatabaseUnavailable, or with
+   *   a filter RegistryUnavailable
+   */
+  async redrive(request: RedriveRequest): Promise<OperationState> {
+    const selection = await this.selectionOf(request);
+    const operation = await this.operationOf(request);
+    const state = await this.redrives.redrive(operation, selection, request.deadSince);
+    this.steps.wakeSoon();
+    return this.delivery.carryOut(request.subscriptionUid, state);
+  }
+
+  /** Counts the dead letters for a later `confirm`. @throws the errors of `redrive` */
+  async count(request: RedriveRequest): Promise<RedriveCount> {
+    const selection = await this.selectionOf(request);
+    return { total: await this.redrives.count(await this.operationOf(request), selection) };
+  }
+
+  /** Redrives the letters that were counted for the operation. @throws the errors of `redrive` */
+  async confirm(request: OperationRequest): Promise<ConfirmedRedrive> {
+    const state = await this.redrives.redriveCounted(await this.operationOf(request));
+    this.steps.wakeSoon();
+    return { operation: state ? this.delivery.carryOut(request.subscriptionUid, state) : null };
+  }
+
+  /**
+   * Resends chosen events of the topic, delivered or not, whatever the filter says now.
+   * @throws EventNotFound, ChosenEventsTooLarge, SubscriptionNotFound, LogUnavailable,
+   *   TopicRequired, RegistryUnavailable, DatabaseUnavailable
+   */
+  async resend(request: ResendRequest): Promise<OperationState> {
+    const { subscriptionUid } = request;
+    const subscription = await this.directory.require(subscriptionUid);
+    const records = await this.read(subscription, request);
+    const operation = requestedOperation('resend', request, this.unitOfWork);
+    const state = await this.redrives.resend(operation, records);
+    return this.delivery.carryOut(subscriptionUid, state);
+  }
+
+  /**
+   * Retries waiting events now, and with `withDead` also dead letters. A delay ends only for a
+   * chosen message. A single one that was merged stands for its successor.
+   * @throws SubscriptionNotFound, LogUnavailable, DatabaseUnavailable
+   */
+  async retry(request: RetryRequest): Promise<OperationState> {
+    const { subscriptionUid, messageIds, at, group, withDead } = request;
+    const subscription = await this.directory.require(subscriptionUid);
+    const topics = topicViews(subscription).map(({ topic }) => topic);
+    const rowIds =
+      messageIds && (await this.waiting.rowIds(subscriptionUid, new Set(messageIds), at));
+    // Second, so that an event that dies meanwhile is in one of the two lists.
+    const dead =
+      withDead && messageIds ? await this.deadLetters.rowIds(subscriptionUid, messageIds, at) : [];
+    const hasRows = (rowIds?.length ?? 0) + dead.length > 0;
+    const instead = hasRows ? undefined : await this.forSuccessor(subscription, request);
+    if (instead) return this.retry(instead);
+    // A redrive can last for days, so later retries must not join it.
+    const operation = requestedOperation(
+      dead.length > 0 ? 'redrive' : 'retry',
+      request,
+      this.unitOfWork,
+    );
+    const state = await this.retries.ask(
+      operation,
+      topics,
+      rowIds,
+      this.options.hasDelays,
+      group,
+      dead,
+    );
+    // The event may have been merged since its row was found. This operation's id is used up then.
+    const isEmpty = hasRows && (state?.total === 0 || state?.id !== operation.id);
+    const late = isEmpty ? await this.forSuccessor(subscription, request) : undefined;
+    if (late) return this.retry({ ...late, operationId: newOperationId(this.options.kind) });
+    this.steps.wakeSoon();
+    return this.delivery.carryOut(subscriptionUid, state);
+  }
+
+  /** Only for a single id, because without a position each one costs a search of the log. */
+  private async forSuccessor(
+    subscription: SubscriptionState,
+    request: RetryRequest,
+  ): Promise<RetryRequest | undefined> {
+    const { messageIds, at } = request;
+    if (messageIds?.length !== 1) return undefined;
+    const successor = await this.successors?.successorOf(subscription, messageIds[0]!, at);
+    return successor && { ...request, messageIds: [successor.messageId], at: successor.at };
+  }
+
+  private async operationOf(request: OperationRequest) {
+    await this.directory.require(request.subscriptionUid);
+    return requestedOperation('redrive', request, this.unitOfWork);
+  }
+
+  /** The filter sees what the subscription's own filter sees. */
+  private async selectionOf({
+    subscriptionUid,
+    ids,
+    at,
+    filter,
+    group,
+  }: RedriveRequest): Promise<DeadLetterSelection> {
+    if (group !== undefined) return { group };
+    if (ids !== null) return this.deadLetters.rowIds(subscriptionUid, ids, at);
+    if (filter === null) return null;
+    const passes = compileFilter(filter);
+    let found: Promise<SubscriptionState> | undefined;
+    return async (record, position) => {
+      const subscription = await (found ??= this.directory.require(subscriptionUid));
+      // Such a letter cannot be sent, and the fields that its topic has hidden are unknown.
+      if (subscription.tenant !== null && subscription.deletedTopics?.includes(position.topic))
+        return false;
+      const read = await asDelivered(this.decoder, subscription, ReadEvent.at(record, position));
+      return passes(withoutHidden(subscription, read.event, position.topic));
+    };
+  }
+
+  /** Rejects the whole list if one event is missing. */
+  private async read(
+    subscription: SubscriptionState,
+    { events, subscribedOnly, matchingOnly }: ResendRequest,
+  ): Promise<readonly ChosenRecord[]> {
+    const names = events.map(({ topic }) => requireTopic(subscription, topic).topic);
+    const logs = new Map<string, TopicLog | undefined>();
+    for (const name of new Set(names)) logs.set(name, await this.logOf(name));
+    const isAllowed = (record: LogRecord): boolean =>
+      !subscribedOnly ||
+      wasSubscribedAt(requireTopic(subscription, record.topic), logs.get(record.topic)!.id, record);
+    const { settings } = subscription;
+    const ordering = settings && 'ordering' in settings ? settings.ordering : undefined;
+    const found: ChosenRecord[] = [];
+    let bytes = 0;
+    for (const part of chunksOf(events, READ_AT_ONCE)) {
+      const first = found.length;
+      const records = await Promise.all(
+        part.map((chosen, at) => this.recordAt(logs.get(names[first + at]!), chosen)),
+      );
+      for (const [inPart, record] of records.entries()) {
+        const index = first + inPart;
+        const { partition, offset } = part[inPart]!;
+        const read = record && isAllowed(record) ? ReadEvent.of(record) : undefined;
+        if (read === undefined || !isVisible(subscription, read)) {
+          throw new EventNotFound({ partition, offset, index });
+        }
+        read.detach();
+        bytes += read.bytes;
+        if (bytes > MAX_BYTES) throw new ChosenEventsTooLarge(index, MAX_BYTES);
+        const { name, id } = logs.get(names[index]!)!;
+        const at = { topic: name, topicId: id, partition, offset };
+        const orderKey = storedOrderKey(read.orderKeyUnder(ordering));
+        const { summary, event } = await asDelivered(this.decoder, subscription, read);
+        const matcher = matchingOnly && new SubscriptionMatcher(requireTopic(subscription, name));
+        if (matcher && !matcher.matches(id, { ...at, leaderEpoch: record!.leaderEpoch, event }))
+          throw new EventNotFound({ partition, offset, index });
+        found.push({ ...at, orderKey, tenant: read.event.tenant, record: read, summary });
+      }
+    }
+    return found;
+  }
+
+  private async logOf(name: string): Promise<TopicLog | undefined> {
+    const topic = await this.log.admin.describeTopic(name);
+    return topic && { ...topic, ends: await this.log.admin.offsets(name, 'latest') };
+  }
+
+  private async recordAt(
+    log: TopicLog | undefined,
+    { partition, offset }: ChosenEvent,
+  ): Promise<LogRecord | undefined> {
+    if (log === undefined || offset >= (log.ends.get(partition) ?? 0)) return undefined;
+    const { name, id } = log;
+    return findRecord(this.log, { topic: name, topicId: id, partition, offset }, READ_WITHIN_MS);
+  }
+}
+
+/** A subscription of a tenant gets only that tenant's events. */
+const isVisible = ({ tenant }: SubscriptionState, { event }: ReadEvent): boolean =>
+  tenant === null || event.tenant === tenant;

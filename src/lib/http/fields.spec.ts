@@ -1,0 +1,59 @@
+import 'reflect-metadata';
+import { validateSync } from 'class-validator';
+
+import * as s from '#lib/json/schema.js';
+import { bodyOf, bulkBodyOf } from './fields.js';
+import { validationPipe } from './validation-pipe.js';
+
+describe('an optional field of a body', () => {
+  class Body extends bodyOf({
+    ids: s.optional(s.array(s.string())),
+    mode: s.optional(s.choice(['NONE', 'FULL'])),
+    tenant: s.optional(s.nullable(s.string())),
+  }) {}
+  const faultsOf = (fields: object) =>
+    validateSync(Object.assign(new Body(), fields)).map(({ property }) => property);
+
+  it('may be missing', () => {
+    expect(faultsOf({})).toEqual([]);
+  });
+
+  it('may be null only if its schema says so', () => {
+    expect(faultsOf({ ids: null, mode: null, tenant: null })).toEqual(['ids', 'mode']);
+  });
+});
+
+describe('a bulk body', () => {
+  const fields = {
+    ids: s.array(s.string(), { minItems: 1, maxItems: 2 }),
+    max: s.optional(s.integer({ minimum: 1, maximum: 9, default: 3 })),
+    reason: s.optional(s.string({ maxLength: 2 })),
+  };
+  class Usual extends bodyOf(fields) {}
+  class Bulk extends bulkBodyOf(fields) {}
+  const check = (metatype: new () => object, body: unknown) =>
+    validationPipe().transform(body, { type: 'body', metatype });
+  const outcome = (metatype: new () => object, body: unknown) =>
+    check(metatype, body).then(JSON.stringify, (error: Error) => [error.message, { ...error }]);
+
+  it('has the objects in its lists checked', async () => {
+    class Nested extends bulkBodyOf({ items: s.array(s.closed({ id: s.string() })) }) {}
+    await expect(check(Nested, { items: [{ id: 1 }] })).rejects.toThrow(
+      '/items/0/id must be string',
+    );
+  });
+
+  it('is not copied', async () => {
+    const body = { ids: ['a'] };
+    expect(await check(Bulk, body)).toBe(body);
+  });
+
+  it('has the values and the errors of a usual body', async () => {
+    const values = [null, 0, 1, 1.5, 10, '1', 'abc', '😀😀', {}, [], ['a'], [1], ['a', 'b', 'c']];
+    const changed = ['ids', 'max', 'reason', 'other'].flatMap((name) =>
+      values.map((value) => ({ ids: ['a'], [name]: value })),
+    );
+    for (const body of [undefined, ...values, ...changed])
+      expect(await outcome(Bulk, body)).toEqual(await outcome(Usual, body));
+  });
+});

@@ -1,0 +1,76 @@
+import { ValidationPipe, type ArgumentMetadata } from '@nestjs/common';
+import type { ValidationError } from 'class-validator';
+
+import { validatorOf } from '#lib/json/schema-validator.js';
+import { RequestInvalid, UnknownField, type FieldFault } from './request-errors.js';
+
+const UNKNOWN = 'whitelistValidation';
+
+function faultsOf(errors: readonly ValidationError[], parent = ''): FieldFault[] {
+  return errors.flatMap((error) => {
+    const path = parent ? `${parent}.${error.property}` : error.property;
+    const own = Object.entries(error.constraints ?? {})
+      .filter(([rule]) => rule !== UNKNOWN)
+      .map(([, message]) => ({ path, message }));
+    // A missing field breaks all its rules, and the first one may say that it is too long.
+    if (error.value === undefined && own.length > 1)
+      return [{ path, message: `${error.property} is required.` }];
+    // So does a value that should be an array.
+    if (error.constraints?.isArray) return [{ path, message: error.constraints.isArray }];
+    return [...own, ...faultsOf(error.children ?? [], path)];
+  });
+}
+
+function unknownOf(errors: readonly ValidationError[], parent = ''): string[] {
+  return errors.flatMap((error) => {
+    const path = parent ? `${parent}.${error.property}` : error.property;
+    const own = error.constraints?.[UNKNOWN] === undefined ? [] : [path];
+    return [...own, ...unknownOf(error.children ?? [], path)];
+  });
+}
+
+/** Converts class-validator's errors. Unknown fields come first, because they are often typos. */
+export function validationFailure(
+  errors: readonly ValidationError[],
+): UnknownField | RequestInvalid {
+  const unknown = unknownOf(errors);
+  if (unknown.length > 0) return new UnknownField(unknown);
+  const faults = faultsOf(errors);
+  return new RequestInvalid(faults[0]?.message ?? 'The request is invalid.', faults);
+}
+
+/** The static members by which the class of a body changes its checks. */
+interface BodyClass {
+  /** A body that fits it passes at once: see `bulkBodyOf`. */
+  readonly acceptedSchema?: object;
+  /** Rewrites an older form of the body before the checks. */
+  readonly translate?: (body: unknown) => unknown;
+}
+
+class SchemaFirstPipe extends ValidationPipe {
+  override async transform(given: unknown, metadata: ArgumentMetadata): Promise<unknown> {
+    const { acceptedSchema: schema, translate } = (metadata.metatype ?? {}) as BodyClass;
+    const value = translate ? translate(given) : given;
+    const fits = schema && validatorOf(schema);
+    if (fits?.(value)) return value;
+    const body: unknown = await super.transform(value, metadata);
+    // class-validator does not look into the objects of a list.
+    if (!fits || fits(body)) return body;
+    throw new RequestInvalid(`${fits.errors![0]!.instancePath} ${fits.errors![0]!.message}.`);
+  }
+}
+
+/**
+ * Checks bodies and queries against their DTO classes. Rejects undeclared fields, also in nested
+ * objects.
+ */
+export function validationPipe(): ValidationPipe {
+  return new SchemaFirstPipe({
+    transform: true,
+    whitelist: true,
+    forbidNonWhitelisted: true,
+    forbidUnknownValues: true,
+    validationError: { target: false },
+    exceptionFactory: validationFailure,
+  });
+}

@@ -1,0 +1,128 @@
+import { topicIdOf } from '#engine/core/delivery.js';
+import type { GroupedEvent } from '#engine/core/order-key.js';
+import type { DelayedEvents } from '#engine/runtime/delayed-events.js';
+import { RecordMissing } from '#engine/runtime/record-loader.js';
+import type { SubscriberServices } from '#engine/runtime/subscriber.js';
+import type { Cancellation, CancelResult } from '#model/deliveries/lease-shapes.js';
+import { ofQueue, type QueueDelivery } from '../core/queue-delivery.js';
+import type { DeferredDuplicates } from './deferred-duplicates.js';
+import { leasedJobs } from './describe-ends.js';
+import type { LaneLeases } from './lane-leases.js';
+import type { OwnedQueue } from './queue-lanes.js';
+import type { ReadDemand } from './read-demand.js';
+
+/** Cancels the messages of a queue: in memory, in the log, or in a `delayed` row. */
+export class Cancellations {
+  constructor(
+    private readonly queue: OwnedQueue,
+    private readonly delayed: DelayedEvents,
+    private readonly reading: ReadDemand,
+    private readonly duplicates: DeferredDuplicates,
+    private readonly services: SubscriberServices,
+  ) {}
+
+  /** Cancels a message, and waits until that is saved. @throws an error of the store or the log */
+  apply(message: Cancellation): Promise<CancelResult> {
+    return this.queue.lanes.keepAwake(() => this.cancel(message));
+  }
+
+  private async cancel(message: Cancellation): Promise<CancelResult> {
+    // The reader notices only a truncation of what it has read. The offset may then get a new event.
+    this.queue.lanes.resume(message.partition);
+    const { uniqueOrderKey } = message;
+    // Otherwise a duplicate would run in its place, unless the two happen to be merged already.
+    if (uniqueOrderKey !== undefined) await this.reading.readAll();
+    const leases = this.queue.lanes.wake(message.partition);
+    if (leases && uniqueOrderKey !== undefined)
+      if (!(await this.duplicates.mergeKey(leases, uniqueOrderKey))) return 'not-saved';
+    const event = leases && (await this.groupsOf(leases, message));
+    if (leases?.policy().hasOutcomes)
+      for (const each of [...setAsideCopiesOf(leases, message), message])
+        await leases.results.loadJob(each);
+    if (leases === undefined || !this.owns(leases, message)) return 'elsewhere';
+    const ofCopies = setAsideCopiesOf(leases, message).map((copy) => cancelRead(leases, copy));
+    const delivery = leases.lane.find(message) ?? leases.lane.successorOf(message);
+    const direct = delivery ? cancelRead(leases, delivery) : cancelUnread(leases, message, event);
+    leases.owned.deliveryEnded();
+    const result = direct === 'absent' ? await this.cancelRow(leases, message) : direct;
+    this.queue.pump();
+    if (!(await this.services.save([leases.owned.owner.name]))) return 'not-saved';
+    // If the lane was closed meanwhile, the checkpoint may not have stored the cancellation.
+    if (!this.owns(leases, message)) return 'elsewhere';
+    const isEnded = result === 'cancelled' || result === 'absent';
+    return isEnded && ofCopies.includes('cancelling') ? 'cancelling' : result;
+  }
+
+  /** Reads the tenant and the key of an event that may wait in a flood, or get an outcome. */
+  private async groupsOf(
+    { lane, owned, policy }: LaneLeases,
+    message: Cancellation,
+  ): Promise<GroupedEvent | undefined> {
+    const delivery = lane.find(message);
+    if (lane.floods.isOn ? delivery?.lease : delivery || !policy().hasOutcomes) return undefined;
+    try {
+      return (await this.services.records.fromLog(owned, message)).grouped;
+    } catch (error) {
+      if (error instanceof RecordMissing) return undefined;
+      throw error;
+    }
+  }
+
+  private owns(leases: LaneLeases, { partition, topicId }: Cancellation): boolean {
+    const { mayDeliver, owner } = leases.owned;
+    return (
+      this.queue.lanes.awake.get(partition) === leases && mayDeliver && owner.topicId === topicId
+    );
+  }
+
+  private async cancelRow(leases: LaneLeases, message: Cancellation): Promise<CancelResult> {
+    let result: CancelResult = 'not-saved';
+    const job = leases.policy().hasOutcomes ? await leases.results.jobInRow(message) : undefined;
+    await this.delayed.withRows([message], (_, row) => {
+      result = this.owns(leases, message) ? 'absent' : 'elsewhere';
+      if (result === 'elsewhere') return;
+      const { lane, owned } = leases;
+      lane.recallToEnd(message, row, this.services.clock.monotonicMs());
+      const delivery = lane.find(message);
+      if (delivery === undefined) return;
+      if (job) leasedJobs.set(delivery, job);
+      result = delivery.isMoving ? lane.cancel(delivery) : cancelRead(leases, delivery);
+      owned.deliveryEnded();
+    });
+    return result;
+  }
+}
+
+const hasEnded = ({ deadLettering }: LaneLeases, delivery: QueueDelivery): boolean =>
+  delivery.state === 'acknowledged' ||
+  delivery.state === 'dead-lettering' ||
+  deadLettering.has(delivery);
+
+/** Redriven dead letters of the event from before a seek. */
+function setAsideCopiesOf(
+  { lane }: LaneLeases,
+  { topicId, offset }: Cancellation,
+): QueueDelivery[] {
+  if (lane.position.seek === 0) return [];
+  return Array.from(lane.deliveries, ofQueue).filter(
+    (each) => each.ofFormerTopic && each.offset === offset && topicIdOf(each) === topicId,
+  );
+}
+
+function cancelRead(leases: LaneLeases, delivery: QueueDelivery): CancelResult {
+  // A moving delivery must end in `cancelRow`, or a running search for due rows could revive it.
+  if (delivery.isMoving || hasEnded(leases, delivery)) return 'absent';
+  return leases.lane.cancel(delivery);
+}
+
+function cancelUnread(
+  { lane, owned }: LaneLeases,
+  message: Cancellation,
+  event?: GroupedEvent,
+): CancelResult {
+  if (!lane.waitsInLog(message, owned.owner.liveOffset, event)) return 'absent';
+  // The lane's filter is outdated. `MissedEvents` would bring a cancelled message back.
+  if (lane.position.filterRevision < message.filterRevision) return 'absent';
+  lane.cancelUnread(message, event);
+  return 'cancelled';
+}

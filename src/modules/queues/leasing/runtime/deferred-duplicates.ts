@@ -1,0 +1,84 @@
+import { NEAR_MS } from '#engine/core/delays/lane-delays.js';
+import { STRETCH, type DelayedEvents } from '#engine/runtime/delayed-events.js';
+import type { DelayedRow } from '#engine/runtime/ports.js';
+import type { SubscriberServices } from '#engine/runtime/subscriber.js';
+import type { LaneLeases } from './lane-leases.js';
+import type { OwnedQueue } from './queue-lanes.js';
+
+/** Each round costs a query and two checkpoints, which the duplicates of this time share. */
+const ROUND_EVERY_MS = 250;
+const KEYS_IN_A_ROUND = 500;
+const ROWS_IN_A_ROUND = 5 * KEYS_IN_A_ROUND;
+
+/**
+ * Merges unique jobs that wait as `delayed` rows. Only jobs in memory can merge (`UniqueJobs`), so
+ * this recalls the rows of a key long before their time. The job that remains is like any distant
+ * one: it leaves memory again if the lane has many.
+ *
+ * A lane notes a key when it reads a duplicate. A crash loses those notes, and the rows then merge
+ * when they are nearly due, or when a user cancels or retries one.
+ */
+export class DeferredDuplicates {
+  /** Monotonic. Infinity while a round runs. */
+  private nextRoundAt = -Infinity;
+
+  constructor(
+    private readonly queue: OwnedQueue,
+    private readonly delayed: DelayedEvents,
+    private readonly services: SubscriberServices,
+  ) {}
+
+  /** When `mergeNoted` has work, in monotonic milliseconds. */
+  get mergeAt(): number {
+    for (const { lane } of this.queue.lanes.awake.values())
+      if (lane.keysToMerge.size > 0) return this.nextRoundAt;
+    return Infinity;
+  }
+
+  /** Starts to merge the keys that lanes have noted, unless the last round is too recent. */
+  mergeNoted(mono: number): void {
+    if (mono < this.mergeAt) return;
+    this.nextRoundAt = Infinity;
+    void this.runRound()
+      .catch((error: unknown) =>
+        this.services.log.warn(`Unique jobs will merge only when they are due: ${String(error)}`),
+      )
+      .finally(() => {
+        this.nextRoundAt = this.services.clock.monotonicMs() + ROUND_EVERY_MS;
+        this.queue.pump();
+      });
+  }
+
+  /**
+   * Merges the waiting jobs of one key now, as far as its lane has read them. The caller saves that.
+   * @returns false if it could not finish, because the store fails or a lane has closed
+   * @throws an error of the store
+   */
+  async mergeKey({ lane, owned }: LaneLeases, orderKey: string): Promise<boolean> {
+    const lines = [{ ...owned.owner.name, orderKey }];
+    for (;;) {
+      const hasRows = lane.delays.keys.mayHave(orderKey);
+      const cut = hasRows ? await this.delayed.recallUnique(lines, STRETCH) : [];
+      if (cut === undefined) return false;
+      lane.advance(this.delayed.now);
+      if (cut.length === 0) return true;
+    }
+  }
+
+  private async runRound(): Promise<void> {
+    if (!this.services.saves()) return;
+    const lines = [];
+    for (const { lane, owned } of this.queue.lanes.awake.values())
+      for (const orderKey of lane.keysToMerge) {
+        if (lines.length === KEYS_IN_A_ROUND) break;
+        lane.keysToMerge.delete(orderKey);
+        lines.push({ ...owned.owner.name, orderKey, lane });
+      }
+    // A due job would stay in memory, however many wait for a worker. The usual search recalls it.
+    const isWorthIt = ([first, second]: readonly DelayedRow[]): boolean =>
+      first!.blocked || (second !== undefined && first!.due! > this.delayed.now + NEAR_MS);
+    const rows = Math.min(STRETCH, Math.floor(ROWS_IN_A_ROUND / lines.length));
+    const unfinished = (await this.delayed.recallUnique(lines, rows, isWorthIt)) ?? lines;
+    for (const { lane, orderKey } of unfinished) lane.keysToMerge.add(orderKey);
+  }
+}

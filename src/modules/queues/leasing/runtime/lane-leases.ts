@@ -1,0 +1,470 @@
+import { isDeepStrictEqual } from 'node:util';
+
+import type { LeaseId } from '#engine/core/checkpoint.js';
+import { AttemptEntry, countDelivered } from '#engine/runtime/attempt-entry.js';
+import type { DeliverableEvent, LoggedEvent } from '#engine/runtime/ports.js';
+import type { ReadEvent } from '#engine/runtime/read-event.js';
+import { RecordMissing } from '#engine/runtime/record-loader.js';
+import type { SubscriberLane, SubscriberServices } from '#engine/runtime/subscriber.js';
+import { RegistryUnavailable } from '#kits/schema-registry/registry.errors.js';
+import type { DeliveryCounts } from '#kits/subscriptions/domain/delivery-counts.js';
+import type { ReportedSubscription } from '#kits/telemetry/attempt-log/ports.js';
+import type { Clock } from '#lib/time/clock.js';
+import { debugInfoOf } from '#model/deliveries/delivery-shapes.js';
+import type { AckResult, Demand, LeaseName, SettleResult } from '#model/deliveries/lease-shapes.js';
+import type { TopicOffsets } from '#model/log/log-record.js';
+import type { PullPolicy } from '../../domain/queue-policy.js';
+import type { FailureBrake } from '../core/failure-brake.js';
+import { EXPIRED, EXPIRED_ALONE, NO_HANDLER, NO_LEASE, type Failure } from '../core/failures.js';
+import { LeasingLane } from '../core/leasing-lane.js';
+import type { QueueDelivery } from '../core/queue-delivery.js';
+import {
+  backoffOf,
+  comesAlone,
+  isLastAttempt,
+  isLastLease,
+  mayPrefetch,
+} from '../core/redelivery.js';
+import type { UnhandledPauses } from '../core/unhandled-pauses.js';
+import { LaneResults } from './lane-results.js';
+
+/**
+ * Events of one partition that a worker gets together, under one lease. The worker holds each event
+ * until it settles that event, or until the lease ends.
+ */
+export interface LeasedRun {
+  readonly name: LeaseName;
+  /** In the order of delivery. The offsets may have holes, and need not ascend. */
+  readonly events: readonly LoggedEvent[];
+  /** How often each event was delivered, including this delivery. */
+  readonly deliveryCount: number;
+  /** Whether a failure makes the events dead letters. */
+  readonly isLast?: boolean;
+  /** JSON: the progress of their earlier deliveries. */
+  readonly progress?: string | undefined;
+  /** For each event, when its first delivery began, in Unix milliseconds. */
+  readonly firstDeliveredAt: readonly number[];
+  /** Unix milliseconds. */
+  readonly endsAt: number;
+  readonly leaseMs: number;
+  /** Whether the run's only event may crash the worker, which should then run nothing beside it. */
+  readonly alone: boolean;
+  /** Whether the rule `mayPrefetch` holds for all its events. */
+  readonly mayPrefetch: boolean;
+  /** Whether rows have the events, as after a redrive. They then outlive the topic's retention. */
+  readonly isKept: boolean;
+}
+
+type Holder = Pick<Demand, 'worker' | 'failsByExpiry'>;
+
+/** A last delivery's lease of 0 s lasts this long, or the message would be dead before its ack. */
+const LAST_LEASE_MS = 1_000;
+
+/** Each partition's owner has one count, so that a lease's number rises also over a lane's sleep. */
+const lastNumbers = new WeakMap<SubscriberLane['owner'], number>();
+
+function nextNumber(owner: SubscriberLane['owner']): number {
+  const number = (lastNumbers.get(owner) ?? 0) + 1;
+  lastNumbers.set(owner, number);
+  return number;
+}
+
+const fitOneRun = (one: QueueDelivery, other: QueueDelivery): boolean =>
+  one.attempts === other.attempts &&
+  (one.retry === other.retry || isDeepStrictEqual(one.retry, other.retry)) &&
+  one.progress === other.progress &&
+  one.rowHasRecord === other.rowHasRecord &&
+  one.topicId === other.topicId;
+
+/** One reading of both clocks. Leases that end together share it, so their log entries merge. */
+export interface Moment {
+  /** Unix milliseconds. */
+  readonly now: number;
+  /** Monotonic milliseconds. */
+  readonly mono: number;
+}
+
+/** The present moment. */
+export const momentOf = (clock: Clock): Moment => ({
+  now: clock.now().getTime(),
+  mono: clock.monotonicMs(),
+});
+
+/** Starts and ends the leases of one lane. */
+export class LaneLeases {
+  /** Deliveries that are taken for a worker, but not leased yet. */
+  taken = 0;
+  readonly lane: LeasingLane;
+  readonly results: LaneResults;
+  /** Deliveries that become dead letters once their records are loaded. */
+  readonly deadLettering = new Set<QueueDelivery>();
+  /** Records load one after the other: they may be large, and neighbours come from the cache. */
+  private loading: Promise<unknown> = Promise.resolve();
+  /** The numbers of leases that wait for a checkpoint before their worker gets the response. */
+  readonly unanswered = new Set<number>();
+  /** A lane with a stored lease is built when its partition is acquired, and stays awake. */
+  private ownedSince: number;
+
+  constructor(
+    readonly owned: SubscriberLane,
+    private readonly services: SubscriberServices & { readonly counts: DeliveryCounts },
+    readonly policy: () => PullPolicy,
+    private readonly subscription: ReportedSubscription,
+    private readonly brake: FailureBrake,
+    private readonly unhandled: UnhandledPauses,
+  ) {
+    if (!(owned.lane instanceof LeasingLane)) throw new TypeError('The lane has no leases.');
+    this.lane = owned.lane;
+    this.results = new LaneResults(owned, this.lane, services.records, policy);
+    this.ownedSince = this.moment.now;
+  }
+
+  /** Whether the lane will soon have more events: the log has them already. */
+  get catchesUp(): boolean {
+    const { floods, position, wantsMore, isInterrupted } = this.lane;
+    const { liveOffset } = this.owned.owner;
+    if (this.owned.decoding.isWaiting) return false;
+    if (floods.wantsFeeding(liveOffset)) return true;
+    return isInterrupted || (wantsMore && position.nextOffset < liveOffset);
+  }
+
+  get moment(): Moment {
+    return momentOf(this.services.clock);
+  }
+
+  /** The first offset that the filter has not seen yet. */
+  get unreadFrom(): number {
+    return this.lane.position.unreadFrom(this.owned.owner.liveOffset);
+  }
+
+  /** Whether the lane is still reading, and has not reached its partition's offset in `offsets`. */
+  readsTowards({ topicId, offsets }: TopicOffsets): boolean {
+    const { owner, decoding } = this.owned;
+    if (topicId !== owner.topicId || decoding.isWaiting) return false;
+    const reads = this.lane.position.followsLive || this.lane.wantsMore;
+    return reads && this.unreadFrom < (offsets.get(owner.name.partition) ?? 0);
+  }
+
+  /** When the delay of an event ends or has ended, Unix milliseconds. */
+  dueSince({ event, timestamp }: DeliverableEvent): number {
+    const delayMs = this.policy().delayMsOf(event, () => timestamp);
+    return timestamp + (typeof delayMs === 'number' ? delayMs : 0);
+  }
+
+  /** Whether a taken delivery can be leased: it is loaded, and no late ack or gap has ended it. */
+  mayGrant(delivery: QueueDelivery): boolean {
+    return delivery.state === 'in-flight' && this.owned.decoding.isLoaded(delivery);
+  }
+
+  /**
+   * Leases taken deliveries whose records are loaded. The runs keep their order.
+   * @param followers those that must run after the one before them
+   */
+  grant(
+    deliveries: readonly QueueDelivery[],
+    now: number,
+    leaseMs: number,
+    holder: Holder,
+    followers?: ReadonlySet<QueueDelivery>,
+  ): LeasedRun[] {
+    this.results.leased(deliveries);
+    const runs: LeasedRun[] = [];
+    for (let from = 0, to = 1; from < deliveries.length; to += 1) {
+      const [first, next] = [deliveries[from]!, deliveries[to]];
+      const follows = followers?.has(first);
+      if (next && fitOneRun(first, next) && followers?.has(next) === follows) continue;
+      runs.push(this.grantRun(deliveries.slice(from, to), now, leaseMs, holder, follows));
+      from = to;
+    }
+    return runs;
+  }
+
+  /**
+   * Loads the record of a taken delivery. If the event is gone, it becomes a gap.
+   * @returns false if it cannot be loaded now
+   */
+  async load(delivery: QueueDelivery, how: 'load' | 'loadToStore' = 'load'): Promise<boolean> {
+    try {
+      await this.inTurn(() => this.services.records[how](this.owned, delivery));
+    } catch (error) {
+      if (!(error instanceof RecordMissing)) return this.warn(delivery.offset, error);
+      this.lane.outcomes.skipAsGap(delivery, error.reason, this.owned.owner.liveOffset);
+    }
+    return true;
+  }
+
+  /** Ends the leases that have run out. */
+  expire(moment: Moment): void {
+    const { now } = moment;
+    // The clock may have gone back.
+    this.ownedSince = Math.min(this.ownedSince, now);
+    let lowest: Map<string | null, number> | undefined;
+    for (let ended; (ended = this.lane.takeExpired(now));) {
+      const { orderKey, offset } = ended;
+      if (this.lane.hasFollowers(ended))
+        (lowest ??= new Map()).set(orderKey, Math.min(offset, lowest.get(orderKey) ?? offset));
+      ended.noteEnd('expiry');
+      // An expiry uses up no attempt if the worker could not settle, for example without an owner.
+      const wasOwned = this.owned.mayDeliver && (ended.due ?? now) > this.ownedSince;
+      if (ended.lastLease?.cancelled) this.endCancelled(ended, moment);
+      else if (ended.lastLease?.stopping) this.releaseStopped(ended, moment);
+      else if (wasOwned && !this.unanswered.has(ended.lastLease!.number) && this.services.saves())
+        this.lose(ended, moment);
+      else this.release(ended, moment);
+      this.owned.deliveryEnded();
+    }
+    if (lowest) this.releaseFollowers(lowest, moment);
+  }
+
+  /** Reads an event from the log, after the queued loads. @throws like `RecordLoader.load` */
+  readFromLog(position: Pick<QueueDelivery, 'topicId' | 'offset'>): Promise<ReadEvent> {
+    return this.inTurn(() => this.services.records.fromLog(this.owned, position));
+  }
+
+  /** Ends a delivery as a success, unless a user has cancelled it. */
+  ack(delivery: QueueDelivery, moment: Moment, result?: AckResult | null): SettleResult {
+    if (delivery.lease?.cancelled) return this.endCancelled(delivery, moment);
+    this.recordAck(delivery, moment, result);
+    this.lane.ack(delivery);
+    return 'done';
+  }
+
+  /** Notes a success in the results, the metrics and the attempt log. */
+  recordAck(delivery: QueueDelivery, moment: Moment, result?: AckResult | null): void {
+    this.brake.succeeded();
+    this.services.attemptCounter?.succeeded(this.lane.subscriptionUid);
+    this.results.acked(delivery, result, moment.now);
+    const { counts } = this.services;
+    counts.succeededAttempts += 1;
+    countDelivered(counts, delivery, moment.now);
+    this.entryOf(delivery, moment)?.record();
+  }
+
+  /**
+   * Counts a failed attempt. The message waits for its retry, or becomes a dead letter.
+   * @param isLogged whether the attempt log and the metrics have this failure already
+   */
+  fail(
+    delivery: QueueDelivery,
+    failure: Failure,
+    delayMs: number | null,
+    moment: Moment,
+    isLogged = false,
+  ): SettleResult | Promise<SettleResult> {
+    delivery.unhandledSince = undefined;
+    if (isLastAttempt(delivery, this.policy())) return this.deadLetter(delivery, failure);
+    const pauseMs = backoffOf(delivery, this.policy(), Math.random());
+    if (!isLogged) this.recordFailure(delivery, failure, moment);
+    delivery.notePlace(failure);
+    this.lane.retryAfter(delivery, delayMs ?? pauseMs, moment.now, failure.error);
+    return 'done';
+  }
+
+  /** Lets a message wait for a worker that has a handler, for up to `limitMs`. That is no attempt. */
+  awaitHandler(
+    delivery: QueueDelivery,
+    failure: Failure,
+    limitMs: number,
+    moment: Moment,
+  ): SettleResult | Promise<SettleResult> {
+    delivery.unhandledSince ??= moment.now;
+    const pauseMs = this.unhandled.next(moment.now - delivery.unhandledSince, limitMs, moment.mono);
+    if (pauseMs === undefined) return this.deadLetter(delivery, failure);
+    this.entryOf(delivery, moment)?.record('released');
+    // It has not run, so its tenant and key get their tokens back.
+    this.lane.limits.stop(delivery, true);
+    this.lane.retryAfter(delivery, pauseMs, moment.now, failure.error, false);
+    return 'done';
+  }
+
+  /** Makes the event a dead letter, which contains its record. */
+  async deadLetter(delivery: QueueDelivery, failure: Failure): Promise<SettleResult> {
+    // The brake would slow the types that have handlers.
+    if (failure.error.code !== NO_HANDLER.code) this.brake.failed(delivery);
+    this.countFailure(delivery, failure);
+    this.deadLettering.add(delivery);
+    const isLoaded = delivery.record !== undefined || (await this.load(delivery, 'loadToStore'));
+    this.deadLettering.delete(delivery);
+    if (isLoaded) delivery.unhandledSince = undefined;
+    const { moment } = this;
+    const entry = this.entryOf(delivery, moment, failure);
+    delivery.debug = debugInfoOf({ worker: delivery.lastLease?.worker, stack: failure.stack });
+    if (isLoaded) delivery.notePlace(failure);
+    if (isLoaded) this.lane.outcomes.deadLetter(delivery, failure.error);
+    else this.lane.putBack(delivery, moment.now);
+    entry?.record();
+    this.services.counts.failedAttempts += 1;
+    if (delivery.state === 'dead-lettering') this.services.counts.deadLetters += 1;
+    this.owned.deliveryEnded();
+    return isLoaded ? 'done' : 'not-saved';
+  }
+
+  /** A cancelled message ends with its lease, whatever its worker says. */
+  endCancelled(delivery: QueueDelivery, moment: Moment): SettleResult {
+    this.entryOf(delivery, moment)?.record('released');
+    this.lane.endCancelled(delivery);
+    return 'done';
+  }
+
+  /** Ends a lease without using up an attempt. */
+  release(delivery: QueueDelivery, moment: Moment): void {
+    this.entryOf(delivery, moment)?.record('released');
+    this.lane.putBack(delivery, moment.now);
+  }
+
+  /** Like `release`, but the message has run: it waits for `delayMs`, and has used its rate's tokens. */
+  snooze(delivery: QueueDelivery, delayMs: number, moment: Moment): SettleResult {
+    delivery.unhandledSince = undefined;
+    delivery.noteEnd('snooze');
+    this.entryOf(delivery, moment)?.record('released');
+    this.lane.outcomes.snooze(delivery, moment.now + delayMs);
+    return 'done';
+  }
+
+  /** Logs a failed load, unless its cause is known and logged elsewhere. */
+  warn(offset: number, error: unknown): false {
+    const what = `Offset ${offset} of ${this.lane.subscriptionUid}`;
+    if (this.owned.mayDeliver && !(error instanceof RegistryUnavailable))
+      this.services.log.warn(`${what} cannot be loaded yet: ${String(error)}`, {
+        id: this.lane.subscriptionUid,
+        did: 'could not load a message',
+      });
+    return false;
+  }
+
+  private grantRun(
+    deliveries: readonly QueueDelivery[],
+    now: number,
+    leaseMs: number,
+    { worker, failsByExpiry }: Holder,
+    follows?: boolean,
+  ): LeasedRun {
+    const endsAt = now + leaseMs;
+    const { ownerEpoch, topicId: incarnation, name: partitionName } = this.owned.owner;
+    const first = deliveries[0]!;
+    const { topicId, attempts, rowHasRecord: isKept } = first;
+    const { seek } = this.lane.position;
+    const number = nextNumber(this.owned.owner);
+    const id = { seek, ownerEpoch, number, follows: follows || undefined };
+    const policy = this.policy();
+    const alone = comesAlone(first, policy);
+    const lease = { worker, failsByExpiry, alone: alone || undefined, retry: first.retry, ...id };
+    // Get the events before `lane.lease`, which takes large records out of memory.
+    const events = deliveries.map((delivery) => this.owned.eventOf(delivery));
+    if (attempts === 0) for (const { record } of deliveries) this.owned.decoding.handedOut(record);
+    const firstDeliveredAt = deliveries.map((delivery) => delivery.handOut(now));
+    for (const delivery of deliveries) this.lane.lease(delivery, lease, now, leaseMs);
+    const name = { incarnation, topicId, partition: partitionName.partition, ...id };
+    const care = {
+      isLast: isLastAttempt(first, policy),
+      progress: first.progress,
+      alone,
+      mayPrefetch: deliveries.every((delivery) => mayPrefetch(delivery, policy)),
+    };
+    const deliveryCount = attempts + 1;
+    if (leaseMs === 0) this.endAtOnce(deliveries, lease);
+    return { name, events, deliveryCount, firstDeliveredAt, endsAt, leaseMs, isKept, ...care };
+  }
+
+  /** Ends leases of 0 seconds. Each uses up an attempt, but causes no pause and is no expiry. */
+  private endAtOnce(deliveries: readonly QueueDelivery[], id: LeaseId): void {
+    const { moment } = this;
+    for (const delivery of deliveries) {
+      if (isLastAttempt(delivery, this.policy())) {
+        this.lane.lease(delivery, { ...id, failsByExpiry: true }, moment.now, LAST_LEASE_MS);
+        continue;
+      }
+      this.lane.withdraw(delivery);
+      delivery.noteEnd('receive');
+      void this.fail(delivery, { error: NO_LEASE }, 0, moment);
+    }
+  }
+
+  /**
+   * A job whose lease has expired will run again, so its followers must run again after it.
+   * @param expired the lowest such offset of each key
+   */
+  private releaseFollowers(expired: ReadonlyMap<string | null, number>, moment: Moment): void {
+    for (const follower of this.lane.leasedFollowers) {
+      if (follower.offset < (expired.get(follower.orderKey) ?? Infinity)) continue;
+      if (follower.lease!.cancelled) this.endCancelled(follower, moment);
+      else {
+        this.lane.withdraw(follower);
+        this.release(follower, moment);
+      }
+    }
+    this.owned.deliveryEnded();
+  }
+
+  /** Ends the lease of a worker that has announced its stop, like its own release would (ADR 327). */
+  private releaseStopped(delivery: QueueDelivery, moment: Moment): void {
+    if (delivery.progress !== undefined) delivery.expiredLeases = 0;
+    this.release(delivery, moment);
+  }
+
+  /** Counts an expired lease. `maxLostLeases` spares a message that ran beside others. */
+  private lose(delivery: QueueDelivery, moment: Moment): void {
+    const policy = this.policy();
+    const { alone, failsByExpiry } = delivery.lastLease!;
+    const failure = { error: alone ? EXPIRED_ALONE : EXPIRED };
+    if (policy.maxLostLeases === undefined || failsByExpiry)
+      void this.fail(delivery, failure, null, moment);
+    else if (alone && isLastLease(delivery, policy)) void this.deadLetter(delivery, failure);
+    else {
+      this.recordFailure(delivery, failure, moment);
+      delivery.unhandledSince = undefined;
+      // The count makes it a retry, which the lane must know when it begins to wait.
+      delivery.expiredLeases += 1;
+      const pauseMs = backoffOf(delivery, policy, Math.random());
+      return this.lane.retryAfter(delivery, pauseMs, moment.now, failure.error, false);
+    }
+    delivery.expiredLeases += 1;
+  }
+
+  private recordFailure(delivery: QueueDelivery, failure: Failure, moment: Moment): void {
+    this.brake.failed(delivery);
+    this.countFailure(delivery, failure);
+    this.services.counts.failedAttempts += 1;
+    this.entryOf(delivery, moment, failure)?.record();
+  }
+
+  /** A lease of 0 seconds is a way to look at messages, and says nothing about the workers. */
+  private countFailure({ hasFailed }: QueueDelivery, { error }: Failure): void {
+    if (error !== NO_LEASE)
+      this.services.attemptCounter?.failed(this.lane.subscriptionUid, error, !hasFailed);
+  }
+
+  /** The end of a lease for the attempt log. A former owner's lease has no known duration. */
+  private entryOf(
+    delivery: QueueDelivery,
+    { now: at, mono }: Moment,
+    failure?: Failure,
+  ): AttemptEntry | undefined {
+    const { recorder } = this.services;
+    if (recorder === undefined) return undefined;
+    const { subscription, owned } = this;
+    const tookMs = mono - delivery.startedAt;
+    const worker = delivery.lastLease?.worker;
+    const end = {
+      recorder,
+      subscription,
+      owned,
+      at,
+      tookMs,
+      isProbe: false,
+      worker,
+      stack: failure?.stack,
+    };
+    return new AttemptEntry(end, delivery, failure?.error);
+  }
+
+  private inTurn<Result>(load: () => Promise<Result>): Promise<Result> {
+    const loaded = this.loading.then(() => {
+      // Fail at once. If Kafka is unreachable, each queued load would wait for its own timeout.
+      if (!this.owned.mayDeliver) throw new Error('This process may have lost the partition.');
+      return load();
+    });
+    this.loading = Promise.allSettled([loaded]);
+    return loaded;
+  }
+}

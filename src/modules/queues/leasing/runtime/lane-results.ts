@@ -1,0 +1,117 @@
+import type { Delivery } from '#engine/core/delivery.js';
+import { ReadEvent } from '#engine/runtime/read-event.js';
+import { RecordMissing, type RecordLoader } from '#engine/runtime/record-loader.js';
+import type { SubscriberLane } from '#engine/runtime/subscriber.js';
+import type { AckResult } from '#model/deliveries/lease-shapes.js';
+import type { Job } from '../../domain/outcome.js';
+import type { PullPolicy } from '../../domain/queue-policy.js';
+import { SMALL_BYTES, type LeasingLane } from '../core/leasing-lane.js';
+import type { QueueDelivery } from '../core/queue-delivery.js';
+import { jobAt, jobIn, leasedJobs } from './describe-ends.js';
+
+const EVENT_GONE = 'The topic had lost the event before its ack, so its result was not kept.';
+const TENANT_GONE = "The event's tenant is deleted, so its result was not kept.";
+
+/** Adds the results of a lane's acks to the checkpoints that store these acks (ADR 241). */
+export class LaneResults {
+  constructor(
+    private readonly owned: SubscriberLane,
+    private readonly lane: LeasingLane,
+    private readonly records: RecordLoader,
+    private readonly policy: () => PullPolicy,
+  ) {}
+
+  /** Notes the jobs of large records, which leave memory during their leases. */
+  leased(deliveries: readonly Delivery[]): void {
+    if (!this.policy().hasOutcomes) return;
+    for (const delivery of deliveries)
+      if (delivery.bytes > SMALL_BYTES) leasedJobs.set(delivery, jobIn(this.owned, delivery)!);
+  }
+
+  /**
+   * Reads the job of a redriven message that is not in memory. Its end deletes the row,
+   * which may be the only copy. @returns undefined if nothing needs a read
+   */
+  loadJob(position: Pick<Delivery, 'topicId' | 'offset'>): Promise<unknown> | undefined {
+    const delivery = this.lane.find(position);
+    if (!delivery?.rowHasRecord || jobIn(this.owned, delivery)) return undefined;
+    return this.jobInRow(delivery).then((job) => job && leasedJobs.set(delivery, job));
+  }
+
+  /** Reads a job from its row; undefined: no row has the event. @throws an error of the store */
+  async jobInRow(position: Pick<Delivery, 'topicId' | 'offset'>): Promise<Job | undefined> {
+    try {
+      return jobAt(this.owned, position, await this.records.fromRow(this.owned, position));
+    } catch (error) {
+      if (error instanceof RecordMissing) return undefined;
+      throw error;
+    }
+  }
+
+  /**
+   * Gives a result the tenant of its event. After a change of owner, that needs a read.
+   * @throws LogUnavailable, or an error of the store
+   */
+  async withTenant(
+    result: AckResult,
+    { topicId, offset }: Pick<Delivery, 'topicId' | 'offset'>,
+  ): Promise<AckResult> {
+    try {
+      return { ...result, tenant: await this.tenantAt({ topicId, offset }) };
+    } catch (error) {
+      if (error instanceof RecordMissing) return { error: EVENT_GONE };
+      throw error;
+    }
+  }
+
+  /**
+   * Stores an ack's result with the job's times, also if it has no value. Call it in the same
+   * turn of the event loop as the ack, so that one checkpoint stores both.
+   */
+  acked(delivery: QueueDelivery, result: AckResult | null | undefined, now: number): void {
+    const { resultSeconds: seconds, isDeleted, hasOutcomes } = this.policy();
+    if (hasOutcomes) this.lane.storeSuccess(delivery, result);
+    if (seconds == null) return;
+    // A row without a value has nothing of its event, so an unknown tenant is not worth a read.
+    const known = delivery.progress === undefined ? undefined : this.tenantInMemory(delivery);
+    const tenant = result ? result.tenant : (known ?? this.owned.tenant ?? delivery.tenant);
+    // Deleting a tenant must find the progress of its jobs.
+    const keepsProgress = known !== undefined || result?.tenant !== undefined;
+    const isGone = Boolean(tenant && isDeleted?.(tenant));
+    // The attempt of a late ack was already counted as a failure.
+    const attempts = (delivery.endedLease ?? delivery).attempts + 1;
+    this.lane.storeResult({
+      subscriptionUid: this.lane.subscriptionUid,
+      topicId: delivery.topicId,
+      offset: delivery.offset,
+      // Postgres cannot store NUL in a text.
+      tenant: isGone ? undefined : tenant && tenant.replaceAll('\0', '\uFFFD'),
+      json: isGone ? undefined : result?.json,
+      error: isGone ? TENANT_GONE : result?.error,
+      progress: keepsProgress && !isGone ? delivery.progress : undefined,
+      attempts,
+      startedAt: delivery.startOf(attempts),
+      finishedAt: now,
+      seconds,
+    });
+  }
+
+  /** @returns undefined if only a read can tell */
+  private tenantInMemory(delivery: Delivery | undefined): string | null | undefined {
+    const { owned } = this;
+    if (owned.tenant !== null) return owned.tenant;
+    if (delivery?.record) return owned.eventOf(delivery).event.tenant ?? null;
+    return delivery?.unloaded ? (delivery.tenant ?? null) : undefined;
+  }
+
+  private async tenantAt(position: Pick<Delivery, 'topicId' | 'offset'>): Promise<string | null> {
+    const { owned, records } = this;
+    const delivery = this.lane.find(position);
+    const known = this.tenantInMemory(delivery);
+    if (known !== undefined) return known;
+    const record = await (delivery
+      ? records.read(owned, delivery)
+      : records.fromLog(owned, position));
+    return ReadEvent.at(record, { ...owned.owner.name, ...position }).event.tenant ?? null;
+  }
+}

@@ -1,0 +1,59 @@
+import type { SubscriberServices } from '#engine/runtime/subscriber.js';
+
+const COUNT_AGAIN_MS = 1_000;
+
+/** The services that a `LeaseCap` needs. */
+export interface LeaseCapServices extends Pick<SubscriberServices, 'clock' | 'log'> {
+  /** The running leases that are stored for each partition that has any, descending. */
+  readonly storedLeases: (subscriptionUid: string, now: Date) => Promise<readonly number[]>;
+}
+
+/**
+ * Divides `maxOutstanding` equally among the partitions of a queue with several owners, so that a
+ * partition's part moves with it. A partition may have more leases from a time with one owner, and
+ * the other partitions then get less. That surplus only shrinks, so an old count is safe. Counting
+ * stops once the surplus is gone.
+ */
+export class LeaseCap {
+  /** The leases that each partition may have. */
+  value = 0;
+  isCounting = false;
+  /** Monotonic: when `refresh` has work. */
+  countAt = -Infinity;
+  private isFailing = false;
+
+  constructor(
+    readonly maxOutstanding: number,
+    readonly partitionCount: number,
+    private readonly services: LeaseCapServices,
+  ) {}
+
+  /** Counts the stored leases if that is due, and then calls `onCounted`. Never rejects. */
+  async refresh(uid: string, onCounted: () => void): Promise<void> {
+    const { clock, log, storedLeases } = this.services;
+    if (this.isCounting || clock.monotonicMs() < this.countAt) return;
+    this.isCounting = true;
+    this.countAt = clock.monotonicMs() + COUNT_AGAIN_MS;
+    try {
+      this.divide(await storedLeases(uid, clock.now()));
+      this.isFailing = false;
+    } catch (error) {
+      const text = `The leases of ${uid} cannot be counted: ${String(error)}`;
+      if (!this.isFailing) log.warn(text, { id: uid, did: 'could not count leases' });
+      this.isFailing = true;
+    }
+    this.isCounting = false;
+    onCounted();
+  }
+
+  private divide(leases: readonly number[]): void {
+    let { maxOutstanding: rest, partitionCount: others } = this;
+    for (const count of leases) {
+      if (count <= rest / others) break;
+      rest -= count;
+      others -= 1;
+    }
+    this.value = Math.max(0, Math.floor(rest / others));
+    if (others === this.partitionCount) this.countAt = Infinity;
+  }
+}

@@ -1,0 +1,38 @@
+import { AT_ONCE, type Condition } from '#engine/core/gate.js';
+import { RECHECK_MS, type Subscriber } from '#engine/runtime/subscriber.js';
+import type { PullPolicy } from '../../domain/queue-policy.js';
+import { tooManyLeased, type QueueHold } from '../core/queue-hold.js';
+
+/** A `PullSubscriber`, as its conditions see it. */
+export interface LeasingQueue extends Omit<Subscriber, 'gate'> {
+  readonly policy: PullPolicy;
+  readonly saves: boolean;
+  readonly lacksLeases: boolean;
+}
+
+/** Everything that must hold before a lease. The first unmet one gives the timer and the reason. */
+export const leaseConditions: readonly Condition<LeasingQueue, QueueHold>[] = [
+  { notBefore: ({ halted }) => (halted ? Infinity : AT_ONCE), why: null },
+  {
+    notBefore: ({ busy, policy }) => (busy < policy.maxOutstanding ? AT_ONCE : Infinity),
+    why: ({ policy }) => tooManyLeased('The queue has reached its', policy.maxOutstanding),
+    isLimit: true,
+  },
+  {
+    notBefore: (queue, mono) => queue.nextOfRate(mono),
+    why: () => ({
+      reason: 'rate-limit',
+      message: 'The queue keeps to its maxPerSecond.',
+      stalls: false,
+    }),
+    isLimit: true,
+    keepsAwake: ({ policy, hasFlowControl }) => policy.maxPerSecond !== null || hasFlowControl,
+  },
+  {
+    notBefore: ({ saves, lacksLeases }, mono) =>
+      saves && !lacksLeases ? AT_ONCE : mono + RECHECK_MS,
+    why: null,
+    // `whenStored` checks both again for the leases that depend on them.
+    stillAllows: () => true,
+  },
+];

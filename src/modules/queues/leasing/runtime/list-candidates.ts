@@ -1,0 +1,43 @@
+import type { KeptRecord } from '#engine/core/checkpoint.js';
+import { waitsIn, type StoredFloods } from '#engine/core/floods/flood.js';
+import { withoutSeek } from '#engine/core/stored-states.js';
+import { asDelivered } from '#engine/runtime/decoding.js';
+import type { Decoder } from '#engine/runtime/ports.js';
+import { ReadEvent } from '#engine/runtime/read-event.js';
+import { SubscriptionMatcher } from '#kits/subscriptions/domain/subscription-matcher.js';
+import type { EventPosition } from '#model/deliveries/delivery-status.js';
+import type { LogRecord } from '#model/log/log-record.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
+
+/** A candidate from the log. */
+export const fromLog = (record: LogRecord): ReadEvent => ReadEvent.of(record);
+
+/** A candidate from its row. */
+export const fromRow = ({ record, ...at }: EventPosition & { record: KeptRecord }): ReadEvent =>
+  ReadEvent.at(record, at);
+
+/** Whether an event waits in one of these floods. */
+export const isFlooded = (read: ReadEvent, floods?: StoredFloods): boolean =>
+  floods !== undefined && waitsIn(floods, read.offset, read.grouped);
+
+/** Kafka's id of an event's topic, also for a dead letter that a seek has set aside. */
+export const topicIdOf = ({ record }: ReadEvent): string => withoutSeek(record.topicId);
+
+/** Returns a function that decodes a candidate, unless the queue or a list's filters exclude it. */
+export function selector(
+  decoder: Decoder,
+  queue: SubscriptionState,
+  { type, tenant, key }: Partial<Record<'type' | 'tenant' | 'key', string>>,
+) {
+  const matcher = new SubscriptionMatcher(queue);
+  const fits = (wanted?: string | null, value?: string) => wanted == null || wanted === value;
+  return async ({ read: raw, known }: { read?: ReadEvent; known?: object }) => {
+    // After a truncation of the log, even a known offset can have another tenant's event.
+    if (!raw || !fits(queue.tenant, raw.event.tenant) || !fits(tenant, raw.event.tenant))
+      return undefined;
+    const read = await asDelivered(decoder, queue, raw);
+    const isWanted = fits(type, read.event.type) && fits(key, read.event.partitionkey);
+    // A resent message need not match the filter.
+    return isWanted && (known || matcher.matches(read.record.topicId, read)) ? read : undefined;
+  };
+}

@@ -1,0 +1,201 @@
+import { setImmediate as turn } from 'node:timers/promises';
+
+import { TOPIC_ID } from '#engine/runtime/testing/engine-simulation.js';
+import { UID } from '#engine/runtime/testing/memory-store.js';
+import { LogTopicGone, LogUnavailable } from '#kafka/client/log.errors.js';
+import type { Settlement } from '#model/deliveries/lease-shapes.js';
+import { eventually } from '../../../../../test/support/eventually.js';
+import { eventsOf, runsOf, type LeasedEvent } from './testing/leased-event.js';
+import { QueueSimulation } from './testing/queue-simulation.js';
+
+const LEASE_MS = 3_000;
+const HOUR_MS = 3_600_000;
+const ACK = { verb: 'ack' } as const;
+const DOWN = new LogUnavailable('Kafka is down.');
+
+let queue: QueueSimulation;
+beforeEach(() => {
+  const schedule = { pausesMs: [0], jitter: 0 };
+  const limits = { maxDeliveries: 9, maxOutstanding: 100, maxPerSecond: null };
+  queue = new QueueSimulation({ ordered: false, schedule, leaseMs: LEASE_MS, ...limits });
+});
+afterEach(() => queue.kill());
+
+/** Starts a queue that has read a message for each letter, which is its type. */
+async function start(types = 'a', delayMs = 0) {
+  for (const type of types) queue.publish({ key: undefined, type, delayMs, bytes: 10 });
+  await queue.takeOver();
+  await queue.owner.subscriber.counts();
+  await pass(0);
+}
+async function pass(ms: number) {
+  queue.now += ms;
+  queue.owner.subscriber.pump();
+  await queue.owner.save();
+}
+async function crash() {
+  await queue.kill();
+  await queue.takeOver();
+}
+const receive = async () =>
+  eventsOf(
+    await queue.owner.subscriber.receive({
+      maxEvents: 9,
+      maxBytes: 9_000,
+      waitMs: 0,
+      leaseMs: null,
+    }),
+  );
+async function nextOffsets(count: number) {
+  const leased: LeasedEvent[] = [];
+  await eventually(
+    async () => leased.push(...(await receive())),
+    (length) => length >= count,
+  );
+  return leased.map(({ offset }) => offset);
+}
+const settle = async (leased: LeasedEvent[], settlement: Settlement) =>
+  (await queue.owner.subscriber.settle(runsOf(leased), settlement)).join();
+const cancel = ({ subscriber } = queue.owner) =>
+  subscriber.cancellations.apply({ topicId: TOPIC_ID, partition: 0, offset: 0, filterRevision: 1 });
+
+/** The messages that a new owner hands out once all leases and delays are over. */
+async function remaining() {
+  queue.store.outcome = 'stored';
+  queue.readError = undefined;
+  await crash();
+  await pass(2 * HOUR_MS);
+  return (await receive()).map(({ offset }) => offset);
+}
+
+describe.each([
+  ['ready', 0],
+  ['delayed', HOUR_MS],
+])('the cancellation of a %s message', (_, delayMs) => {
+  beforeEach(() => start('a', delayMs));
+
+  it('is not confirmed while the store fails', async () => {
+    queue.store.outcome = 'failed';
+    expect(await cancel()).toBe('not-saved');
+    expect(await remaining()).toEqual([0]);
+  });
+
+  it('is not confirmed by a former owner', async () => {
+    const former = queue.owner;
+    await queue.takeOver();
+    const result = await cancel(former);
+    await queue.kill(former);
+    expect(result).toBe('elsewhere');
+    expect(await remaining()).toEqual([0]);
+  });
+});
+
+describe('a resend', () => {
+  async function resend() {
+    const name = { subscriptionUid: UID, topicId: TOPIC_ID, offset: 0, operationId: 'resend' };
+    const blank = { orderKey: null, attempts: 0, pause: null, summary: null, error: null };
+    const row = { ...name, ...blank, due: queue.now, record: queue.records[0]! };
+    expect(queue.store.model.resend(row)).toBe(true);
+    while (await queue.store.hasRequests()) {
+      queue.owner.engine.wake();
+      await turn();
+    }
+    queue.store.outcome = 'stored';
+    await pass(0);
+  }
+
+  it('repeats a message that was cancelled before the queue read it', async () => {
+    queue.readError = DOWN;
+    queue.publish({ key: undefined, type: 'a', delayMs: 0, bytes: 10 });
+    await queue.takeOver();
+    queue.store.outcome = 'failed';
+    expect(await cancel()).toBe('not-saved');
+    await resend();
+    queue.readError = undefined;
+    expect(await settle(await receive(), ACK)).toBe('done');
+    expect(queue.store.model.ended.get('resend')).toBe(1);
+    expect(await remaining()).toEqual([]);
+  });
+
+  it('delivers a message once whose delayed row is not saved yet', async () => {
+    await start('');
+    queue.store.outcome = 'failed';
+    queue.publish({ key: undefined, type: 'a', delayMs: HOUR_MS, bytes: 10 });
+    expect(await receive()).toEqual([]);
+    await resend();
+    expect(queue.store.model.delayed).toEqual([]);
+    await pass(HOUR_MS);
+    expect(await settle(await receive(), ACK)).toBe('done');
+    expect(queue.store.model.ended.get('resend')).toBe(1);
+    expect(await remaining()).toEqual([]);
+  });
+
+  it('leaves a running lease to its worker, also after a crash', async () => {
+    await start();
+    const leased = await receive();
+    await resend();
+    await crash();
+    expect(await receive()).toEqual([]);
+    expect(await settle(leased, ACK)).toBe('done');
+    expect(queue.store.model.ended.get('resend')).toBe(1);
+  });
+});
+
+describe('a new owner that cannot read the event of a lease', () => {
+  let leased: LeasedEvent[];
+  beforeEach(async () => {
+    await start();
+    leased = await receive();
+    await pass(1_000);
+    await crash();
+  });
+
+  it.each([
+    ['not-saved', DOWN],
+    ['outdated', new LogTopicGone('The topic is gone.')],
+  ])('answers a late ack with %s, and keeps the message', async (result, error) => {
+    await pass(LEASE_MS);
+    queue.readError = error;
+    expect(await settle(leased, ACK)).toBe(result);
+    expect(await remaining()).toEqual([0]);
+  });
+
+  it('makes no dead letter without the event, warns, and keeps the message', async () => {
+    queue.readError = DOWN;
+    expect(await settle(leased, { verb: 'reject', reason: 'No.' })).toBe('not-saved');
+    expect(queue.warnings).toContainEqual(expect.stringContaining('cannot be loaded yet'));
+    queue.readError = undefined;
+    await pass(LEASE_MS);
+    expect(await receive()).toMatchObject([{ offset: 0 }]);
+  });
+});
+
+describe('the search for the events that an outdated filter has missed', () => {
+  const narrow = { number: 1, from: {}, filter: { exact: { type: 'a' } } };
+  const wide = { number: 2, from: { 0: 0 }, filter: null };
+  beforeEach(async () => {
+    queue.state = { ...queue.state, filters: [narrow] };
+    await start('bbab');
+    await settle(await receive(), ACK);
+    queue.state = { ...queue.state, filters: [narrow, wide] };
+  });
+
+  it('records a gap for those that have expired, and finds the rest', async () => {
+    queue.startOffset = 2;
+    queue.announce();
+    expect(await nextOffsets(1)).toEqual([3]);
+    await pass(0);
+    expect(queue.store.model.gaps).toMatchObject([{ reason: 'expired', from: 0, to: 2 }]);
+  });
+
+  it('warns while Kafka is down, and then finds them', async () => {
+    queue.readError = DOWN;
+    queue.announce();
+    await eventually(
+      () => queue.warnings.join(),
+      (text) => text.includes('for the new filter'),
+    );
+    queue.readError = undefined;
+    expect(await nextOffsets(3)).toEqual([0, 1, 3]);
+  });
+});

@@ -1,0 +1,651 @@
+import { setTimeout as pause } from 'node:timers/promises';
+
+import { Gate } from '#engine/core/gate.js';
+import type { Lane, LaneSetup } from '#engine/core/lane.js';
+import type { OutcomeOf } from '#engine/core/lane/lane-journal.js';
+import { isUnique } from '#engine/core/order-key.js';
+import type { LaneOwner } from '#engine/runtime/lane-owner.js';
+import type { DeliverableEvent, DeliveryPolicies } from '#engine/runtime/ports.js';
+import type { ReadEvent } from '#engine/runtime/read-event.js';
+import { RECHECK_MS, Subscriber, type SubscriberLane } from '#engine/runtime/subscriber.js';
+import type { DeliveryCounts } from '#kits/subscriptions/domain/delivery-counts.js';
+import { WaitQueue } from '#lib/async/wait-queue.js';
+import type { AttemptFault } from '#model/deliveries/delivery-shapes.js';
+import type {
+  QueueCounts,
+  Demand,
+  Hold,
+  JobPosition,
+  LeasedOffsets,
+  ListQuestion,
+  Settlement,
+  SettleResult,
+} from '#model/deliveries/lease-shapes.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
+import type { PullPolicy } from '../../domain/queue-policy.js';
+import { FailureBrake } from '../core/failure-brake.js';
+import type { LaneListing } from '../core/lane-listing.js';
+import { LeasingLane } from '../core/leasing-lane.js';
+import type { QueueDelivery } from '../core/queue-delivery.js';
+import { holdOf, type QueueHold } from '../core/queue-hold.js';
+import { comesAlone, mayPrefetch } from '../core/redelivery.js';
+import { UnhandledPauses } from '../core/unhandled-pauses.js';
+import { Cancellations } from './cancellations.js';
+import { DeferredDuplicates } from './deferred-duplicates.js';
+import { describeEnds } from './describe-ends.js';
+import { LaneLeases, momentOf, type LeasedRun } from './lane-leases.js';
+import { LeaseCap, type LeaseCapServices } from './lease-cap.js';
+import { leaseConditions, type LeasingQueue } from './lease-conditions.js';
+import { MissedEvents } from './missed-events.js';
+import {
+  countsOf,
+  listingsOf,
+  locate,
+  readyEventsOf,
+  laneFactsOf,
+  withDelayedRows,
+} from './queue-contents.js';
+import { QueueLanes } from './queue-lanes.js';
+import { CATCH_UP_MS, CHECK_AGAIN_MS, ReadDemand } from './read-demand.js';
+import { Settling, type SettlingServices } from './settling.js';
+import { applyOptions, grantable, loadRecords, withFollowers, type Taken } from './taken.js';
+import type { TopicEndServices } from './topic-end.js';
+
+/** Services that all subscribers with workers share. */
+export interface PullServices extends SettlingServices, TopicEndServices, LeaseCapServices {
+  readonly policies: DeliveryPolicies<PullPolicy>;
+  readonly counts: DeliveryCounts;
+  /** See `FailureBrake`. */
+  readonly brakeAfter: number;
+  /** Called when a subscription may have new stored dead letters, also those of a former owner. */
+  readonly onDeadLetters?: (subscriptionUid: string) => void;
+  /** Called when a checkpoint has stored outcomes. */
+  readonly onOutcomes?: (subscriptionUid: string) => void;
+}
+
+/** A response with at least this many events waits for `BulkPace`. */
+const BULK_EVENTS = 32;
+const LOAD_AGAIN_MS = 1_000;
+/** The rate limit saves tokens this long, so one poll a second gets nearly the whole rate. */
+const BURST_MS = 900;
+/** A queue is stalled if it holds messages back for this long, and hands out none meanwhile. */
+const STALLED_AFTER_MS = 3_000;
+/** A worker that waits asks again each second. */
+const WORKER_GONE_MS = 3_000;
+/** The stats count a worker for longer, because a busy one asks only when a job has ended. */
+const WORKER_COUNTED_MS = 10_000;
+const MAX_COUNTED_WORKERS = 1_000;
+
+/** A subscription whose events workers ask for, in the partitions that this process owns. */
+export class PullSubscriber extends Subscriber {
+  /** A stored event without a lease is due at once for the next owner. */
+  readonly attemptTimeoutMs = 0;
+  /** A lane rejoins the live reader only when the workers have taken all its events. */
+  readonly waitsUntil = Infinity;
+  readonly cancellations: Cancellations;
+  readonly gate = new Gate<LeasingQueue, QueueHold>(leaseConditions, this);
+  policy!: PullPolicy;
+  private readonly all = new QueueLanes(this.state.uid, () =>
+    this.services.ownedOf(this.state.topic),
+  );
+  private readonly awake = this.all.awake;
+  private readonly polls = new WaitQueue<Demand, readonly Taken[]>();
+  private readonly watchers = new WaitQueue<null, boolean>();
+  /** Deliveries that are taken, but not leased yet. */
+  private taken = 0;
+  /** A lane whose next message needs a free place, or a response to itself. The next response starts there. */
+  private passedOver: LaneLeases | undefined;
+  private readonly brake: FailureBrake;
+  private readonly unhandled = new UnhandledPauses();
+  private readonly settling: Settling;
+  private readonly reading: ReadDemand;
+  private readonly duplicates: DeferredDuplicates;
+  /** Divides `maxOutstanding` among partitions; undefined: no division is needed at present. */
+  private cap: LeaseCap | undefined;
+  /** Since when the queue has held messages back and handed out none, in Unix milliseconds. */
+  private heldSince: number | undefined;
+  /** When a worker last asked, in monotonic milliseconds. */
+  private askedAt = -Infinity;
+  /** The same by the worker's name. */
+  private readonly workers = new Map<string, number>();
+
+  constructor(
+    state: SubscriptionState,
+    protected override readonly services: PullServices,
+  ) {
+    super(state, services, BURST_MS);
+    this.usePolicyOf(state);
+    this.useLimits();
+    const { budget, all: lanes, groups } = this;
+    const queue = { uid: state.uid, budget, lanes, groups, pump: () => void this.pump() };
+    this.brake = new FailureBrake(services.brakeAfter);
+    this.delayed.lookAgain();
+    const lacksLeases = (): boolean => this.lacksLeases;
+    this.settling = new Settling({ ...queue, lacksLeases }, this.delayed, services);
+    this.reading = new ReadDemand(this, lanes, services);
+    this.duplicates = new DeferredDuplicates(queue, this.delayed, services);
+    const { delayed, reading, duplicates } = this;
+    this.cancellations = new Cancellations(queue, delayed, reading, duplicates, services);
+  }
+
+  /** Events that workers have. */
+  get busy(): number {
+    let count = this.taken;
+    for (const { lane } of this.awake.values()) count += lane.leases.size;
+    return count;
+  }
+
+  get readsOn(): boolean {
+    return this.reading.until !== undefined;
+  }
+
+  /** The lanes' readers stop while no worker asks. The next request starts them again. */
+  override get rests(): boolean {
+    return !this.readsOn;
+  }
+
+  override get needsItsLanes(): boolean {
+    const { decoding } = this.topics.get(this.state.topic)!;
+    return this.all.isInUse || this.delayed.isRecalling || decoding.isWaiting;
+  }
+
+  override get scheduleOfWaiting(): undefined {
+    return undefined;
+  }
+
+  override get maySleep(): boolean {
+    return super.maySleep && !this.brake.isOn && this.rests && !this.needsItsLanes;
+  }
+
+  /** Whether checkpoints can be saved at present. Otherwise workers get no events. */
+  get saves(): boolean {
+    return this.services.saves();
+  }
+
+  /** The partitions that the group has assigned to this process, ascending. */
+  get assigned(): readonly number[] {
+    return this.services.assignedOf(this.state.topic);
+  }
+
+  /** Whether each assigned partition has its lane. Otherwise some are still being acquired. */
+  get isComplete(): boolean {
+    return this.assigned.every((partition) => this.all.has(partition));
+  }
+
+  /** The number of the topic's partitions, including those of other owners; 0: not known yet. */
+  get partitionCount(): number {
+    return this.services.partitionCount(this.state.topic) ?? 0;
+  }
+
+  /** Whether a worker could get an event now. */
+  get isReady(): boolean {
+    return this.canTake(this.now, this.services.clock.monotonicMs());
+  }
+
+  /** Whether lanes are about to read events that the log already has. */
+  get isReading(): boolean {
+    if (!this.isComplete || this.delayed.isRecalling || this.cap?.isCounting) return true;
+    return this.all.missesEvents || [...this.awake.values()].some((leases) => leases.catchesUp);
+  }
+
+  override firstDue(event: DeliverableEvent): number | AttemptFault | null {
+    // A producer may set a future timestamp, which would lengthen the delay.
+    const since = (): number => Math.min(event.timestamp, this.now);
+    const delayMs = this.policy.delayMsOf(event.event, since);
+    if (typeof delayMs !== 'number') return delayMs;
+    return delayMs > 0 && since() + delayMs > this.now ? since() + delayMs : null;
+  }
+
+  override createLane(options: LaneSetup): Lane {
+    const wantedReady = (): number => this.reading.wantedReady;
+    const onFault = (): void => void (this.services.counts.deadLetters += 1);
+    const onDeadLetters = (): void => this.services.onDeadLetters?.(this.state.uid);
+    const onOutcomes = (): void => this.services.onOutcomes?.(this.state.uid);
+    // The checkpoint may have passed a requested retry to the successor of a merged job.
+    const onMerged = this.services.readRetriesAgain;
+    return new LeasingLane(options, onFault, wantedReady, onDeadLetters, onOutcomes, onMerged);
+  }
+
+  override outcomesOf(owned: SubscriberLane): OutcomeOf {
+    const policy = (): PullPolicy => this.policy;
+    return describeEnds(owned, policy, () => this.now);
+  }
+
+  override findMissed(owned: SubscriberLane & { owner: LaneOwner }, from: number): MissedEvents {
+    return new MissedEvents(owned, owned.lane as LeasingLane, this.state, from);
+  }
+
+  override attach(owned: SubscriberLane): void {
+    super.attach(owned);
+    const { services, state, brake, unhandled } = this;
+    const leases = new LaneLeases(owned, services, () => this.policy, state, brake, unhandled);
+    this.awake.set(owned.owner.name.partition, leases);
+  }
+
+  override detach(owned: SubscriberLane): void {
+    super.detach(owned);
+    this.unhandled.reset();
+    // Free the places of running leases too. A seek ends them, or the next lane restores them.
+    owned.lane.limits.close(true);
+    this.awake.delete(owned.owner.name.partition);
+    this.all.closings += 1;
+  }
+
+  /** A subscriber that slept needs no such call: a new one has no cap, and searches for due rows. */
+  override partitionGained(): void {
+    super.partitionGained();
+    // Count leases anew: another process may have owned all partitions, and leased without a cap.
+    if (this.cap && this.all.partitions.length === 0) this.cap = undefined;
+    this.delayed.lookAgain();
+    this.services.onDeadLetters?.(this.state.uid);
+    // A lane that begins asleep calls no `pump`, but waiting workers may now get messages.
+    if (this.readsOn) this.wake(0, this.services.clock.monotonicMs());
+  }
+
+  override partitionLost(topic: string): void {
+    super.partitionLost(topic);
+    this.all.closings += 1;
+    this.endWaits();
+  }
+
+  override end(): void {
+    super.end();
+    this.endWaits();
+  }
+
+  /**
+   * Stores the leases of lanes above their part of `maxOutstanding`, for other owners to count. It
+   * also stores followers, whose acks count only while their leases are known.
+   */
+  override beforeHandOver(): undefined {
+    if (this.busy === 0) return;
+    const part = this.isShared ? this.policy.maxOutstanding / this.totalPartitions : Infinity;
+    for (const { lane, owned } of this.awake.values()) {
+      if (lane.leases.size <= part && lane.leasedFollowers.length === 0) continue;
+      lane.storeLeases();
+      owned.progressed();
+    }
+  }
+
+  override update(state: SubscriptionState): void {
+    const { ordered } = this;
+    this.usePolicyOf(state);
+    // Waiting events are read again under the new order.
+    if (ordered !== this.ordered) for (const owned of this.lanes) owned.goBehind('full');
+    super.update(state);
+  }
+
+  retryNow(): void {
+    this.unhandled.reset();
+    this.delayed.lookAgain();
+    this.proceed();
+  }
+
+  /**
+   * Leases events to a worker. Waits for the first one, and then gives all that are ready.
+   * @returns none if none came in time, the signal was aborted, or the taken ones are gone
+   */
+  async receive(demand: Demand, signal?: AbortSignal): Promise<readonly LeasedRun[]> {
+    this.askedAt = this.services.clock.monotonicMs();
+    if (this.workers.size >= MAX_COUNTED_WORKERS) this.workers.clear();
+    this.workers.set(demand.worker ?? '', this.askedAt);
+    this.reading.expect(demand.maxEvents + (demand.prefetch ?? 0));
+    if (!this.reading.hasBegun) await this.reading.begin();
+    const until = this.services.clock.monotonicMs() + CATCH_UP_MS;
+    if (demand.isShortPoll) await this.reading.readToEnd(demand.maxEvents);
+    for (let { waitMs } = demand; ; waitMs = CHECK_AGAIN_MS) {
+      const turn = this.polls.wait(demand, waitMs, signal);
+      this.reading.readFor(waitMs);
+      const taken = await turn;
+      if (taken !== undefined) return this.give(taken, demand, signal);
+      if (signal?.aborted || !this.reading.catchesUp(until)) return [];
+    }
+  }
+
+  /** Waits until a worker could get an event. @returns false if the time ran out first */
+  async whenReady(waitMs: number): Promise<boolean> {
+    this.askedAt = this.services.clock.monotonicMs() + waitMs;
+    const ready = this.watchers.wait(null, waitMs);
+    this.reading.readFor(waitMs);
+    return (await ready) ?? false;
+  }
+
+  /** See `Settling.settle`. */
+  settle(runs: readonly LeasedOffsets[], settlement: Settlement): Promise<readonly SettleResult[]> {
+    // A new owner may hear of a busy worker only by its extensions. See `ReadDemand`.
+    if (settlement.verb === 'extend' && this.groups.isOn && this.rests) this.reading.readFor(0);
+    return this.all.keepAwake(() => this.settling.settle(runs, settlement));
+  }
+
+  /** Saves the present state of these partitions; default: of all. @returns whether that succeeded */
+  save(partitions = this.assigned): Promise<boolean> {
+    const { topic } = this.state;
+    return this.services.save(partitions.map((partition) => ({ topic, partition })));
+  }
+
+  /** Counts the unfinished events. @throws LogUnavailable, or an error of the store */
+  async counts(): Promise<QueueCounts> {
+    await this.reading.readAll();
+    const queue = { lanes: this.all, budget: this.budget, groups: this.groups };
+    const mustWait = this.isFull || this.brake.isOn;
+    const counting = countsOf(queue, this.services.records, this.now, mustWait);
+    const counts = withDelayedRows(...(await Promise.all([counting, this.delayed.count()])));
+    const now = this.services.clock.monotonicMs();
+    for (const [name, at] of this.workers)
+      if (now - at >= WORKER_COUNTED_MS) this.workers.delete(name);
+    const hasWorker = now - this.askedAt < WORKER_GONE_MS;
+    return { ...counts, hasWorker, workers: [...this.workers.keys()] };
+  }
+
+  /** Why a worker would get nothing although messages wait; null: nothing is held back. */
+  hold(): Hold | null {
+    const { now } = this;
+    const mono = this.services.clock.monotonicMs();
+    const isOpen = this.saves && !this.halted && (!this.canTake(now, mono) || this.brake.isOn);
+    const facts = isOpen ? laneFactsOf(this.all, this.budget, now) : undefined;
+    const hold =
+      facts &&
+      holdOf({
+        ...facts,
+        hasWaiting: facts.hasWaiting || this.delayed.hasDue,
+        maxOutstanding: this.policy.maxOutstanding,
+        leased: this.busy,
+        brakedAfter: this.brake.isOn ? this.brake.limit : undefined,
+        isAtPart: this.isAtPart(now),
+        unmet: this.gate.why,
+        storage: this.failureShare?.level,
+      });
+    this.heldSince = hold?.stalls ? (this.heldSince ?? now) : undefined;
+    if (hold === undefined) return null;
+    const since = this.heldSince ?? now;
+    const stalledSince = now - since >= STALLED_AFTER_MS ? new Date(since).toISOString() : null;
+    return { reason: hold.reason, message: hold.message, stalledSince };
+  }
+
+  /** Lists the events that wait for a worker, without leasing them. @throws like `counts` */
+  async *peek(): AsyncGenerator<ReadEvent> {
+    await this.reading.readAll();
+    yield* readyEventsOf([...this.awake.values()], this.services.records, this.now);
+  }
+
+  /** The part of a list that the lanes know, with an entry for each partition. */
+  async list(question: ListQuestion): Promise<LaneListing[]> {
+    await this.reading.readAll();
+    return listingsOf(this.all, question, this.now);
+  }
+
+  /** The status of each job; null: it is not in memory. */
+  locate(jobs: readonly JobPosition[]) {
+    return locate(this.all, jobs, this.reading);
+  }
+
+  pump(): boolean {
+    const { taken } = this;
+    const moment = momentOf(this.services.clock);
+    const { now, mono } = moment;
+    for (const leases of this.awake.values()) leases.expire(moment);
+    this.reading.expire(mono);
+    this.groups.refill(mono);
+    this.useCap();
+    this.polls.serve((demand) => this.take(demand, now, mono));
+    this.watchers.serve(() => this.canTake(now, mono) || undefined);
+    if (this.readsOn) this.delayed.recall(now);
+    this.duplicates.mergeNoted(mono);
+    this.planWake(now, mono);
+    return this.taken > taken;
+  }
+
+  /** Skips the lanes that have nothing to do. Otherwise empty polls would keep them awake. */
+  override proceed(): void {
+    this.pump();
+    for (const owned of this.lanes) {
+      const { position, checkpoints, floods } = owned.lane;
+      if (!position.followsLive || !checkpoints.isIdle || !floods.isEmpty) owned.progressed();
+    }
+  }
+
+  /** Ends the waiting polls and watches, so that their callers look for the next owner. */
+  private endWaits(): void {
+    this.polls.serve(() => []);
+    this.watchers.serve(() => false);
+  }
+
+  private usePolicyOf(state: SubscriptionState): void {
+    this.policy = this.services.policies.policyOf(state);
+    this.budget.maximum = this.policy.maxOutstanding + this.services.maxPending;
+    this.budget.reserved = this.policy.maxOutstanding;
+  }
+
+  /** Whether a lane is still missing, so that unknown leases may count against the limits. */
+  get lacksLeases(): boolean {
+    return this.needsOneOwner
+      ? this.all.partitions.length < this.totalPartitions
+      : this.groups.isOn && !this.isComplete;
+  }
+
+  private useCap(): void {
+    // A partition that is still being acquired may have stored leases, like one of another owner.
+    if (!this.readsOn || this.needsOneOwner || (!this.isShared && this.isComplete))
+      return void (this.cap = undefined);
+    const partitionCount = this.totalPartitions;
+    const { maxOutstanding } = this.policy;
+    if (this.cap?.maxOutstanding !== maxOutstanding || this.cap.partitionCount !== partitionCount)
+      this.cap = new LeaseCap(maxOutstanding, partitionCount, this.services);
+    if (this.cap.countAt < Infinity) void this.cap.refresh(this.state.uid, () => this.proceed());
+  }
+
+  private hasRoomIn({ lane, taken }: LaneLeases): boolean {
+    return this.cap === undefined || lane.leases.size + taken < this.cap.value;
+  }
+
+  /** The part of `maxOutstanding` for the partitions in this process. */
+  private get ownPart(): number {
+    const { cap, policy, all } = this;
+    return policy.maxOutstanding * (cap ? all.partitions.length / cap.partitionCount : 1);
+  }
+
+  private isAtPart(now: number): boolean {
+    const waits = (leases: LaneLeases): boolean =>
+      !this.hasRoomIn(leases) && leases.lane.hasReady(now);
+    return this.cap !== undefined && (this.isFull || [...this.awake.values()].some(waits));
+  }
+
+  private get isFull(): boolean {
+    return this.busy >= this.ownPart;
+  }
+
+  private canTake(now: number, mono: number): boolean {
+    const isBraked = mono < this.brake.nextAt;
+    const has = (leases: LaneLeases): boolean =>
+      leases.owned.mayDeliver && this.hasRoomIn(leases) && leases.lane.hasNext(now, isBraked);
+    return this.gate.allows(mono, now) && [...this.awake.values()].some(has);
+  }
+
+  private take(
+    { maxEvents, maxBytes, prefetch = 0, followers = 0 }: Demand,
+    now: number,
+    mono: number,
+  ): Taken[] | undefined {
+    if (!this.gate.allows(mono, now)) return undefined;
+    const taken: Taken[] = [];
+    let bytes = 0;
+    const { busy, policy } = this;
+    const places = Math.min(maxEvents, policy.maxOutstanding - busy);
+    // Prefetch leaves half of all leases to workers that have a free place.
+    let most = Math.max(places, Math.min(places + prefetch, Math.floor(this.ownPart / 2) - busy));
+    let count = 0;
+    for (const [partition, leases] of this.turns()) {
+      if (count >= most) break;
+      if (!leases.owned.mayDeliver) continue;
+      const deliveries: QueueDelivery[] = [];
+      while (
+        count < most &&
+        bytes < maxBytes &&
+        mono >= this.rate.nextAt &&
+        this.hasRoomIn(leases)
+      ) {
+        const delivery = this.takeFrom(leases, now, mono < this.brake.nextAt);
+        if (delivery === undefined) break;
+        if (!mayPrefetch(delivery, policy)) most = comesAlone(delivery, policy) ? 1 : places;
+        if ((count += 1) > most) {
+          leases.lane.putBack(delivery, delivery.due ?? now);
+          leases.owned.deliveryEnded();
+          this.passedOver = leases;
+          break;
+        }
+        delivery.startedAt = mono;
+        // Without `maxDeliveries`, only retention ends a failing message, so check the log again.
+        leases.owned.dropStaleRecord(delivery, mono, this.policy.maxDeliveries === Infinity);
+        bytes += delivery.bytes || (delivery.unloaded?.bytes ?? 0);
+        this.rate.started(mono);
+        this.brake.taken(delivery, mono);
+        this.taken += 1;
+        leases.taken += 1;
+        deliveries.push(delivery);
+        if (delivery.attempts > 0 && this.givesWay(leases.lane, delivery, most - count)) break;
+      }
+      if (deliveries.length === 0) continue;
+      taken.push({ leases, deliveries });
+      this.awake.delete(partition);
+      this.awake.set(partition, leases);
+    }
+    if (taken.length === 0) return undefined;
+    // Other keys go first. Like prefetch, followers leave half of all leases to other workers.
+    const room = Math.min(followers, Math.floor(this.ownPart / 2) - busy - count);
+    const mayAdd = room > 0 && count < most && bytes < maxBytes && !this.brake.isOn;
+    return mayAdd ? this.addFollowers(taken, room, now, mono) : taken;
+  }
+
+  private addFollowers(taken: readonly Taken[], most: number, now: number, mono: number): Taken[] {
+    const mayFollow = (each: QueueDelivery): boolean =>
+      !each.isRetry && (each.due ?? 0) <= now && mayPrefetch(each, this.policy);
+    if (
+      !taken.every(({ deliveries }) => deliveries.every((each) => mayPrefetch(each, this.policy)))
+    )
+      return [...taken];
+    const all = withFollowers(taken, Math.min(most, this.cap?.value ?? most), mayFollow);
+    for (const { leases, followers } of all)
+      for (const delivery of followers!) {
+        delivery.startedAt = mono;
+        leases.owned.dropStaleRecord(delivery, mono, this.policy.maxDeliveries === Infinity);
+        this.taken += 1;
+        leases.taken += 1;
+      }
+    return all;
+  }
+
+  /** Whether another lane can fill the rest of the response. See `LeasingLane.givesWay`. */
+  private givesWay(lane: LeasingLane, retry: QueueDelivery, wanted: number): boolean {
+    for (const other of this.brake.isOn ? [] : this.awake.values()) {
+      if (!lane.givesWay(retry, other.lane, wanted)) continue;
+      if (other.owned.mayDeliver && this.hasRoomIn(other)) return true;
+    }
+    return false;
+  }
+
+  /** The lanes in the order in which a response takes from them. */
+  private turns(): [number, LaneLeases][] {
+    const turns = Array.from(this.awake);
+    const at = turns.findIndex(([, leases]) => leases === this.passedOver);
+    return at > 0 ? [...turns.splice(at, 1), ...turns] : turns;
+  }
+
+  /** A delivery that was passed over goes first. Otherwise new ones could hold it up for ever. */
+  private takeFrom(leases: LaneLeases, now: number, isBraked: boolean): QueueDelivery | undefined {
+    if (leases !== this.passedOver) return leases.lane.take(now, isBraked);
+    this.passedOver = undefined;
+    return leases.lane.take(now, true) ?? leases.lane.take(now, isBraked);
+  }
+
+  private async give(
+    taken: readonly Taken[],
+    { leaseMs, maxBytes, maxEvents, ...holder }: Demand,
+    signal?: AbortSignal,
+  ): Promise<readonly LeasedRun[]> {
+    const count = taken.reduce((sum, { deliveries }) => sum + deliveries.length, 0);
+    const isBulk = count >= BULK_EVENTS;
+    const mustStore =
+      this.hasFlowControl ||
+      taken.some(({ deliveries }) => deliveries.some(({ orderKey }) => isUnique(orderKey)));
+    // For stored leases, `whenStored` waits for `BulkPace` instead. Waiting here would make the
+    // leases miss the checkpoint that stores the same request's acks.
+    if (isBulk && !mustStore) await this.services.bulk.turn();
+    const failed = await loadRecords(taken, maxBytes);
+    const tokens = this.takeShared(count);
+    let allowed = Math.min(tokens ? await tokens : count, applyOptions(taken, maxEvents));
+    const { now } = this;
+    const mono = this.services.clock.monotonicMs();
+    const isWanted = !signal?.aborted && this.gate.stillAllows(mono, now);
+    const given = taken.flatMap((ofLane) => {
+      const { leases, deliveries, followers } = ofLane;
+      const granted =
+        isWanted && leases.owned.mayDeliver ? grantable(ofLane).slice(0, allowed) : [];
+      const kept = new Set(granted.length === deliveries.length ? [] : granted);
+      allowed -= granted.length;
+      leases.taken -= deliveries.length;
+      // Each delivery goes to the front of its lane, so going backwards keeps their order.
+      for (const delivery of granted.length === deliveries.length ? [] : deliveries.toReversed())
+        if (!kept.has(delivery))
+          leases.lane.putBack(delivery, now, failed.has(leases) ? LOAD_AGAIN_MS : 0);
+      return leases.grant(granted, now, leaseMs ?? this.policy.leaseMs, holder, followers);
+    });
+    this.taken -= count;
+    if (given.length > 0 && !this.brake.isOn) this.heldSince = undefined;
+    for (const { leases } of taken) leases.owned.deliveryEnded();
+    this.pump();
+    if (given.length === 0 && failed.size > 0) await pause(RECHECK_MS);
+    if (!(mustStore || this.hasFlowControl) || given.length === 0) return given;
+    return this.all.keepAwake(() => this.whenStored(given, isBulk));
+  }
+
+  /**
+   * Returns new leases once they are stored, together with the ends that freed their places. If a
+   * lane was fenced meanwhile, one of these ends may be missing, so the leases are released.
+   */
+  private async whenStored(
+    runs: readonly LeasedRun[],
+    isBulk: boolean,
+  ): Promise<readonly LeasedRun[]> {
+    const lanes = new Map(this.awake);
+    const { closings } = this.all;
+    const wasComplete = !this.lacksLeases;
+    for (const { name } of runs) lanes.get(name.partition)?.unanswered.add(name.number);
+    const leasedIn = [...new Set(runs.map(({ name }) => name.partition))];
+    const isSaved = await this.save(this.hasFlowControl ? [...lanes.keys()] : leasedIn);
+    if (isBulk) await this.services.bulk.turn();
+    const isKept = this.all.closings === closings;
+    const moment = momentOf(this.services.clock);
+    const answered = runs.filter((run) => {
+      const { name, endsAt, leaseMs } = run;
+      const leases = lanes.get(name.partition);
+      leases?.unanswered.delete(name.number);
+      if (wasComplete && isSaved && isKept && (leaseMs === 0 || endsAt > moment.now)) return true;
+      this.settling.takeBack(run, leases, moment);
+      return false;
+    });
+    if (answered.length < runs.length) this.pump();
+    return answered;
+  }
+
+  /** Sets a timer if only time delays the next step. All other changes call `pump`. */
+  private planWake(now: number, mono: number): void {
+    const isAsked = this.polls.size + this.watchers.size > 0;
+    let inMs = (this.reading.until ?? Infinity) - mono;
+    const consider = (ms: number): void => {
+      if (ms > 0) inMs = Math.min(inMs, ms);
+    };
+    if (this.readsOn) consider(this.delayed.recallAt - now);
+    consider(this.duplicates.mergeAt - mono);
+    if (this.cap)
+      consider(this.cap.partitionCount === Infinity ? RECHECK_MS : this.cap.countAt - mono);
+    if (isAsked) consider(this.brake.nextAt - mono);
+    // Health reads the unmet condition, so it is checked again even if nobody asks.
+    if (isAsked || this.gate.unmet) this.gate.allows(mono, now);
+    if (isAsked && this.gate.unmet) consider(this.gate.until - mono);
+    for (const { lane, owned } of this.awake.values()) {
+      consider((lane.leases.next ?? Infinity) - now);
+      if (isAsked) consider(owned.mayDeliver ? (lane.nextDue ?? Infinity) - now : RECHECK_MS);
+    }
+    this.wake(mono + inMs, mono);
+  }
+}

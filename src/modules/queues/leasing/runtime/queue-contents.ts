@@ -1,0 +1,211 @@
+/** Counts and lists the messages of a queue, without leasing them. */
+import type { Delivery } from '#engine/core/delivery.js';
+import type { PendingBudget } from '#engine/core/lane/pending-budget.js';
+import { isUnique } from '#engine/core/order-key.js';
+import { ReadEvent } from '#engine/runtime/read-event.js';
+import { RecordMissing, type RecordLoader } from '#engine/runtime/record-loader.js';
+import { limitWaitsOf } from '#engine/status/limit-waits.js';
+import { waitAtMost } from '#lib/async/wait.js';
+import type { JobPosition, ListQuestion, QueueCounts } from '#model/deliveries/lease-shapes.js';
+import { listLane, liveStatusOf, type LaneListing } from '../core/lane-listing.js';
+import type { LiveStatus } from '../core/live-status.js';
+import { countMessages } from '../core/message-counts.js';
+import type { QueueFacts } from '../core/queue-hold.js';
+import type { LaneLeases } from './lane-leases.js';
+import type { OwnedQueue, QueueLanes } from './queue-lanes.js';
+
+/**
+ * Counts the unfinished deliveries of lanes.
+ * @param isFull whether new events must wait, for `maxOutstanding` or for the brake
+ * @throws LogUnavailable, or an error of the store
+ */
+export async function countsOf(
+  { lanes, budget, groups }: Omit<OwnedQueue, 'uid' | 'pump'>,
+  records: RecordLoader,
+  now: number,
+  isFull: boolean,
+): Promise<QueueCounts> {
+  const counts = { ready: 0, leased: 0, delayed: 0, blocked: 0, available: 0, retrying: 0 };
+  const unreadFrom: Record<number, number> = {};
+  let allLimited = 0;
+  const stopped: number[] = [];
+  const dueTimes: Promise<number>[] = [];
+  for (const { owner, unreadFrom: offset } of lanes.sleepers) {
+    unreadFrom[owner.name.partition] = offset;
+    if (isFull || budget.exhausted) stopped.push(owner.name.partition);
+  }
+  for (const leases of lanes.awake.values()) {
+    const { position, limits } = leases.lane;
+    const { name } = leases.owned.owner;
+    unreadFrom[name.partition] = leases.unreadFrom;
+    // `hasNext` moves due messages into the lines of their limits, so that they count as limited.
+    if (limits.isOn) leases.lane.hasNext(now, false);
+    const { limited } = limitWaitsOf(leases.owned.lane);
+    allLimited += limited;
+    const room = { onlyScheduled: isFull, onlyStored: budget.exhausted, limits };
+    const ofLane = countMessages([...leases.lane.messageStates(now)], room);
+    for (const state of Object.keys(counts) as (keyof typeof counts)[])
+      counts[state] += ofLane[state];
+    const { floods } = leases.lane;
+    const flooded = floods.count;
+    const limitedFloods = limited - limits.size;
+    // A flood that waits for no limit waits for earlier messages, or remains from a former limit.
+    counts.ready += limitedFloods;
+    const free = limits.isOn ? 0 : flooded - floods.stopped;
+    counts.ready += free;
+    counts.blocked += flooded - limitedFloods - free;
+    if (!isFull) counts.available += free;
+    const moves = ofLane.available + ofLane.leased > 0 || position.followsLive;
+    // Unread messages behind limited ones mostly wait for the same limits.
+    if (
+      isFull ||
+      budget.exhausted ||
+      limited + flooded > floods.stopped ||
+      !(moves || leases.catchesUp)
+    )
+      stopped.push(name.partition);
+    for (const delivery of ofLane.oldest) {
+      const loading = eventOf(leases, delivery, records);
+      // A unique job may have the time of one that it has superseded, which its event does not show.
+      if (isUnique(delivery.orderKey))
+        dueTimes.push(Promise.resolve(Math.min(delivery.due || now, now)));
+      dueTimes.push(loading.then((event) => (event ? leases.dueSince(event) : Infinity)));
+    }
+  }
+  const oldestAt = Math.min(...(await Promise.all(dueTimes)));
+  return {
+    ...counts,
+    ...(groups.isOn && { limited: allLimited }),
+    unreadFrom,
+    stopped,
+    oldestAt: oldestAt === Infinity ? null : oldestAt,
+  };
+}
+
+/** Adds the messages that are only in `delayed` rows. */
+export function withDelayedRows(
+  counts: QueueCounts,
+  { due, notDue, blocked, retrying }: Record<'due' | 'notDue' | 'blocked' | 'retrying', number>,
+): QueueCounts {
+  return {
+    ...counts,
+    ready: counts.ready + due,
+    limited: counts.limited && counts.limited + due,
+    delayed: counts.delayed + notDue,
+    retrying: counts.retrying + retrying,
+    blocked: counts.blocked + blocked,
+    // Due rows stay in Postgres while their tenant or key has many messages that wait for a limit.
+    available: counts.available + (counts.limited ? 0 : due),
+  };
+}
+
+/** The listings of all lanes. A sleeping one has nothing in memory. */
+export const listingsOf = (
+  { awake, sleepers }: QueueLanes,
+  question: ListQuestion,
+  now: number,
+): LaneListing[] => [
+  ...Array.from(awake, ([partition, leases]) => listLane(leases, partition, question, now)),
+  ...sleepers.map(({ owner, unreadFrom: edge }) => ({
+    ...owner.name,
+    edge,
+    known: [],
+    others: [],
+  })),
+];
+
+const READ_NEW_JOBS_MS = 300;
+
+/** The status of each job; null: it is not in memory. */
+export async function locate(
+  { awake }: QueueLanes,
+  jobs: readonly JobPosition[],
+  reading: { readToEnd(): Promise<void> },
+): Promise<(LiveStatus | null)[]> {
+  // The delay of a new job is unknown until its lane has read it.
+  if (jobs.some(({ partition, offset }) => offset >= (awake.get(partition)?.unreadFrom ?? 0)))
+    await waitAtMost(READ_NEW_JOBS_MS, reading.readToEnd());
+  return jobs.map((job) => {
+    const leases = awake.get(job.partition);
+    const delivery = leases?.lane.find(job);
+    const state = delivery && leases!.lane.stateOf(delivery, leases!.moment.now);
+    return state ? liveStatusOf(delivery, state) : null;
+  });
+}
+
+/**
+ * The events that wait for a worker: the first of each partition, then the second, and so on.
+ * @throws LogUnavailable, RegistryUnavailable, or an error of the store
+ */
+export async function* readyEventsOf(
+  lanes: readonly LaneLeases[],
+  records: RecordLoader,
+  now: number,
+): AsyncGenerator<ReadEvent> {
+  const ready = lanes.flatMap((leases) =>
+    [...leases.lane.messageStates(now)]
+      .flatMap(([delivery, state]) => (state === 'ready' ? [delivery] : []))
+      .sort((one, other) => one.offset - other.offset)
+      .map((delivery, rank) => ({ leases, delivery, rank })),
+  );
+  for (const { leases, delivery } of ready.sort((one, other) => one.rank - other.rank)) {
+    // Kafka may have erased the event since the lane has read it.
+    const event = await eventOf(leases, delivery, records, delivery.hasCachedRecord);
+    if (event !== undefined) yield await leases.owned.decoding.of(event, delivery);
+  }
+}
+
+/**
+ * Returns a delivery's event without decoding it, because counts need no schema.
+ * @returns undefined if the event is gone. Its next attempt records the gap.
+ */
+async function eventOf(
+  { owned }: LaneLeases,
+  delivery: Delivery,
+  records: RecordLoader,
+  readsAgain = false,
+): Promise<ReadEvent | undefined> {
+  const { topicId, offset } = delivery;
+  try {
+    const record =
+      (readsAgain ? undefined : delivery.record) ?? (await records.read(owned, delivery));
+    return ReadEvent.at(record, { ...owned.owner.name, topicId, offset });
+  } catch (error) {
+    if (error instanceof RecordMissing) return undefined;
+    throw error;
+  }
+}
+
+type LaneFacts = Omit<
+  QueueFacts,
+  'maxOutstanding' | 'leased' | 'brakedAfter' | 'isAtPart' | 'unmet' | 'storage'
+>;
+
+/** Facts about a queue's lanes that help to explain why it hands out nothing. */
+export function laneFactsOf(
+  { awake, sleepers }: QueueLanes,
+  budget: PendingBudget,
+  now: number,
+): LaneFacts {
+  const lanes = [...awake.values()];
+  const sleepsBehind = sleepers.some(({ owner, unreadFrom }) => unreadFrom < owner.liveOffset);
+  const unread = lanes.filter(({ owned: { lane, owner } }) =>
+    lane.position.isBefore(owner.liveOffset),
+  );
+  const isBusy = ({ lane }: LaneLeases): boolean => lane.wantsMore || lane.isInterrupted;
+  const cannotRead = unread.length > 0 && !unread.some(isBusy) && !sleepsBehind;
+  // A flood is not fed while the row budget is used up, so its messages wait without being ready.
+  const hasWaiting = ({ lane }: LaneLeases): boolean =>
+    lane.hasReady(now) || (budget.exhausted && !lane.floods.isEmpty);
+  for (const { lane } of lanes) lane.advance(now);
+  return {
+    hasWaiting: sleepsBehind || unread.length > 0 || lanes.some(hasWaiting),
+    cannotRead,
+    cannotDebounce: unread.some(({ lane }) => lane.cannotDebounce),
+    hasLimited: lanes.some(({ lane }) => lane.limits.size > 0),
+    waitsForRegistry: lanes.some(({ owned }) => owned.decoding.isWaiting),
+    // Messages that are not due matter only if they keep the queue from reading others.
+    hasBlocked: lanes.some(({ lane }) => lane.hasBlocked(cannotRead ? Infinity : now)),
+    hasFullRows: budget.exhausted,
+  };
+}

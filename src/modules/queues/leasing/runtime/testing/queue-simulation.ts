@@ -1,0 +1,56 @@
+import type { LaneLimits } from '#engine/core/lane/lane-options.js';
+import type { SubscriberServices } from '#engine/runtime/subscriber.js';
+import { EngineSimulation, TOPIC_ID } from '#engine/runtime/testing/engine-simulation.js';
+import type { LogAdmin } from '#kafka/client/event-log.js';
+import { DeliveryCounts } from '#kits/subscriptions/domain/delivery-counts.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
+import type { PullPolicy } from '../../../domain/queue-policy.js';
+import { pullLimits } from '../pull-delivery.js';
+import { PullSubscriber } from '../pull-subscriber.js';
+
+/** The policy's answer to an event with a negative delay. */
+export const DELAY_FAULT = { code: 'QUEUES.DELAY_INVALID', message: 'It is negative.' };
+
+/** Small windows make lanes leave and rejoin the live reader often. */
+const SMALL_WINDOWS = { maxWaiting: 5, catchUpWaiting: 4, catchUpBytes: 8_000, lookAhead: 12 };
+
+/** Processes that take turns to own one queue. */
+export class QueueSimulation extends EngineSimulation<PullSubscriber> {
+  /** Kafka's answer to where the log ends. A test may replace it. */
+  offsetsOfTopics: LogAdmin['offsetsOfTopics'] = async () => {
+    const offsets = new Map([[0, this.records.length]]);
+    return new Map([[this.state.topic, { topicId: TOPIC_ID, offsets }]]);
+  };
+
+  brakeAfter = Infinity;
+  /** The stored leases of partitions that other processes own. */
+  leasesElsewhere: readonly number[] = [];
+
+  constructor(
+    public policy: Omit<PullPolicy, 'delayMsOf'>,
+    maxPending = pullLimits.maxPending,
+    floodWindow = pullLimits.lane.floodWindow,
+    windows: Partial<LaneLimits> = SMALL_WINDOWS,
+  ) {
+    const lane = { ...pullLimits.lane, ...windows, catchUpReady: 1, keptRetries: 1, floodWindow };
+    super({ ...pullLimits, maxPending, lane });
+    const settings = { maxPerSecond: null, debounce: policy.debounce };
+    this.state = { ...this.state, kind: 'queue', settings } as SubscriptionState;
+  }
+
+  protected createSubscriber(state: SubscriptionState, shared: SubscriberServices): PullSubscriber {
+    const policyOf = (): PullPolicy => ({
+      ...this.policy,
+      delayMsOf: ({ extensions: { delay } }) => (Number(delay) < 0 ? DELAY_FAULT : Number(delay)),
+    });
+    return new PullSubscriber(state, {
+      ...shared,
+      policies: { policyOf },
+      brakeAfter: this.brakeAfter,
+      deadLetters: this.store,
+      admin: this,
+      storedLeases: async () => this.leasesElsewhere,
+      counts: new DeliveryCounts(),
+    });
+  }
+}

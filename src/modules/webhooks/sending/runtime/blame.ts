@@ -1,0 +1,19 @@
+/** Recognises the failures for which the receiver may not be to blame. */
+import type { Delivery } from '#engine/core/delivery.js';
+import type { AttemptOutcome, DeliveryTarget, FailedOutcome } from './ports.js';
+
+/** The deliveries whose last attempt did not count, because its connection may have been dead. */
+const excused = new WeakSet<Delivery>();
+
+/** A timeout on a connection that may have been dead earns one repeat that does not count (ADR 75). */
+export function isExcused(delivery: Delivery, outcome: AttemptOutcome): boolean {
+  if (outcome.outcome !== 'failed' || excused.delete(delivery)) return false;
+  if (outcome.isConnectionSuspect) excused.add(delivery);
+  return outcome.isConnectionSuspect === true;
+}
+
+/** Whether the receiver has answered a single event with a status that the event may have caused. */
+export function isRejection(target: DeliveryTarget, { error }: FailedOutcome): boolean {
+  if (target.batches !== undefined || error.status === undefined) return false;
+  return target.causeOf(error) !== 'receiver';
+}

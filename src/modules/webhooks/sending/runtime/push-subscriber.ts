@@ -1,0 +1,593 @@
+import type { Delivery } from '#engine/core/delivery.js';
+import { Gate } from '#engine/core/gate.js';
+import { notBeforeOf, pauseAfter } from '#engine/core/retry-schedule.js';
+import { hasStaleRecord, RecordMissing } from '#engine/runtime/record-loader.js';
+import { RECHECK_MS, Subscriber, type SubscriberLane } from '#engine/runtime/subscriber.js';
+import { RegistryUnavailable } from '#kits/schema-registry/registry.errors.js';
+import { ownedBy, type Holder } from '#lib/quota/quota.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
+import { Breaker, ProbeSearch, refusalStatuses } from '../core/breaker.js';
+import { ConcurrencyLimit, type EndedAttempt } from '../core/concurrency-limit.js';
+import {
+  failureCaseOf,
+  failureCases,
+  type Consequences,
+  type Outage,
+} from '../core/failure-cases.js';
+import { OutageSuspects } from '../core/outage-suspects.js';
+import { isExcused, isRejection } from './blame.js';
+import type { AttemptOutcome, DeliveryTarget, FailedOutcome, PushPolicy } from './ports.js';
+import type { PushServices } from './push-services.js';
+import { reportRequest } from './request-entries.js';
+import { keepHandshake, LONGEST_LOAD_MS, sendConditions, sharedPlace } from './send-conditions.js';
+import type { Sender } from './sender.js';
+import { SharedPlaces } from './shared-places.js';
+
+interface Taken {
+  readonly owned: SubscriberLane;
+  readonly delivery: Delivery;
+}
+
+/** The longest time for which one response of a receiver can stop the whole subscription. */
+const LONGEST_HOLD_MS = 300_000;
+/** An attempt that fails or takes longer passes its place in the quota to another subscriber. */
+const LONGEST_TURN_MS = 1_000;
+const LOAD_AGAIN_MS = 1_000;
+const MOVE_LANES_MS = 60_000;
+const WARN_EVERY_MS = 10_000;
+const REPORT_AGAIN_MS = 1_000;
+
+/** A subscription whose events this process sends to its receiver. */
+export class PushSubscriber extends Subscriber implements Sender {
+  readonly gate: Gate<Sender>;
+  readonly breaker = new Breaker(undefined, this.budget.maximum / 2);
+  private readonly probeSearch = new ProbeSearch();
+  /** Undefined until an ordered event fails, and again after the next success. */
+  private suspects: OutageSuspects<SubscriberLane> | undefined;
+  readonly limit: ConcurrencyLimit;
+  protected running = new AbortController();
+  private hasEnded = false;
+  target: DeliveryTarget;
+  readonly holder: Holder;
+  /** Whether no attempt runs, and the next one waits for a condition that is not a limit. */
+  private isStopped = false;
+  /** Undefined until it shares its `maxInFlight` with another process. */
+  places: SharedPlaces | undefined;
+  busy = 0;
+  /** The number of running attempts above the initial concurrency limit. */
+  private extra = 0;
+  /** The delivery that tests the receiver while the breaker is open. */
+  probe: Delivery | undefined;
+  /** Monotonic: the receiver wants no request before this time. */
+  holdUntil = 0;
+  /** Monotonic: no attempt starts before this time, because a record could not be loaded. */
+  loadAgainAt = 0;
+  /** Monotonic: failures to load a record are not logged before this time. */
+  private quietUntil = 0;
+  /** Whether the receiver said that it is gone. A change of status resets this. */
+  gone = false;
+
+  constructor(
+    state: SubscriptionState,
+    override readonly services: PushServices,
+    conditions = sendConditions,
+  ) {
+    super(state, services);
+    this.gate = new Gate<Sender>(conditions, this);
+    this.budget.reserveForOtherKeys();
+    this.holder = ownedBy(state.tenant, `subscription ${state.id}`);
+    this.target = services.targets.prepare(state);
+    this.limit = new ConcurrencyLimit(this.target.policy.inFlight);
+    this.useLimits();
+    // It sleeps only with a full bucket. Since then, only a partition's former owner can have sent.
+    const times = [...this.topics.keys()].flatMap((each) => services.acquiredAt?.(each) ?? []);
+    if (times.length > 0) this.rate.empty(Math.max(...times));
+  }
+
+  protected get policy(): PushPolicy {
+    return this.target.policy;
+  }
+
+  get attemptTimeoutMs(): number {
+    return this.policy.attemptTimeoutMs;
+  }
+
+  /** Lanes read even while the breaker is open: a probe needs a whole batch, or untried events. */
+  get readsOn(): boolean {
+    return !this.halted && !this.gone;
+  }
+
+  get waitsUntil(): number {
+    if (this.isStopped) return Infinity;
+    const mono = this.services.clock.monotonicMs();
+    return Math.max(this.holdUntil, this.loadAgainAt, this.nextOfRate(mono));
+  }
+
+  /** A new subscriber would ask for a new access token, and providers limit or bill those. */
+  override get maySleep(): boolean {
+    return super.maySleep && !this.target.hasToken && !this.limitWatch.hasWarned;
+  }
+
+  /** Debounce and the limits of tenants and keys change lanes without reporting it. */
+  override get wakesLanes(): boolean {
+    return !this.hasFlowControl;
+  }
+
+  override get isDown(): boolean {
+    return this.breaker.state !== 'closed' || this.holdUntil > this.services.clock.monotonicMs();
+  }
+
+  override get sendsNothing(): boolean {
+    return this.isStopped || this.isDown;
+  }
+
+  /** The next owner learns of an open breaker from the rows of its lanes. */
+  override get wakesForHandOver(): boolean {
+    return this.breaker.state !== 'closed';
+  }
+
+  override update(state: SubscriptionState): void {
+    const { status, since, settings } = this.state;
+    const { url } = this.target;
+    const changed = state.status !== status || state.since !== since;
+    if (changed) this.gone = false;
+    if (changed || state.settings !== settings) this.target = this.services.targets.prepare(state);
+    this.limit.setRange(this.policy.inFlight);
+    super.update(state);
+    if (this.target.url === url) return;
+    // A probe that still waits for the former URL says nothing about the new one.
+    this.probe = undefined;
+    this.breaker.probeAbandoned();
+    this.retryNow();
+  }
+
+  /** Allows a probe at once, and ends the pause that the receiver has asked for. */
+  retryNow(): void {
+    this.holdUntil = 0;
+    this.loadAgainAt = 0;
+    this.breaker.probeNow();
+    this.probeSearch.passTurn();
+    if (this.delayed.hasRows) this.delayed.lookAgain();
+    this.proceed();
+  }
+
+  /** Reopens a former owner's breaker, or each restart in an outage would use up attempts. */
+  override restored(owned: SubscriberLane): void {
+    if (owned.lane.position.reason === 'breaker') this.breaker.restoreOpen();
+    const isOpen = this.breaker.state !== 'closed';
+    // A lane that slept did not go behind with the others.
+    if (owned.lane.position.followsLive && (isOpen || this.gone))
+      owned.goBehind(this.gone ? 'halted' : 'breaker');
+    if (isOpen) this.retryEarly([owned]);
+    for (const delivery of owned.lane.deliveries) this.suspect(owned, delivery);
+  }
+
+  override keeps(delivery: Delivery): boolean {
+    return this.suspects?.has(delivery) === true;
+  }
+
+  override detach(owned: SubscriberLane): void {
+    super.detach(owned);
+    this.suspects?.removeLane(owned);
+  }
+
+  private suspect(owned: SubscriberLane, delivery: Delivery, isRefused?: boolean): void {
+    if (this.ordered && this.lanes.has(owned))
+      (this.suspects ??= new OutageSuspects()).add(owned, delivery, isRefused);
+  }
+
+  /** Lets an ordered or debounced webhook probe with retries, because they may block all other events. */
+  private retryEarly(lanes: Iterable<SubscriberLane>): void {
+    if (!this.ordered) return;
+    const { now } = this;
+    for (const { lane } of lanes) lane.outcomes.retryEarly(now);
+  }
+
+  /** The next owner must leave room for the requests that go on here. */
+  override beforeHandOver(): Promise<void> | undefined {
+    return this.sharedPlaces()?.report();
+  }
+
+  /**
+   * Under a concurrency limit, it aborts its requests when it loses its last lane. A sole next owner
+   * uses the whole limit, so requests that kept running would exceed that limit.
+   */
+  override partitionLost(topic: string): void {
+    super.partitionLost(topic);
+    if (this.lanes.size > 0 || (!this.needsOneOwner && this.policy.maxInFlight == null)) return;
+    // This process is about to acquire the partition again, or still has others.
+    if (this.services.assignedOf(topic).length > 0) return;
+    this.running.abort(new Error('Its partition has moved.'));
+    this.running = new AbortController();
+  }
+
+  override end(): void {
+    super.end();
+    this.hasEnded = true;
+    if (this.busy > 0) this.running.abort();
+    this.services.shareQueues.leave(this);
+    this.services.handshakes.leave(this);
+  }
+
+  pump(): boolean {
+    if (this.hasEnded) return false;
+    const { now } = this;
+    // The loop and `planWake` use the same time, so nothing becomes due unnoticed between them.
+    const mono = this.services.clock.monotonicMs();
+    this.groups.refill(mono);
+    let sends = false;
+    while (this.gate.allows(mono, now)) {
+      const found = this.nextOf(now);
+      if (found === undefined) break;
+      sends = true;
+      found.delivery.startedAt = mono;
+      this.rate.started(mono);
+      void this.attempt(found.owned, found.delivery, mono);
+    }
+    const { unmet } = this.gate;
+    if (this.places !== undefined) this.wake(this.places.adjust(unmet === sharedPlace, mono), mono);
+    if (!keepHandshake.has(unmet)) this.services.handshakes.leave(this);
+    if (this.readsOn) {
+      this.delayed.recall(now);
+      this.planWake(now, mono);
+    }
+    const wasStopped = this.isStopped;
+    this.isStopped = unmet !== undefined && !unmet.isLimit && this.busy === 0;
+    if (wasStopped && !this.isStopped) for (const owned of this.lanes) owned.progressed();
+    return sends;
+  }
+
+  /** Whether a lane has a delivery to send. */
+  hasDue(now: number): boolean {
+    for (const each of this.lanes) if (each.mayDeliver && this.canTake(each, now)) return true;
+    return false;
+  }
+
+  /** When to look for a due delivery again: a monotonic time after `mono`, or Infinity. */
+  nextDueAt(mono: number, now: number): number {
+    let due = Infinity;
+    for (const { mayDeliver, lane } of this.lanes)
+      if (mayDeliver) due = Math.min(due, lane.nextDue ?? due);
+    return mono + Math.max(1, due - now);
+  }
+
+  /** Undefined: the subscription has no `maxInFlight`, or this process may use all of it. */
+  sharedPlaces(): SharedPlaces | undefined {
+    if (this.policy.maxInFlight == null || !this.isShared) return undefined;
+    return (this.places ??= new SharedPlaces(this, this.services));
+  }
+
+  /** The requests in flight that began between two monotonic times. */
+  *requestsBetween(from: number, to: number) {
+    for (const { lane, owner } of this.lanes)
+      for (const first of lane.deliveries) {
+        const { state, startedAt } = first;
+        if (state === 'in-flight' && startedAt > from && startedAt <= to)
+          yield { partition: owner.name.partition, startedAt, members: this.membersOf(first) };
+      }
+  }
+
+  /** Lanes take turns: a lane that returned a delivery moves to the end. */
+  private nextOf(now: number): Taken | undefined {
+    const probe = this.breaker.state === 'closed' ? undefined : Math.random();
+    const searches = probe !== undefined && this.target.batches === undefined;
+    const newest = searches ? this.probeSearch.takeNewest(this.lanes, probe) : undefined;
+    if (newest !== undefined) return newest;
+    for (const owned of this.lanes) {
+      if (!owned.mayDeliver) continue;
+      const delivery = this.take(owned, now, probe);
+      if (delivery === undefined) continue;
+      this.lanes.delete(owned);
+      this.lanes.add(owned);
+      return { owned, delivery };
+    }
+    return undefined;
+  }
+
+  private async attempt(owned: SubscriberLane, delivery: Delivery, mono: number): Promise<void> {
+    const { admission, handshakes } = this.services;
+    const { origin } = this.target;
+    if (handshakes.lacksConnection(origin)) admission.countConnect();
+    if (origin) handshakes.started(this, origin, mono);
+    owned.attemptStarted();
+    this.count(1);
+    const among = this.busy;
+    let ended: Pick<EndedAttempt, 'delivered' | 'tookMs'> | undefined;
+    if (this.breaker.state === 'open') this.probe = delivery;
+    this.breaker.started();
+    try {
+      const token = this.takeShared(1);
+      if (token && (await token) === 0) return this.cancelAttempt(owned, delivery);
+      if (token) delivery.startedAt = this.services.clock.monotonicMs();
+      const preparing = this.prepare(owned, delivery) ?? token;
+      if (preparing !== undefined) await preparing;
+      const startedAt = this.services.clock.monotonicMs();
+      const paidAt = owned.lane.limits.permitOf(delivery)?.paidAt ?? Infinity;
+      const hasOldTokens = startedAt - paidAt > LONGEST_LOAD_MS;
+      if (preparing !== undefined && (hasOldTokens || !this.maySendNow(owned, delivery)))
+        return this.cancelAttempt(owned, delivery);
+      const { accepts, bulk } = this.services;
+      if (accepts.pause !== undefined || this.isBulk(owned)) {
+        // The wait counts as time of the attempt, so the limit does not rise because of it.
+        if (this.isBulk(owned)) await bulk.turn();
+        if (accepts.pause !== undefined) await accepts.pause;
+        if (!this.maySendNow(owned, delivery)) return this.cancelAttempt(owned, delivery);
+      }
+      const outcome = await this.send(owned, delivery);
+      if (isExcused(delivery, outcome)) return this.cancelAttempt(owned, delivery);
+      const tookMs = this.services.clock.monotonicMs() - startedAt;
+      ended = { delivered: outcome.outcome === 'delivered', tookMs };
+      const members = this.membersOf(delivery);
+      const isProbe = delivery === this.probe;
+      const entries = reportRequest(this.services, owned, members, outcome, tookMs, isProbe);
+      this.applyOutcome(owned, delivery, outcome);
+      for (const entry of entries) entry.record();
+      const heldUntil = Math.max(this.holdUntil, this.breaker.nextProbeAt ?? 0);
+      this.services.listener.attempted(this.state, outcome, heldUntil - startedAt - tookMs);
+    } catch (error) {
+      this.abandon(delivery);
+      this.onAttemptError(owned, delivery, error);
+    } finally {
+      if (delivery === this.probe) this.probe = undefined;
+      const wasFull = this.busy >= this.limit.value;
+      this.count(-1);
+      owned.attemptEnded();
+      if (origin) handshakes.ended(origin);
+      admission.serve();
+      if (ended !== undefined && (!ended.delivered || ended.tookMs > LONGEST_TURN_MS))
+        this.services.shareQueues.passOn(this);
+      const heldBack = this.pump() && wasFull;
+      if (origin) handshakes.passOn(origin);
+      if (ended !== undefined) {
+        const { delivered, tookMs } = ended;
+        this.limit.ended({ delivered, tookMs, timeoutMs: this.attemptTimeoutMs, among, heldBack });
+      }
+    }
+  }
+
+  /** Whether the lane works off a backlog that no rate limit paces. */
+  private isBulk({ lane: { position }, owner }: SubscriberLane): boolean {
+    return position.isBefore(owner.liveOffset) && this.policy.maxPerSecond === null;
+  }
+
+  /** Whether `take` would return a delivery. Putting one back instead would cost its tenant a turn. */
+  protected canTake(owned: SubscriberLane, now: number): boolean {
+    return owned.lane.canTake(now);
+  }
+
+  protected take(owned: SubscriberLane, now: number, probe?: number): Delivery | undefined {
+    return owned.lane.next(now, probe);
+  }
+
+  /** Loads the delivery's record. Returns undefined if the delivery can be sent at once. */
+  protected prepare(owned: SubscriberLane, delivery: Delivery): Promise<void> | undefined {
+    owned.dropStaleRecord(delivery, delivery.startedAt);
+    return owned.decoding.isLoaded(delivery)
+      ? undefined
+      : this.services.records.load(owned, delivery);
+  }
+
+  protected send(owned: SubscriberLane, delivery: Delivery): Promise<AttemptOutcome> {
+    return this.target.deliver(owned.eventOf(delivery), this.running.signal);
+  }
+
+  protected putBack(owned: SubscriberLane, delivery: Delivery, due: number): void {
+    owned.lane.outcomes.putBack(delivery, due);
+  }
+
+  private count(change: 1 | -1): void {
+    this.busy += change;
+    const extra = Math.max(0, this.busy - this.policy.inFlight.from);
+    this.services.attempts.add(this.holder, change);
+    if (extra !== this.extra) this.services.extraAttempts.add(this.holder, extra - this.extra);
+    this.extra = extra;
+  }
+
+  /** While an attempt waited, its lane may have moved, or its decoding or a condition changed. */
+  protected maySendNow(owned: SubscriberLane, delivery: Delivery): boolean {
+    if (!owned.mayDeliver) return false;
+    for (const each of this.membersOf(delivery)) if (!owned.decoding.isLoaded(each)) return false;
+    return this.gate.stillAllows(this.services.clock.monotonicMs(), this.now, delivery);
+  }
+
+  /** The attempt ended without a result that says anything about the receiver. */
+  protected abandon(delivery: Delivery): void {
+    if (delivery === this.probe) this.breaker.probeAbandoned();
+  }
+
+  private cancelAttempt(owned: SubscriberLane, delivery: Delivery): void {
+    owned.lane.limits.stop(delivery, true);
+    this.abandon(delivery);
+    this.putBack(owned, delivery, delivery.due ?? this.now);
+  }
+
+  /** The deliveries that the request of a taken delivery contains. */
+  protected membersOf(delivery: Delivery): readonly Delivery[] {
+    return [delivery];
+  }
+
+  protected applyOutcome(owned: SubscriberLane, delivery: Delivery, outcome: AttemptOutcome): void {
+    switch (outcome.outcome) {
+      case 'delivered':
+        this.succeeded(delivery.tenant);
+        owned.lane.outcomes.delivered(delivery);
+        return;
+      case 'failed':
+        this.onFailure(owned, delivery, outcome);
+        return;
+      case 'gone':
+        this.cancelAttempt(owned, delivery);
+        this.onGone();
+        return;
+      case 'refused':
+        this.abandon(delivery);
+        owned.lane.outcomes.deadLetter(delivery, outcome.error);
+        this.services.countsOf(owned.state.topic).deadLetters += 1;
+    }
+  }
+
+  protected succeeded(tenant?: string): void {
+    const wasOpen = this.breaker.state !== 'closed';
+    this.breaker.succeeded();
+    this.probeSearch.succeeded(tenant);
+    this.budget.reserveForOtherKeys();
+    for (const owned of this.suspects?.release(this.delayed.now) ?? []) owned.progressed();
+    this.suspects = undefined;
+    if (wasOpen) for (const owned of this.lanes) this.recover(owned);
+  }
+
+  /** Old records must be read again. One reader does that for all lanes, instead of a fetch for each. */
+  private recover(owned: SubscriberLane): void {
+    const mono = this.services.clock.monotonicMs();
+    const { deliveries, position } = owned.lane;
+    const isStale = [...deliveries].some((each) => each.isWaiting && hasStaleRecord(each, mono));
+    if (isStale) owned.goBehind(position.reason ?? 'full');
+    else owned.progressed();
+  }
+
+  private onFailure(owned: SubscriberLane, delivery: Delivery, failed: FailedOutcome): void {
+    if (failed.slowDown) this.slowDown(failed.retryAfterMs ?? 0);
+    const isRefused = refusalStatuses.has(failed.error.status) && !this.isNewBatch(delivery);
+    const name = failureCaseOf({
+      isBreakerClosed: this.breaker.state === 'closed',
+      opensBreaker: this.breaker.opensAt(isRefused),
+      isProbe: delivery === this.probe,
+      isRejected: isRejection(this.target, failed),
+      isRefused,
+      acceptsOthers: this.probeSearch.failed(delivery),
+    });
+    const { blamesReceiver, usesAttempt, outage }: Consequences = failureCases[name];
+    const wasRequested = delivery.isRequestedAttempt;
+    if (blamesReceiver) this.breaker.failed(this.services.clock.monotonicMs(), isRefused);
+    if (outage) this.makeRoom(owned, delivery, outage);
+    this.waitAgain(owned, delivery, failed, usesAttempt);
+    this.suspect(owned, delivery, isRefused);
+    if (outage?.yieldsToUntried && this.hasUntried) this.tolerateRefusals();
+    else if (outage) this.stopLanes(outage, wasRequested);
+  }
+
+  private tolerateRefusals(): void {
+    this.breaker.tolerate();
+    this.budget.reserveForOtherKeys();
+    for (const owned of this.lanes) this.recover(owned);
+  }
+
+  private stopLanes(outage: Outage, wasRequested: boolean): void {
+    // Return to the initial concurrency, because a recovering receiver may bear less than before.
+    this.limit.restrict(0);
+    for (const each of this.lanes) {
+      // Going behind at each probe would read the whole outage again.
+      if (outage.isNew || each.lane.position.reason !== 'breaker') each.goBehind('breaker');
+      else each.progressed();
+    }
+    if (outage.endsRequestedRetries ?? wasRequested)
+      for (const each of this.lanes) each.lane.outcomes.giveUpRetries();
+    if (outage.retriesEarly) this.retryEarly(this.lanes);
+  }
+
+  /** A refused new batch counts for the breaker, because each of its events then needs a row. */
+  protected isNewBatch(_first: Delivery): boolean {
+    return false;
+  }
+
+  /** Whether events wait that have never been sent. */
+  private get hasUntried(): boolean {
+    return [...this.lanes].some(
+      ({ lane, owner }) =>
+        lane.newestOffset !== undefined || lane.position.isBefore(owner.liveOffset),
+    );
+  }
+
+  /**
+   * While the breaker is open, waiting events normally get no rows. But rejected events can fill a
+   * lane's memory, so that it never reads a good one. They may then use half of the row budget.
+   */
+  private makeRoom(owned: SubscriberLane, delivery: Delivery, outage: Outage): void {
+    const mayHide = outage.mayHideGoodEvents && [...this.lanes].some(({ lane }) => lane.overflows);
+    this.budget.reserved = mayHide ? this.budget.maximum / 2 : Infinity;
+    owned.lane.setAside(delivery);
+  }
+
+  /** @param counts whether the failure uses up an attempt; a requested or early retry never does */
+  protected waitAgain(
+    owned: SubscriberLane,
+    delivery: Delivery,
+    failed: FailedOutcome,
+    counts: boolean,
+  ): void {
+    const { now } = this;
+    const { error, retryAfterMs = 0 } = failed;
+    if (delivery.isRequestedAttempt) return this.extraRetryFailed(owned, delivery, failed);
+    if (!counts) return owned.lane.outcomes.putBack(delivery, now);
+    if (delivery.isEarly(now)) return this.extraRetryFailed(owned, delivery, failed);
+    const extra = { random: Math.random(), retryAfterMs };
+    const pause = pauseAfter(this.schedule, delivery.attempts + 1, now, extra);
+    if (pause !== undefined) return owned.lane.outcomes.retry(delivery, pause, error);
+    owned.lane.outcomes.deadLetter(delivery, error);
+    this.services.countsOf(owned.state.topic).deadLetters += 1;
+  }
+
+  protected extraRetryFailed(
+    owned: SubscriberLane,
+    delivery: Delivery,
+    failed: FailedOutcome,
+  ): void {
+    const notBefore = notBeforeOf(this.now, failed.retryAfterMs ?? 0);
+    owned.lane.outcomes.retryFailed(delivery, notBefore, failed.error);
+  }
+
+  private slowDown(retryAfterMs: number): void {
+    this.limit.slowDown();
+    const hold = Math.min(retryAfterMs, LONGEST_HOLD_MS);
+    this.holdUntil = Math.max(this.holdUntil, this.services.clock.monotonicMs() + hold);
+  }
+
+  /** Stops sending, and reports the gone receiver until the listener accepts that. */
+  private onGone(): void {
+    if (this.gone) return;
+    this.gone = true;
+    for (const owned of this.lanes) owned.goBehind('halted');
+    const report = (): void => {
+      if (!this.gone || this.hasEnded) return;
+      this.services.listener.gone(this.state).catch((error: unknown) => {
+        this.services.log.warn(`Disabling ${this.state.id} failed, will retry: ${error}`, {
+          id: this.state.id,
+          did: 'could not be disabled',
+        });
+        setTimeout(report, REPORT_AGAIN_MS).unref();
+      });
+    };
+    report();
+  }
+
+  /** Handles an attempt that threw. A lost record becomes a gap; all else is tried again soon. */
+  private onAttemptError(owned: SubscriberLane, delivery: Delivery, error: unknown): void {
+    if (this.hasEnded) return;
+    if (error instanceof RecordMissing)
+      return owned.lane.outcomes.skipAsGap(delivery, error.reason, owned.owner.liveOffset);
+    const mono = this.services.clock.monotonicMs();
+    // The registry's client logs its outage once, for all subscriptions.
+    if (mono >= this.quietUntil && !(error instanceof RegistryUnavailable)) {
+      this.quietUntil = mono + WARN_EVERY_MS;
+      const { id } = this.state;
+      this.services.log.warn(`${id}: cannot send offset ${delivery.offset} yet: ${String(error)}`, {
+        id,
+        did: 'could not send an event',
+      });
+    }
+    owned.lane.limits.stop(delivery, true);
+    this.putBack(owned, delivery, this.now + LOAD_AGAIN_MS);
+    this.loadAgainAt = mono + LOAD_AGAIN_MS / 10;
+  }
+
+  /** Sets a timer if only time delays the next delivery. All other changes call `pump`. */
+  private planWake(now: number, mono: number): void {
+    let at = this.gate.unmet && this.lanes.size > 0 ? this.gate.until : this.nextDueAt(mono, now);
+    const { recallAt } = this.delayed;
+    if (recallAt > now) at = Math.min(at, mono + recallAt - now);
+    // Even without a probe, the lanes must pass other tenants' events before those expire.
+    if (this.isDown) at = Math.min(at, mono + MOVE_LANES_MS);
+    for (const owned of this.lanes) if (!owned.mayDeliver) at = Math.min(at, mono + RECHECK_MS);
+    this.wake(at, mono);
+  }
+}

@@ -1,0 +1,81 @@
+import type { Delivery } from '#engine/core/delivery.js';
+import { AttemptEntry, countDelivered, type AttemptEnd } from '#engine/runtime/attempt-entry.js';
+import type { AttemptCounter } from '#engine/runtime/ports.js';
+import type { SubscriberLane } from '#engine/runtime/subscriber.js';
+import type { DeliveryCounts } from '#kits/subscriptions/domain/delivery-counts.js';
+import type { AttemptOutcome } from './ports.js';
+import type { PushServices } from './push-services.js';
+
+const NO_ENTRIES: readonly AttemptEntry[] = [];
+
+/**
+ * Counts a request for metrics and health. Call it before the outcome changes the deliveries.
+ * @returns the entries of the attempt log, to be recorded after that change
+ */
+export function reportRequest(
+  { recorder, clock, countsOf, attemptCounter }: PushServices,
+  owned: SubscriberLane,
+  members: readonly Delivery[],
+  outcome: AttemptOutcome,
+  tookMs: number,
+  isProbe: boolean,
+): readonly AttemptEntry[] {
+  const at = clock.now().getTime();
+  const subscription = owned.state;
+  countRequest(countsOf(subscription.topic), { owned, at }, members, outcome);
+  if (attemptCounter) countAttempt(attemptCounter, subscription.uid, members, outcome);
+  if (recorder === undefined) return NO_ENTRIES;
+  const end = { recorder, subscription, owned, at, tookMs, isProbe, namesSuccesses: true };
+  return entriesOfRequest(end, members, outcome);
+}
+
+/** The entries of the attempt log for the events of a request. */
+export function entriesOfRequest(
+  end: AttemptEnd,
+  members: readonly Delivery[],
+  outcome: AttemptOutcome,
+): readonly AttemptEntry[] {
+  if (outcome.outcome !== 'delivered')
+    return members.map((member) => new AttemptEntry(end, member, outcome.error));
+  const { rejected, status } = outcome;
+  return members.map((member, index) => {
+    const error = rejected?.indexes.has(index) ? rejected.error : undefined;
+    return new AttemptEntry(end, member, error, status);
+  });
+}
+
+/** Counts a request and its delivered events for metrics. */
+function countRequest(
+  counts: DeliveryCounts,
+  { owned, at }: Pick<AttemptEnd, 'owned' | 'at'>,
+  members: readonly Delivery[],
+  outcome: AttemptOutcome,
+): void {
+  if (outcome.outcome !== 'delivered' || outcome.rejected?.all) {
+    counts.failedAttempts += 1;
+    return;
+  }
+  counts.succeededAttempts += 1;
+  for (let index = 0; index < members.length; index += 1) {
+    if (outcome.rejected?.indexes.has(index)) continue;
+    countDelivered(counts, members[index]!, at);
+    owned.decoding.handedOut(members[index]!.record);
+  }
+}
+
+/** A request counts once. It has failed if the receiver has rejected most of its events. */
+function countAttempt(
+  counter: AttemptCounter,
+  uid: string,
+  members: readonly Delivery[],
+  outcome: AttemptOutcome,
+): void {
+  const first = members[0]!;
+  // The failure of a batch uses up no attempt, but leaves a pause.
+  const isFirst = first.attempts === 0 && first.pause === null;
+  if (outcome.outcome !== 'delivered') return counter.failed(uid, outcome.error, isFirst);
+  const { rejected } = outcome;
+  if (rejected && (rejected.all || 2 * rejected.indexes.size > members.length))
+    counter.failed(uid, rejected.error, isFirst);
+  else counter.succeeded(uid);
+}

@@ -1,0 +1,29 @@
+import type { Delivery } from '#engine/core/delivery.js';
+import type { Condition } from '#engine/core/gate.js';
+import type { Subscriber } from '#engine/runtime/subscriber.js';
+import type { Holder } from '#lib/quota/quota.js';
+import type { Breaker } from '../core/breaker.js';
+import type { ConcurrencyLimit } from '../core/concurrency-limit.js';
+import type { DeliveryTarget } from './ports.js';
+import type { PushServices } from './push-services.js';
+import type { SharedPlaces } from './shared-places.js';
+
+/** A `PushSubscriber`, as its conditions see it. `state` has the webhook's id and settings. */
+export interface Sender extends Omit<Subscriber, 'gate'> {
+  readonly services: PushServices;
+  readonly target: DeliveryTarget;
+  readonly breaker: Breaker;
+  readonly limit: ConcurrencyLimit;
+  readonly holder: Holder;
+  readonly places: SharedPlaces | undefined;
+  readonly probe: Delivery | undefined;
+  readonly gone: boolean;
+  readonly holdUntil: number;
+  readonly loadAgainAt: number;
+  sharedPlaces(): SharedPlaces | undefined;
+  hasDue(now: number): boolean;
+  nextDueAt(mono: number, now: number): number;
+}
+
+/** Something that must hold before a webhook's request. `sendConditions` lists them all. */
+export type SendCondition = Condition<Sender>;
