@@ -1,6 +1,6 @@
 import type { Page } from 'playwright-core';
 
-import type { Overview } from '#modules/activity/use-cases/counters/get-overview.js';
+import type { Overview } from '#modules/activity/counters/use-cases/get-overview.js';
 import { QueueWorker } from '../e2e/support/queue-worker.js';
 import { uniqueName } from '../support/client.js';
 import { eventually } from '../support/eventually.js';

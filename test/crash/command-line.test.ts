@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { Readable, Writable } from 'node:stream';
 
-import type { Host } from '../../packages/cli/src/session.js';
+import type { Host } from '../../packages/cli/src/host.js';
 import { jsonLines, startCommand } from '../support/command-line.js';
 import { eventually } from '../support/eventually.js';
 import { Receiver } from '../support/receiver.js';

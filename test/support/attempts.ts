@@ -1,5 +1,5 @@
 import type { Page } from '#lib/collections/paging.js';
-import type { Attempt } from '#modules/activity/domain/attempts/attempt.js';
+import type { Attempt } from '#modules/activity/attempts/domain/attempt.js';
 import type { MillraceClient } from './client.js';
 import { eventually } from './eventually.js';
 

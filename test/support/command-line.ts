@@ -1,7 +1,7 @@
 import { Readable, Writable } from 'node:stream';
 
+import type { Host } from '../../packages/cli/src/host.js';
 import { run } from '../../packages/cli/src/run.js';
-import type { Host } from '../../packages/cli/src/session.js';
 
 /** Runs `millrace` in this process. `seen` grows while it runs. */
 export function startCommand(line: string | readonly string[], host: Partial<Host> = {}) {

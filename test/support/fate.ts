@@ -4,7 +4,7 @@ import type { Infer } from '#lib/json/schema.js';
 import type {
   eventDeliveriesSchema,
   waitAnswersSchema,
-} from '#modules/activity/http/event-deliveries.dto.js';
+} from '#modules/activity/events/http/event-deliveries.dto.js';
 import type { MillraceClient, Published } from './client.js';
 import { untilPasses } from './until-passes.js';
 

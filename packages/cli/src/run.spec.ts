@@ -15,7 +15,7 @@ import pDefer from 'p-defer';
 
 import { jsonLines, startCommand } from '../../../test/support/command-line.js';
 import { eventually } from '../../../test/support/eventually.js';
-import type { Host } from './session.js';
+import type { Host } from './host.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'millrace-cli-'));
 afterAll(() => rmSync(folder, { recursive: true }));

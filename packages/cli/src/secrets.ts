@@ -5,8 +5,8 @@ import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 
 import { codeOf, Failure } from './failure.js';
+import type { Host } from './host.js';
 import { readInput } from './input-file.js';
-import type { Host } from './session.js';
 
 const isLocal = (url: string): boolean =>
   URL.canParse(url) && /^(localhost|127(\.\d+){3}|\[::1\])$/.test(new URL(url).hostname);

@@ -1,6 +1,14 @@
 /** `@millrace/client/inbox`: handles each message once, in the application's transaction. */
-import { connect, creationOf, probe, tableIn, wrongWrapper } from './database.js';
-import type { Database, TableOptions, Transaction } from './database.js';
+import {
+  connect,
+  creationOf,
+  probe,
+  tableIn,
+  wrongWrapper,
+  type Database,
+  type TableOptions,
+  type Transaction,
+} from './database.js';
 import { logError, requireThat } from './errors.js';
 import { known, noMore } from './options.js';
 

@@ -1,16 +1,21 @@
-import { Connection, type ConnectionOptions } from './connection.js';
-import type { ReadOptions } from './control.js';
 import type {
   AnyEvents,
   Expected,
-  HandlersOf,
   MessageOf,
   NewEventOf,
-  QueueMessageOf,
   StoredMessageOf,
-} from './event-map.js';
-import type { Published } from './events.js';
-import { managementOf, type Management } from './management.js';
+} from './events/event-map.js';
+import type { Published } from './events/events.js';
+import { Connection, type ConnectionOptions } from './http/connection.js';
+import {
+  request,
+  type Method,
+  type PathOf,
+  type RequestOptions,
+  type ResponseOf,
+} from './http/request.js';
+import { managementOf, type Management } from './management/management.js';
+import { Webhook } from './management/webhook.js';
 import type { components } from './openapi.generated.js';
 import { known } from './options.js';
 import {
@@ -18,18 +23,13 @@ import {
   type PublishOptions,
   type Scheduled,
   type ScheduleOptions,
-} from './publisher.js';
+} from './publish/publisher.js';
 import type { QueueSettings } from './queue/ensure-queue.js';
 import { Queue } from './queue/queue.js';
-import {
-  request,
-  type Method,
-  type PathOf,
-  type RequestOptions,
-  type ResponseOf,
-} from './request.js';
-import { handleEach, subscribe, type StreamHandler } from './subscribe.js';
-import { tail, tailBytes, type TailOptions } from './tail.js';
+import type { ReadOptions } from './streams/control.js';
+import { handleEach, subscribe, type StreamHandler } from './streams/subscribe.js';
+import { tail, tailBytes, type TailOptions } from './streams/tail.js';
+import { watch, type WatchOptions } from './streams/watch.js';
 import {
   timeline,
   waitForTimeline,
@@ -37,14 +37,13 @@ import {
   type TimelineOptions,
   type TimelineRef,
   type TimelineWaitOptions,
-} from './timeline.js';
-import { waitFor, type Finished, type StoredAt, type WaitOptions } from './wait-for.js';
-import { waitUntilEmpty } from './wait-until-empty.js';
-import { watch, type WatchOptions } from './watch.js';
-import { Webhook } from './webhook.js';
+} from './waits/timeline.js';
+import { waitFor, type Finished, type StoredAt, type WaitOptions } from './waits/wait-for.js';
+import { waitUntilEmpty } from './waits/wait-until-empty.js';
 import type { RunningWorker, WorkContext } from './work/handler.js';
 import type { WorkOptions } from './work/options.js';
 import type { WorkQueues } from './work/queue-list.js';
+import type { HandlersOf, QueueMessageOf } from './work/typed-handlers.js';
 import { Worker } from './work/worker.js';
 
 /** Settings of a client. */

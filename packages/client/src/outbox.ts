@@ -1,11 +1,19 @@
 /** `@millrace/client/outbox`: events that are committed together with the application's rows. */
-import { withChain } from './cause.js';
-import { connect, probe } from './database.js';
-import type { Database, Queryable, TableOptions, Transaction } from './database.js';
+import {
+  connect,
+  probe,
+  type Database,
+  type Queryable,
+  type TableOptions,
+  type Transaction,
+} from './database.js';
 import { requireThat } from './errors.js';
-import type { AnyEvents, NewEventOf } from './event-map.js';
-import { encodeEvent, refuseList, type NewEvent } from './events.js';
-import { IN_EVENT } from './job-options.js';
+import { withChain } from './events/cause.js';
+import type { AnyEvents, NewEventOf } from './events/event-map.js';
+import { encodeEvent, refuseList, type NewEvent } from './events/events.js';
+import { IN_EVENT } from './events/job-options.js';
+import type { Timing } from './events/timing.js';
+import { withCallersTrace } from './events/trace.js';
 import type { Millrace } from './millrace.js';
 import { known, noMore } from './options.js';
 import { checkEvent } from './outbox/check-event.js';
@@ -15,8 +23,6 @@ import { cancellation, scheduling, type CancelOptions } from './outbox/reminders
 import { statementsFor } from './outbox/sql.js';
 import { eventOfJob, type JobOptions, type JobType } from './queue/job.js';
 import type { Queue } from './queue/queue.js';
-import type { Timing } from './timing.js';
-import { withCallersTrace } from './trace.js';
 
 export type { CancelOptions, Database, Queryable, RelayOptions, TableOptions, Timing, Transaction };
 

@@ -2,7 +2,7 @@ import { Millrace } from '@millrace/client';
 import { createHmac } from 'node:crypto';
 import { Readable } from 'node:stream';
 
-import type { Host } from '../../../packages/cli/src/session.js';
+import type { Host } from '../../../packages/cli/src/host.js';
 import { uniqueName } from '../../support/client.js';
 import { jsonLines, startCommand } from '../../support/command-line.js';
 import { createKafkaTopic } from '../../support/create-kafka-topic.js';

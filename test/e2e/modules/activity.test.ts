@@ -3,8 +3,8 @@ import {
   subscriptionKinds,
   type SubscriptionKind,
 } from '#model/subscriptions/subscription-state.js';
-import type { Attempt } from '#modules/activity/domain/attempts/attempt.js';
-import type { Overview } from '#modules/activity/use-cases/counters/get-overview.js';
+import type { Attempt } from '#modules/activity/attempts/domain/attempt.js';
+import type { Overview } from '#modules/activity/counters/use-cases/get-overview.js';
 import { waitForAttempts } from '../../support/attempts.js';
 import { uniqueName, type MillraceClient } from '../../support/client.js';
 import { eventually } from '../../support/eventually.js';

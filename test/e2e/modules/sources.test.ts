@@ -2,7 +2,7 @@ import { sign } from '@octokit/webhooks-methods';
 import { randomUUID } from 'node:crypto';
 import pLimit from 'p-limit';
 
-import type { Host } from '../../../packages/cli/src/session.js';
+import type { Host } from '../../../packages/cli/src/host.js';
 import { githubEvents } from '../../console/support/events.js';
 import { uniqueName } from '../../support/client.js';
 import { startCommand } from '../../support/command-line.js';

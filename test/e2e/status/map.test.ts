@@ -1,4 +1,4 @@
-import type { SystemMap } from '#modules/activity/domain/map/system-map.js';
+import type { SystemMap } from '#modules/activity/map/domain/system-map.js';
 import { uniqueName } from '../../support/client.js';
 import { foreignKafka, stuckConsumer } from '../../support/kafka-groups.js';
 import { produce } from '../../support/produce.js';

@@ -1,4 +1,4 @@
-import type { Overview } from '#modules/activity/use-cases/counters/get-overview.js';
+import type { Overview } from '#modules/activity/counters/use-cases/get-overview.js';
 import { uniqueName } from '../../support/client.js';
 import { expire } from '../../support/expire.js';
 import { scrape } from '../../support/metrics.js';

@@ -4,7 +4,7 @@ import type { PortalSessionView } from '#modules/access/http/portal-link.dto.js'
 import type {
   PortalAttemptPageView,
   PortalDeliveryPageView,
-} from '#modules/activity/http/portal.dto.js';
+} from '#modules/activity/attempts/http/portal.dto.js';
 import type { EventTypesView } from '#modules/catalog/http/portal.dto.js';
 import type { EndpointView } from '#modules/subscriptions/http/portal-endpoint.dto.js';
 import type { SecretsView } from '#modules/subscriptions/http/secret.dto.js';

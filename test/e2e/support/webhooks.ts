@@ -8,7 +8,7 @@ import type {
   OperationState,
 } from '#model/deliveries/delivery-shapes.js';
 import type { StateCounts } from '#model/deliveries/state-counts.js';
-import type { DeliveryRecord } from '#modules/activity/domain/attempts/delivery-record.js';
+import type { DeliveryRecord } from '#modules/activity/attempts/domain/delivery-record.js';
 import type { MillraceClient, Published } from '../../support/client.js';
 import { eventually } from '../../support/eventually.js';
 import { keyOf, LabelledReceiver } from '../../support/labelled-receiver.js';

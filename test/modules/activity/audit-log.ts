@@ -14,8 +14,8 @@ import { recordAction } from '#kits/telemetry/audit/record-action.js';
 import { encodePageCursor } from '#lib/collections/paging.js';
 import { newUid } from '#lib/entities/ids.js';
 import type { KeyState } from '#model/access/key-state.js';
-import { AuditStore } from '#modules/activity/persistence/audit.store.js';
-import { ExpireAuditEntries } from '#modules/activity/use-cases/audit/expire-audit-entries.js';
+import { AuditStore } from '#modules/activity/audit/persistence/audit.store.js';
+import { ExpireAuditEntries } from '#modules/activity/audit/use-cases/expire-audit-entries.js';
 import { eventually } from '../../support/eventually.js';
 import type { ModuleApp } from '../../support/module-app.js';
 

@@ -7,8 +7,8 @@ import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { brotliDecompressSync, gunzipSync } from 'node:zlib';
 
-import { ConsoleFiles } from '#modules/activity/http/console/console-files.js';
-import { ConsoleRoutes } from '#modules/activity/http/console/console-routes.js';
+import { ConsoleFiles } from '#modules/activity/console/http/console-files.js';
+import { ConsoleRoutes } from '#modules/activity/console/http/console-routes.js';
 import { Project } from '../scripts/project.js';
 
 const root = resolve(import.meta.dirname, '../../..');

@@ -8,8 +8,8 @@ import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js'
 import { MetricsRegistry } from '#lib/metrics/metrics-registry.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import type { TopicState } from '#model/topics/topic-state.js';
-import type { GroupView } from '#modules/activity/domain/groups/group-view.js';
-import { SampleGroups } from '#modules/activity/use-cases/groups/sample-groups.js';
+import type { GroupView } from '#modules/activity/groups/domain/group-view.js';
+import { SampleGroups } from '#modules/activity/groups/use-cases/sample-groups.js';
 import { uniqueName } from '../../support/client.js';
 import { foreignKafka, stuckConsumer } from '../../support/kafka-groups.js';
 import { ModuleApp, startModules, testBed } from '../../support/module-app.js';

@@ -8,8 +8,8 @@ import {
   subscriptionKinds,
   type SubscriptionState,
 } from '#model/subscriptions/subscription-state.js';
-import { GetFate } from '#modules/activity/use-cases/fate/get-fate.js';
-import { OpenWaits } from '#modules/activity/use-cases/fate/open-waits.js';
+import { GetFate } from '#modules/activity/events/use-cases/get-fate.js';
+import { OpenWaits } from '#modules/activity/events/use-cases/open-waits.js';
 import { consumers } from '../../e2e/support/consumers.js';
 import { publishLabels } from '../../e2e/support/webhooks.js';
 import { eventually } from '../../support/eventually.js';

@@ -10,7 +10,7 @@ import { encodePageCursor } from '#lib/collections/paging.js';
 import { newUid } from '#lib/entities/ids.js';
 import { messageId } from '#model/events/message-id.js';
 import type { TopicState } from '#model/topics/topic-state.js';
-import { BlockFilters } from '#modules/activity/reading/block-filters.js';
+import { BlockFilters } from '#modules/activity/lookups/reading/block-filters.js';
 import { expire } from '../../support/expire.js';
 import { ModuleApp, startModules, testBed } from '../../support/module-app.js';
 

@@ -5,7 +5,7 @@ import * as fc from 'fast-check';
 import { acceptAll } from '#kits/publishing/domain/accept-event.js';
 import { MAX_BODY_BYTES } from '#kits/publishing/event-routes.js';
 import { parseJsonEventBytes } from '#model/events/codec/json-format.js';
-import { encodeEvent } from '../../../packages/client/src/events.js';
+import { encodeEvent } from '../../../packages/client/src/events/events.js';
 import { cases } from '../../support/property-cases.js';
 
 /** @returns 'added', or the code of a refusal that wrote nothing */

@@ -210,5 +210,5 @@ export const otherPublishers = {
     'It serves the ways of ingest, and drops the repeats of all.',
   'ingest/use-cases/publish-each-event.ts': 'It serves the REST way of ingest, event by event.',
   'ingest/use-cases/store-entries.ts': 'It serves the ways of the other modules.',
-  'activity/use-cases/notifications/send-notifications.ts': 'No user chooses these events.',
+  'activity/notifications/use-cases/send-notifications.ts': 'No user chooses these events.',
 };

@@ -14,9 +14,17 @@ import {
 } from 'react-aria-components/DatePicker';
 import { Dialog, Heading } from 'react-aria-components/Dialog';
 import { I18nProvider } from 'react-aria-components/I18nProvider';
-import type { DateTimeFieldProps } from './date-time-field';
+import type { FieldTexts } from './fields';
 import { Icon } from './icon';
 import { Note } from './select';
+
+/** The properties of `DateTimeField`. */
+export interface DateTimeFieldProps extends FieldTexts {
+  /** A time in the browser's zone, as `toLocalInput` writes it, or empty. */
+  value: string;
+  onChange: (value: string) => void;
+  required?: boolean;
+}
 
 /** English with the year first, like all other times on the pages. */
 const LOCALE = 'en-CA';

@@ -1,13 +1,5 @@
 import { lazy, Suspense } from 'react';
-import type { FieldTexts } from './fields';
-
-/** The properties of `DateTimeField`. */
-export interface DateTimeFieldProps extends FieldTexts {
-  /** A time in the browser's zone, as `toLocalInput` writes it, or empty. */
-  value: string;
-  onChange: (value: string) => void;
-  required?: boolean;
-}
+import type { DateTimeFieldProps } from './date-picker';
 
 // The calendar is half as large as all other primitives together, and few pages have one.
 const DatePicker = lazy(() => import('./date-picker'));

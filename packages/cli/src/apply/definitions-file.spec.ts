@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 
 import { startCommand } from '../../../../test/support/command-line.js';
-import type { Host } from '../session.js';
+import type { Host } from '../host.js';
 import { parseDefinitions } from './definitions-file.js';
 
 const parse = (text: string, env = {}) => parseDefinitions('m.yaml', text, env);

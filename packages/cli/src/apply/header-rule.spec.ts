@@ -1,5 +1,6 @@
+import type { State } from './change.js';
 import type { Definitions, TopicDefinition } from './definitions.js';
-import { plan, type State } from './plan.js';
+import { plan } from './plan.js';
 
 const ignore = { cloudEventsHeaders: 'ignore' } as const;
 const trust = { cloudEventsHeaders: 'trust' } as const;

@@ -1,8 +1,8 @@
 /** The effect of a topic's `"cloudEventsHeaders": "ignore"` on a plan. Pure. */
 import { topicsOf } from '../topics-of.js';
+import type { Change } from './change.js';
 import type { Definitions, Fault } from './definitions.js';
 import { isPostponed } from './order.js';
-import type { Change } from './plan.js';
 
 /** The difference with which a topic begins or ceases to ignore headers. */
 const switchOf = ({ differences = [] }: Change) =>

@@ -6,18 +6,9 @@ import { hasWaitingEvents } from '../commands/scheduled-events.js';
 import { codeOf, unless } from '../failure.js';
 import { entriesOf, type Session } from '../session.js';
 import { topicsOf } from '../topics-of.js';
+import type { Change, Dependent, Dependents, Rehearsal, Rejection, State } from './change.js';
 import type { Definitions } from './definitions.js';
-import {
-  isSurplus,
-  isSurplusTopic,
-  type Change,
-  type Dependent,
-  type DependentKind,
-  type Dependents,
-  type Rehearsal,
-  type Rejection,
-  type State,
-} from './plan.js';
+import { isSurplus, isSurplusTopic, type DependentKind } from './plan.js';
 
 const TOPIC = '/v1/topics/{topic}';
 const TENANT = '/v1/tenants/{id}';

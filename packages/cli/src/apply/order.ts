@@ -1,5 +1,5 @@
 /** The order of a plan's changes. Pure. */
-import type { Change, Difference, State } from './plan.js';
+import type { Change, Difference, State } from './change.js';
 
 /** The change of a topic's `retentionSeconds`; undefined: it stays. */
 export const retentionChangeOf = (change: Change): Difference | undefined =>

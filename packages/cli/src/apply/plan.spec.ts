@@ -1,5 +1,6 @@
+import type { Rejection, State } from './change.js';
 import type { Definitions } from './definitions.js';
-import { plan, withRejections, type Permissions, type Rejection, type State } from './plan.js';
+import { plan, withRejections, type Permissions } from './plan.js';
 
 const topic = (name: string, more = {}) => ({
   name,

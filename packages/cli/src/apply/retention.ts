@@ -1,5 +1,5 @@
+import type { Change } from './change.js';
 import type { Fault } from './definitions.js';
-import type { Change } from './plan.js';
 
 const limitOf = (value: unknown) => (typeof value === 'number' && value >= 0 ? value : Infinity);
 

@@ -1,14 +1,9 @@
 import type { Command } from 'commander';
 
+import type { Change, Difference } from '../apply/change.js';
 import { parseDefinitions, type DefinitionsFile } from '../apply/definitions-file.js';
 import { makeChange, readState, rejectionsOf } from '../apply/installation.js';
-import {
-  plan,
-  withRejections,
-  type Change,
-  type Difference,
-  type Permissions,
-} from '../apply/plan.js';
+import { plan, withRejections, type Permissions } from '../apply/plan.js';
 import { lowerRetentions } from '../apply/retention.js';
 import { codeOf, Failure, failureOf } from '../failure.js';
 import { readInput } from '../input-file.js';

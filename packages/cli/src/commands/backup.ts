@@ -1,8 +1,9 @@
 import type { Command } from 'commander';
 
 import { Failure } from '../failure.js';
+import type { Host } from '../host.js';
 import type { BackupCommands, BackupOutcome, BackupProgress } from '../server.js';
-import type { GlobalOptions, Host } from '../session.js';
+import type { GlobalOptions } from '../session.js';
 import { examples, printable, size } from '../text.js';
 import { notEmpty, refuseOptionsOfClients } from './serve.js';
 

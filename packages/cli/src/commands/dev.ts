@@ -12,8 +12,9 @@ import { envFile, isInUse, portFor, serverEnvironment, textIn } from '../dev/env
 import { Feed, type FailedAttempt } from '../dev/feed.js';
 import { followDefinitions } from '../dev/followed-file.js';
 import { Failure, failureOf } from '../failure.js';
+import type { Host } from '../host.js';
 import { findServer } from '../server.js';
-import { Session, type Host } from '../session.js';
+import { Session } from '../session.js';
 import { examples } from '../text.js';
 import { addSettings, refuseOptionsOfClients } from './serve.js';
 

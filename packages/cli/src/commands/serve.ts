@@ -1,7 +1,7 @@
 import { InvalidArgumentError, Option, type Command } from 'commander';
 
 import { Failure } from '../failure.js';
-import type { Host } from '../session.js';
+import type { Host } from '../host.js';
 import { examples } from '../text.js';
 
 /** Each option only sets a variable, which the server checks. Secrets have no option. */

@@ -1,9 +1,9 @@
 import type { Command } from 'commander';
 
 import { codeOf, Failure } from '../failure.js';
+import type { Host } from '../host.js';
 import { readInput } from '../input-file.js';
 import { secretIn } from '../secrets.js';
-import type { Host } from '../session.js';
 import { httpUrl } from '../values.js';
 
 /** The options with a webhook's credentials. None takes a secret, because other users can see options. */

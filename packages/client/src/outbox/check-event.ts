@@ -3,8 +3,8 @@
  * to the server, but a committed row would block its key. A test compares them with the server's.
  */
 import { requireThat } from '../errors.js';
-import { eventInvalid, NOT_TEXT } from '../events.js';
-import { isInt32 } from '../job-options.js';
+import { eventInvalid, NOT_TEXT } from '../events/events.js';
+import { isInt32 } from '../events/job-options.js';
 import { byteLength } from '../runtime.js';
 
 /** Millrace's limit for a request, less the brackets of a batch. */

@@ -1,12 +1,12 @@
 /** Schedules and cancels events through the outbox. ADR 279 explains how they stay in order. */
 import type { Query } from '../database.js';
 import { requireThat, type MillraceError } from '../errors.js';
-import type { NewEvent } from '../events.js';
+import type { NewEvent } from '../events/events.js';
+import { timingOf, type Timing } from '../events/timing.js';
 import type { Millrace } from '../millrace.js';
 import { known } from '../options.js';
 import { byteLength } from '../runtime.js';
 import type { Attempts } from '../signals.js';
-import { timingOf, type Timing } from '../timing.js';
 import { checkEvent, isDateTime } from './check-event.js';
 import type { Row, Statements } from './sql.js';
 

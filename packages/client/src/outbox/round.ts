@@ -1,8 +1,8 @@
 /** Publishes the rows that a relay has taken, and decides what each failure leads to. */
 import { messageOf, requireThat, type MillraceError } from '../errors.js';
-import type { NewEvent } from '../events.js';
-import { GIVES_UP, onAbort, within, type Attempts } from '../signals.js';
+import type { NewEvent } from '../events/events.js';
 import { outsideContext } from '../runtime.js';
+import { GIVES_UP, onAbort, within, type Attempts } from '../signals.js';
 import type { Reminder } from './reminders.js';
 import type { Row } from './sql.js';
 

@@ -1,9 +1,9 @@
-import type { Connection } from '../connection.js';
 import { allow, MillraceError } from '../errors.js';
+import type { Connection } from '../http/connection.js';
+import { QUEUE, SUBSCRIPTION, TOPIC } from '../http/paths.js';
+import { NO_TOPIC } from '../http/request-errors.js';
+import { NO_QUERY, routesOf } from '../http/routes.js';
 import type { components } from '../openapi.generated.js';
-import { QUEUE, SUBSCRIPTION, TOPIC } from '../paths.js';
-import { NO_TOPIC } from '../request-errors.js';
-import { NO_QUERY, routesOf } from '../routes.js';
 import { sleep } from '../signals.js';
 
 type Definition = components['schemas']['PutSubscriptionBody'];

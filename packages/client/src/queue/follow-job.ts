@@ -1,10 +1,10 @@
-import type { Connection } from '../connection.js';
 import { MillraceError } from '../errors.js';
-import { addressOf, type Ref } from '../handle.js';
+import type { Connection } from '../http/connection.js';
+import { addressOf, type Ref } from '../http/handle.js';
+import { QUEUE } from '../http/paths.js';
 import { known } from '../options.js';
-import { QUEUE } from '../paths.js';
 import { sleep } from '../signals.js';
-import { tokenOf } from '../watch.js';
+import { tokenOf } from '../streams/watch.js';
 import type { Job } from './job.js';
 
 export const JOB = `${QUEUE}/jobs/{item}`;

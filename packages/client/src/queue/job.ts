@@ -1,7 +1,7 @@
 /** The shapes of a job: as you add it, and as Millrace returns it. */
 import { requireThat } from '../errors.js';
-import type { AnyEvents } from '../event-map.js';
-import type { NewEvent } from '../events.js';
+import type { AnyEvents } from '../events/event-map.js';
+import type { NewEvent } from '../events/events.js';
 import type { components } from '../openapi.generated.js';
 
 /** The types in a map from job types to their data. Without a map, any text. */

@@ -1,4 +1,4 @@
-import type { CloudEvent, MessageKey } from '../events.js';
+import type { CloudEvent, MessageKey } from '../events/events.js';
 
 /** An event of a webhook. The payload `standard` has only type, time, key, chain and data. */
 export type WebhookEvent<Data = unknown> = Partial<CloudEvent<Data>> &

@@ -1,5 +1,5 @@
-import { withCause } from '../cause.js';
 import { logError, messageOf, MillraceError } from '../errors.js';
+import { withCause } from '../events/cause.js';
 import { known } from '../options.js';
 import type { WebhookMessage } from './messages.js';
 import {

@@ -1,7 +1,7 @@
 import { MillraceError, requireThat } from '../errors.js';
-import type { AnyEvents, NewEventOf } from '../event-map.js';
-import type { Message, Published } from '../events.js';
-import type { PublishOptions } from '../publisher.js';
+import type { AnyEvents, NewEventOf } from '../events/event-map.js';
+import type { Message, Published } from '../events/events.js';
+import type { PublishOptions } from '../publish/publisher.js';
 
 /** A job as its handler gets it. */
 export interface QueueMessage<Data = unknown> extends Message<Data> {

@@ -1,4 +1,4 @@
-import type { Connection } from '../connection.js';
+import type { Connection } from '../http/connection.js';
 import { after } from '../signals.js';
 import type { Received, Receiver } from './receiver.js';
 

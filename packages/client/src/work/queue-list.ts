@@ -1,8 +1,14 @@
 import { requireThat, type Logger } from '../errors.js';
-import type { Queue } from '../queue/queue.js';
+import type { CallOptions } from '../http/handle.js';
+import type { QueueSettings } from '../queue/ensure-queue.js';
 import type { QueueMessage } from './handler.js';
 
-type Handle = Pick<Queue, 'id' | 'ensure'> & Partial<Pick<Queue, 'settings'>>;
+/** What a worker needs of a queue's handle. */
+interface Handle {
+  readonly id: string;
+  readonly settings?: QueueSettings;
+  ensure(options?: CallOptions): Promise<void>;
+}
 
 /** One queue or several: each a handle, or the name of a queue that exists. */
 export type WorkQueues = string | Handle | readonly (string | Handle)[];

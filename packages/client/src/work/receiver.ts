@@ -1,6 +1,6 @@
-import type { Connection } from '../connection.js';
 import type { MillraceError } from '../errors.js';
-import { QUEUE } from '../paths.js';
+import type { Connection } from '../http/connection.js';
+import { QUEUE } from '../http/paths.js';
 import { hostAndPid } from '../runtime.js';
 import { after } from '../signals.js';
 import { Alarm } from './alarm.js';

@@ -1,7 +1,7 @@
-import type { Call, Connection } from '../connection.js';
 import { MillraceError } from '../errors.js';
-import { QUEUE } from '../paths.js';
-import { unexpectedResponse } from '../request-errors.js';
+import type { Call, Connection } from '../http/connection.js';
+import { QUEUE } from '../http/paths.js';
+import { unexpectedResponse } from '../http/request-errors.js';
 import { nextTurn } from '../signals.js';
 import type { ResultEntry } from './result.js';
 

@@ -1,7 +1,7 @@
-import type { Connection } from '../connection.js';
 import { MillraceError, requireThat } from '../errors.js';
+import { inContextOf } from '../events/trace.js';
+import type { Connection } from '../http/connection.js';
 import { after, nextTurn, onAbort } from '../signals.js';
-import { inContextOf, publishFor, type Publishes } from '../trace.js';
 import { Alarm } from './alarm.js';
 import { causedByAbort, settlementFor } from './failure.js';
 import type { QueueMessage, RunningWorker } from './handler.js';
@@ -11,6 +11,7 @@ import { checked, type WorkOptions } from './options.js';
 import { OverdueHandlers } from './overdue-handlers.js';
 import { FOLLOWERS_PER_PREFETCH, START_WITHIN_MS } from './prefetch.js';
 import { Priorities } from './priorities.js';
+import { publishFor, type Publishes } from './publish-for.js';
 import { listOf, warnIfUngrouped, type WorkQueue, type WorkQueues } from './queue-list.js';
 import { Receiver, WAIT_WITH_ACKS_SECONDS, type Received } from './receiver.js';
 import { entryOf, errorEntry, valueDropped, type ResultEntry } from './result.js';

@@ -5,7 +5,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 import { definedPartOf, type Definitions } from '../../../cli/src/apply/definitions.js';
 import { unless } from '../../../cli/src/failure.js';
-import { entriesOf, Session, type Host } from '../../../cli/src/session.js';
+import type { Host } from '../../../cli/src/host.js';
+import { entriesOf, Session } from '../../../cli/src/session.js';
 import type { Addresses } from '../options.js';
 import { define } from './definitions.js';
 import type { ResetProxy } from './reset-proxy.js';

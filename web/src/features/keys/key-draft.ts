@@ -1,6 +1,6 @@
 import type { Schemas } from '../../api/client';
 import { fromLocalInput } from '../../lib/format';
-import type { Scope } from '../session/session';
+import type { Scope } from '../session/abilities';
 
 /** The form of a new key, as typed. */
 export interface KeyDraft {

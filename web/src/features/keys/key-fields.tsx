@@ -1,5 +1,5 @@
 import { Checkbox, Notice, DateTimeField, TextField } from '../../components';
-import type { Scope } from '../session/session';
+import type { Scope } from '../session/abilities';
 import { idFault, type KeyDraft } from './key-draft';
 
 const SCOPES: Record<Scope, string> = {

@@ -1,5 +1,5 @@
 import { Badge, Chip, Time } from '../../components';
-import type { Session } from '../session/session';
+import type { Session } from '../session/abilities';
 import type { Key } from './queries';
 
 /** The scopes of a key. */

@@ -1,4 +1,9 @@
-import type { Scope, Session } from './session';
+import type { Schemas } from '../../api/client';
+
+/** The key that is signed in, and its rights. */
+export type Session = Schemas['SessionView'];
+/** A right of a key. */
+export type Scope = Session['scopes'][number];
 
 const INSPECTING = ['inspect', 'browse', 'operate'] as const;
 

@@ -1,11 +1,6 @@
 import { queryOptions, useSuspenseQuery } from '@tanstack/react-query';
-import { api, type Schemas } from '../../api/client';
-import { abilitiesOf, type Abilities } from './abilities';
-
-/** The key that is signed in, and its rights. */
-export type Session = Schemas['SessionView'];
-/** A right of a key. */
-export type Scope = Session['scopes'][number];
+import { api } from '../../api/client';
+import { abilitiesOf, type Abilities, type Session } from './abilities';
 
 /** The browser's session, or null. The rights of a key never change, so it is read once. */
 export const sessionQuery = queryOptions({

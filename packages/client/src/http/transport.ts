@@ -1,0 +1,137 @@
+/**
+ * The two ways to send a request and read its whole response. `node:http` takes a third of the
+ * processor time of `fetch` (docs/design/node-client.md).
+ */
+import type { Agent, IncomingMessage } from 'node:http';
+
+import { byteLength, hostProcess } from '../runtime.js';
+
+/** The part of `fetch` that the client uses. */
+export type Fetch = (url: string, init: RequestInit) => Promise<Response>;
+
+/** A request that is ready to be sent. */
+export interface Outgoing {
+  /** The address of Millrace. */
+  readonly url: string;
+  /** The encoded path and query below `url`. */
+  readonly path: string;
+  readonly method: string;
+  readonly headers: Record<string, string>;
+  readonly body: string | undefined;
+}
+
+/** The part of a response that the client uses. The console's `fetch` has its own `json`. */
+export interface Reply extends Pick<Response, 'ok' | 'status' | 'json' | 'text'> {
+  readonly headers: { get(name: 'content-type' | 'retry-after'): string | null | undefined };
+}
+
+/**
+ * Sends a request once. It may throw, but never calls back before it returns. Only its first
+ * callback counts.
+ * @returns a function that cancels the request
+ */
+export type Transport = (
+  request: Outgoing,
+  onReply: (reply: Reply) => void,
+  onError: (error: unknown) => void,
+) => () => void;
+
+/** Follows no redirect, which would turn a POST into a GET that succeeds. */
+export const fetchOnce = (send: Fetch, { url, path, ...init }: Outgoing, signal?: AbortSignal) =>
+  send(url + path, { ...init, signal, redirect: 'manual' });
+
+const overFetch =
+  (send: Fetch): Transport =>
+  (request, onReply, onError) => {
+    const limit = new AbortController();
+    fetchOnce(send, request, limit.signal).then(onReply, onError);
+    return () => limit.abort();
+  };
+
+/** Below the 5 s after which the servers of Node and Apache close an idle connection. */
+const IDLE_MS = 4_000;
+
+/** All clients share one for each protocol. An idle connection keeps no process alive. */
+const pools: Record<string, { readonly agent: Agent; usedAt: number }> = {};
+
+function targetOf(url: string) {
+  const { protocol, hostname, port, pathname } = new URL(url);
+  const http = hostProcess()!.getBuiltinModule(protocol === 'https:' ? 'https' : 'http');
+  const pool = (pools[protocol] ??= {
+    agent: new http.Agent({ keepAlive: true, timeout: IDLE_MS }),
+    usedAt: 0,
+  });
+  const host = hostname.replaceAll(/[[\]]/g, '');
+  return { url, http, pool, host, port, prefix: pathname.replace(/\/$/, '') };
+}
+
+const replyOf = ({ statusCode: status = 0, headers }: IncomingMessage, text: string): Reply => ({
+  ok: status >= 200 && status < 300,
+  status,
+  headers: { get: (name) => headers[name] },
+  json: async () => JSON.parse(text),
+  text: async () => text,
+});
+
+let lastTarget: ReturnType<typeof targetOf> | undefined;
+
+const overNodeHttp: Transport = ({ url, path, method, headers, body }, onReply, onError) => {
+  if (lastTarget?.url !== url) lastTarget = targetOf(url);
+  const { http, pool, host, port, prefix } = lastTarget;
+  const { agent } = pool;
+  // A frozen process, as in AWS Lambda, has seen neither its timers nor the end of its connections.
+  if (Date.now() - pool.usedAt > IDLE_MS)
+    for (const socket of Object.values(agent.freeSockets).flat()) socket?.destroy();
+  // Some firewalls refuse a request without it.
+  headers['user-agent'] ??= 'node';
+  if (body !== undefined) headers['content-length'] = `${byteLength(body)}`;
+  const request = http.request({
+    agent,
+    hostname: host,
+    port,
+    method,
+    path: prefix + path,
+    headers,
+  });
+  request.on('error', onError).on('response', (response) => {
+    const parts: Buffer[] = [];
+    response.on('error', onError).on('data', (part: Buffer) => parts.push(part));
+    response.on('end', () => {
+      pool.usedAt = Date.now();
+      onReply(
+        replyOf(response, (parts.length === 1 ? parts[0]! : Buffer.concat(parts)).toString()),
+      );
+      // A server that refuses a large body may never read the rest of it.
+      if (!request.writableFinished) request.destroy();
+    });
+  });
+  request.end(body);
+  return () => request.destroy();
+};
+
+/** Node's own `fetch`. A mock, or the `fetch` of another runtime, does not load Node's undici. */
+const nodeFetch =
+  hostProcess() && /internal\/deps\/undici/.test(`${globalThis.fetch}`) ? fetch : null;
+const DISPATCHERS = [2, 1].map((version) => Symbol.for(`undici.globalDispatcher.${version}`));
+let plainAgent: object | undefined;
+
+/** Whether undici's global dispatcher has no proxy, interceptor or setting, such as a certificate. */
+function isDispatcherPlain(): boolean {
+  const globals = globalThis as Record<symbol, Record<PropertyKey, object> | undefined>;
+  const agent = globals[DISPATCHERS[0]!] ?? globals[DISPATCHERS[1]!];
+  if (!agent || agent === plainAgent) return true;
+  const { name, prototype } = agent.constructor;
+  if (name !== 'Agent' || agent['dispatch'] !== prototype.dispatch) return false;
+  const key = Object.getOwnPropertySymbols(agent).find((own) => own.description === 'options');
+  if (!key || Object.values(agent[key]!).some((value) => value && value !== Infinity)) return false;
+  plainAgent = agent;
+  return true;
+}
+
+/**
+ * Chooses the transport for one request. Whatever the application has done to `fetch` must hold for
+ * our requests too.
+ * @param own the application's option `fetch`
+ */
+export const transportFor = (own: Fetch | undefined): Transport =>
+  !own && fetch === nodeFetch && isDispatcherPlain() ? overNodeHttp : overFetch(own ?? fetch);

@@ -1,0 +1,93 @@
+import { Inject, Injectable, type OnModuleDestroy } from '@nestjs/common';
+import type { ConfigType } from '@nestjs/config';
+
+import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
+import { ClusterInspector } from '#kafka/client/inspect/cluster-inspector.js';
+import { topicsState } from '#kafka/contracts/catalog.contracts.js';
+import type { StateIndex } from '#kafka/transport/state/state-index.js';
+import type { StateTable } from '#kafka/transport/state/state-table.js';
+import { InjectStateTable } from '#kafka/transport/tokens.js';
+import { TransportUnavailable } from '#kafka/transport/transport.errors.js';
+import { kafkaConfig } from '#lib/config/kafka.config.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
+import type { ChosenGroups, GroupInfo, ListedGroup } from '#model/log/cluster-info.js';
+import type { TopicState } from '#model/topics/topic-state.js';
+import type { TopicReading } from '../domain/group-progress.js';
+import { topicsOf } from '../domain/watched-group.js';
+
+/** Consumer groups as Kafka describes them now. */
+export interface GroupsReading extends Omit<ChosenGroups, 'groups'> {
+  readonly now: number;
+  /** Each chosen group, by its registered topics. Undefined: Kafka has returned no offsets for one. */
+  readonly groups: readonly {
+    readonly group: GroupInfo;
+    readonly topics: ReadonlyMap<string, TopicReading | undefined>;
+  }[];
+}
+
+/** Asks Kafka for consumer groups, and for the bounds of the registered topics that they read. */
+@Injectable()
+export class GroupReadings implements OnModuleDestroy {
+  /** When this process last learnt of a new topic, in Unix milliseconds. */
+  registeredAt = 0;
+  private readonly inspector: ClusterInspector;
+  private readonly byName: StateIndex<TopicState>;
+
+  constructor(
+    @Inject(CLOCK) private readonly clock: Clock,
+    @Inject(EVENT_LOG) private readonly log: EventLog,
+    @Inject(kafkaConfig.KEY) private readonly kafka: ConfigType<typeof kafkaConfig>,
+    @InjectStateTable(topicsState) private readonly topics: StateTable<TopicState>,
+  ) {
+    this.inspector = new ClusterInspector(kafka);
+    this.byName = topics.indexBy(({ name }) => name);
+    topics.onChange((_, topic, previous) => {
+      if (topic && !previous) this.registeredAt = clock.now().getTime();
+    });
+  }
+
+  /** Whether a group is one of this installation's. */
+  isOwn({ id }: ListedGroup): boolean {
+    return id.startsWith(this.kafka.prefix);
+  }
+
+  /**
+   * @param choose picks the groups to read
+   * @param formerTopics those of a group to read although it shows no sign of them now
+   * @throws LogUnavailable, TransportUnavailable
+   */
+  async read(
+    choose: (listed: readonly ListedGroup[]) => readonly ListedGroup[],
+    formerTopics: (id: string) => readonly string[] = () => [],
+  ): Promise<GroupsReading> {
+    // Otherwise this process could forget the groups of a new topic that another one has found.
+    if (!(await this.topics.caughtUp()))
+      throw new TransportUnavailable('The table of topics is behind.');
+    const found = await this.inspector.someGroups(choose);
+    const registered = found.groups.map((group) => {
+      const names = new Set([...topicsOf(group), ...formerTopics(group.id)]);
+      return { group, names: [...names].filter((name) => this.byName.get(name)).sort() };
+    });
+    // After the commits, so that no commit is newer than its partition's end.
+    const all = [...new Set(registered.flatMap(({ names }) => names))];
+    const [allStarts, allEnds] = await Promise.all([
+      this.log.admin.offsetsOfTopics(all, 'earliest'),
+      this.log.admin.offsetsOfTopics(all, 'latest'),
+    ]);
+    const now = this.clock.now().getTime();
+    const groups = registered.map(({ group, names }) => {
+      const readings = names.map((topic) => {
+        const [starts, ends] = [allStarts.get(topic), allEnds.get(topic)];
+        const isKnown = ends !== undefined && starts?.topicId === ends.topicId;
+        return [topic, isKnown ? { group, topic, starts, ends, now } : undefined] as const;
+      });
+      return { group, topics: new Map(readings) };
+    });
+    return { ...found, groups, now };
+  }
+
+  /** Closes early, so that the shutdown does not wait for a request to a frozen broker. */
+  onModuleDestroy(): void {
+    this.inspector.close();
+  }
+}

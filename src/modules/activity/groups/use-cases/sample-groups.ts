@@ -1,0 +1,225 @@
+import { Inject, Injectable, Logger } from '@nestjs/common';
+import type { ConfigType } from '@nestjs/config';
+
+import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { StateIndex } from '#kafka/transport/state/state-index.js';
+import type { StateTable } from '#kafka/transport/state/state-table.js';
+import { StateTables } from '#kafka/transport/state/state-tables.js';
+import { InjectStateTable } from '#kafka/transport/tokens.js';
+import { EventSampler } from '#kits/subscriptions/health/event-sampler.js';
+import { CachedReading } from '#lib/async/cached-reading.js';
+import { TaskRunner } from '#lib/async/task-runner.js';
+import { notificationsConfig } from '#lib/config/notifications.config.js';
+import { messageOf } from '#lib/errors/message-of.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
+import type { ListedGroup } from '#model/log/cluster-info.js';
+import { cutOverReasons, type SubscriptionState } from '#model/subscriptions/subscription-state.js';
+import { SendNotifications } from '../../notifications/use-cases/send-notifications.js';
+import {
+  assess,
+  BREAK_MS,
+  follow,
+  isDeserted,
+  unread,
+  waitingIn,
+  type GroupTrouble,
+  type TopicProgress,
+} from '../domain/group-progress.js';
+import { viewOf } from '../domain/group-view.js';
+import {
+  GroupSearch,
+  importanceOf,
+  MAX_WATCHED,
+  newsOf,
+  sentenceOf,
+  uidOfGroup,
+  unlisted,
+  type WatchedGroup,
+} from '../domain/watched-group.js';
+import { GroupStore, type GroupChange, type StoredGroup } from '../persistence/group.store.js';
+import { GroupReadings, type GroupsReading } from '../reading/group-readings.js';
+
+const EVERY_MS = 15_000;
+
+/** The groups of registered topics at one time. */
+export interface GroupSample {
+  /** Unix milliseconds. */
+  readonly at: number;
+  readonly groups: readonly WatchedGroup[];
+  /** The uids of the muted groups. */
+  readonly muted: ReadonlySet<string>;
+  /** Sentences on what Kafka has not returned. */
+  readonly omissions: readonly string[];
+}
+
+const TOO_MANY = `Groups are missing. Millrace watches ${MAX_WATCHED}, and prefers the active ones.`;
+
+/**
+ * Samples the consumer groups of registered topics, assesses them, and raises their notifications.
+ * Every process does so, and the first to store a change wins (ADR 333).
+ */
+@Injectable()
+export class SampleGroups {
+  /** Takes a sample. */
+  readonly reading: CachedReading<GroupSample>;
+  /** The last successful sample. It stays while Kafka or Postgres is away. */
+  last: GroupSample | undefined;
+  private readonly logger = new Logger('ConsumerGroups');
+  private readonly search = new GroupSearch();
+  private readonly replacing: StateIndex<SubscriptionState>;
+  private readonly stuckMs: number;
+  private readonly everyMs: number;
+  private watchedSince = 0;
+
+  constructor(
+    @Inject(CLOCK) private readonly clock: Clock,
+    @Inject(notificationsConfig.KEY) settings: ConfigType<typeof notificationsConfig>,
+    @InjectStateTable(subscriptionsState) subscriptions: StateTable<SubscriptionState>,
+    private readonly tables: StateTables,
+    private readonly kafka: GroupReadings,
+    private readonly sampler: EventSampler,
+    private readonly store: GroupStore,
+    private readonly notifications: SendNotifications,
+    tasks: TaskRunner,
+  ) {
+    this.stuckMs = settings.groupStuckSeconds * 1_000;
+    this.everyMs = Math.min(EVERY_MS, this.stuckMs / 4);
+    this.replacing = subscriptions.indexBy(({ kind, settings: queue }) =>
+      kind === 'queue' ? (queue.replacesGroup ?? undefined) : undefined,
+    );
+    this.reading = new CachedReading(() => this.execute(), {
+      clock,
+      onError: (error) => this.logger.warn(`They cannot be sampled now: ${messageOf(error)}`),
+    });
+    tasks.add({
+      name: 'Sampling consumer groups',
+      pauseMs: () => this.everyMs,
+      run: () => this.reading.fresh(),
+    });
+  }
+
+  /** @throws LogUnavailable, TransportUnavailable, DatabaseUnavailable */
+  private async execute(): Promise<GroupSample> {
+    await this.tables.complete();
+    // The rows come first, so that older facts of Kafka cannot replace newer ones.
+    const [rows, muted] = await Promise.all([this.store.all(), this.store.muted()]);
+    const stored = new Map(rows.map((row) => [row.group.id, row]));
+    const reading = await this.kafka.read(
+      (listed) => this.choose(listed, stored),
+      (id) => stored.get(id)?.group.topics.map(({ topic }) => topic) ?? [],
+    );
+    const { now, listed } = reading;
+    if (Math.abs(now - (this.last?.at ?? 0)) > BREAK_MS) this.watchedSince = now;
+    const isListed = new Set(listed.map(({ id }) => id));
+    const isComplete = reading.omissions.every(({ part }) => part !== 'groups');
+    const graceMs = Math.min(BREAK_MS, this.stuckMs);
+    const missing = rows
+      .filter(({ group }) => !isListed.has(group.id))
+      .flatMap(({ group }) => unlisted(group, isComplete, graceMs, now) ?? []);
+    const found = [...(await this.assessAll(reading, stored)), ...missing];
+    const rankOf = (group: WatchedGroup) => 2 * importanceOf(group) + Number(stored.has(group.id));
+    const groups = found.sort((one, other) => rankOf(other) - rankOf(one)).slice(0, MAX_WATCHED);
+    const kept = new Set(groups.map(({ id }) => id));
+    const dropped = rows.flatMap(({ group }) =>
+      kept.has(group.id) ? [] : { ...group, topics: [] },
+    );
+    const changes = [...groups, ...dropped].flatMap(
+      (group) => changeOf(group, stored.get(group.id), muted, now) ?? [],
+    );
+    for (const incident of await this.store.save(changes)) {
+      this.logger[incident.trouble ? 'warn' : 'log'](sentenceOf(incident));
+      this.notifications.soon();
+    }
+    const omissions = reading.omissions.map(({ detail }) => detail);
+    if (groups.length === MAX_WATCHED) omissions.push(TOO_MANY);
+    return (this.last = { at: now, groups, muted, omissions });
+  }
+
+  private choose(listed: readonly ListedGroup[], stored: ReadonlyMap<string, StoredGroup>) {
+    const foreign = listed.filter((group) => !this.kafka.isOwn(group));
+    const now = this.clock.now().getTime();
+    const dueBefore = Math.max(now - this.everyMs, this.kafka.registeredAt);
+    const others = foreign.filter(({ id }) => !stored.has(id));
+    return [
+      ...foreign.filter(({ id }) => stored.has(id)),
+      ...this.search.next(others, dueBefore, now),
+    ];
+  }
+
+  /** The groups that read a registered topic, in their new states. */
+  private async assessAll(
+    { groups, now }: GroupsReading,
+    stored: ReadonlyMap<string, StoredGroup>,
+  ): Promise<WatchedGroup[]> {
+    const followed = groups.map(({ group, topics }) => {
+      const known = stored.get(group.id)?.group;
+      const steps = [...topics].map(([topic, reading]) => {
+        const before = known?.topics.find((each) => each.topic === topic);
+        return { topic, before, progress: reading && follow(before, reading) };
+      });
+      return { group, announced: known?.announced ?? null, steps };
+    });
+    const waiting = followed
+      .flatMap(({ steps }) => steps)
+      .flatMap(({ topic, before, progress }) =>
+        progress ? waitingIn(progress, before).map((standing) => ({ topic, standing })) : [],
+      );
+    await this.sampler.sample(waiting, [], now);
+    const { stuckMs, watchedSince } = this;
+    const hasLeft = (progress: TopicProgress) =>
+      isDeserted(progress, now, stuckMs) &&
+      progress.partitions.every(({ commit }) => commit === null);
+    return followed.flatMap(({ group: { id, type }, announced, steps }) => {
+      const topics = steps.flatMap(({ topic, before, progress }) => {
+        if (progress === undefined) return before ? unread(before, now) : [];
+        if (hasLeft(progress)) return [];
+        const [isReplaced, retention] = [
+          this.isReplaced(id, topic),
+          this.sampler.retentionOf(topic),
+        ];
+        return assess(progress, before, { now, stuckMs, watchedSince, isReplaced, retention });
+      });
+      return topics.length === 0 ? [] : { id, isShared: type === 'share', topics, announced };
+    });
+  }
+
+  /** During a cut-over and after a hand-back, the topic is still the group's. */
+  private isReplaced(id: string, topic: string): boolean {
+    return this.replacing
+      .all(id)
+      .some(
+        (queue) =>
+          queue.topic === topic && !cutOverReasons.some((reason) => reason === queue.reason),
+      );
+  }
+}
+
+/** The row and the notification for a group's new state; undefined: nothing has changed. */
+function changeOf(
+  found: WatchedGroup,
+  stored: StoredGroup | undefined,
+  muted: ReadonlySet<string>,
+  now: number,
+): GroupChange | undefined {
+  const { id } = found;
+  const { uid, version } = stored ?? { uid: uidOfGroup(id), version: 0 };
+  const news = newsOf(found, muted.has(uid));
+  if (news === undefined) {
+    const isSame = JSON.stringify(found) === JSON.stringify(stored?.group);
+    return isSame ? undefined : { uid, version, group: found, incident: undefined };
+  }
+  const about = { uid, group: id, at: new Date(now).toISOString() };
+  if (news === 'recovered') {
+    const group = { ...found, announced: null };
+    return { uid, version, group, incident: { ...about, type: 'group.recovered' } };
+  }
+  const announced = news.state as GroupTrouble;
+  const { topic, message, lag, stoppedAt } = viewOf(
+    { id, owner: 'other', muted: false },
+    news,
+    now,
+  );
+  const trouble = { topic, message, lag, stoppedAt };
+  const incident = { ...about, type: `group.${announced}`, trouble } as const;
+  return { uid, version, group: { ...found, announced }, incident };
+}
