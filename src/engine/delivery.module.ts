@@ -23,12 +23,12 @@ import { FailureGroupStore } from './persistence/failure-group.store.js';
 import { FailureRateStore } from './persistence/failure-rate.store.js';
 import { laneTables } from './persistence/lane-tables.js';
 import { LimitReportStore } from './persistence/limit-reports.js';
+import { ManualRetryStore } from './persistence/manual-retry.store.js';
 import { NewDeadLetters } from './persistence/new-dead-letters.js';
 import { PendingTotals } from './persistence/pending-totals.js';
 import { AVOID_TABLE_SCANS } from './persistence/plans.js';
 import { ProgressQueries } from './persistence/progress-queries.js';
 import { RateBucketStore } from './persistence/rate-buckets.js';
-import { RedriveStore } from './persistence/redrive.store.js';
 import { RequestedRetryStore } from './persistence/requested-retries.js';
 import { RowSweep } from './persistence/row-sweep.js';
 import { SeekStore } from './persistence/seeks.js';
@@ -58,7 +58,7 @@ const stores = [
   PendingTotals,
   ProgressQueries,
   RateBucketStore,
-  RedriveStore,
+  ManualRetryStore,
   RequestedRetryStore,
   RowSweep,
   SeekStore,

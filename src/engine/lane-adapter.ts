@@ -13,7 +13,7 @@ import { CLOCK, type Clock } from '#lib/time/clock.js';
 import type { OperationState } from '#model/deliveries/delivery-shapes.js';
 import type { DeliveryStatus, EventPosition } from '#model/deliveries/delivery-status.js';
 import { flowSettingsOf, type SubscriptionState } from '#model/subscriptions/subscription-state.js';
-import { waitsIn, type StoredFloods } from './core/floods/flood.js';
+import { waitsIn, type StoredOverflow } from './core/overflow/overflow-range.js';
 import {
   DELIVERY_LIMITS,
   DELIVERY_OPTIONS,
@@ -23,7 +23,7 @@ import {
   type StatsSource,
 } from './delivery-module.options.js';
 import { DeliveryProcess } from './delivery-process.js';
-import { unpackFloods } from './persistence/lanes.js';
+import { unpackOverflow } from './persistence/lanes.js';
 import { LimitReportStore } from './persistence/limit-reports.js';
 import { SeekStore } from './persistence/seeks.js';
 import type { DeliveryLimits } from './runtime/delivery-engine.js';
@@ -94,8 +94,8 @@ export class LaneAdapter implements KindAdapter<LaneStatusRow> {
     return this.delivery.saveResults(events);
   }
 
-  readsLog({ floods }: LaneStatusRow): boolean {
-    return Boolean(floods);
+  readsLog({ overflow }: LaneStatusRow): boolean {
+    return Boolean(overflow);
   }
 
   async statusOf(
@@ -103,13 +103,19 @@ export class LaneAdapter implements KindAdapter<LaneStatusRow> {
     position: EventPosition,
     row: LaneStatusRow,
   ): Promise<DeliveryStatus> {
-    const flood = row.floods
-      ? await this.waitIn(unpackFloods(row.floods), subscription, position)
+    const overflowRange = row.overflow
+      ? await this.waitIn(unpackOverflow(row.overflow), subscription, position)
       : undefined;
     const policy = this.policies.policyOf(subscription);
     return laneStatus(
-      { subscription, policy, position, isInFlood: !!flood, now: this.clock.now().getTime() },
-      { ...row, awaitedLimit: row.awaitedLimit ?? flood?.limit },
+      {
+        subscription,
+        policy,
+        position,
+        isInOverflow: !!overflowRange,
+        now: this.clock.now().getTime(),
+      },
+      { ...row, awaitedLimit: row.awaitedLimit ?? overflowRange?.limit },
     );
   }
 
@@ -118,11 +124,15 @@ export class LaneAdapter implements KindAdapter<LaneStatusRow> {
    * so it reads the event.
    * @throws LogUnavailable, DatabaseUnavailable
    */
-  private async waitIn(floods: StoredFloods, { uid }: SubscriptionState, position: EventPosition) {
-    if (!waitsIn(floods, position.offset)) return undefined;
+  private async waitIn(
+    overflow: StoredOverflow,
+    { uid }: SubscriptionState,
+    position: EventPosition,
+  ) {
+    if (!waitsIn(overflow, position.offset)) return undefined;
     const record = await findRecord(this.log, position, READ_WITHIN_MS);
     const event = record && ReadEvent.of(record).grouped;
-    if (!waitsIn(floods, position.offset, event)) return undefined;
+    if (!waitsIn(overflow, position.offset, event)) return undefined;
     const groups = await this.limitReports.groups(uid, position);
     return { limit: event && limitAmong(groups, event) };
   }

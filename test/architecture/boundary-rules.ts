@@ -81,11 +81,11 @@ export const boundaryRules: readonly IForbiddenRuleType[] = [
     comment: "A lane's parts and its rules meet in LaneRule. Only the class Lane names a rule.",
     severity: 'error',
     from: {
-      path: '^src/engine/core/(delivery|lane/|limits/|floods/|debounce/)',
+      path: '^src/engine/core/(delivery|lane/|limits/|overflow/|debounce/)',
       pathNot: SPEC,
     },
     to: {
-      path: '^src/engine/core/(floods|debounce)/',
+      path: '^src/engine/core/(overflow|debounce)/',
       pathNot: '^src/engine/core/$1',
     },
   },

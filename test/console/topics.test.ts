@@ -1,8 +1,8 @@
 import type { Page } from 'playwright-core';
 
 import { uniqueName, type Published } from '../support/client.js';
+import { reachesDeliveries } from '../support/event-deliveries.js';
 import { eventually } from '../support/eventually.js';
-import { reachesFate } from '../support/fate.js';
 import { untilMatches } from '../support/until-passes.js';
 import {
   expectGoodLooks,
@@ -275,7 +275,7 @@ describe('an event', () => {
     const stream = await millrace.createStream(topic);
     for (const hook of [failing, dead]) hook.respond(() => ({ status: 500, body: HOSTILE }));
     const [first, second] = await publishAll(millrace, topic, [opened, opened]);
-    await reachesFate(millrace, first!, failing.id, { attempts: [{}, {}] });
+    await reachesDeliveries(millrace, first!, failing.id, { attempts: [{}, {}] });
 
     const page = await harness.open(pathOf(second!));
     await shows(page, failing.id, 'Open the earlier event');
@@ -315,7 +315,7 @@ describe('an event', () => {
       data: { currency: 'EUR', total: 99.5, order },
     }));
     const [sought] = await publishAll(millrace, topic, orders);
-    await reachesFate(millrace, sought!, failing.id, { state: 'retrying', attempts: [{}] });
+    await reachesDeliveries(millrace, sought!, failing.id, { state: 'retrying', attempts: [{}] });
     // The payloads of other tests may contain the number.
     const topics = [topic, await topicWith(numbered(20))];
     const key = await millrace.createKey({ scopes: ['consume', 'manage'], topics });

@@ -1,6 +1,6 @@
 import { moduleNames } from '#model/module-names.js';
 import { freshDatabase, type TestDatabase } from '../support/fresh-database.js';
-import { withFloods } from './support/floods.js';
+import { withOverflow } from './support/floods.js';
 import { RealMillrace } from './support/real-millrace.js';
 import { faultsOfQueues } from './support/workers.js';
 
@@ -43,7 +43,7 @@ describe('queues in two processes of their own', () => {
       };
       const topic = `${signal.toLowerCase()}-${database.name}`;
       const disturb = () => faultsOfQueues(others, topic, endEach, pair);
-      expect(await withFloods(others, `flood-${topic}`, pair, disturb)).toEqual([]);
+      expect(await withOverflow(others, `flood-${topic}`, pair, disturb)).toEqual([]);
     },
     600_000,
   );

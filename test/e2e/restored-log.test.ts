@@ -7,8 +7,8 @@ import { subscriptionKinds } from '#model/subscriptions/subscription-state.js';
 import { readMarks } from '#platform/database/stored-marks.js';
 import { MillraceClient, uniqueName } from '../support/client.js';
 import { createKafkaTopic } from '../support/create-kafka-topic.js';
+import { reachesDeliveries } from '../support/event-deliveries.js';
 import { eventually } from '../support/eventually.js';
-import { reachesFate } from '../support/fate.js';
 import { labelsIn } from '../support/file-rows.js';
 import { startInstallation, type StartedInstallation } from '../support/installation.js';
 import { produce } from '../support/produce.js';
@@ -228,7 +228,7 @@ describe('a log that is compacted', () => {
       return data.map(({ event }) => event.id).join();
     };
     await publishLabels(millrace, topic, 'k1');
-    await reachesFate(millrace, { topic, partition: 0, offset: 0 }, id, {
+    await reachesDeliveries(millrace, { topic, partition: 0, offset: 0 }, id, {
       next: { step: 'file', at: expect.any(String) },
     });
     const freshUntil = Date.now() + FRESH_MS;

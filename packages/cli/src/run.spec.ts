@@ -202,13 +202,13 @@ describe('millrace publish --wait', () => {
       expect(url).not.toContain('/subscriptions');
       if (!url.includes('/waits')) return Response.json({ ...stored, events: [stored] });
       const { waits, waitSeconds } = JSON.parse(init!.body as string);
-      const fate = (state: object) =>
+      const delivery = (state: object) =>
         Response.json({
           data: [{ ...waits[0], ...state, outcomes: [{ subscription, ...state }] }],
         });
-      if (waitSeconds === 0) return fate({ state: 'retrying', error: { message: 'down' } });
+      if (waitSeconds === 0) return delivery({ state: 'retrying', error: { message: 'down' } });
       await told.promise;
-      return fate({ state: 'completed', finished: true });
+      return delivery({ state: 'completed', finished: true });
     };
     const { stdout } = await millrace('publish t {} --wait', { fetch, stderr });
     expect(await told.promise).toBe('Waiting for mail (queue): retrying "down"\n');

@@ -12,9 +12,9 @@ import type { AckResult } from '#model/deliveries/lease-shapes.js';
 import type { RetryOptions } from '#model/events/retry-options.js';
 import type { RecordHeader } from '#model/log/log-record.js';
 import type { Gap } from '#model/log/position.js';
-import type { SlotCounts } from './delays/slot-counts.js';
-import type { StoredFloods } from './floods/flood.js';
-import type { RetryPause } from './retry-schedule.js';
+import type { HashCounts } from './delays/hash-counts.js';
+import type { StoredOverflow } from './overflow/overflow-range.js';
+import type { Backoff } from './retry-schedule.js';
 import type { SettledOffsets } from './settled-offsets.js';
 
 /** Names a partition. The name stays the same if the topic is deleted and created again. */
@@ -134,14 +134,14 @@ interface PendingFields extends PendingName {
   readonly orderKey: Buffer | null;
   readonly tenant?: string | undefined;
   /** Set for a `delayed` row that keeps the order of its key: see `slotOf` and `FreedKey`. */
-  readonly keySlot?: number | undefined;
+  readonly keyHash?: number | undefined;
   readonly attempts: number;
   /** Time of the next attempt; null: none is scheduled. */
   readonly due: number | null;
   /** See `Delivery.timedAt`. */
   readonly timedAt?: number | undefined;
   /** The pause since its last failure; null: it has not failed. */
-  readonly pause: RetryPause | null;
+  readonly backoff: Backoff | null;
   /** Set if a worker has the event. The lease ends at `due`. */
   readonly lease?: LeaseId | undefined;
   /** How many of its leases have expired; undefined: none. */
@@ -163,7 +163,7 @@ export interface PendingWrite extends PendingFields {
   readonly summary: EventSummary | null;
   readonly error: AttemptFault | null;
   /** Where a queue's worker has thrown `error`. */
-  readonly place?: string | undefined;
+  readonly frame?: string | undefined;
   /** Only a queue's dead letter has it. */
   readonly debug?: DebugInfo | undefined;
 }
@@ -233,7 +233,7 @@ export interface LaneRow {
   /** The offsets that the lane has settled beyond its position; null: none are stored. */
   readonly settled: SettledOffsets | null;
   /** Events that still wait in the log, although the lane's position has passed them. */
-  readonly floods?: StoredFloods | undefined;
+  readonly overflow?: StoredOverflow | undefined;
   /** Number of the newest seek; 0: none. */
   readonly seek: number;
   /**
@@ -250,7 +250,7 @@ export interface LaneRow {
   /** Whether the subscription has `delayed` rows. Set only during an acquisition. */
   readonly hasDelayed?: true | undefined;
   /** The number of the lane's `delayed` rows in each key slot, from an acquisition. The lane takes it over. */
-  readonly keySlots?: SlotCounts | undefined;
+  readonly keyHashes?: HashCounts | undefined;
 }
 
 /**
@@ -386,7 +386,10 @@ export interface AcquiredPartition extends PartitionName, LanePage {
 }
 
 /** How many redriven rows a subscription takes now, for each of the partitions that have some. */
-export type RedriveRoom = (uid: string, partitions: readonly PartitionName[]) => readonly number[];
+export type ManualRetryRoom = (
+  uid: string,
+  partitions: readonly PartitionName[],
+) => readonly number[];
 
 /** Stores checkpoints. src/engine/persistence implements it in Postgres. */
 export interface CheckpointStore {
@@ -420,9 +423,9 @@ export interface CheckpointStore {
   /** Whether users may have requested a redrive, retries or a seek, in any partition. Cheap. */
   hasRequests(): Promise<boolean>;
   /** Takes these partitions' resent rows, and as many redriven ones as have room, by offset. */
-  takeRedriven(
+  takeManualRetries(
     partitions: readonly PartitionName[],
-    roomOf: RedriveRoom,
+    roomOf: ManualRetryRoom,
   ): Promise<readonly PendingRecord[]>;
   /** Operations with unfinished requested retries in these partitions. */
   retryOperations(partitions: readonly PartitionName[]): Promise<readonly string[]>;

@@ -3,7 +3,7 @@ import type { KeptRecord, PendingName, PendingRecord } from './checkpoint.js';
 import { isAhead } from './clock-steps.js';
 import type { DeliveryState } from './delivery-state.js';
 import { ListLinks } from './list-links.js';
-import { postpone, type RetryPause } from './retry-schedule.js';
+import { postpone, type Backoff } from './retry-schedule.js';
 import { withoutSeek } from './stored-states.js';
 
 /**
@@ -74,7 +74,7 @@ export class Delivery extends ListLinks<Delivery> {
   /** When its last attempt started, in monotonic milliseconds. */
   startedAt = -Infinity;
   /** Rises with the order in which its lane has taken deliveries; 0: it waits to be taken. */
-  place = 0;
+  sequence = 0;
   /** Failed attempts. */
   attempts = 0;
   #due: number | null = null;
@@ -85,7 +85,7 @@ export class Delivery extends ListLinks<Delivery> {
    */
   earlyAt: number | 'used' | null = null;
   /** The pause since the last failed attempt, if known. */
-  pause: RetryPause | null = null;
+  backoff: Backoff | null = null;
   /** Why the last attempt failed. */
   error: AttemptFault | null = null;
 
@@ -256,10 +256,10 @@ export class Delivery extends ListLinks<Delivery> {
   }
 
   /** Begins the pause before a retry. `LaneOrder.wait` then sets its end. */
-  beginPause(pause: RetryPause, now: number | null): void {
-    this.pause = pause;
+  beginBackoff(backoff: Backoff, now: number | null): void {
+    this.backoff = backoff;
     // A paused queue dates its retries back, and a message without a handler has `since` at its end.
-    this.#timedAt = Math.min(pause.since, now ?? Infinity);
+    this.#timedAt = Math.min(backoff.since, now ?? Infinity);
     this.earlyAt = null;
   }
 
@@ -276,7 +276,7 @@ export class Delivery extends ListLinks<Delivery> {
 
   /** Moves the pause before its retry, because the subscription was paused for that long. */
   postponeRetry(byMs: number): void {
-    this.pause &&= postpone(this.pause, byMs);
+    this.backoff &&= postpone(this.backoff, byMs);
     this.#timedAt &&= this.#timedAt + byMs;
     if (this.#state !== 'retrying' && this.#due !== null) this.#due += byMs;
   }
@@ -295,7 +295,7 @@ export class Delivery extends ListLinks<Delivery> {
     const hasTime = stored.state === 'redrive' ? stored.attempts > 0 : stored.state !== 'parked';
     this.#due = hasTime ? stored.due : null;
     this.#timedAt = hasTime ? (stored.timedAt ?? null) : null;
-    this.pause = stored.pause;
+    this.backoff = stored.backoff;
     this.operationId = stored.operationId;
   }
 
@@ -308,7 +308,7 @@ export class Delivery extends ListLinks<Delivery> {
     if (this.due === null || !isAhead(this.timedAt, now)) return false;
     const byMs = now - this.timedAt!;
     this.reschedule(Math.max(0, this.due + byMs), now);
-    this.pause &&= postpone(this.pause, byMs);
+    this.backoff &&= postpone(this.backoff, byMs);
     if (typeof this.earlyAt === 'number') this.earlyAt += byMs;
     return true;
   }

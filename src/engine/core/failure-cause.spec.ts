@@ -1,4 +1,4 @@
-import { patternOf, placeOf } from './failure-cause.js';
+import { patternOf, throwSiteOf } from './failure-cause.js';
 
 // test/e2e/library-errors.slow.test.ts has the errors of real libraries for Node.
 describe('the pattern of a message', () => {
@@ -57,5 +57,5 @@ describe('the place of an error', () => {
       'at pay (b.py)',
     ],
     ['E\n    at /a.js:1:1\nCaused by: No 7\n    at /b.js:1:1', 'No *\nat b.js\nat a.js'],
-  ])('in %j is %j', (stack, place) => expect(placeOf(stack, 'E')).toBe(place));
+  ])('in %j is %j', (stack, frame) => expect(throwSiteOf(stack, 'E')).toBe(frame));
 });

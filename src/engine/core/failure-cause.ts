@@ -89,10 +89,10 @@ export function patternOf(message: string, given?: number): [status: number | nu
 
 const shortened = (text: string): string => text.slice(0, PATTERN_LENGTH).replace(/\p{Cs}$/u, '');
 
-/** The cause of a failure. @param place from `placeOf` */
-export function causeOf({ code, message, status }: AttemptFault, place?: string): FailureCause {
+/** The cause of a failure. @param frame from `throwSiteOf` */
+export function causeOf({ code, message, status }: AttemptFault, frame?: string): FailureCause {
   const cause = [code, ...patternOf(message, status)] as const;
-  return place === undefined ? cause : [...cause, place];
+  return frame === undefined ? cause : [...cause, frame];
 }
 
 const NODE_FRAME = /^ {4}at (?:async )?(?:([^(]+) \()?([^(].*):\d+:\d+\)?$/;
@@ -120,7 +120,7 @@ function frameOf(stack: string): string | undefined {
  * Where an error and its causes were thrown, by a stack trace of Node or Python. It begins with the
  * innermost cause if only the trace names that.
  */
-export function placeOf(stack: string, message: string): string | undefined {
+export function throwSiteOf(stack: string, message: string): string | undefined {
   const chain = stack.split('\nCaused by: ');
   const isCauseHidden = chain.length > 1 && !CAUSED_BY.test(message);
   const cause = isCauseHidden ? patternOf(chain.at(-1)!.split(/\n\s{1,4}at /)[0]!)[1] : undefined;

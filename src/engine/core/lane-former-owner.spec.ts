@@ -20,7 +20,7 @@ describe('a lane whose former owner had settled events beyond its position', () 
       subscriptionUid: 'uid',
       topicId: 'topic',
       ordered: () => false,
-      schedule: () => ({ pausesMs: [], jitter: 0 }),
+      schedule: () => ({ backoffsMs: [], jitter: 0 }),
       budget: new PendingBudget(10).share(),
       limits: defaultLaneLimits,
       summarise: () => ({ messageId: '', eventId: '', source: '', type: '', key: null }),

@@ -94,7 +94,7 @@ const FOUND: readonly (readonly [string, Partial<SimulationOptions>, string])[] 
   [
     'a dead letter is redriven before its lane learns that it was stored',
     {},
-    'catchUp publish readLive send refuse begin apply refuseToStore redriveAll takeRedriven',
+    'catchUp publish readLive send refuse begin apply refuseToStore redriveAll takeManualRetries',
   ],
   [
     'the lane does not wait for a dropped event that is resent',
@@ -220,9 +220,9 @@ describe('a lane keeps its promises', () => {
     }
     const failedAt = simulation.now;
     expect(simulation.lane.nextDue).toBe(failedAt + 300);
-    const pauses = [[20], [9_000, 1], []];
-    const due = pauses.map((pausesMs) => {
-      simulation.reschedule(...pausesMs);
+    const backoffs = [[20], [9_000, 1], []];
+    const due = backoffs.map((backoffsMs) => {
+      simulation.reschedule(...backoffsMs);
       const before = simulation.lane.nextDue;
       simulation.crash();
       expect(simulation.lane.nextDue).toBe(before);

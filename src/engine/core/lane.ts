@@ -6,7 +6,6 @@ import { LaneDebounce } from './debounce/lane-debounce.js';
 import { LaneDelays, type DelayOptions } from './delays/lane-delays.js';
 import type { Delivery } from './delivery.js';
 import { FailureBound } from './failure-bound.js';
-import { LaneFloods } from './floods/lane-floods.js';
 import { LaneCheckpoints } from './lane/lane-checkpoints.js';
 import { LaneContents } from './lane/lane-contents.js';
 import { LaneJournal } from './lane/lane-journal.js';
@@ -19,6 +18,7 @@ import { LaneReading } from './lane/lane-reading.js';
 import { LaneRows } from './lane/lane-rows.js';
 import { LaneRules } from './lane/lane-rules.js';
 import type { LaneLimiter } from './limits/lane-limiter.js';
+import { LaneOverflow } from './overflow/lane-overflow.js';
 import { FormerlySettled } from './settled-offsets.js';
 
 /** The options of a lane and of its rules. */
@@ -39,7 +39,7 @@ export class Lane {
   readonly outcomes: LaneOutcomes;
   readonly checkpoints: LaneCheckpoints;
   readonly limits: LaneLimiter;
-  readonly floods: LaneFloods;
+  readonly overflow: LaneOverflow;
   readonly delays: LaneDelays;
   protected readonly debounce: LaneDebounce;
   protected readonly bound: FailureBound;
@@ -82,7 +82,7 @@ export class Lane {
 
     const { position, journal, order, rows, contents, outcomes } = this;
     this.parts = { kind, position, journal, rules, order, rows, contents, outcomes };
-    this.floods = new LaneFloods(options, this.parts, {
+    this.overflow = new LaneOverflow(options, this.parts, {
       admit: (offer, readAt) => this.admit(offer, readAt),
       needsEachEvent: () => this.debounce.bursts.isOn,
       isFull: () => this.debounce.stopsReading,
@@ -90,16 +90,16 @@ export class Lane {
     });
     this.debounce = new LaneDebounce(options, this.parts, {
       catchesUp: () => this.wantsMore,
-      feeds: (before) => this.floods.wantsFeeding(before),
+      feeds: (before) => this.overflow.wantsFeeding(before),
     });
     const { bursts } = this.debounce;
     this.delays = new LaneDelays(options, this.parts, {
       take: (delivery) => this.debounce.takeBurst(delivery),
-      isFull: () => this.debounce.stopsReading || this.floods.stopsReading,
+      isFull: () => this.debounce.stopsReading || this.overflow.stopsReading,
       put: (delivery, burst) => bursts.add(delivery, burst),
     });
     this.bound = new FailureBound(options, position);
-    rules.all.push(this.floods, this.debounce, this.delays, this.bound);
+    rules.all.push(this.overflow, this.debounce, this.delays, this.bound);
     budget.exempt = () => order.held.withRow.size + bursts.rows + this.delays.recalled.size;
     if (row === undefined) journal.rowMoved();
   }
@@ -128,7 +128,7 @@ export class Lane {
 
   /** Takes an event from the live or the catch-up reader. */
   offer(offer: Offer, readAt: number): void {
-    if (this.floods.isOn) this.floods.offer(offer, readAt);
+    if (this.overflow.isOn) this.overflow.offer(offer, readAt);
     else this.admit(offer, readAt);
   }
 
@@ -138,14 +138,14 @@ export class Lane {
     const present = deliveries.find(stored);
     if (present?.state === 'deferring') this.delays.reenter(present);
     this.contents.restore(stored, readAt);
-    this.floods.restored(stored);
+    this.overflow.restored(stored);
     this.bound.note(stored);
     const delivery = deliveries.find(stored);
     if (delivery !== undefined && stored.lease === undefined) this.delays.admit(delivery);
   }
 
   /** Takes a row that a user has redriven or resent. It may have to follow deferred ones of its key. */
-  redrive(stored: PendingRecord, readAt: number): void {
+  addManualRetry(stored: PendingRecord, readAt: number): void {
     const present = this.contents.deliveries.find(stored);
     const isNew = present === undefined || present.state === 'deferring';
     this.restore(stored, readAt);
@@ -188,7 +188,7 @@ export class Lane {
 
   /** Reads again from `offset`. Settled events before `settledBefore` are not delivered again. */
   jump(offset: number, reason: BehindReason, settledBefore: number): void {
-    this.floods.cut(settledBefore);
+    this.overflow.cut(settledBefore);
     if (settledBefore < Infinity) this.delays.readsAgain(settledBefore);
     this.reading.jump(offset, reason, settledBefore);
   }
@@ -197,7 +197,7 @@ export class Lane {
   useFilter(filterRevision: number, from: number, liveOffset: number): void {
     if (filterRevision === this.position.filterRevision) return;
     this.position.filterRevision = filterRevision;
-    this.floods.cut(from);
+    this.overflow.cut(from);
     this.position.formerlySettled = this.position.formerlySettled?.before(from);
     this.journal.rowMoved();
     this.reading.holdAfter(from, liveOffset);
@@ -270,7 +270,7 @@ export class Lane {
   wholeRow(floor: number): LaneRow | undefined {
     const readsFrom = Math.min(floor, this.position.fromOffset ?? floor);
     const isWhole =
-      this.checkpoints.isIdle && this.floods.isEmpty && !this.contents.skipsFrom(readsFrom);
+      this.checkpoints.isIdle && this.overflow.isEmpty && !this.contents.skipsFrom(readsFrom);
     return isWhole && this.delays.keys.isEmpty ? this.checkpoints.row(readsFrom) : undefined;
   }
 
@@ -297,7 +297,7 @@ export class Lane {
     if (this.debounce.switchOn()) this.goBehind(this.position.reason ?? 'full', liveOffset);
     this.outcomes.reschedule();
     this.debounce.reschedule();
-    this.floods.trackAll();
+    this.overflow.trackAll();
   }
 
   /** Stops sending and the retry clocks, because the subscription is paused or disabled. */

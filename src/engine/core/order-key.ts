@@ -52,8 +52,8 @@ export function keyOf(orderKey: string): string {
   return isUnique(key) ? key.slice(0, key.indexOf(END)) : key;
 }
 
-const SLOTS = 65_536;
-const SLOTS_OF_A_TENANT = 2_048;
+const HASHES = 65_536;
+const HASHES_OF_A_TENANT = 2_048;
 
 /** FNV-1a with 32 bits. */
 function hashOf(text: string): number {
@@ -67,15 +67,15 @@ function hashOf(text: string): number {
  * Maps an order key to one of two billion slots, which are all negative. Rows store their slot, so a
  * change of this function must still find the old ones.
  */
-export const slotOf = (orderKey: string): number => hashOf(orderKey) | (1 << 31);
+export const keyHashOf = (orderKey: string): number => hashOf(orderKey) | (1 << 31);
 
-const folded = (hash: number): number => (hash ^ (hash >>> 16)) & (SLOTS - 1);
+const folded = (hash: number): number => (hash ^ (hash >>> 16)) & (HASHES - 1);
 
 /** The slot in a row that 0.1.0 has written: one of 65,536, which a million keys would fill. */
-export function formerSlotOf(orderKey: string): number {
+export function formerKeyHashOf(orderKey: string): number {
   const hash = folded(hashOf(orderKey));
   if (!orderKey.startsWith(MARK)) return hash;
-  return folded(hashOf(`${hash % SLOTS_OF_A_TENANT}${orderKey.slice(0, orderKey.indexOf(END))}`));
+  return folded(hashOf(`${hash % HASHES_OF_A_TENANT}${orderKey.slice(0, orderKey.indexOf(END))}`));
 }
 
 /** An event with the tenant and the key that limits apply to. */

@@ -12,10 +12,10 @@ export function unpackLeases(acquired: AcquiredPartition): AcquiredPartition {
   if (stored === undefined || !lanes.some(({ leases }) => leases?.length)) return acquired;
   const { topicId } = stored;
   const pending = [...acquired.pending];
-  const places = groupBy(pending.keys(), (at) => pending[at]!.subscriptionUid);
+  const indexes = groupBy(pending.keys(), (at) => pending[at]!.subscriptionUid);
   for (const { subscriptionUid, leases = [] } of lanes) {
     const rows = new Map<number, number>();
-    for (const at of places.get(subscriptionUid) ?? [])
+    for (const at of indexes.get(subscriptionUid) ?? [])
       if (pending[at]!.topicId === topicId) rows.set(pending[at]!.offset, at);
     for (const { lease, until: due, since: firstDeliveredAt, events } of leases) {
       for (const [offset, key, tenant = tenantOf(key)] of events) {
@@ -31,7 +31,7 @@ export function unpackLeases(acquired: AcquiredPartition): AcquiredPartition {
         };
         const attempt = {
           attempts: 0,
-          pause: null,
+          backoff: null,
           lease,
           due,
           firstDeliveredAt,

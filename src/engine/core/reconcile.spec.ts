@@ -45,7 +45,7 @@ const pending = fc
   )
   .map((all) =>
     all.map((one): PendingRecord => {
-      const rest = { orderKey: null, attempts: 0, due: null, pause: null, operationId: null };
+      const rest = { orderKey: null, attempts: 0, due: null, backoff: null, operationId: null };
       return { ...partition, ...rest, ...one } as PendingRecord;
     }),
   );
@@ -264,7 +264,7 @@ describe('an acquisition', () => {
 
   it('detects a truncated log by a stored row alone', () => {
     const log = { topicId: 'now', startOffset: 0, endOffset: 12, epochEnd: undefined };
-    const rest = { orderKey: null, attempts: 1, due: null, pause: null, operationId: null };
+    const rest = { orderKey: null, attempts: 1, due: null, backoff: null, operationId: null };
     const row = { ...partition, ...rest, subscriptionUid: 'live', topicId: 'now', offset: 14 };
     const found = reconcileWithLog(storedOf({ pending: [{ ...row, state: 'retry' }] }), log);
     expect(found).toMatchObject({
@@ -277,7 +277,7 @@ describe('an acquisition', () => {
 
   it('does not mistake a resent event past the read offsets for a truncation', () => {
     const log = { topicId: 'now', startOffset: 0, endOffset: 30, epochEnd: 12 };
-    const rest = { orderKey: null, attempts: 0, due: null, pause: null, operationId: 'o' };
+    const rest = { orderKey: null, attempts: 0, due: null, backoff: null, operationId: 'o' };
     const row = { ...partition, ...rest, subscriptionUid: 'live', topicId: 'now', offset: 20 };
     const found = reconcileWithLog(storedOf({ pending: [{ ...row, state: 'redrive' }] }), log);
     expect(found).toMatchObject({ floor: 10, gaps: [] });

@@ -6,7 +6,7 @@ import type {
   LaneRow,
   PendingRecord,
 } from './checkpoint.js';
-import { floodsBefore, rangeOf } from './floods/flood.js';
+import { overflowBefore, rangeOf } from './overflow/overflow-range.js';
 import { settledBefore } from './settled-offsets.js';
 import { coveredRow } from './sleeping-lane.js';
 
@@ -55,7 +55,7 @@ const everyLane = ({ lanes, covered }: Pick<ReconciledState, 'lanes' | 'covered'
 /** The topic was recreated: all lanes start at its first offset. */
 function recreated({ stored, lanes, covered, pending }: Known): ReconciledState {
   const offsetOf = (lane: LaneRow): number =>
-    Math.min(lane.fromOffset ?? stored.floor, rangeOf(lane.floods?.all ?? []).from);
+    Math.min(lane.fromOffset ?? stored.floor, rangeOf(lane.overflow?.all ?? []).from);
   return {
     floor: 0,
     leaderEpoch: -1,
@@ -65,7 +65,7 @@ function recreated({ stored, lanes, covered, pending }: Known): ReconciledState 
       fromOffset: null,
       reason: null,
       settled: null,
-      floods: undefined,
+      overflow: undefined,
     })),
     covered,
     pending,
@@ -95,7 +95,7 @@ const cutLane = (lane: LaneRow, end: number): LaneRow => ({
   ...lane,
   fromOffset: lane.fromOffset === null ? null : Math.min(lane.fromOffset, end),
   settled: lane.settled && settledBefore(lane.settled, end),
-  floods: floodsBefore(lane.floods, end),
+  overflow: overflowBefore(lane.overflow, end),
 });
 
 /**

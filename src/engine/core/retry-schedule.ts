@@ -1,13 +1,13 @@
 /** When failed attempts are repeated. Pure: the caller passes times and random numbers. */
 export interface RetrySchedule {
   /** Milliseconds before the second, third, … attempt. No attempt follows after the last one. */
-  readonly pausesMs: readonly number[];
+  readonly backoffsMs: readonly number[];
   /** Share of a pause that is added at random, 0 to 1. */
   readonly jitter: number;
 }
 
 /** These times determine when the next attempt is due. They are Unix milliseconds. */
-export interface RetryPause {
+export interface Backoff {
   /** When the last attempt failed. */
   readonly since: number;
   /** End of the pause that the receiver asked for; null: it asked for none. */
@@ -15,7 +15,7 @@ export interface RetryPause {
 }
 
 /** A pause and its end. */
-export interface PauseWithEnd extends RetryPause {
+export interface BackoffWithEnd extends Backoff {
   readonly due: number;
 }
 
@@ -32,16 +32,16 @@ export const notBeforeOf = (now: number, retryAfterMs: number): number | null =>
  * @param attempts made so far, at least 1
  * @param random 0 to 1
  */
-export function pauseAfter(
+export function backoffAfter(
   schedule: RetrySchedule,
   attempts: number,
   now: number,
   { random, retryAfterMs = 0 }: { readonly random: number; readonly retryAfterMs?: number },
-): PauseWithEnd | undefined {
-  const pauseMs = schedule.pausesMs[attempts - 1];
-  if (pauseMs === undefined) return undefined;
+): BackoffWithEnd | undefined {
+  const backoffMs = schedule.backoffsMs[attempts - 1];
+  if (backoffMs === undefined) return undefined;
   const notBefore = notBeforeOf(now, retryAfterMs);
-  const due = Math.max(now + pauseMs * (1 + schedule.jitter * random), notBefore ?? 0);
+  const due = Math.max(now + backoffMs * (1 + schedule.jitter * random), notBefore ?? 0);
   return { since: now, notBefore, due };
 }
 
@@ -52,18 +52,18 @@ export function pauseAfter(
  * @param attempts that failed, at least 1
  */
 export function dueUnder(
-  { pausesMs, jitter }: RetrySchedule,
+  { backoffsMs, jitter }: RetrySchedule,
   attempts: number,
-  { since, notBefore, due }: PauseWithEnd,
+  { since, notBefore, due }: BackoffWithEnd,
 ): number {
-  const pauseMs = pausesMs[attempts - 1] ?? 0;
-  const earliest = Math.max(since + pauseMs, notBefore ?? 0);
-  const latest = Math.max(since + pauseMs * (1 + jitter), notBefore ?? 0);
+  const backoffMs = backoffsMs[attempts - 1] ?? 0;
+  const earliest = Math.max(since + backoffMs, notBefore ?? 0);
+  const latest = Math.max(since + backoffMs * (1 + jitter), notBefore ?? 0);
   return Math.min(Math.max(due, earliest), latest);
 }
 
 /** Moves a pause, because the retry clocks were stopped. */
-export const postpone = ({ since, notBefore }: RetryPause, byMs: number): RetryPause => ({
+export const postpone = ({ since, notBefore }: Backoff, byMs: number): Backoff => ({
   since: since + byMs,
   notBefore: notBefore === null ? null : notBefore + byMs,
 });

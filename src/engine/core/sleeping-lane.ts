@@ -32,15 +32,15 @@ export const obeys = (row: LaneRow, { halted, filterRevision }: Definition): boo
 /**
  * Whether a lane without deliveries and pending records has nothing to read or to remember.
  * @param floor the partition's stored floor
- * @param rests whether the lane belongs to a queue that nobody asks, and so may stay behind
+ * @param mayStopReading whether the lane belongs to a queue that nobody asks, and so may stay behind
  */
-export function maySleep(row: LaneRow, floor: number, rests = false): boolean {
+export function maySleep(row: LaneRow, floor: number, mayStopReading = false): boolean {
   const { fromOffset, haltedAt, settled } = row;
-  if (row.floods !== undefined || row.batches?.length || row.keySlots) return false;
+  if (row.overflow !== undefined || row.batches?.length || row.keyHashes) return false;
   // Nobody asks a webhook for its events, so its subscriber must wait for the rows that become due.
-  if (row.hasDelayed && !rests) return false;
+  if (row.hasDelayed && !mayStopReading) return false;
   if (haltedAt !== null) return fromOffset !== null;
-  if (fromOffset !== null) return rests;
+  if (fromOffset !== null) return mayStopReading;
   // Settled events beyond the floor may be read again, and only the lane knows to skip them.
   return (settled?.until ?? 0) <= floor;
 }

@@ -82,7 +82,7 @@ export function deliveryHandlers(requests: DeliveryRequests): Type {
 
     @HandlesRequest(requests.redrive)
     redrive(@Payload() request: RedriveRequest): Promise<OperationState> {
-      return this.deliverAgain.redrive(request);
+      return this.deliverAgain.retryDeadLetters(request);
     }
 
     @HandlesRequest(requests.countRedrive)

@@ -21,7 +21,7 @@ import {
   type PartitionCheckpoint,
   type PartitionName,
   type PendingRecord,
-  type RedriveRoom,
+  type ManualRetryRoom,
   type StoredRetry,
   type StoredSeek,
 } from '../core/checkpoint.js';
@@ -47,7 +47,7 @@ import {
   retireLost,
   shiftRetries,
   takePending,
-  takeRedriven,
+  takeManualRetries,
 } from './pending-records.js';
 import { pendingWithFloors, storePending } from './pending-writes.js';
 import { FOLLOW_INDEXES } from './plans.js';
@@ -144,9 +144,9 @@ export class PostgresCheckpointStore implements CheckpointStore {
    * Returns nothing for partitions that another store has acquired since. After a failed call, rows
    * that were taken but are still `redrive` are returned again.
    */
-  async takeRedriven(
+  async takeManualRetries(
     partitions: readonly PartitionName[],
-    roomOf: RedriveRoom = (_, lanes) => lanes.map(() => ROWS_PER_STATEMENT),
+    roomOf: ManualRetryRoom = (_, lanes) => lanes.map(() => ROWS_PER_STATEMENT),
   ): Promise<readonly PendingRecord[]> {
     const owned = partitions.flatMap((partition) => {
       const ownerEpoch = this.epochs.get(nameOf(partition));
@@ -156,7 +156,7 @@ export class PostgresCheckpointStore implements CheckpointStore {
     const again = owned.filter((each) => this.unanswered.has(nameOf(each)));
     const portions = await portionsOf(this.dataSource, owned, roomOf);
     for (const each of owned) this.unanswered.add(nameOf(each));
-    const taken = await takeRedriven(this.dataSource.manager, portions, again);
+    const taken = await takeManualRetries(this.dataSource.manager, portions, again);
     for (const each of owned) this.unanswered.delete(nameOf(each));
     return taken;
   }

@@ -84,7 +84,7 @@ export async function unblockFirstRows(
   changes: readonly Pick<PartitionCheckpoint, 'topic' | 'partition' | 'writes' | 'freedKeys'>[],
 ): Promise<void> {
   const keys = changes.flatMap(({ topic, partition, writes, freedKeys = [] }) =>
-    [...freedKeys, ...writes.filter(({ keySlot }) => keySlot !== undefined)].map(
+    [...freedKeys, ...writes.filter(({ keyHash }) => keyHash !== undefined)].map(
       ({ subscriptionUid, orderKey }, at) => ({
         subscriptionUid,
         topic,
@@ -146,7 +146,12 @@ function delayedRowOf({ postponedMs, ...columns }: DelayedColumns): DelayedRow {
   const row = pendingRecordOf(columns);
   if (postponedMs === 0) return row;
   const timedAt = row.timedAt && row.timedAt + postponedMs;
-  return { ...row, timedAt, due: row.due! + postponedMs, pause: postpone(row.pause!, postponedMs) };
+  return {
+    ...row,
+    timedAt,
+    due: row.due! + postponedMs,
+    backoff: postpone(row.backoff!, postponedMs),
+  };
 }
 
 /** The rows that a search may return. No index fits the test of partitions, so none misleads a plan. */
@@ -157,7 +162,7 @@ const IS_SEARCHED = `e.subscription_uid = $1 AND e.state = 'delayed' AND NOT e.b
 const SEARCHED = `pending_records e WHERE ${IS_SEARCHED}`;
 const SINCE = 'coalesce(e.waits_since, e.due)';
 /** The longest pause of the schedule `$7` after each number of attempts. */
-const PAUSES = `(SELECT attempts::int, ms * interval '1 millisecond' AS pause
+const BACKOFFS = `(SELECT attempts::int, ms * interval '1 millisecond' AS backoff
   FROM unnest($7::float8[]) WITH ORDINALITY AS s (ms, attempts)) AS s`;
 const NOT_HELD = '(e.not_before > $3) IS NOT TRUE';
 
@@ -175,8 +180,8 @@ const REASONS = [
   // Their waits began before the clock went back.
   `SELECT id FROM ${SEARCHED} AND e.timed_at > $3 ORDER BY e.timed_at`,
   // The last two find the retries that `dueUnder` moves forward.
-  `SELECT id FROM ${PAUSES}, LATERAL (
-     SELECT id FROM ${SEARCHED} AND e.attempts = s.attempts AND ${SINCE} <= $3 - s.pause
+  `SELECT id FROM ${BACKOFFS}, LATERAL (
+     SELECT id FROM ${SEARCHED} AND e.attempts = s.attempts AND ${SINCE} <= $3 - s.backoff
        AND ${NOT_HELD} ORDER BY ${SINCE} LIMIT $4) AS shortened`,
   `SELECT id FROM ${SEARCHED} AND e.attempts > cardinality($7) AND ${SINCE} <= $3 AND ${NOT_HELD}
    ORDER BY e.attempts, ${SINCE}`,
@@ -189,9 +194,9 @@ const inTurns = (reason: string): string =>
 const dueRows = (reasons: readonly string[]): string => `
   SELECT * FROM (SELECT least(
     (SELECT due FROM ${SEARCHED} AND e.due > $3::timestamptz ORDER BY e.due LIMIT 1),
-    (SELECT min(since + pause) FROM ${PAUSES}, LATERAL (
+    (SELECT min(since + backoff) FROM ${BACKOFFS}, LATERAL (
       SELECT ${SINCE} AS since FROM ${SEARCHED} AND e.attempts = s.attempts
-        AND ${SINCE} > $3 - s.pause ORDER BY ${SINCE} LIMIT 1) AS first)) AS next) AS later
+        AND ${SINCE} > $3 - s.backoff ORDER BY ${SINCE} LIMIT 1) AS first)) AS next) AS later
   LEFT JOIN (
     SELECT turn, ${DELAYED_COLUMNS} FROM (
       SELECT id, min(turn) AS turn FROM (${reasons.map(inTurns).join(' UNION ALL ')}) AS found
@@ -228,7 +233,7 @@ export class DelayedStore implements DelayedRows {
       limit,
       skipped?.tenants.map((tenant) => Buffer.from(tenant)) ?? [],
       skipped?.keys.map(storedOrderKey) ?? [],
-      schedule?.pausesMs.map((ms) => ms * (1 + schedule.jitter)) ?? null,
+      schedule?.backoffsMs.map((ms) => ms * (1 + schedule.jitter)) ?? null,
       failureShare?.level === 'full',
       Array.from(failureShare?.tenants ?? [], (tenant) => Buffer.from(tenant)),
     ]);

@@ -51,7 +51,7 @@ const JOINS = `
 /** A lane keeps the reason `breaker` while it catches up after its endpoint has recovered. */
 const LANE = `
   s."offset"::float8 AS "requestedSeek",
-  CASE WHEN asked."offset" >= l.floods_from THEN l.floods END AS floods,
+  CASE WHEN asked."offset" >= l.floods_from THEN l.floods END AS overflow,
   CASE WHEN l.subscription_uid IS NOT NULL THEN json_build_object(
     'offset', l.passed,
     'reason', CASE WHEN l.reason = 'breaker' AND p.failing_since IS NULL THEN 'full' ELSE l.reason END,
@@ -71,7 +71,7 @@ const PENDING = `(
     'isSetAside', e.topic_id <> asked.topic_id, 'isLeased', e.lease IS NOT NULL,
     'lease', e.lease, 'due', ${milliseconds(postponed('due'))}, 'heldUntil', ${heldUntilOf('asked.uid')},
     'sentAt', CASE WHEN ${IS_SENDING} THEN ${milliseconds('e.sent_at')} END,
-    'pause', CASE WHEN e.waits_since IS NOT NULL THEN json_build_object(
+    'backoff', CASE WHEN e.waits_since IS NOT NULL THEN json_build_object(
       'since', ${milliseconds(postponed('waits_since'))}, 'notBefore', ${milliseconds(postponed('not_before'))}) END,
     'waitsForOffset', CASE WHEN ${SHOWN_STATE} = 'parked' THEN coalesce(
       (SELECT "offset" FROM (${firstOfKey('e')}) AS h),

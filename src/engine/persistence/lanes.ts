@@ -9,8 +9,8 @@ import type {
   PartitionCheckpoint,
   PartitionName,
 } from '../core/checkpoint.js';
-import { SlotCounts } from '../core/delays/slot-counts.js';
-import { rangeOf, type StoredFloods } from '../core/floods/flood.js';
+import { HashCounts } from '../core/delays/hash-counts.js';
+import { rangeOf, type StoredOverflow } from '../core/overflow/overflow-range.js';
 import { IS_OWNED, rowsOfArrays, type Statement } from './floors.js';
 import { LANES_IN_RANGE, rangeParameters, RANGES, type PageRange } from './lane-pages.js';
 import { packOffsets, unpackOffsets } from './packed-offsets.js';
@@ -39,12 +39,12 @@ const COLUMNS = {
 };
 const LANE_ROWS = `${rowsOfArrays(Object.values(COLUMNS))} AS w (${Object.keys(COLUMNS).join()})`;
 
-const packFloods = ({ all, except }: StoredFloods): string =>
+const packOverflow = ({ all, except }: StoredOverflow): string =>
   JSON.stringify({ all, except: packOffsets(except) });
 
 /** Reads the column `lanes.floods`. */
-export function unpackFloods(text: string): StoredFloods {
-  const { all, except } = JSON.parse(text) as StoredFloods;
+export function unpackOverflow(text: string): StoredOverflow {
+  const { all, except } = JSON.parse(text) as StoredOverflow;
   return { all, except: unpackOffsets(except) };
 }
 
@@ -100,8 +100,8 @@ function upsertOf(
       lanes.map(({ settled }) => settled?.until ?? null),
       // An array of arrays would have to be rectangular.
       lanes.map(({ settled }) => settled && `{${packOffsets(settled.except).join()}}`),
-      lanes.map(({ floods }) => (floods ? packFloods(floods) : null)),
-      lanes.map(({ floods }) => (floods ? rangeOf(floods.all).from : null)),
+      lanes.map(({ overflow }) => (overflow ? packOverflow(overflow) : null)),
+      lanes.map(({ overflow }) => (overflow ? rangeOf(overflow.all).from : null)),
       lanes.map(({ seek }) => seek),
       lanes.map(({ putAt }) => putAt),
       lanes.map(({ batches = [] }) => (batches.length === 0 ? null : JSON.stringify(batches))),
@@ -125,13 +125,13 @@ export async function lanesOf(
     (StoredLane & {
       batches: StoredBatch[] | null;
       putEpoch: number | null;
-      floods: string | null;
-      hasKeySlots: true | null;
+      overflow: string | null;
+      hasKeyHashes: true | null;
       hasDelayed: true | null;
     })[]
   >(
-    `SELECT p.topic, p.partition, batches, floods, put_epoch AS "putEpoch",
-       (${HAS_KEY_SLOTS}) AS "hasKeySlots",
+    `SELECT p.topic, p.partition, batches, floods AS overflow, put_epoch AS "putEpoch",
+       (${HAS_KEY_HASHES}) AS "hasKeyHashes",
        nullif(0 < (${DELAYED_ROWS}), false) AS "hasDelayed",
        json_build_object('subscriptionUid', subscription_uid,
        'fromOffset', from_offset, 'reason', reason, 'filterRevision', filter_revision,
@@ -143,14 +143,14 @@ export async function lanesOf(
     rangeParameters(ranges),
   );
   const stored: StoredLane[] = [];
-  for (const { batches, putEpoch, floods, hasKeySlots, hasDelayed, lane, ...name } of rows) {
+  for (const { batches, putEpoch, overflow, hasKeyHashes, hasDelayed, lane, ...name } of rows) {
     stored.push({
       ...name,
       lane: {
         ...lane,
         settled: lane.settled && { ...lane.settled, except: unpackOffsets(lane.settled.except) },
-        floods: floods === null ? undefined : unpackFloods(floods),
-        keySlots: hasKeySlots ? await countKeySlots(manager, { ...name, lane }) : undefined,
+        overflow: overflow === null ? undefined : unpackOverflow(overflow),
+        keyHashes: hasKeyHashes ? await countKeyHashes(manager, { ...name, lane }) : undefined,
         hasDelayed: hasDelayed ?? undefined,
         leases: lane.leases ?? undefined,
         batches: batches ?? undefined,
@@ -168,32 +168,32 @@ const DELAYED_ROWS = `SELECT ${countOf('retry', 'parked', 'delayed')} FROM pendi
  * The ORDER BY selects the index that has only such rows. After a purge it may have a million
  * deleted ones until the next vacuum, so the totals are asked first.
  */
-const HAS_KEY_SLOTS = `SELECT true FROM pending_records e
+const HAS_KEY_HASHES = `SELECT true FROM pending_records e
   WHERE e.subscription_uid = lanes.subscription_uid AND e.partition = lanes.partition
     AND e.topic = lanes.topic AND key_slot IS NOT NULL
     AND 0 < (${DELAYED_ROWS} AND c.partition = lanes.partition)
   ORDER BY sha256(order_key) LIMIT 1`;
 
 /** A lane's key slots are read in pages of this many rows. */
-export const SLOTS_AT_ONCE = 20_000;
+export const HASHES_AT_ONCE = 20_000;
 
 /** IS TRUE hides the indexes that would need the rows themselves. */
-async function countKeySlots(
+async function countKeyHashes(
   manager: EntityManager,
   { topic, partition, lane }: StoredLane,
-): Promise<LaneRow['keySlots']> {
-  const counts = new SlotCounts();
+): Promise<LaneRow['keyHashes']> {
+  const counts = new HashCounts();
   for (let after = -1; ;) {
-    const [{ slots, last }] = await manager.query<[{ slots: number[]; last: number }]>(
-      `SELECT coalesce(array_to_json(array_agg(key_slot)), '[]') AS slots, max("offset")::float8 AS last FROM (
+    const [{ hashes, last }] = await manager.query<[{ hashes: number[]; last: number }]>(
+      `SELECT coalesce(array_to_json(array_agg(key_slot)), '[]') AS hashes, max("offset")::float8 AS last FROM (
          SELECT key_slot, "offset" FROM pending_records
          WHERE subscription_uid = $1 AND state = 'delayed' AND partition = $2 AND "offset" > $4
            AND (topic = $3 AND key_slot IS NOT NULL) IS TRUE
-         ORDER BY "offset" FETCH FIRST ${SLOTS_AT_ONCE} ROWS WITH TIES) AS page`,
+         ORDER BY "offset" FETCH FIRST ${HASHES_AT_ONCE} ROWS WITH TIES) AS page`,
       [lane.subscriptionUid, partition, topic, after],
     );
-    for (const slot of slots) counts.add(slot, 1);
-    if (slots.length < SLOTS_AT_ONCE) return counts;
+    for (const hash of hashes) counts.add(hash, 1);
+    if (hashes.length < HASHES_AT_ONCE) return counts;
     after = last;
   }
 }

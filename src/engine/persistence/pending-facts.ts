@@ -3,7 +3,7 @@ import type { KindTables } from '#kits/subscriptions/kind-adapter.js';
 import { columnsOf } from '#lib/database/columns-of.js';
 import { WAITS_IN_MEMORY } from '../core/stored-states.js';
 import { LANE_POSITIONS } from './lane-positions.js';
-import { unpackFloods } from './lanes.js';
+import { unpackOverflow } from './lanes.js';
 import { unpackOffsets } from './packed-offsets.js';
 import { countOf } from './pending-totals.js';
 
@@ -14,7 +14,7 @@ const PENDING_FACTS = `
     (SELECT ${countOf('retry', 'redriven', 'parked', 'delayed')} FROM pending_counts
       WHERE subscription_uid = asked.uid AND topic = asked.topic) AS delayed,
     (SELECT coalesce(json_agg(json_build_object('partition', l.partition, 'topicId', l.topic_id,
-        'offset', coalesce(sought, passed), 'isSought', sought IS NOT NULL, 'floods', l.floods,
+        'offset', coalesce(sought, passed), 'isSought', sought IS NOT NULL, 'overflow', l.floods,
         'settled', CASE WHEN l.settled_until IS NOT NULL
           THEN json_build_object('until', l.settled_until, 'except', l.unsettled) END,
         'rows', ARRAY(SELECT e."offset" FROM pending_records e
@@ -28,15 +28,22 @@ interface PackedLane extends Omit<LaneFacts, 'leftInLog'> {
   readonly partition: number;
   /** A requested seek will discard what the lane has read, and end most of its rows. */
   readonly isSought: boolean;
-  readonly floods: string | null;
+  readonly overflow: string | null;
 }
 
-const unpacked = ({ topicId, offset, rows, settled, floods, isSought }: PackedLane): LaneFacts => ({
+const unpacked = ({
+  topicId,
+  offset,
+  rows,
+  settled,
+  overflow,
+  isSought,
+}: PackedLane): LaneFacts => ({
   topicId,
   offset,
   rows,
   settled: settled && !isSought ? { ...settled, except: unpackOffsets(settled.except) } : null,
-  leftInLog: floods === null || isSought ? [] : unpackFloods(floods).all,
+  leftInLog: overflow === null || isSought ? [] : unpackOverflow(overflow).all,
 });
 
 /** Reads the rows and lanes from which the kit counts undelivered events. */

@@ -18,9 +18,9 @@ import type {
   PendingEnd,
   PendingRecord,
   PendingWrite,
-  RedriveRoom,
+  ManualRetryRoom,
 } from '../core/checkpoint.js';
-import type { RetryPause } from '../core/retry-schedule.js';
+import type { Backoff } from '../core/retry-schedule.js';
 import { columnWithoutSeek, IS_LOADED } from '../core/stored-states.js';
 import {
   LANES_IN_RANGE,
@@ -42,7 +42,7 @@ export const COLUMNS = `e.subscription_uid AS "subscriptionUid", e.topic, e.topi
   e.partition, e."offset"::float8 AS "offset", e.state, e.order_key AS "orderKey", e.attempts, e.due,
   e.waits_since, e.not_before, e.lease, e.operation_id AS "operationId",
   e.expired_leases AS "expiredLeases", e.first_delivered_at, e.ended_lease AS "endedLease",
-  e.key_slot AS "keySlot", e.tenant, e.burst, e.progress, e.timed_at`;
+  e.key_slot AS "keyHash", e.tenant, e.burst, e.progress, e.timed_at`;
 
 const fromFloor = (state: string): string => `(
   SELECT * FROM pending_records WHERE topic = p.topic AND partition = p.partition
@@ -147,7 +147,7 @@ interface Portion extends OwnedPartition {
 export async function portionsOf(
   dataSource: DataSource,
   partitions: readonly OwnedPartition[],
-  roomOf: RedriveRoom,
+  roomOf: ManualRetryRoom,
 ): Promise<readonly Portion[]> {
   const lanes = await dataSource.query<Omit<Portion, 'rows'>[]>(
     `WITH RECURSIVE p (topic, partition, epoch, uid) AS (
@@ -172,7 +172,7 @@ const OF_PORTION = `SELECT id FROM ${UNTAKEN} AND subscription_uid = p.uid`;
  * is locked against acquisitions.
  * @param again the partitions whose rows are returned although they were taken before
  */
-export async function takeRedriven(
+export async function takeManualRetries(
   manager: EntityManager,
   portions: readonly Portion[],
   again: readonly OwnedPartition[],
@@ -198,14 +198,14 @@ export async function takeRedriven(
 }
 
 /** The columns of a row that describe its retry pause. */
-export interface PauseColumns {
+export interface BackoffColumns {
   readonly waits_since: Date | null;
   readonly not_before: Date | null;
 }
 
 /** The `COLUMNS` of a row. */
-export type PendingRow = Omit<PendingRecord, 'due' | 'pause' | 'tenant'> &
-  PauseColumns & {
+export type PendingRow = Omit<PendingRecord, 'due' | 'backoff' | 'tenant'> &
+  BackoffColumns & {
     readonly due: Date | null;
     readonly first_delivered_at: Date | null;
     readonly timed_at: Date | null;
@@ -213,7 +213,7 @@ export type PendingRow = Omit<PendingRecord, 'due' | 'pause' | 'tenant'> &
   };
 
 /** The retry pause of a row; null: the row contains none. */
-export const pauseOf = ({ waits_since, not_before }: PauseColumns): RetryPause | null =>
+export const storedBackoffOf = ({ waits_since, not_before }: BackoffColumns): Backoff | null =>
   waits_since && { since: waits_since.getTime(), notBefore: not_before?.getTime() ?? null };
 
 /** Converts the `COLUMNS` of a row. */
@@ -227,7 +227,7 @@ export const pendingRecordOf = ({
 }: PendingRow): PendingRecord => ({
   ...row,
   tenant: row.tenant?.toString(),
-  keySlot: row.keySlot ?? undefined,
+  keyHash: row.keyHash ?? undefined,
   burst: row.burst ?? undefined,
   progress: row.progress ?? row.lease?.progress,
   lease: row.lease ?? undefined,
@@ -236,7 +236,7 @@ export const pendingRecordOf = ({
   endedLease: row.endedLease ?? undefined,
   due: due?.getTime() ?? null,
   timedAt: timed_at?.getTime(),
-  pause: pauseOf({ waits_since, not_before }),
+  backoff: storedBackoffOf({ waits_since, not_before }),
 });
 
 /** The value of the column `tenant`. */

@@ -78,16 +78,16 @@ const GIVEN: Readonly<Record<string, Column>> = {
   '"offset"': fixed(number((write) => write.offset)),
   state: text((write) => write.state),
   order_key: column('bytea', (write) => write.orderKey),
-  key_slot: number((write) => write.keySlot),
+  key_slot: number((write) => write.keyHash),
   tenant: column('bytea', storedTenant),
   summary: ifGiven(json((write) => write.summary)),
   attempts: number((write) => write.attempts),
   due: time((write) => write.due),
   timed_at: time((write) => write.timedAt),
-  waits_since: time((write) => write.pause?.since),
-  not_before: time((write) => write.pause?.notBefore),
+  waits_since: time((write) => write.backoff?.since),
+  not_before: time((write) => write.backoff?.notBefore),
   error: ifGiven(json((write) => write.error)),
-  cause: ifGiven(text(({ error, place }) => error && JSON.stringify(causeOf(error, place)))),
+  cause: ifGiven(text(({ error, frame }) => error && JSON.stringify(causeOf(error, frame)))),
   debug: json((write) => write.debug),
   operation_id: text((write) => write.operationId),
   burst: json((write) => write.burst),
@@ -205,7 +205,7 @@ export function pendingWithFloors(
   if (checkpoints.every(({ writes }) => writes.length === 0)) return [];
   const [writes = [], more] = statementParts(writesOf(checkpoints));
   // Such rows also need `notingDeadLetters`, `endRequestedRetries` or `unblockFirstRows`.
-  if (more || writes.some(({ state, keySlot }) => state === 'dead' || keySlot !== undefined))
+  if (more || writes.some(({ state, keyHash }) => state === 'dead' || keyHash !== undefined))
     return undefined;
   return [{ name: 'pending', sql: STORE_IF_OWNED, parameters: parametersOf(writes) }];
 }

@@ -22,6 +22,7 @@ import { UNIQUE } from '../core/order-key.js';
 import { stateIn } from '../core/stored-states.js';
 import { namesOf, shareFloorsOf, shareFloorsOfLanes } from './floors.js';
 import { ALL_LANES } from './lane-positions.js';
+import { reviveChosen } from './manual-retry.store.js';
 import {
   applyNextPart,
   LISTED,
@@ -32,7 +33,6 @@ import {
 } from './operation-parts.js';
 import { firstOfKey, firstRowsOfKey } from './pending-records.js';
 import { pendingAt } from './plans.js';
-import { reviveChosen } from './redrive.store.js';
 
 /** SQL: whether the requested retry `r` names the pending record `e`. */
 export const SAME_EVENT = `r.subscription_uid = e.subscription_uid AND r.topic_id = e.topic_id

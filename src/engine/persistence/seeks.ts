@@ -29,7 +29,7 @@ const ENDED_AT_ONCE = 1_000;
 /** A transaction changes this many parts outside memory, because all checkpoints wait for it. */
 const PARTS = 5;
 /** The new lane begins with this many more redriven rows. */
-const FIRST_REDRIVEN = 250;
+const FIRST_MANUAL_RETRIES = 250;
 /** A seek reads this many of a lane's last rows. The fates of the events before them become unknown. */
 const LISTED_ROWS = 25_000;
 
@@ -167,7 +167,7 @@ async function clearOutsideMemory(
   await manager.query(FOLLOW_INDEXES);
   const inLane = [...laneOf(seek), purged];
   const changes: [string, unknown[]][] = [[END_DELAYED, inLane]];
-  if (purged.length > 0) changes.push([END_REDRIVEN, inLane]);
+  if (purged.length > 0) changes.push([END_MANUAL_RETRIES, inLane]);
   changes.push([SET_ASIDE, [...laneOf(seek), seek.topicId, seek.offset, setAsideBy(seek)]]);
   const parts: ChangedPart[] = [];
   for (let full = 0; full < PARTS && changes.length > 0;) {
@@ -218,7 +218,7 @@ const IN_LANE = `SELECT id FROM pending_records
   WHERE subscription_uid = $1 AND topic = $2 AND partition = $3`;
 const ENDS = `(operation_id IS NULL OR operation_id = ANY ($4))`;
 const END_WAITING = changePart(`${IN_LANE} AND ${IS_LOADED} AND ${ENDS}`);
-const END_REDRIVEN = changePart(`${IN_LANE} AND state = 'redrive' AND NOT taken AND ${ENDS}`);
+const END_MANUAL_RETRIES = changePart(`${IN_LANE} AND state = 'redrive' AND NOT taken AND ${ENDS}`);
 
 /** The new lane knows no deferred keys, so it must take the rows that stay like a redrive. */
 const END_DELAYED = changePart(
@@ -232,7 +232,7 @@ const END_DELAYED = changePart(
 const laneOf = (seek: StoredSeek) => [seek.subscriptionUid, seek.topic, seek.partition];
 
 const FIRST_UNTAKEN = `${IN_LANE} AND state = 'redrive' AND NOT taken
-  ORDER BY "offset" FETCH FIRST ${FIRST_REDRIVEN} ROWS WITH TIES`;
+  ORDER BY "offset" FETCH FIRST ${FIRST_MANUAL_RETRIES} ROWS WITH TIES`;
 const TAKE_FIRST = taking(`ARRAY(${FIRST_UNTAKEN})`);
 
 /**

@@ -6,7 +6,7 @@ import type { AttemptFault, EventSummary, ChosenEvent } from '#model/deliveries/
 import type { PendingName } from '../core/checkpoint.js';
 import { IS_SENDING, STATE_SETS, stateIn, type StateIn } from '../core/stored-states.js';
 import type { RetryPlan } from '../status/next-attempt.js';
-import { pauseOf, postponed, type PauseColumns } from './pending-records.js';
+import { storedBackoffOf, postponed, type BackoffColumns } from './pending-records.js';
 import { filter, FOLLOW_INDEXES } from './plans.js';
 
 /** A stored event that waits for delivery. */
@@ -42,7 +42,7 @@ export const retryingBeside = (row: string): string => `
   SELECT * FROM pending_records WHERE topic = ${row}.topic AND partition = ${row}.partition
     AND subscription_uid = ${row}.subscription_uid AND ${stateIn('retrying')} AND taken OFFSET 0`;
 
-const PAUSE = `${postponed('waits_since')} AS waits_since, ${postponed('not_before')} AS not_before`;
+const BACKOFF = `${postponed('waits_since')} AS waits_since, ${postponed('not_before')} AS not_before`;
 const UNBLOCKED = `pending_records WHERE subscription_uid = $1 AND state = 'delayed' AND NOT blocked`;
 
 /** It has an index. The operators of `json` would reject a summary that contains a NUL character. */
@@ -87,9 +87,9 @@ export class WaitingStore {
       [subscriptionUid],
     );
     const rows = await this.dataSource.query<
-      (Pick<WaitingRow, 'state' | 'attempts'> & PauseColumns & { due: Date | null })[]
+      (Pick<WaitingRow, 'state' | 'attempts'> & BackoffColumns & { due: Date | null })[]
     >(
-      `SELECT state, attempts, ${postponed('due')} AS due, ${PAUSE} FROM (
+      `SELECT state, attempts, ${postponed('due')} AS due, ${BACKOFF} FROM (
          (SELECT DISTINCT ON (state, attempts) * FROM pending_records
           WHERE subscription_uid = $1 AND ${stateIn('retrying')} AND taken
           ORDER BY state, attempts, due)
@@ -103,7 +103,7 @@ export class WaitingStore {
     const records = rows.map((row) => ({
       ...row,
       due: row.due?.getTime() ?? null,
-      pause: pauseOf(row),
+      backoff: storedBackoffOf(row),
     }));
     return { heldUntil, records };
   }

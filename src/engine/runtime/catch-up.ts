@@ -19,9 +19,9 @@ export interface CatchUpLane extends DecodingLane {
   readonly owner: LaneOwner;
   readonly subscriber: {
     /** Whether an event may be sent soon. */
-    readonly readsOn: boolean;
+    readonly mayRead: boolean;
     /** Whether nothing needs to be read before the next call of `begin`. */
-    readonly rests: boolean;
+    readonly mayStopReading: boolean;
     /** The monotonic time before which no attempt may start. It may lie in the past. */
     readonly waitsUntil: number;
     readonly sendsNothing: boolean;
@@ -73,7 +73,8 @@ export class CatchUp implements BehindLane {
   begin(): void {
     const { lane, owner, subscriber } = this.owned;
     const { position } = lane;
-    if (this.closed || this.asking || position.followsLive || subscriber.rests) return this.leave();
+    if (this.closed || this.asking || position.followsLive || subscriber.mayStopReading)
+      return this.leave();
     const { putEpoch } = position;
     if (putEpoch !== undefined && !this.isPutChecked) {
       // The live reader has passed the offset in that epoch, so it notices a truncation itself.
@@ -210,7 +211,7 @@ export class CatchUp implements BehindLane {
 
   private get mayRead(): boolean {
     const { lane, owner, subscriber } = this.owned;
-    return lane.wantsMore && subscriber.readsOn && owner.mayDeliver;
+    return lane.wantsMore && subscriber.mayRead && owner.mayDeliver;
   }
 
   private mayRejoin(): boolean {
@@ -219,6 +220,6 @@ export class CatchUp implements BehindLane {
     // Under a rate limit or a pause, even newly read events will wait, and the lane would go behind
     // again. So any ready delivery without a row then prevents the rejoin.
     const readBefore = subscriber.waitsUntil > keepsUpSince ? Infinity : keepsUpSince;
-    return subscriber.readsOn && lane.canRejoin(owner.liveOffset, readBefore);
+    return subscriber.mayRead && lane.canRejoin(owner.liveOffset, readBefore);
   }
 }

@@ -6,7 +6,7 @@ import type { OwnedCheckpoint, PartitionOwner } from './partition-owner.js';
 import type { DeliveryLog } from './ports.js';
 
 const EVERY_MS = 50;
-const LONGEST_PAUSE_MS = 1_000;
+const LONGEST_BACKOFF_MS = 1_000;
 /**
  * If few deliveries ended and nothing else changed, a checkpoint waits for more, up to this time.
  * A crash then repeats no more deliveries than it would at a high rate.
@@ -45,7 +45,7 @@ export class Checkpointer {
   private timer: NodeJS.Timeout | undefined;
   private writtenAt = -Infinity;
   private running: Promise<boolean> | undefined;
-  private pauseMs = EVERY_MS;
+  private backoffMs = EVERY_MS;
   private stopped = false;
   /** The next write, which callers of `save` wait for. */
   private next: Promise<boolean> | undefined;
@@ -70,7 +70,7 @@ export class Checkpointer {
 
   private plan(): void {
     if (this.timer !== undefined || this.stopped || this.changed.size === 0) return;
-    this.timer = setTimeout(() => void this.onTime(), this.pauseMs);
+    this.timer = setTimeout(() => void this.onTime(), this.backoffMs);
     this.timer.unref();
   }
 
@@ -146,7 +146,7 @@ export class Checkpointer {
 
   /** False if the last write has met an outage. */
   get healthy(): boolean {
-    return this.pauseMs === EVERY_MS;
+    return this.backoffMs === EVERY_MS;
   }
 
   private run(): Promise<boolean> {
@@ -173,7 +173,7 @@ export class Checkpointer {
         for (const end of ends) this.awaited.changed(end, end.offset);
         if (!this.awaited.isEmpty) for (const each of taken.values()) this.hintAtRows(each);
       }
-      this.pauseMs = EVERY_MS;
+      this.backoffMs = EVERY_MS;
       this.options.onWritten?.(hasLarge);
       return true;
     } catch (error) {
@@ -198,12 +198,12 @@ export class Checkpointer {
 
   private slowDown(error: unknown): void {
     if (this.healthy) this.options.log.warn(`Delivery progress cannot be saved: ${String(error)}`);
-    this.pauseMs = Math.min(2 * this.pauseMs, LONGEST_PAUSE_MS);
+    this.backoffMs = Math.min(2 * this.backoffMs, LONGEST_BACKOFF_MS);
   }
 
   /** It names all changed partitions, because one may have failed to collect its checkpoint. */
   private blame(error: unknown, taken: ReadonlyMap<PartitionOwner, OwnedCheckpoint>): void {
-    this.pauseMs = EVERY_MS;
+    this.backoffMs = EVERY_MS;
     const sized = [...this.changed].map((owner) => ({
       owner,
       size: sizeOf(taken.get(owner)?.checkpoint),

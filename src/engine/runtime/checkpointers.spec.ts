@@ -23,8 +23,8 @@ class World {
     clock: { monotonicMs: () => this.now },
     log: { log: ignore, warn: ignore },
     onFenced: ignore,
-    giveUp: (owner, pauseMs) => {
-      this.givenUp.push([owner.name.topic, pauseMs]);
+    giveUp: (owner, backoffMs) => {
+      this.givenUp.push([owner.name.topic, backoffMs]);
       this.all.remove(owner);
     },
   });
@@ -169,12 +169,12 @@ describe('a checkpoint that fails for one partition', () => {
     expect(world.all.troubleOf(next.name)).toBeDefined();
     refuse();
     await hanging;
-    expect(world.givenUp.map(([, pauseMs]) => pauseMs)).toEqual([1_000, 2_000]);
+    expect(world.givenUp.map(([, backoffMs]) => backoffMs)).toEqual([1_000, 2_000]);
   });
 
   it('returns later and in smaller steps each time, and recovers step by step', async () => {
     for (let round = 0; round < 2; round += 1) await world.own('bad').saveFloor(1);
-    expect(world.givenUp.map(([, pauseMs]) => pauseMs)).toEqual([1_000, 2_000]);
+    expect(world.givenUp.map(([, backoffMs]) => backoffMs)).toEqual([1_000, 2_000]);
     world.bad = undefined;
     // The time without an owner proves nothing.
     world.now += 9 * FORGIVE_MS;

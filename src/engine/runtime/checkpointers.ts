@@ -14,7 +14,7 @@ import type { DeliveryLog } from './ports.js';
 /** After this time without a failure, a partition's last failure no longer counts. */
 export const FORGIVE_MS = 30_000;
 const MOST_FAILURES = 6;
-const PAUSES = { firstMs: 1_000, longestMs: 30_000 };
+const BACKOFF = { firstMs: 1_000, longestMs: 30_000 };
 /** Each failure divides the live reader's window by this. */
 const SHRINK = 4;
 /** Seeks and redrives wait so long for a lone write, and then go on without its partition. */
@@ -42,7 +42,7 @@ export interface CheckpointServices {
   /** Called when the store rejects a checkpoint, because another process owns the partition. */
   readonly onFenced: (owner: PartitionOwner) => void;
   /** Must drop the owner at once, and acquire its partition again after the pause. */
-  readonly giveUp: (owner: PartitionOwner, pauseMs: number) => void;
+  readonly giveUp: (owner: PartitionOwner, backoffMs: number) => void;
 }
 
 /**
@@ -243,6 +243,6 @@ export class Checkpointers {
     this.services.log.warn(
       `The checkpoint of ${name} fails, so the partition starts again from its stored state, in smaller steps: ${error}`,
     );
-    this.services.giveUp(owner, backOffMs(failures, PAUSES));
+    this.services.giveUp(owner, backOffMs(failures, BACKOFF));
   }
 }

@@ -102,7 +102,7 @@ export class DelayedEvents implements DelayKeeper {
   private isOutdated = false;
   private failedAt = -Infinity;
   /** When a poll last found redriven rows that wait for room. */
-  private redrivenAt = -Infinity;
+  private manualRetryAt = -Infinity;
   /** When a requested retry was last recalled. Further parts of its operation may follow soon. */
   private requestedAt = -Infinity;
   private searchedAt = -Infinity;
@@ -243,19 +243,19 @@ export class DelayedEvents implements DelayKeeper {
   }
 
   /** @returns how many more redriven rows may enter memory. They get a quarter of `maxPending`. */
-  makeRoomForRedrives(): number {
+  makeRoomForManualRetries(): number {
     const { budget, groups, isDown } = this.subscriber;
-    this.redrivenAt = this.now;
+    this.manualRetryAt = this.now;
     // Otherwise, a few failing keys could stop the redrive until their retries have ended.
     const countsFailed = isDown || budget.isCrowded;
     const most = Math.ceil(this.services.maxPending / 4);
     let held = 0;
     for (const { lane } of this.lanes)
-      held += lane.delays.redriven.filter(
+      held += lane.delays.manualRetries.filter(
         (each) => countsFailed || !lane.delays.holdsUp(each),
       ).length;
     for (const owned of groups.isOn && held > most / 2 ? this.lanes : []) {
-      held -= owned.lane.delays.deferLimitedRedrives();
+      held -= owned.lane.delays.deferLimitedManualRetries();
       owned.progressed();
     }
     return Math.max(0, most - Math.max(0, held));
@@ -263,8 +263,8 @@ export class DelayedEvents implements DelayKeeper {
 
   /** Counts the rows of the partitions in this process. @throws an error of the store */
   async count(): Promise<DelayedCounts> {
-    const isRedriving = this.now < this.redrivenAt + SEARCH_EVERY_MS;
-    if (!this.hasRows && !isRedriving) return { due: 0, notDue: 0, retrying: 0, blocked: 0 };
+    const hasManualRetry = this.now < this.manualRetryAt + SEARCH_EVERY_MS;
+    if (!this.hasRows && !hasManualRetry) return { due: 0, notDue: 0, retrying: 0, blocked: 0 };
     const numbers = this.subscriber.partitions.map(({ partition }) => partition);
     return this.services.delayedRows.count(this.subscriber.state.uid, this.now, numbers);
   }
@@ -439,7 +439,7 @@ export class DelayedEvents implements DelayKeeper {
     records: readonly PendingRecord[],
   ): Promise<ReadonlyMap<PendingRecord, readonly PendingRecord[]>> {
     const { room, reserved } = this.subscriber.budget;
-    const firsts = records.filter((each) => each.keySlot !== undefined && each.attempts === 0);
+    const firsts = records.filter((each) => each.keyHash !== undefined && each.attempts === 0);
     const [unique, others] = [firsts.filter(merges), firsts.filter((each) => !merges(each))];
     return new Map([
       // Duplicates end as soon as they have returned, so they need no room in the budget.

@@ -509,7 +509,7 @@ export class DeliveryEngine implements PartitionGroupListener {
         throw error;
       });
       this.storeResponds = true;
-      if (hasRequests) await this.checkpointers.between((isFree) => this.takeRedriven(isFree));
+      if (hasRequests) await this.checkpointers.between((isFree) => this.takeManualRetries(isFree));
       if (hasRequests) await this.takeSeeks();
       if (hasRequests) await this.takeRetries();
       else this.retried = new Set();
@@ -528,20 +528,21 @@ export class DeliveryEngine implements PartitionGroupListener {
     return [...this.owners.values()].map(({ name }) => name);
   }
 
-  private async takeRedriven(isFree: (name: PartitionName) => boolean): Promise<void> {
+  private async takeManualRetries(isFree: (name: PartitionName) => boolean): Promise<void> {
     const free = this.ownedNames().filter(isFree);
-    const redriven = await this.options.store.takeRedriven(free, (uid, names) =>
-      this.redriveRoom(uid, names),
+    const manualRetries = await this.options.store.takeManualRetries(free, (uid, names) =>
+      this.manualRetryRoom(uid, names),
     );
-    for (const [name, found] of groupBy(redriven, nameOf)) this.owners.get(name)?.redrive(found);
-    if (redriven.length === 0) return;
+    for (const [name, found] of groupBy(manualRetries, nameOf))
+      this.owners.get(name)?.addManualRetry(found);
+    if (manualRetries.length === 0) return;
     this.retried = new Set();
     this.pollSoon();
   }
 
-  private redriveRoom(uid: string, names: readonly PartitionName[]): readonly number[] {
+  private manualRetryRoom(uid: string, names: readonly PartitionName[]): readonly number[] {
     const lanes = names.map((name) => this.owners.get(nameOf(name))?.lanes.wake(uid));
-    const room = lanes.find(Boolean)?.subscriber.delayed.makeRoomForRedrives() ?? 0;
+    const room = lanes.find(Boolean)?.subscriber.delayed.makeRoomForManualRetries() ?? 0;
     return lanes.map((lane) => (lane ? Math.ceil(room / lanes.length) : 0));
   }
 

@@ -39,7 +39,7 @@ export class KnownSubscription {
 
   /** Whether workers ask for its events at present. Only then does a pulled subscription catch up. */
   get isAsked(): boolean {
-    return this.kind.isPulled && this.awake?.readsOn === true;
+    return this.kind.isPulled && this.awake?.mayRead === true;
   }
 
   /** Whether it needs new events at once. */

@@ -97,7 +97,7 @@ export class LimitWatch {
     const { longWait } = this;
     return lanes.map(({ lane, owner }) => {
       const waits = limitWaitsOf(lane);
-      const isHeld = waits.limited > 0 || !lane.floods.isEmpty;
+      const isHeld = waits.limited > 0 || !lane.overflow.isEmpty;
       const isLimited = (waits.limited > 0 && keepsUp) || (isHeld && busy > 0);
       const hasEvents = isHeld || lane.hasReady(now) || lane.position.isBefore(owner.liveOffset);
       const why = hasEvents ? longWait : undefined;

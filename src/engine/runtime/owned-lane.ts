@@ -5,16 +5,16 @@ import type { BehindReason } from '#model/deliveries/delivery-shapes.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { nameOf, type LaneRow, type StoredSeek } from '../core/checkpoint.js';
 import type { Delivery } from '../core/delivery.js';
-import { rangeOf } from '../core/floods/flood.js';
 import type { Lane } from '../core/lane.js';
 import type { Offer } from '../core/lane/lane-options.js';
 import type { PendingShare } from '../core/lane/pending-budget.js';
+import { rangeOf } from '../core/overflow/overflow-range.js';
 import type { CatchUpReader } from './catch-up-reader.js';
 import { CatchUp, type CatchUpLane } from './catch-up.js';
 import type { SubscriptionDecoding } from './decoding.js';
-import { FloodReader } from './flood-reader.js';
 import { startIn } from './known-subscriptions.js';
 import type { LaneOwner } from './lane-owner.js';
+import { OverflowReader } from './overflow-reader.js';
 import { ReadEvent } from './read-event.js';
 import { hasStaleRecord } from './record-loader.js';
 import type { SubscriberTopic } from './subscriber-topic.js';
@@ -36,7 +36,7 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
   private readonly budget: PendingShare;
   private readonly catchUp: CatchUp;
   /** Created on demand, because most lanes never have a flood. */
-  private floodReader: FloodReader | undefined;
+  private overflowReader: OverflowReader | undefined;
   private missedEvents: { close(): void } | undefined;
   private closed = false;
   /** The bytes that this lane has taken from the quota `look_ahead_bytes`. */
@@ -65,7 +65,7 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
       failureShare: () => subscriber.failureShare,
       debounce: {
         settings: () => subscriber.debounce,
-        log: () => (subscriber.readsOn ? owner : undefined),
+        log: () => (subscriber.mayRead ? owner : undefined),
         now: () => owner.services.clock.now().getTime(),
         onSuperseded: () => {
           subscriber.countSuperseded(state.topic);
@@ -118,7 +118,7 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
 
   /** Whether no rule needs to see each checkpoint, or each move of the position. */
   get mayIdle(): boolean {
-    return this.subscriber.wakesLanes && this.lane.floods.isEmpty;
+    return this.subscriber.wakesLanes && this.lane.overflow.isEmpty;
   }
 
   /** Whether the lane only waits for something that reports a change, such as a retry or a slice. */
@@ -127,7 +127,7 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
     if (!this.mayIdle || this.inFlight > 0 || !this.mayDeliver) return false;
     if (!checkpoints.isReviewed || !this.lane.delays.isReviewed) return false;
     if (position.followsLive) return position.liveBound === undefined;
-    return this.subscriber.rests || this.subscriber.sendsNothing || this.catchUp.isReading;
+    return this.subscriber.mayStopReading || this.subscriber.sendsNothing || this.catchUp.isReading;
   }
 
   /** Whether checkpoints and slices may skip the lane until it reports a change. */
@@ -135,27 +135,27 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
     const { checkpoints, position } = this.lane;
     if (this.onlyWaits) return true;
     if (!checkpoints.isIdle) return false;
-    if (!this.lane.floods.isEmpty && !this.subscriber.rests) return false;
-    return position.followsLive ? position.liveBound === undefined : this.subscriber.rests;
+    if (!this.lane.overflow.isEmpty && !this.subscriber.mayStopReading) return false;
+    return position.followsLive ? position.liveBound === undefined : this.subscriber.mayStopReading;
   }
 
   /** The offsets that the lane settled before a seek, up to where it used an outdated filter. */
   get passed(): PassedOffsets {
     const { state } = this;
     const { topicId, name } = this.owner;
-    const { position, floods } = this.lane;
+    const { position, overflow } = this.lane;
     const { until, except } = position.settledOffsets();
     const offset = Math.max(until, position.fromOffset ?? 0);
     const matched = { topicId, offset, filterRevision: position.filterRevision };
     const start = startOffsetOf(state, { ...name, topicId });
-    const mixed = floods.isEmpty ? undefined : rangeOf(floods.all);
+    const mixed = overflow.isEmpty ? undefined : rangeOf(overflow.all);
     return { start, until: rematchOffset(state, name.partition, matched), except, mixed };
   }
 
   /** The lane's row, if that is all there is to know of the lane. @param floor the stored one */
   wholeRow(floor: number): LaneRow | undefined {
     const isEmpty = !this.closed && this.inFlight === 0;
-    return isEmpty && !this.subscriber.needsItsLanes ? this.lane.wholeRow(floor) : undefined;
+    return isEmpty && !this.subscriber.keepsLanesAwake ? this.lane.wholeRow(floor) : undefined;
   }
 
   /** Makes the next checkpoint store an event's end. @returns false if there is none to store */
@@ -170,8 +170,8 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
     this.lane.review(readBefore, this.owner.liveOffset);
     this.lane.checkpoints.detachOld(readBefore);
     this.countLookAhead();
-    if (!this.followsLive && this.subscriber.readsOn) this.progressed();
-    else this.feedFloods();
+    if (!this.followsLive && this.subscriber.mayRead) this.progressed();
+    else this.feedOverflow();
   }
 
   /** Counts the lane's look-ahead against its share, and decides whether it may grow. */
@@ -222,7 +222,7 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
     const { ordering, hasFlowControl, limitWatch } = this.subscriber;
     const recordKey = read.orderKeyUnder(ordering);
     // A tenant's flood must still find its events after a webhook has changed to batches.
-    const needsTenant = this.subscriber.takesTurns || this.lane.floods.hasTenants;
+    const needsTenant = this.subscriber.takesTurns || this.lane.overflow.hasTenants;
     const tenant = needsTenant ? read.event.tenant : undefined;
     if (hasFlowControl) limitWatch.check(read);
     if (ordering === 'key' && recordKey === null) limitWatch.lacksOrder(read);
@@ -233,8 +233,8 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
   }
 
   /** Reads further events of the floods that have room. */
-  feedFloods(): void {
-    if (!this.lane.floods.isEmpty) (this.floodReader ??= new FloodReader(this)).begin();
+  feedOverflow(): void {
+    if (!this.lane.overflow.isEmpty) (this.overflowReader ??= new OverflowReader(this)).begin();
   }
 
   attemptStarted(): void {
@@ -252,14 +252,14 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
     this.owner.attemptEnded();
     this.owner.laneChanged(this.lane.subscriptionUid);
     this.catchUp.begin();
-    this.feedFloods();
+    this.feedOverflow();
   }
 
   /** Includes the lane in the next checkpoint, and starts or wakes the lane's own readers. */
   progressed(): void {
     this.owner.laneChanged(this.lane.subscriptionUid);
     this.catchUp.begin();
-    this.feedFloods();
+    this.feedOverflow();
   }
 
   goBehind(reason: BehindReason): void {
@@ -298,7 +298,7 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
     if (this.closed) return;
     this.closed = true;
     this.catchUp.close();
-    this.floodReader?.close();
+    this.overflowReader?.close();
     this.missedEvents?.close();
     this.subscriber.detach(this);
     this.budget.release();

@@ -228,7 +228,7 @@ export class PartitionLanes {
       (one, other) => rank(one) - rank(other) || one.offset - other.offset,
     );
     for (const one of inOrder)
-      owned.lane[one.state === 'redrive' ? 'redrive' : 'restore'](one, now);
+      owned.lane[one.state === 'redrive' ? 'addManualRetry' : 'restore'](one, now);
     // The proof must not follow a newer row of the lane, so the lane stores its position itself.
     if (this.unsaved.delete(uid)) owned.lane.checkpoints.saveRow();
     this.sleeping.delete(uid);

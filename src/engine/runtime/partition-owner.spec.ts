@@ -26,17 +26,21 @@ const ignore = (): void => undefined;
 
 /** A subscription that delivers when the test says so. */
 class ManualSubscriber extends Subscriber {
-  protected policy = { ordered: false, maxPerSecond: null, schedule: { pausesMs: [], jitter: 0 } };
+  protected policy = {
+    ordered: false,
+    maxPerSecond: null,
+    schedule: { backoffsMs: [], jitter: 0 },
+  };
   attemptTimeoutMs = 0;
   gate = new Gate([], null);
   busy = 0;
   waitsUntil = -Infinity;
-  readsOn = true;
+  mayRead = true;
   pump = (): boolean => false;
   retryNow = ignore;
 
-  override get rests(): boolean {
-    return !this.readsOn;
+  override get mayStopReading(): boolean {
+    return !this.mayRead;
   }
 
   get owned(): SubscriberLane {
@@ -110,9 +114,9 @@ describe('a partition with idle lanes', () => {
     uid: string,
     {
       byTenant = false,
-      readsOn = true,
+      mayRead = true,
       ...more
-    }: { byTenant?: boolean; readsOn?: boolean } & Partial<SubscriptionState> = {},
+    }: { byTenant?: boolean; mayRead?: boolean } & Partial<SubscriptionState> = {},
   ): ManualSubscriber {
     const filters = [{ number: 1, from: {}, filter: byTenant ? null : { exact: { type: uid } } }];
     const state = {
@@ -125,7 +129,7 @@ describe('a partition with idle lanes', () => {
     };
     const services = { clock, decoder, maxPending: 10 } as unknown as SubscriberServices;
     const subscriber = new ManualSubscriber(state as unknown as SubscriptionState, services);
-    subscriber.readsOn = readsOn;
+    subscriber.mayRead = mayRead;
     owner.lanes.expect(uid);
     const kind = { isPulled: false, wake: () => subscriber };
     owner.services.subscribers.put(new KnownSubscription(subscriber.state, kind));
@@ -144,7 +148,7 @@ describe('a partition with idle lanes', () => {
   function subscribe(...parameters: Parameters<typeof know>): ManualSubscriber {
     const subscriber = add(...parameters);
     const owned = owner.lanes.wake(subscriber.state.uid)!;
-    if (!subscriber.readsOn) owned.goBehind('start');
+    if (!subscriber.mayRead) owned.goBehind('start');
     save();
     expect(owner.isIdle).toBe(true);
     return subscriber;
@@ -158,8 +162,8 @@ describe('a partition with idle lanes', () => {
       offset: 7,
       state: 'redrive',
     } as const;
-    owner.redrive([
-      { ...row, orderKey: null, attempts: 0, due: null, pause: null, operationId: 'o' },
+    owner.addManualRetry([
+      { ...row, orderKey: null, attempts: 0, due: null, backoff: null, operationId: 'o' },
     ]);
     add('late').deliver();
     expect(save()?.ends).toMatchObject([{ subscriptionUid: 'late', offset: 7 }]);
@@ -303,7 +307,7 @@ describe('a partition with idle lanes', () => {
     const others = [
       subscribe('b'),
       subscribe('c', { byTenant: true }),
-      subscribe('d', { readsOn: false }),
+      subscribe('d', { mayRead: false }),
     ];
     let visits = 0;
     for (const { owned } of others) {
@@ -362,9 +366,9 @@ describe('a partition with idle lanes', () => {
       orderKey: null,
       attempts: 0,
       due: null,
-      pause: null,
+      backoff: null,
     };
-    owner.redrive([{ ...row, subscriptionUid: 'a', state: 'redrive', operationId: 'o' }]);
+    owner.addManualRetry([{ ...row, subscriptionUid: 'a', state: 'redrive', operationId: 'o' }]);
     owner.retryNow([{ ...name, ...OF_LANE, subscriptionUid: 'b', operationId: 'p' }]);
     resent!.deliver();
     expect(save()).toMatchObject({ ends: [{ offset: 7 }], failedRetries: [{ operationId: 'p' }] });
@@ -408,13 +412,13 @@ describe('a partition with idle lanes', () => {
   });
 
   it('lets one catch up when it wakes, and stores what it reads after it rests again', async () => {
-    const subscriber = subscribe('a', { readsOn: false });
+    const subscriber = subscribe('a', { mayRead: false });
     owner.take(sliceOf(0, 'b'));
     save();
-    subscriber.readsOn = true;
+    subscriber.mayRead = true;
     subscriber.owned.progressed();
     while (reads.length === 0) await nextTurn();
-    subscriber.readsOn = false;
+    subscriber.mayRead = false;
     expect([save(), owner.isIdle]).toEqual([undefined, true]);
     reads[0]!(sliceOf(0, 'b'));
     await nextTurn();

@@ -210,11 +210,11 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
   }
 
   /** Takes pending records that users redrove or resent. */
-  redrive(stored: readonly PendingRecord[]): void {
+  addManualRetry(stored: readonly PendingRecord[]): void {
     const now = this.services.clock.monotonicMs();
     for (const one of stored) {
       const owned = this.lanes.wake(one.subscriptionUid);
-      if (owned !== undefined) owned.lane.redrive(one, now);
+      if (owned !== undefined) owned.lane.addManualRetry(one, now);
       else this.lanes.keepUnattached(one);
       this.laneChanged(one.subscriptionUid);
     }
@@ -462,7 +462,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
   private reviewRecentEvents(): void {
     let readers = 0;
     for (const { lane, subscriber } of this.lanes.active)
-      if (!lane.position.followsLive && subscriber.readsOn) readers += 1;
+      if (!lane.position.followsLive && subscriber.mayRead) readers += 1;
     this.recentEvents = readers > 1 ? (this.recentEvents ?? new RecentEvents()) : undefined;
   }
 

@@ -138,7 +138,7 @@ export abstract class Subscriber {
   abstract get busy(): number;
 
   /** Whether its lanes should continue reading, because an event may be delivered soon. */
-  abstract get readsOn(): boolean;
+  abstract get mayRead(): boolean;
 
   /** The monotonic time before which no attempt may start. It may lie in the past. */
   abstract get waitsUntil(): number;
@@ -175,7 +175,7 @@ export abstract class Subscriber {
   }
 
   /** Whether none of its lanes may fall asleep at present, not even an idle one. */
-  get needsItsLanes(): boolean {
+  get keepsLanesAwake(): boolean {
     return this.delayed.hasRows;
   }
 
@@ -250,7 +250,7 @@ export abstract class Subscriber {
   }
 
   /** Whether the lanes' readers may stop. `progressed` and `subscriptionChanged` restart them. */
-  get rests(): boolean {
+  get mayStopReading(): boolean {
     return this.halted;
   }
 

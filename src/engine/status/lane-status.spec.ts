@@ -1,7 +1,7 @@
 import { position, subscriptionState } from '#kits/subscriptions/testing/subscription-state.js';
 import { laneStatus, type EventPendingRecord, type LaneStatusRow } from './lane-status.js';
 
-const push = { schedule: { pausesMs: [1_000], jitter: 0 } };
+const push = { schedule: { backoffsMs: [1_000], jitter: 0 } };
 const pull = { ...push, keepsDueTimes: true };
 const until = new Date(1_000).toISOString();
 
@@ -22,7 +22,7 @@ const pendingRecord = (more: Partial<EventPendingRecord>) => ({
       state: 'retry' as const,
       attempts: 0,
       due: 1_000,
-      pause: null,
+      backoff: null,
       error: null,
       isSetAside: false,
       isLeased: false,

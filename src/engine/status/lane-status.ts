@@ -36,7 +36,7 @@ export interface LaneStatusRow extends StatusRow {
   /** The offset of a seek that the partition's owner has not carried out yet. */
   readonly requestedSeek: number | null;
   /** The lane's packed floods, if they begin at or before the event. */
-  readonly floods?: string | null;
+  readonly overflow?: string | null;
   /** Null: no owner has read the partition for the subscription yet. */
   readonly lane: {
     /** Its own position if it is behind, otherwise the partition's floor. */
@@ -73,7 +73,7 @@ export interface LaneQuestion {
     Partial<Pick<DeliveryPolicy, 'ordered' | 'allowsUniqueJobs'>>;
   readonly position: EventPosition;
   /** Whether the event waits in a flood; default: no. */
-  readonly isInFlood?: boolean;
+  readonly isInOverflow?: boolean;
   /** Unix milliseconds. */
   readonly now: number;
 }
@@ -162,7 +162,7 @@ function waitingStatus({ policy, now }: LaneQuestion, waiting: EventPendingRecor
   // After its backoff, a job waits for a worker like any other. Lists and counts have this rule too.
   if (policy.keepsDueTimes && Date.parse(until) <= now) return { state: 'due' };
   const hasFailed = waiting.attempts > 0 || (policy.keepsDueTimes && waiting.error);
-  if (hasFailed || waiting.pause !== null) return { state: 'retrying', until };
+  if (hasFailed || waiting.backoff !== null) return { state: 'retrying', until };
   return Date.parse(until) > now ? { state: 'delayed', until } : { state: 'due' };
 }
 
@@ -181,7 +181,7 @@ function offsetStatus(question: LaneQuestion, row: LaneStatusRow): DeliveryStatu
     return { state: 'cancelled', finishedAt: recordTime(row.cancelledAt ?? -1) };
   if (row.earlyEnd != null) return { state: 'superseded', supersededByOffset: row.earlyEnd };
   if (isBeforeStart(subscription, position, row)) return { state: 'skipped' };
-  if (question.isInFlood) return { state: 'pending', heldBy: heldBy ?? 'backlog' };
+  if (question.isInOverflow) return { state: 'pending', heldBy: heldBy ?? 'backlog' };
   if (lane === null || !hasPassed(question, lane, row)) return { state: 'pending', heldBy };
   const { filterRevision, leaderEpoch } = lane;
   const success = { state: 'delivered', seen: { filterRevision, leaderEpoch } } as const;

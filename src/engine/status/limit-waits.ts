@@ -1,9 +1,9 @@
 /** Finds out who waits for which limit. Pure. */
 import type { LimitedGroup, LimitSetting } from '#model/deliveries/limit-stats.js';
-import { groupOf } from '../core/floods/flood.js';
 import type { Lane } from '../core/lane.js';
 import type { Group } from '../core/limits/limit-group.js';
 import { type GroupedEvent, keyOf, tenantOf } from '../core/order-key.js';
+import { groupOf } from '../core/overflow/overflow-range.js';
 
 /** A tenant's events are in many partitions, so each of them names more groups than stats show. */
 const GROUPS_OF_A_LANE = 50;
@@ -33,8 +33,8 @@ function shownGroupOf([{ scope, name, limit }, waiting]: [Group, number]): Limit
 export function limitWaitsOf(lane: Lane): LimitWaits {
   const lines = new Map<Group, number>();
   const offsets: LimitWaits['offsets'] = {};
-  const flooded = { perTenant: new Map<unknown, number>(), perKey: new Map<unknown, number>() };
-  for (const { scope, name, count } of lane.floods.all) flooded[scope].set(name, count);
+  const overflowing = { perTenant: new Map<unknown, number>(), perKey: new Map<unknown, number>() };
+  for (const { scope, name, count } of lane.overflow.all) overflowing[scope].set(name, count);
   let limited = 0;
   for (const delivery of lane.limits.size > 0 ? lane.deliveries : []) {
     const waitsFor = lane.limits.waitsFor(delivery);
@@ -43,8 +43,8 @@ export function limitWaitsOf(lane: Lane): LimitWaits {
     // A flood waits for the same limit as the first waiting delivery of its group.
     for (const scope of ['perKey', waitsFor.scope] as const) {
       const name = groupOf(scope, delivery);
-      count += flooded[scope].get(name) ?? 0;
-      flooded[scope].delete(name);
+      count += overflowing[scope].get(name) ?? 0;
+      overflowing[scope].delete(name);
     }
     limited += count;
     lines.set(waitsFor, (lines.get(waitsFor) ?? 0) + count);

@@ -5,9 +5,9 @@ it.each([
   [true, null, 60_000],
   [true, 90_000, 90_000],
 ])('plans a probe (early retries: %s, Retry-After: %s) at %i', (retriesEarly, notBefore, at) => {
-  const policy = { schedule: { pausesMs: [300_000], jitter: 0 } };
-  const pause = { since: 0, notBefore };
-  const records = [{ state: 'retry', attempts: 1, due: 300_000, pause }] as const;
+  const policy = { schedule: { backoffsMs: [300_000], jitter: 0 } };
+  const backoff = { since: 0, notBefore };
+  const records = [{ state: 'retry', attempts: 1, due: 300_000, backoff }] as const;
   const next = nextRequestOf(policy, { heldUntil: 60_000, records, retriesEarly }, false, 0);
   expect(next).toBe(new Date(at).toISOString());
 });
@@ -18,10 +18,10 @@ it.each([
   [0, 100_000],
 ])("plans a webhook's debounced event, whose burst began at %i, at %i", (firstAt, at) => {
   const policy = {
-    schedule: { pausesMs: [], jitter: 0 },
+    schedule: { backoffsMs: [], jitter: 0 },
     debounce: { seconds: 5, maxSeconds: 60 },
   };
   const burst = { firstAt, lastAt: 100_000, notBefore: 0 };
-  const next = nextAttemptOf(policy, { state: 'retry', attempts: 0, due: 1, pause: null, burst });
+  const next = nextAttemptOf(policy, { state: 'retry', attempts: 0, due: 1, backoff: null, burst });
   expect(next).toBe(new Date(at).toISOString());
 });

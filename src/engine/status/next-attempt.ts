@@ -6,7 +6,7 @@ import { dueUnder, type RetrySchedule } from '../core/retry-schedule.js';
 /** The columns of a pending record that determine its next attempt. */
 export interface ScheduledRecord extends Pick<
   PendingRecord,
-  'state' | 'attempts' | 'due' | 'pause'
+  'state' | 'attempts' | 'due' | 'backoff'
 > {
   /** Its endpoint gets no request before this time, Unix milliseconds. */
   readonly heldUntil?: number | null;
@@ -25,18 +25,20 @@ export interface SchedulingPolicy extends Pick<FlowSettings, 'debounce'> {
  */
 export function nextAttemptOf(
   policy: SchedulingPolicy,
-  { state, attempts, due, pause, heldUntil, burst }: ScheduledRecord,
+  { state, attempts, due, backoff, heldUntil, burst }: ScheduledRecord,
 ): string | null {
   if ((state !== 'retry' && state !== 'delayed') || due === null) return null;
   if (policy.keepsDueTimes) return new Date(due).toISOString();
   // The failure of a batch starts a pause, but uses up no attempt.
-  if (attempts === 0 && pause === null) {
+  if (attempts === 0 && backoff === null) {
     if (!burst) return null;
     // A requested retry moves the burst's start to 0, so the event's own time is the lower bound.
     return new Date(Math.max(quietAt(burst, policy.debounce), burst.lastAt)).toISOString();
   }
   const at =
-    pause === null || attempts === 0 ? due : dueUnder(policy.schedule, attempts, { ...pause, due });
+    backoff === null || attempts === 0
+      ? due
+      : dueUnder(policy.schedule, attempts, { ...backoff, due });
   return new Date(Math.max(at, heldUntil ?? 0)).toISOString();
 }
 
@@ -66,7 +68,7 @@ export function nextRequestOf(
   const times = planned.flatMap((time) => (time === null ? [] : Date.parse(time)));
   if (heldUntil !== null && (hasUntried || planned.includes(null))) times.push(heldUntil);
   if (heldUntil !== null && retriesEarly)
-    times.push(...records.map(({ pause }) => pause?.notBefore ?? heldUntil));
+    times.push(...records.map(({ backoff }) => backoff?.notBefore ?? heldUntil));
   if (times.length === 0) return null;
   return new Date(Math.max(Math.min(...times), heldUntil ?? 0, now)).toISOString();
 }

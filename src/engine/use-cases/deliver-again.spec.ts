@@ -5,7 +5,7 @@ import type { SubscriptionDirectory } from '#kits/subscriptions/subscription-dir
 import { TaskRunner } from '#lib/async/task-runner.js';
 import type { LogRecord } from '#model/log/log-record.js';
 import type { DeliveryProcess } from '../delivery-process.js';
-import type { RedriveStore } from '../persistence/redrive.store.js';
+import type { ManualRetryStore } from '../persistence/manual-retry.store.js';
 import { SimulatedRegistry } from '../runtime/testing/simulated-registry.js';
 import { DeliverAgain } from './deliver-again.js';
 
@@ -36,17 +36,17 @@ function setUp() {
       close: async () => undefined,
     }),
   } as unknown as EventLog;
-  const redrives = {
+  const manualRetries = {
     resend: async (operation: object, records: readonly LogRecord[]) => {
       stored.push(...records.map(({ offset }) => offset));
       return { ...operation };
     },
-  } as unknown as RedriveStore;
+  } as unknown as ManualRetryStore;
   const directory = { require: async () => ({ topic: 't', tenant: null }) };
   const resend = new DeliverAgain(
     log,
     directory as unknown as SubscriptionDirectory,
-    redrives,
+    manualRetries,
     {
       carryOut: (_uid: string, state: unknown) => state,
     } as unknown as DeliveryProcess,

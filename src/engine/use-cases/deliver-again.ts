@@ -42,10 +42,10 @@ import { DeliveryProcess } from '../delivery-process.js';
 import { ChosenEventsTooLarge } from '../delivery.errors.js';
 import { DeadLetterStore } from '../persistence/dead-letter.store.js';
 import {
-  RedriveStore,
+  ManualRetryStore,
   type DeadLetterSelection,
   type ChosenRecord,
-} from '../persistence/redrive.store.js';
+} from '../persistence/manual-retry.store.js';
 import { RequestedRetryStore } from '../persistence/requested-retries.js';
 import { WaitingStore } from '../persistence/waiting.store.js';
 import { asDelivered } from '../runtime/decoding.js';
@@ -69,7 +69,7 @@ export class DeliverAgain {
   constructor(
     @Inject(EVENT_LOG) private readonly log: EventLog,
     private readonly directory: SubscriptionDirectory,
-    private readonly redrives: RedriveStore,
+    private readonly manualRetries: ManualRetryStore,
     private readonly delivery: DeliveryProcess,
     private readonly unitOfWork: UnitOfWork,
     private readonly decoder: RecordDecoder,
@@ -84,7 +84,7 @@ export class DeliverAgain {
     this.steps = tasks.add({
       name: `Continuing redrives and retries of ${options.kind}s`,
       run: async () => {
-        pauseMs = Math.min(PAUSES_MS[await redrives.step()], PAUSES_MS[await retries.step()]);
+        pauseMs = Math.min(PAUSES_MS[await manualRetries.step()], PAUSES_MS[await retries.step()]);
         if (pauseMs > PAUSES_MS.applied && !options.hasDelays) await retries.failBlocked();
       },
       pauseMs: () => (this.steps.isFailing ? PAUSES_MS.none : pauseMs),
@@ -96,10 +96,14 @@ export class DeliverAgain {
    * @throws FilterInvalid, SubscriptionNotFound, TransportUnavailable, DatabaseUnavailable, or with
    *   a filter RegistryUnavailable
    */
-  async redrive(request: RedriveRequest): Promise<OperationState> {
+  async retryDeadLetters(request: RedriveRequest): Promise<OperationState> {
     const selection = await this.selectionOf(request);
     const operation = await this.operationOf(request);
-    const state = await this.redrives.redrive(operation, selection, request.deadSince);
+    const state = await this.manualRetries.retryDeadLetters(
+      operation,
+      selection,
+      request.deadSince,
+    );
     this.steps.wakeSoon();
     return this.delivery.carryOut(request.subscriptionUid, state);
   }
@@ -107,12 +111,12 @@ export class DeliverAgain {
   /** Counts the dead letters for a later `confirm`. @throws the errors of `redrive` */
   async count(request: RedriveRequest): Promise<RedriveCount> {
     const selection = await this.selectionOf(request);
-    return { total: await this.redrives.count(await this.operationOf(request), selection) };
+    return { total: await this.manualRetries.count(await this.operationOf(request), selection) };
   }
 
   /** Redrives the letters that were counted for the operation. @throws the errors of `redrive` */
   async confirm(request: OperationRequest): Promise<ConfirmedRedrive> {
-    const state = await this.redrives.redriveCounted(await this.operationOf(request));
+    const state = await this.manualRetries.retryCounted(await this.operationOf(request));
     this.steps.wakeSoon();
     return { operation: state ? this.delivery.carryOut(request.subscriptionUid, state) : null };
   }
@@ -127,7 +131,7 @@ export class DeliverAgain {
     const subscription = await this.directory.require(subscriptionUid);
     const records = await this.read(subscription, request);
     const operation = requestedOperation('resend', request, this.unitOfWork);
-    const state = await this.redrives.resend(operation, records);
+    const state = await this.manualRetries.resend(operation, records);
     return this.delivery.carryOut(subscriptionUid, state);
   }
 

@@ -88,4 +88,4 @@ export const summarizeAttempts = defineRequest({
 });
 
 /** Ends the waits for events. */
-export const noteFateStatuses = statusNoteRequest('activity');
+export const noteActivityStatuses = statusNoteRequest('activity');

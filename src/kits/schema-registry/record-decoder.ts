@@ -28,7 +28,7 @@ interface Resolution extends RecordSchemas {
 interface Question {
   readonly id: SchemaId;
   /** The record of each part, and then others that name the id. */
-  readonly places: ReadRecord[];
+  readonly records: ReadRecord[];
   readonly parts: [Resolution, keyof RecordSchemas][];
 }
 
@@ -159,7 +159,7 @@ export class RecordDecoder {
     const hasPlainKey = this.plainKeys.has(record.topic);
     for (const other of ahead)
       for (const id of Object.values(idsOf(other, hasPlainKey)))
-        if (id !== undefined) questions.get(keyOf(id))?.places.push(other);
+        if (id !== undefined) questions.get(keyOf(id))?.records.push(other);
     await this.ask(record.topic, questions);
   }
 
@@ -186,11 +186,11 @@ export class RecordDecoder {
     questions: Map<string, Question>,
     signal?: AbortSignal,
   ): Promise<void> {
-    const answer = ({ places, parts }: Question, schema: Schema): void => {
+    const answer = ({ records, parts }: Question, schema: Schema): void => {
       for (const [index, [resolution, part]] of parts.entries()) {
         resolution[part] = schema;
         resolution.open -= 1;
-        const record = places[index]!;
+        const record = records[index]!;
         if (resolution.open === 0 && !this.resolved.has(record))
           this.resolved.set(record, resolution);
       }
@@ -226,9 +226,9 @@ export class RecordDecoder {
     for (const part of PARTS) {
       const id = ids[part];
       if (id === undefined) continue;
-      const question = questions.get(keyOf(id)) ?? { id, places: [], parts: [] };
+      const question = questions.get(keyOf(id)) ?? { id, records: [], parts: [] };
       questions.set(keyOf(id), question);
-      question.places.push(record);
+      question.records.push(record);
       question.parts.push([resolution, part]);
       resolution.open += 1;
     }

@@ -2,12 +2,12 @@ import pDefer from 'p-defer';
 
 import { eventually } from '../../../test/support/eventually.js';
 import { RegistryUnavailable } from './registry.errors.js';
-import { CACHE_LIMITS, SchemaCache, type Place, type Schema } from './schema-cache.js';
+import { CACHE_LIMITS, SchemaCache, type RecordPosition, type Schema } from './schema-cache.js';
 
 const schema: Schema = { decode: (payload) => payload, size: 10 };
 const unknown: Schema = { error: 'unknown-schema', reason: '' };
 const idOf = (id: number) => ({ kind: 'id', id: String(id) }) as const;
-const at = (offset: number, more: Partial<Place> = {}): Place => ({
+const at = (offset: number, more: Partial<RecordPosition> = {}): RecordPosition => ({
   topicId: 't',
   partition: 0,
   offset,
@@ -22,9 +22,9 @@ function setUp(
   const asked: number[] = [];
   const load = async ({ id }: { id: string }) => answer(Number(id), asked.push(Number(id)));
   const cache = new SchemaCache(load, { ...CACHE_LIMITS, ...limits });
-  const find = async (ids: number[], place = at(0), topic = 'a', signal?: AbortSignal) => {
+  const find = async (ids: number[], position = at(0), topic = 'a', signal?: AbortSignal) => {
     const found: Schema[] = [];
-    const wanted = ids.map((id) => ({ id: idOf(id), places: [place] }));
+    const wanted = ids.map((id) => ({ id: idOf(id), records: [position] }));
     await cache.find(topic, wanted, (_, each) => found.push(each), signal);
     return found;
   };
@@ -80,8 +80,8 @@ describe('an unknown id', () => {
   it('is cached for the records that were read, and never for a later one', async () => {
     const { cache, find } = setUp((_, nth) => (nth === 1 ? unknown : schema));
     expect(await find([1], at(5))).toEqual([unknown]);
-    const places = [at(4), at(5), at(6), at(0, { partition: 1 })];
-    expect(places.map((place) => cache.get(idOf(1), place))).toEqual([
+    const records = [at(4), at(5), at(6), at(0, { partition: 1 })];
+    expect(records.map((position) => cache.get(idOf(1), position))).toEqual([
       unknown,
       unknown,
       undefined,

@@ -14,12 +14,12 @@ import { RegistryUnavailable } from './registry.errors.js';
 export type Schema = { readonly decode: Decode; readonly size: number } | NoSchema;
 
 /** Where a record is, and when it was written. */
-export type Place = Pick<ReadRecord, 'topicId' | 'partition' | 'offset' | 'timestamp'>;
+export type RecordPosition = Pick<ReadRecord, 'topicId' | 'partition' | 'offset' | 'timestamp'>;
 
 /** An id, and the records of one topic that name it. */
 export interface Wanted {
   readonly id: SchemaId;
-  readonly places: readonly Place[];
+  readonly records: readonly RecordPosition[];
 }
 
 /** The limits of a cache. */
@@ -65,7 +65,7 @@ interface Turns {
 /** The text that stands for an id in maps. */
 export const keyOf = ({ kind, id, subject }: SchemaId): string => `${subject ?? kind} ${id}`;
 
-const partitionOf = ({ topicId, partition }: Place): string => `${topicId}/${partition}`;
+const partitionOf = ({ topicId, partition }: RecordPosition): string => `${topicId}/${partition}`;
 
 /**
  * The schemas that a process has read. An id never changes its schema, so only the limits remove
@@ -95,13 +95,13 @@ export class SchemaCache {
   }
 
   /** The answer for a record, if it needs no request. */
-  get(id: SchemaId, place: Place): Schema | undefined {
+  get(id: SchemaId, position: RecordPosition): Schema | undefined {
     const key = keyOf(id);
     const schema = this.schemas.get(key);
     if (schema !== undefined) return schema;
     const miss = this.misses.get(key);
     if (miss === undefined || miss.outcome instanceof RegistryUnavailable) return undefined;
-    const isCovered = place.offset <= (miss.covered.get(partitionOf(place)) ?? -1);
+    const isCovered = position.offset <= (miss.covered.get(partitionOf(position)) ?? -1);
     const isFresh = performance.now() - miss.answeredAt < this.limits.missMs;
     return isCovered && isFresh ? miss.outcome : undefined;
   }
@@ -220,18 +220,18 @@ export class SchemaCache {
   }
 }
 
-function isYoung({ places }: Wanted): boolean {
+function isYoung({ records }: Wanted): boolean {
   const earliest = Date.now() - YOUNG_MS;
-  return places.some(({ timestamp }) => timestamp > earliest);
+  return records.some(({ timestamp }) => timestamp > earliest);
 }
 
 /** The answer for these records. A miss covers them from now on. */
-function accept(answer: Schema | Miss, { places }: Wanted): Schema {
+function accept(answer: Schema | Miss, { records }: Wanted): Schema {
   if (!('since' in answer)) return answer;
   const { covered, outcome } = answer;
-  for (const place of places) {
-    const partition = partitionOf(place);
-    covered.set(partition, Math.max(place.offset, covered.get(partition) ?? -1));
+  for (const position of records) {
+    const partition = partitionOf(position);
+    covered.set(partition, Math.max(position.offset, covered.get(partition) ?? -1));
   }
   return outcome as NoSchema;
 }

@@ -43,7 +43,7 @@ export interface LeasedOffsets {
 }
 
 /** A leased message for another module, which presents it in its own format. */
-export interface LeasedMessage {
+export interface LeasedJob {
   readonly receipt: string;
   readonly deliveryCount: number;
   /** Unix milliseconds. */
@@ -60,7 +60,7 @@ export interface LeasedMessage {
 }
 
 /** The unfinished messages of a queue that its owner has read. */
-export interface MessageCounts {
+export interface JobCounts {
   /** They wait for a worker. */
   readonly ready: number;
   readonly leased: number;
@@ -71,7 +71,7 @@ export interface MessageCounts {
 }
 
 /** The state of a queue, as its owner knows it. */
-export interface QueueCounts extends MessageCounts {
+export interface QueueCounts extends JobCounts {
   /** The first offset that the filter has not seen yet, by partition. */
   readonly unreadFrom: Readonly<Record<number, number>>;
   /** Ready and blocked messages that workers can get without waiting for a time or a limit. */

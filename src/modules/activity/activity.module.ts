@@ -1,6 +1,6 @@
 import { Module } from '@nestjs/common';
 
-import { noteFateStatuses } from '#kafka/contracts/activity.contracts.js';
+import { noteActivityStatuses } from '#kafka/contracts/activity.contracts.js';
 import { clearActivity } from '#kafka/contracts/tenant-deletion.contracts.js';
 import { CreateTransport1798588800001 } from '#kafka/transport/persistence/migrations/1798588800001-create-transport.js';
 import { TransportModule } from '#kafka/transport/transport.module.js';
@@ -65,7 +65,7 @@ import { SurveyBacklogs } from './counters/use-cases/survey-backlogs.js';
 import { EventDeliveriesController } from './events/http/event-deliveries.controller.js';
 import { StoredEvents } from './events/reading/stored-events.js';
 import { AwaitEvents } from './events/use-cases/await-events.js';
-import { GetFate } from './events/use-cases/get-fate.js';
+import { GetEventDeliveries } from './events/use-cases/get-event-deliveries.js';
 import { ListEvents } from './events/use-cases/list-events.js';
 import { OpenWaits } from './events/use-cases/open-waits.js';
 import { SearchEvents } from './events/use-cases/search-events.js';
@@ -139,7 +139,7 @@ import { SurveyChains } from './timelines/use-cases/survey-chains.js';
     TimelinesController,
     WebhookDeliveriesController,
     DeliveriesHandlers,
-    statusNoteHandlers(noteFateStatuses),
+    statusNoteHandlers(noteActivityStatuses),
     tenantDeletionHandlers(clearActivity, CounterStore),
   ],
   providers: [
@@ -198,7 +198,7 @@ import { SurveyChains } from './timelines/use-cases/survey-chains.js';
     DeliveryModules,
     ListEvents,
     SearchEvents,
-    GetFate,
+    GetEventDeliveries,
     ReadableTopics,
     StoredEvents,
     // Consumer groups

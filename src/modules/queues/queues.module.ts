@@ -41,7 +41,7 @@ import { StallStore } from './persistence/stall.store.js';
 import { AskBlockFilters } from './use-cases/ask-block-filters.js';
 import { AskOwners } from './use-cases/ask-owners.js';
 import { CancelJob } from './use-cases/cancel-job.js';
-import { CountMessages } from './use-cases/count-messages.js';
+import { CountJobs } from './use-cases/count-jobs.js';
 import { FindJob } from './use-cases/find-job.js';
 import { FindRelatedJobs } from './use-cases/find-related-jobs.js';
 import { FindUnfinishedJobs } from './use-cases/find-unfinished-jobs.js';
@@ -52,9 +52,9 @@ import { ListJobs } from './use-cases/list-jobs.js';
 import { MoveDeadLetters } from './use-cases/move-dead-letters.js';
 import { PublishOutcomes } from './use-cases/publish-outcomes.js';
 import { PurgeQueue } from './use-cases/purge-queue.js';
-import { ReceiveMessages } from './use-cases/receive-messages.js';
+import { ReceiveJobs } from './use-cases/receive-jobs.js';
 import { SendOutcomes } from './use-cases/send-outcomes.js';
-import { SettleMessages } from './use-cases/settle-messages.js';
+import { SettleJobs } from './use-cases/settle-jobs.js';
 import { ShowJobs } from './use-cases/show-jobs.js';
 import { SweepResults } from './use-cases/sweep-results.js';
 
@@ -84,7 +84,7 @@ class QueuePolicies implements DeliveryPolicies<PullPolicy> {
       requests: queueRequests,
       healthReported: queueHealthReported,
       deadLettersAdded: queueDeadLettersAdded,
-      stats: CountMessages,
+      stats: CountJobs,
       mode: PullDelivery,
       policies: QueuePolicies,
       limits: pullLimits,
@@ -135,9 +135,9 @@ class QueuePolicies implements DeliveryPolicies<PullPolicy> {
         QueueAccess,
         QueueOwners,
         QueuePolicies,
-        ReceiveMessages,
+        ReceiveJobs,
         SendOutcomes,
-        SettleMessages,
+        SettleJobs,
         ShowJobs,
         SweepResults,
       ],

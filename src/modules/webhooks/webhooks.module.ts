@@ -15,7 +15,7 @@ import { CLOCK, type Clock } from '#lib/time/clock.js';
 import { WebhooksHandlers } from './kafka/webhooks.handlers.js';
 import { DeletedTopicStore } from './persistence/deleted-topic.store.js';
 import { EndpointStore } from './persistence/endpoint.store.js';
-import { PlaceStore } from './persistence/place.store.js';
+import { SlotStore } from './persistence/slot.store.js';
 import { SlowRequestStore } from './persistence/slow-request.store.js';
 import { EndpointMonitor } from './sending/endpoint-monitor.js';
 import { IdleConnections } from './sending/idle-connections.js';
@@ -68,7 +68,7 @@ import { GetWebhookStats } from './use-cases/get-webhook-stats.js';
         },
         storeOf(EndpointStore, 'webhooks'),
         storeOf(DeletedTopicStore, 'webhooks'),
-        storeOf(PlaceStore, 'webhooks'),
+        storeOf(SlotStore, 'webhooks'),
         storeOf(SlowRequestStore, 'webhooks'),
         EndDeletedTopics,
         FindUndelivered,

@@ -30,7 +30,7 @@ export interface QueueHistory {
 }
 
 /** The times of one message; infinite for what never happened. */
-class Fate {
+class EventDeliveries {
   firstCameAt = Infinity;
   lastAskedAt = -Infinity;
   firstAckSentAt = Infinity;
@@ -49,41 +49,46 @@ class Fate {
 export const nameOf = ({ messageId, partition, offset }: Message): string =>
   `${messageId} at ${partition}/${offset}`;
 
-function fatesOf(published: readonly Message[], history: QueueHistory): Fate[] {
+function deliveriesOf(published: readonly Message[], history: QueueHistory): EventDeliveries[] {
   const { received, acks, lostTimes = [] } = history;
-  const fates = new Map([...published, ...received].map((each) => [nameOf(each), new Fate(each)]));
+  const deliveries = new Map(
+    [...published, ...received].map((each) => [nameOf(each), new EventDeliveries(each)]),
+  );
   for (const each of acks) {
-    const fate = fates.get(nameOf(each))!;
-    fate.firstAckSentAt = Math.min(fate.firstAckSentAt, each.sentAt);
-    fate.firstOkAt = Math.min(fate.firstOkAt, each.okAt ?? Infinity);
+    const delivery = deliveries.get(nameOf(each))!;
+    delivery.firstAckSentAt = Math.min(delivery.firstAckSentAt, each.sentAt);
+    delivery.firstOkAt = Math.min(delivery.firstOkAt, each.okAt ?? Infinity);
     const { sentAt, okAt = sentAt } = each;
     if (lostTimes.some(({ from, to }) => okAt >= from && sentAt <= to))
-      fate.lostAckAt = Math.min(fate.lostAckAt, sentAt);
-    else fate.firstKeptOkAt = Math.min(fate.firstKeptOkAt, each.okAt ?? Infinity);
+      delivery.lostAckAt = Math.min(delivery.lostAckAt, sentAt);
+    else delivery.firstKeptOkAt = Math.min(delivery.firstKeptOkAt, each.okAt ?? Infinity);
   }
   for (const each of received) {
-    const fate = fates.get(nameOf(each))!;
-    fate.firstCameAt = Math.min(fate.firstCameAt, each.cameAt);
-    fate.lastAskedAt = Math.max(fate.lastAskedAt, each.askedAt);
-    if (each.cameAt < fate.lostAckAt)
-      fate.lastAskedInOrderAt = Math.max(fate.lastAskedInOrderAt, each.askedAt);
+    const delivery = deliveries.get(nameOf(each))!;
+    delivery.firstCameAt = Math.min(delivery.firstCameAt, each.cameAt);
+    delivery.lastAskedAt = Math.max(delivery.lastAskedAt, each.askedAt);
+    if (each.cameAt < delivery.lostAckAt)
+      delivery.lastAskedInOrderAt = Math.max(delivery.lastAskedInOrderAt, each.askedAt);
   }
-  return [...fates.values()];
+  return [...deliveries.values()];
 }
 
 /**
  * The response with a key's next message may overtake the `ok` of the former one. But the ack must
  * have been sent, and the former message must not come again.
  */
-function orderFaults(fates: readonly Fate[]): string[] {
-  const latest = new Map<string, Fate>();
-  const inLogOrder = [...fates].sort((one, other) => one.message.offset - other.message.offset);
-  return inLogOrder.flatMap((fate) => {
-    const former = latest.get(fate.message.key);
-    latest.set(fate.message.key, fate);
+function orderFaults(deliveries: readonly EventDeliveries[]): string[] {
+  const latest = new Map<string, EventDeliveries>();
+  const inLogOrder = [...deliveries].sort(
+    (one, other) => one.message.offset - other.message.offset,
+  );
+  return inLogOrder.flatMap((delivery) => {
+    const former = latest.get(delivery.message.key);
+    latest.set(delivery.message.key, delivery);
     if (former === undefined) return [];
-    if (fate.firstCameAt >= Math.max(former.firstAckSentAt, former.lastAskedInOrderAt)) return [];
-    return `order: ${nameOf(fate.message)} came before ${nameOf(former.message)} was finished`;
+    if (delivery.firstCameAt >= Math.max(former.firstAckSentAt, former.lastAskedInOrderAt))
+      return [];
+    return `order: ${nameOf(delivery.message)} came before ${nameOf(former.message)} was finished`;
   });
 }
 
@@ -93,20 +98,20 @@ function orderFaults(fates: readonly Fate[]): string[] {
  * @returns the faults: none if Millrace kept its promises
  */
 export function checkQueue(published: readonly Message[], history: QueueHistory): string[] {
-  const isSuperseded = ({ firstCameAt, message }: Fate): boolean =>
+  const isSuperseded = ({ firstCameAt, message }: EventDeliveries): boolean =>
     firstCameAt === Infinity &&
     history.received.some(({ key, offset }) => key === message.key && offset > message.offset);
-  const fates = fatesOf(published, history).filter(
-    (fate) => !(history.debounced && isSuperseded(fate)),
+  const deliveries = deliveriesOf(published, history).filter(
+    (delivery) => !(history.debounced && isSuperseded(delivery)),
   );
   const ids = new Set(published.map(({ messageId }) => messageId));
-  const those = (fault: string, hasIt: (fate: Fate) => boolean): string[] =>
-    fates.filter(hasIt).map(({ message }) => `${fault}: ${nameOf(message)}`);
+  const those = (fault: string, hasIt: (delivery: EventDeliveries) => boolean): string[] =>
+    deliveries.filter(hasIt).map(({ message }) => `${fault}: ${nameOf(message)}`);
   return [
     ...those('lost', ({ firstOkAt }) => firstOkAt === Infinity),
     // A receive that began earlier may have got the message before the ack.
     ...those('came back', ({ lastAskedAt, firstKeptOkAt }) => lastAskedAt > firstKeptOkAt),
     ...those('never published', ({ message }) => !ids.has(message.messageId)),
-    ...(history.ordered ? orderFaults(fates) : []),
+    ...(history.ordered ? orderFaults(deliveries) : []),
   ];
 }

@@ -62,7 +62,7 @@ export interface WebhookVerdict {
 }
 
 /** The history of one event. */
-interface Fate {
+interface EventDeliveries {
   readonly event: Acknowledged;
   readonly attempts: readonly Attempt[];
   readonly successes: readonly Attempt[];
@@ -86,7 +86,10 @@ const succeeded = ({ status = 0 }: Attempt): boolean => status >= 200 && status 
 
 const coming = (one: Attempt, other: Attempt): number => one.came.place - other.came.place;
 
-function fatesOf(acknowledged: readonly Acknowledged[], testimony: Testimony): readonly Fate[] {
+function deliveriesOf(
+  acknowledged: readonly Acknowledged[],
+  testimony: Testimony,
+): readonly EventDeliveries[] {
   const attempts = groupBy(testimony.attempts.toSorted(coming), nameOf);
   const dead = new Set(testimony.deadLetters);
   return acknowledged.map((event) => {
@@ -101,8 +104,8 @@ function fatesOf(acknowledged: readonly Acknowledged[], testimony: Testimony): r
 }
 
 /** Events that were neither delivered nor became dead letters. */
-const lost = (fates: readonly Fate[]): readonly string[] =>
-  fates
+const lost = (deliveries: readonly EventDeliveries[]): readonly string[] =>
+  deliveries
     .filter(({ successes, dead }) => successes.length === 0 && !dead)
     .map(({ event, attempts }) => {
       const place = `${event.partition}/${event.offset}`;
@@ -110,54 +113,61 @@ const lost = (fates: readonly Fate[]): readonly string[] =>
     });
 
 /** Events that arrived under another message id than publish returned. */
-const strangers = (fates: readonly Fate[]): readonly string[] =>
-  fates.flatMap(({ event, attempts }) =>
+const strangers = (deliveries: readonly EventDeliveries[]): readonly string[] =>
+  deliveries.flatMap(({ event, attempts }) =>
     attempts
       .filter(({ messageId }) => messageId !== event.messageId)
       .map(({ messageId }) => `id: ${nameOf(event)} is ${event.messageId}, came as ${messageId}`),
   );
 
 /** When an event was settled: its first success, or the last attempt of a dead letter. */
-const settledAt = ({ attempts, successes }: Fate): number => {
+const settledAt = ({ attempts, successes }: EventDeliveries): number => {
   const [first] = successes;
   if (first !== undefined) return first.ended?.place ?? Infinity;
   return attempts.at(-1)?.came.place ?? -Infinity;
 };
 
 /** Events that were sent before an earlier event of their key was settled. */
-const disorder = (fates: readonly Fate[]): readonly string[] =>
-  [...groupBy(fates, ({ event }) => event.key).values()].flatMap((ofKey) => {
+const disorder = (deliveries: readonly EventDeliveries[]): readonly string[] =>
+  [...groupBy(deliveries, ({ event }) => event.key).values()].flatMap((ofKey) => {
     let before = { name: '', settled: -Infinity };
     return ofKey
       .toSorted((one, other) => one.event.sequence - other.event.sequence)
-      .flatMap((fate) => {
+      .flatMap((delivery) => {
         const earlier = before;
-        const [name, settled] = [nameOf(fate.event), settledAt(fate)];
+        const [name, settled] = [nameOf(delivery.event), settledAt(delivery)];
         if (settled > before.settled) before = { name, settled };
-        const came = fate.attempts[0]?.came.place ?? Infinity;
+        const came = delivery.attempts[0]?.came.place ?? Infinity;
         return came < earlier.settled ? [`order: ${name} was sent before ${earlier.name}`] : [];
       });
   });
 
 /** The newest event of each key. */
-const newestOf = (fates: readonly Fate[]): readonly Fate[] =>
-  [...groupBy(fates, ({ event }) => event.key).values()].map((ofKey) =>
+const newestOf = (deliveries: readonly EventDeliveries[]): readonly EventDeliveries[] =>
+  [...groupBy(deliveries, ({ event }) => event.key).values()].map((ofKey) =>
     ofKey.reduce((one, other) => (other.event.sequence > one.event.sequence ? other : one)),
   );
 
 /** The events that debounce must not skip. A new owner may not know of an unsaved attempt. */
-function notSuperseded(fates: readonly Fate[], { disturbances }: Testimony): readonly Fate[] {
-  const newest = newestOf(fates);
+function notSuperseded(
+  deliveries: readonly EventDeliveries[],
+  { disturbances }: Testimony,
+): readonly EventDeliveries[] {
+  const newest = newestOf(deliveries);
   const isSaved = ({ came, ended = came }: Attempt): boolean =>
     !disturbances.some(({ writtenUntil, to }) => ended.ms >= writtenUntil && came.ms <= to);
-  return fates.filter(
-    (fate) => newest.includes(fate) || fate.successes.length > 0 || fate.attempts.some(isSaved),
+  return deliveries.filter(
+    (delivery) =>
+      newest.includes(delivery) || delivery.successes.length > 0 || delivery.attempts.some(isSaved),
   );
 }
 
 /** Keys whose last request was not that of their newest event. */
-const stale = (fates: readonly Fate[], { attempts }: Testimony): readonly string[] =>
-  newestOf(fates).flatMap(({ event }) => {
+const stale = (
+  deliveries: readonly EventDeliveries[],
+  { attempts }: Testimony,
+): readonly string[] =>
+  newestOf(deliveries).flatMap(({ event }) => {
     const last = attempts.toSorted(coming).findLast(({ key }) => key === event.key) ?? event;
     return last.sequence < event.sequence ? [`stale: ${nameOf(last)} came last`] : [];
   });
@@ -223,10 +233,10 @@ const mayBeUnseen = ({ hungUp }: Attempt, disturbances: readonly Disturbance[]):
  * sender may have missed.
  */
 const repeatsOf = (
-  fates: readonly Fate[],
+  deliveries: readonly EventDeliveries[],
   disturbances: readonly Disturbance[],
 ): readonly Repeated[] =>
-  fates
+  deliveries
     .filter(({ event }) => event.sends === 1)
     .flatMap(({ event, successes }) =>
       successes
@@ -258,16 +268,16 @@ export function checkWebhook(
   testimony: Testimony,
 ): WebhookVerdict {
   const { ordered, perKey, tenantOf, debounced, attempts, deadLetters, disturbances } = testimony;
-  const all = fatesOf(acknowledged, testimony);
-  const fates = debounced ? notSuperseded(all, testimony) : all;
-  const repeats = repeatsOf(fates, disturbances);
+  const all = deliveriesOf(acknowledged, testimony);
+  const deliveries = debounced ? notSuperseded(all, testimony) : all;
+  const repeats = repeatsOf(deliveries, disturbances);
   return {
     faults: [
-      ...lost(fates),
-      ...strangers(fates),
-      ...(debounced ? stale(fates, testimony) : []),
+      ...lost(deliveries),
+      ...strangers(deliveries),
+      ...(debounced ? stale(deliveries, testimony) : []),
       ...(tenantOf ? crowding(testimony, tenantOf) : []),
-      ...(ordered || debounced ? [...disorder(fates), ...crowding(testimony)] : []),
+      ...(ordered || debounced ? [...disorder(deliveries), ...crowding(testimony)] : []),
       ...(perKey ? [...crowding(testimony), ...aboveRate(testimony, perKey.maxPerSecond)] : []),
       ...unexplained(repeats),
     ],

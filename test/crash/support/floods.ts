@@ -12,7 +12,7 @@ const BACKLOG = 200;
  * @param targets the processes that workers use
  * @returns the faults of `disturb`, and those of this queue
  */
-export async function withFloods(
+export async function withOverflow(
   millrace: Target,
   topic: string,
   targets: readonly Target[],

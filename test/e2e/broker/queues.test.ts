@@ -1,7 +1,7 @@
 import type { DeadLetterSummary } from '#model/deliveries/delivery-shapes.js';
 import { uniqueName } from '../../support/client.js';
+import { reachesDeliveries } from '../../support/event-deliveries.js';
 import { eventually } from '../../support/eventually.js';
-import { reachesFate } from '../../support/fate.js';
 import { labels } from '../../support/labelled-receiver.js';
 import { useMillrace } from '../../support/use-millrace.js';
 import { finished } from '../support/operations.js';
@@ -257,7 +257,7 @@ describe('a debounced queue', () => {
         { state: 'skipped', reason: 'superseded', supersededByOffset: 1, deliveredAt: null },
       ],
     });
-    await reachesFate(millrace(), last!, id, { state: 'delayed' });
+    await reachesDeliveries(millrace(), last!, id, { state: 'delayed' });
     await manage(worker, 'retry', { state: 'retrying', ids: [last!.messageId] });
     expect(labelsOf(await worker.lease(1))).toEqual(['k2']);
   });
@@ -308,7 +308,7 @@ describe('a queue with a dead-letter topic', () => {
     await deadLetters(first, 0);
     await second.settle('reject', moved);
     expect(await moveErrorOf(second)).toMatchObject({ code: 'QUEUES.DEAD_LETTER_LOOP' });
-    const fate = await eventually(
+    const delivery = await eventually(
       () =>
         millrace().must<{ data: { state: string }[] }>(
           'GET',
@@ -316,7 +316,7 @@ describe('a queue with a dead-letter topic', () => {
         ),
       ({ data }) => !['unknown', 'waiting'].includes(data[0]!.state),
     );
-    expect(fate.data).toMatchObject([{ state: 'dead', reason: 'removed', deliveredAt: null }]);
+    expect(delivery.data).toMatchObject([{ state: 'dead', reason: 'removed', deliveredAt: null }]);
   });
 
   it('keeps a letter that the topic refuses, says why, and moves it later', async () => {

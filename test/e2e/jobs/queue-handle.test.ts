@@ -287,7 +287,7 @@ describe("a queue's handle", () => {
     await expire(name, 1);
     await eventually(
       () => millrace().must('GET', `/v1/topics/${name}/events/0/0/deliveries`),
-      (fate) => fate['messageId'] === null,
+      (delivery) => delivery['messageId'] === null,
     );
     await queue.retry(id);
 

@@ -7,9 +7,9 @@ import type { Attempt } from '#modules/activity/attempts/domain/attempt.js';
 import type { Overview } from '#modules/activity/counters/use-cases/get-overview.js';
 import { waitForAttempts } from '../../support/attempts.js';
 import { uniqueName, type MillraceClient } from '../../support/client.js';
+import { deliveryOf, reachesDeliveries, waitOnce } from '../../support/event-deliveries.js';
 import { eventually } from '../../support/eventually.js';
 import { expire } from '../../support/expire.js';
-import { fateOf, reachesFate, waitOnce } from '../../support/fate.js';
 import { labels } from '../../support/labelled-receiver.js';
 import { scrape } from '../../support/metrics.js';
 import { notificationsAbout, notificationsTopicOf } from '../../support/notifications.js';
@@ -256,11 +256,11 @@ describe("an event's fate", () => {
         () => step?.(),
         () => taken.length > 0,
       );
-      await reachesFate(millrace(), first!, id, { ...evidence[kind], next: null });
+      await reachesDeliveries(millrace(), first!, id, { ...evidence[kind], next: null });
       await millrace().must('POST', `${path}/pause`);
       await eventually(isPaused, Boolean);
     });
-    const { totals } = await fateOf(millrace(), first!);
+    const { totals } = await deliveryOf(millrace(), first!);
     expect((await waited)!.outcomes.map(({ state }) => state)).toEqual([
       'completed',
       'completed',
@@ -274,17 +274,20 @@ describe("an event's fate", () => {
 
     const [second] = await publishLabels(millrace(), topic, 'k2');
     await inEachKind(async ({ id, kind, path }) => {
-      await reachesFate(millrace(), second!, id, { state: 'waiting', next: { step: 'resume' } });
+      await reachesDeliveries(millrace(), second!, id, {
+        state: 'waiting',
+        next: { step: 'resume' },
+      });
       await finished(
         millrace(),
         await millrace().call('POST', `${path}/seek`, { json: { to: 'latest' } }),
       );
-      await reachesFate(millrace(), second!, id, {
+      await reachesDeliveries(millrace(), second!, id, {
         state: 'skipped',
         deliveredAt: null,
         next: null,
       });
-      await reachesFate(millrace(), first!, id, evidence[kind]);
+      await reachesDeliveries(millrace(), first!, id, evidence[kind]);
     });
   });
 });

@@ -121,11 +121,11 @@ describe("a topic's hidden fields", () => {
     const json = { transform: { body: { all: '{{data}}' } } };
     expectCut(await customer.must('POST', `${path}/try-filter`, { json }));
     for (const client of [customer, millrace()]) {
-      const fate = await client.must(
+      const delivery = await client.must(
         'GET',
         `${path}/events/0/0/deliveries?subscription=${target.stream}`,
       );
-      expect(fate).toMatchObject({ data: [{ match: { result: 'matched' } }] });
+      expect(delivery).toMatchObject({ data: [{ match: { result: 'matched' } }] });
     }
   });
 

@@ -2,8 +2,8 @@ import type { Published, Queue, Webhook } from '@millrace/client';
 
 import { publicStates, type PublicState } from '#model/deliveries/public-state.js';
 import { jsonLines, startCommand } from '../../support/command-line.js';
+import { deliveryOf, waitOnce } from '../../support/event-deliveries.js';
 import { expire } from '../../support/expire.js';
-import { fateOf, waitOnce } from '../../support/fate.js';
 import { latch } from '../../support/labelled-receiver.js';
 import { untilMatches, untilPasses } from '../../support/until-passes.js';
 import { useMillrace } from '../../support/use-millrace.js';
@@ -56,7 +56,7 @@ async function viewsOf(handle: Queue | Webhook, event: Published) {
         lists: await lists(),
         stats: await millrace().must('GET', stats),
         wait: (await waitOnce(millrace(), event, 0))?.outcomes,
-        deliveries: (await fateOf(millrace(), event)).data,
+        deliveries: (await deliveryOf(millrace(), event)).data,
         timeline: (await client.timeline(event)).events,
       }).toMatchObject({
         get: record,
@@ -194,7 +194,7 @@ describe('all views of a job or a delivery', () => {
       expect(await millrace().must('GET', gaps)).toMatchObject({
         data: [{ fromOffset: 0, toOffset: 1 }],
       });
-      expect((await fateOf(millrace(), event)).data).toMatchObject([expired]);
+      expect((await deliveryOf(millrace(), event)).data).toMatchObject([expired]);
       expect(await waitOnce(millrace(), event, 0)).toMatchObject({ outcomes: [expired] });
       expect(await handle.counts()).toMatchObject({ ...NONE, completed: 0 });
     });

@@ -1,5 +1,5 @@
+import { reachesDeliveries } from '../../support/event-deliveries.js';
 import { expire } from '../../support/expire.js';
-import { reachesFate } from '../../support/fate.js';
 import { latch } from '../../support/labelled-receiver.js';
 import { untilMatches } from '../../support/until-passes.js';
 import { useMillrace } from '../../support/use-millrace.js';
@@ -68,7 +68,7 @@ describe("a webhook's deliveries", () => {
       data: [running, { ...running, attempts: 2 }],
     });
     expect(await get(`${hook.path}/deliveries/${first!.messageId}`)).toMatchObject(running);
-    await reachesFate(millrace(), first!, hook.id, {
+    await reachesDeliveries(millrace(), first!, hook.id, {
       state: 'running',
       next: { step: 'response' },
     });

@@ -8,7 +8,7 @@ import {
   subscriptionKinds,
   type SubscriptionState,
 } from '#model/subscriptions/subscription-state.js';
-import { GetFate } from '#modules/activity/events/use-cases/get-fate.js';
+import { GetEventDeliveries } from '#modules/activity/events/use-cases/get-event-deliveries.js';
 import { OpenWaits } from '#modules/activity/events/use-cases/open-waits.js';
 import { consumers } from '../../e2e/support/consumers.js';
 import { publishLabels } from '../../e2e/support/webhooks.js';
@@ -77,7 +77,7 @@ describe('a look at the present states', () => {
 
   it('responds after one slow fate', async () => {
     const now = performance.now.bind(performance);
-    jest.spyOn(GetFate.prototype, 'fatesOf').mockImplementation(async () => {
+    jest.spyOn(GetEventDeliveries.prototype, 'deliveriesOf').mockImplementation(async () => {
       jest.spyOn(performance, 'now').mockImplementation(() => now() + 600);
       return [];
     });

@@ -242,21 +242,21 @@ describe('the store of reservations', () => {
   it('gives each of many concurrent repeats its own place, with one statement', async () => {
     const store = app.app.get(PostgresReservationStore, { strict: false });
     const attempt = newUid();
-    const places = Array.from({ length: 200 }, (_, index) =>
+    const positions = Array.from({ length: 200 }, (_, index) =>
       index === 1 ? undefined : { partition: index, offset: 2 ** 40 + index, leaderEpoch: 3 },
     );
-    const reservations = places.map((_, index) => {
+    const reservations = positions.map((_, index) => {
       const identity = { key: String(index).padStart(32, '0'), windowSeconds: 3_600 };
       return { identity, index, partition: 0, fromOffset: 0 };
     });
     await store.reserve(attempt, reservations);
-    store.confirm({ attempt, places, windowSeconds: 3_600 });
+    store.confirm({ attempt, positions, windowSeconds: 3_600 });
     await offsetsSaved();
     const query = jest.spyOn(database(), 'query');
     const held = await Promise.all(reservations.map(({ identity }) => store.find([identity.key])));
     const reads = query.mock.calls.filter(([text]) => text.includes('FROM reservations WHERE key'));
     query.mockRestore();
-    expect(held.flat().map(({ place }) => place)).toEqual(places);
+    expect(held.flat().map(({ position }) => position)).toEqual(positions);
     expect(reads).toHaveLength(1);
   });
 });

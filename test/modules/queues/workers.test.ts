@@ -334,7 +334,9 @@ describe('a queue', () => {
     expect(JSON.stringify(await owner.app.get(ManageDeadLetters).list(page))).toMatch(
       /QUEUES.DELAY_INVALID.*must be a number of seconds/,
     );
-    await owner.app.get(DeliverAgain).redrive({ ...operationOn(queue), ids: null, filter: null });
+    await owner.app
+      .get(DeliverAgain)
+      .retryDeadLetters({ ...operationOn(queue), ids: null, filter: null });
     expect(idsOf(await owner.receive(queue, 1))).toEqual(['a']);
   });
 
@@ -442,7 +444,9 @@ describe('a queue', () => {
     await owner.publish(queue, 'ab');
     const first = await owner.receive(queue, 2);
     await owner.settle(queue, 'reject', first);
-    await owner.app.get(DeliverAgain).redrive({ ...operationOn(queue), ids: null, filter: null });
+    await owner.app
+      .get(DeliverAgain)
+      .retryDeadLetters({ ...operationOn(queue), ids: null, filter: null });
     await owner.counts(queue, { ready: 2 });
     expect(await owner.settle(queue, 'ack', first)).toEqual(first.map(() => 'QUEUES.LEASED_AGAIN'));
     expect(await owner.settle(queue, 'ack', await owner.receive(queue, 2))).toEqual(['ok', 'ok']);

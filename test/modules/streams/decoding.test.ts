@@ -3,7 +3,7 @@ import { Kafka, logLevel, Partitioners, type Message } from 'kafkajs';
 
 import '#modules/activity/activity.module.js';
 import { DecodingReports } from '#kits/subscriptions/health/decoding-reports.js';
-import { fateOf } from '../../support/fate.js';
+import { deliveryOf } from '../../support/event-deliveries.js';
 import { ModuleApp, startModules } from '../../support/module-app.js';
 import { framed, RegistryStandIn } from '../../support/registry-stand-in.js';
 import { envelopes, SseConnection, type Envelope } from '../../support/sse.js';
@@ -60,8 +60,9 @@ async function untilWaiting(connection: SseConnection) {
   }
 }
 
-const fateIn = async (topic: string, offset: number, id: string) =>
-  (await fateOf(app.client, { topic, partition: 0, offset }, `?subscription=${id}`)).data[0]!.match;
+const deliveryIn = async (topic: string, offset: number, id: string) =>
+  (await deliveryOf(app.client, { topic, partition: 0, offset }, `?subscription=${id}`)).data[0]!
+    .match;
 
 describe('a topic that decodes', () => {
   it('gives JSON to streams, lists, lookups and filters, and bytes on request', async () => {
@@ -116,13 +117,13 @@ describe('a topic that decodes', () => {
     expect(await tried({ filter: above20, raw: true })).toMatchObject({
       events: [{ matches: false }, { matches: false }],
     });
-    expect(await fateIn(topic, 0, stream)).toMatchObject({
+    expect(await deliveryIn(topic, 0, stream)).toMatchObject({
       result: 'filtered',
       filter: { clauses: [{ field: 'data.total', test: 'gt', expected: '20', found: '10' }] },
     });
-    expect(await fateIn(topic, 1, stream)).toMatchObject({ result: 'matched' });
+    expect(await deliveryIn(topic, 1, stream)).toMatchObject({ result: 'matched' });
     const rawFiltered = await app.client.createStream(topic, { raw: true, filter: above20 });
-    expect(await fateIn(topic, 1, rawFiltered)).toMatchObject({
+    expect(await deliveryIn(topic, 1, rawFiltered)).toMatchObject({
       result: 'filtered',
       filter: { unreadPayload: 'raw' },
     });
@@ -140,7 +141,7 @@ describe('a topic that decodes', () => {
     connection.close();
     expect(counted).toHaveBeenCalledTimes(1);
     const filtered = await app.client.createStream(topic, { filter: above20 });
-    expect((await fateIn(topic, 0, filtered)).filter?.unreadPayload).toBe('undecodable');
+    expect((await deliveryIn(topic, 0, filtered)).filter?.unreadPayload).toBe('undecodable');
     const skipped = jest.spyOn(DecodingReports.prototype, 'skipped');
     const reader = await SseConnection.open(app.client, filtered);
     expect(envelopes(await reader.events(1))).toMatchObject([{ offset: 1 }]);
@@ -280,13 +281,15 @@ describe('a topic that does not decode', () => {
     ]);
     expect(events[2]).not.toHaveProperty('encodedWith');
     const stream = await app.client.createStream(topic, { filter: above20 });
-    const fates = await Promise.all([0, 1, 2].map((offset) => fateIn(topic, offset, stream)));
-    expect(fates.map(({ filter }) => filter?.unreadPayload)).toEqual([
+    const deliveries = await Promise.all(
+      [0, 1, 2].map((offset) => deliveryIn(topic, offset, stream)),
+    );
+    expect(deliveries.map(({ filter }) => filter?.unreadPayload)).toEqual([
       'not-decoded',
       'not-decoded',
       'not-json',
     ]);
     const byType = await app.client.createStream(topic, { filter: { exact: { type: 'a' } } });
-    expect((await fateIn(topic, 0, byType)).filter).not.toHaveProperty('unreadPayload');
+    expect((await deliveryIn(topic, 0, byType)).filter).not.toHaveProperty('unreadPayload');
   });
 });

@@ -89,7 +89,7 @@ describe('a process that takes over a partition whose log has changed', () => {
     // The dead letter of a lost record remains, because it contains the event.
     const again = app.get(DeliverAgain);
     const all = { subscriptionUid: state.uid, operationId: 'op', ids: null, filter: null };
-    expect(await again.redrive(all)).toMatchObject({ total: 1 });
+    expect(await again.retryDeadLetters(all)).toMatchObject({ total: 1 });
     expect((await receiver.takes(5)).at(-1)).toBe('a3');
     expect(messageIds().size).toBe(5);
   });

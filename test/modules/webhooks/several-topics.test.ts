@@ -79,7 +79,8 @@ const operation = () => ({ subscriptionUid: state.uid, operationId: newOperation
 const inspect = () => app.get(InspectSubscriptions);
 const backlog = async () => (await inspect().backlogs({ after: null })).backlogs[0];
 const deadLetters = async () => (await app.get(ManageDeadLetters).list(page())).deadLetters;
-const redrive = () => app.get(DeliverAgain).redrive({ ...operation(), ids: null, filter: null });
+const redrive = () =>
+  app.get(DeliverAgain).retryDeadLetters({ ...operation(), ids: null, filter: null });
 const ended = ({ id }: OperationState) =>
   eventually(
     () => inspect().operation(id),

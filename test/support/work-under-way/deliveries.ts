@@ -251,8 +251,8 @@ function failedWebhook(list: 'waiting' | 'dead-letters', unsent: readonly string
         await site.call('POST', `${path}/resume`);
         await site.operate(`${id}/retry`, { state: waits ? 'retrying' : 'dead' });
         for (const { partition, offset } of orders) {
-          const fate = `topics/orders/events/${partition}/${offset}/deliveries?subscription=${id}`;
-          await untilMatches(() => site.list(fate), [{ state: 'completed' }]);
+          const delivery = `topics/orders/events/${partition}/${offset}/deliveries?subscription=${id}`;
+          await untilMatches(() => site.list(delivery), [{ state: 'completed' }]);
         }
         for (const request of receiver.requests) verifySignature(request, secret);
         expect(

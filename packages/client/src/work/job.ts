@@ -17,7 +17,7 @@ export interface Job<Data> {
   /** Set if its handler has outlived its lease or its time. */
   endOverdue?: () => void;
   /** Set if its place is reserved while its result is saved. */
-  freePlace?: () => void;
+  freeSlot?: () => void;
   /** When the worker gives up its start, then its handler, and then its result. */
   giveUpAt: number;
   /** The follower that may start when this job has succeeded. */

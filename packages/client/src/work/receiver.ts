@@ -121,20 +121,20 @@ export class Receiver<Data> {
   /**
    * Makes one attempt. Millrace saves its acks before it leases, so it also asks for their places.
    * @param room how many more messages the worker may hold
-   * @param places how many it can start at once
+   * @param slots how many it can start at once
    * @param isWorking whether handlers may finish during the request
    * @param followers how many it may hold beyond that, behind others of their key
    * @throws MillraceError
    */
   async receive(
     room: number,
-    places: number,
+    slots: number,
     isWorking: boolean,
     followers = 0,
   ): Promise<Received<Data>> {
     const acks = this.#acksToCarry(room);
     const total = Math.min(MAX_MESSAGES, room + acks.length);
-    const max = Math.min(places, total);
+    const max = Math.min(slots, total);
     const prefetch = total - max || undefined;
     const carries = acks.length > 0;
     // In a backlog, the response must come at once, because further acks wait for the next request.

@@ -64,7 +64,7 @@ export class Worker<Data> {
   /** Only with several queues. */
   #priorities: Priorities<Data> | undefined;
   /** The places of `concurrency` that no handler takes. */
-  #places = 0;
+  #freeSlots = 0;
   #concurrency = 0;
   /** Those of the jobs that came as followers. They take no room from other keys. */
   #followers = 0;
@@ -84,7 +84,7 @@ export class Worker<Data> {
   /** After a decrease, the places are below 0 until enough handlers have ended. */
   #setConcurrency(concurrency: number): void {
     requireThat(Number.isInteger(concurrency) && concurrency > 0, 'Set concurrency to 1 or more.');
-    this.#places += concurrency - this.#concurrency;
+    this.#freeSlots += concurrency - this.#concurrency;
     this.#concurrency = concurrency;
     this.#wake();
   }
@@ -193,7 +193,7 @@ export class Worker<Data> {
         const followers = this.#options.followers
           ? ahead * FOLLOWERS_PER_PREFETCH - this.#followers
           : 0;
-        if (this.#places > 0 && room + receiver.keptAcks > 0)
+        if (this.#freeSlots > 0 && room + receiver.keptAcks > 0)
           await this.#receive(receiver, room, Math.max(0, followers));
         else {
           if (receiver.keptAcks > 0) receiver.stopKeeping();
@@ -217,7 +217,7 @@ export class Worker<Data> {
     }
     const askedAt = performance.now();
     const isWorking = this.#jobs.size > receiver.keptAcks;
-    const received = await receiver.receive(room, this.#places, isWorking, followers);
+    const received = await receiver.receive(room, this.#freeSlots, isWorking, followers);
     await this.#startAll(this.#acceptAll(receiver, received, askedAt));
   }
 
@@ -246,7 +246,7 @@ export class Worker<Data> {
     });
     this.#priorities = priorities;
     while (!this.#isStopping) {
-      const free = this.#places - priorities.reserved;
+      const free = this.#freeSlots - priorities.reserved;
       if (free > 0 && priorities.hasNext) {
         const askedAt = performance.now();
         const turn = await priorities.next(free);
@@ -333,14 +333,14 @@ export class Worker<Data> {
    * synchronous handler lets no extension out, so the next one may have to wait for that.
    */
   async #startInTurn(jobs: Job<Data>[]): Promise<void> {
-    const prefetched = jobs.slice(Math.max(0, this.#places));
+    const prefetched = jobs.slice(Math.max(0, this.#freeSlots));
     this.#limitWaiting(prefetched);
     let turnEndsAt = prefetched.length > 0 ? performance.now() + TURN_MS : Infinity;
     for (const job of jobs) {
       // A lower concurrency has taken its place.
-      if (this.#places <= 0 && job.giveUpAt === Infinity)
+      if (this.#freeSlots <= 0 && job.giveUpAt === Infinity)
         this.#limitWaiting(jobs.slice(jobs.indexOf(job)));
-      while (this.#places <= 0 && this.#isOpen(job) && !this.#isStopping) await this.#change();
+      while (this.#freeSlots <= 0 && this.#isOpen(job) && !this.#isStopping) await this.#change();
       let now = performance.now();
       if (now > turnEndsAt) {
         await nextTurn();
@@ -372,7 +372,7 @@ export class Worker<Data> {
     if (now >= job.giveUpAt) return this.#giveUp(job);
     if (lease.isLost || this.#isStopping) return this.#finish(job);
     job.startedAt = now;
-    this.#places -= 1;
+    this.#freeSlots -= 1;
     this.#giveUpAfter(job, this.#timeoutSecondsOf(message));
     const queue = receiver.queue.id;
     this.#overdue.check(queue, message, this.#connection.logger);
@@ -414,7 +414,7 @@ export class Worker<Data> {
     if (!this.#isOpen(job)) return;
     if (next && (settlement.verb !== 'ack' || lease.isLost)) this.#finish(next);
     if (startedAt !== undefined) {
-      this.#places += 1;
+      this.#freeSlots += 1;
       job.receiver.prefetch.finished(startedAt, performance.now());
     }
     const { isLost } = lease;
@@ -431,14 +431,14 @@ export class Worker<Data> {
     }
     this.#settle(job, settlement, entry);
     if (next && this.#isOpen(next) && this.#hasHandler(next)) {
-      this.#places -= 1;
+      this.#freeSlots -= 1;
       next.begin!();
     }
   }
 
   #startFollower(job: Job<Data>): void {
-    this.#places += 1;
-    if (this.#places > 0) this.#start(job);
+    this.#freeSlots += 1;
+    if (this.#freeSlots > 0) this.#start(job);
     else this.#finish(job);
   }
 
@@ -483,7 +483,7 @@ export class Worker<Data> {
     if (settlement.verb === 'ack' && isPlain) receiver.ack(job.result);
     else {
       receiver.settler.send(settlement, job.result);
-      if (settlement.verb !== 'release') job.freePlace ??= this.#priorities?.reserve(receiver);
+      if (settlement.verb !== 'release') job.freeSlot ??= this.#priorities?.reserve(receiver);
     }
     this.#wake();
   }
@@ -491,7 +491,7 @@ export class Worker<Data> {
   #remove(job: Job<Data>): void {
     if (this.#jobs.delete(job) && job.message.follows) this.#followers -= 1;
     this.#withoutPrefetch.delete(job);
-    job.freePlace?.();
+    job.freeSlot?.();
     this.#wake();
   }
 

@@ -172,7 +172,7 @@ async function firstMatch(
   filter?: object,
 ): Promise<CloudEvent | undefined> {
   for await (const { offset, event } of eventsFrom(session, stream, from, filter)) {
-    const match = (await fateOf(session, stream, { ...from, offset }))?.match;
+    const match = (await deliveryOf(session, stream, { ...from, offset }))?.match;
     if (match?.result === 'matched') return event;
     if (match?.filter?.isCurrent && stream.filter && !filter)
       return firstMatch(session, stream, { ...from, offset }, stream.filter);
@@ -191,7 +191,7 @@ function eventsFrom(session: Session, { topic, raw }: Subscription, at: Position
   });
 }
 
-async function fateOf({ request }: Session, { id, topic }: Subscription, at: Position) {
+async function deliveryOf({ request }: Session, { id, topic }: Subscription, at: Position) {
   const path = '/v1/topics/{topic}/events/{partition}/{offset}/deliveries';
   return (await request('GET', path, { params: { topic, ...at }, query: { subscription: id } }))
     .data[0];

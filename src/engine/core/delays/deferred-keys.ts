@@ -3,8 +3,8 @@ import type { Delivery } from '../delivery.js';
 import type { LaneChanges } from '../lane/lane-journal.js';
 import type { LaneOptions } from '../lane/lane-options.js';
 import type { LaneParts } from '../lane/lane-parts.js';
-import { formerSlotOf, slotOf, storedOrderKey } from '../order-key.js';
-import { SlotCounts } from './slot-counts.js';
+import { formerKeyHashOf, keyHashOf, storedOrderKey } from '../order-key.js';
+import { HashCounts } from './hash-counts.js';
 
 /**
  * Keeps the order of keys whose later events are deferred, and so exist only as `delayed` rows.
@@ -14,7 +14,7 @@ import { SlotCounts } from './slot-counts.js';
  */
 export class DeferredKeys {
   /** The number of `delayed` rows by `slotOf`. Too high a count only defers events needlessly. */
-  private readonly slots: SlotCounts;
+  private readonly hashes: HashCounts;
   private readonly deferring = new Set<Delivery>();
   private readonly recalling = new Map<string | null, Set<Delivery>>();
   /** The keys that the next checkpoint frees. See `FreedKey`. */
@@ -26,11 +26,11 @@ export class DeferredKeys {
     private readonly parts: LaneParts,
     private readonly options: LaneOptions & { readonly keeper?: { readonly isRecalling: boolean } },
   ) {
-    this.slots = options.row?.keySlots ?? new SlotCounts();
+    this.hashes = options.row?.keyHashes ?? new HashCounts();
   }
 
   get isEmpty(): boolean {
-    return this.slots.isEmpty;
+    return this.hashes.isEmpty;
   }
 
   get isRecalling(): boolean {
@@ -40,7 +40,7 @@ export class DeferredKeys {
   /** Whether the key, or another one of its slot, has deferred events. */
   mayHave(key: string | null): boolean {
     if (this.isEmpty || key === null) return false;
-    return this.slots.get(slotOf(key)) > 0 || this.slots.get(formerSlotOf(key)) > 0;
+    return this.hashes.get(keyHashOf(key)) > 0 || this.hashes.get(formerKeyHashOf(key)) > 0;
   }
 
   /**
@@ -99,10 +99,10 @@ export class DeferredKeys {
     return offset <= (this.unseenFrom.get(orderKey!.toString('latin1')) ?? Infinity);
   }
 
-  recall(delivery: Delivery, storedSlot: number): void {
+  recall(delivery: Delivery, storedHash: number): void {
     // The row may have a former slot, and `returned` knows only the present one.
     this.count(delivery, 1);
-    this.slots.add(storedSlot, -1);
+    this.hashes.add(storedHash, -1);
     const line = this.recalling.get(delivery.recordKey) ?? new Set();
     this.recalling.set(delivery.recordKey, line.add(delivery));
   }
@@ -156,7 +156,7 @@ export class DeferredKeys {
   }
 
   private count({ recordKey }: Delivery, change: 1 | -1): void {
-    this.slots.add(slotOf(recordKey!), change);
+    this.hashes.add(keyHashOf(recordKey!), change);
   }
 
   private noteUnseen({ recordKey, offset }: Delivery): void {

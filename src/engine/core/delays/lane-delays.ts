@@ -153,12 +153,12 @@ export class LaneDelays implements LaneRule {
     const { order, rows, rules } = this.parts;
     const { now, isDown } = keeper;
     // Debounce collapses only events in memory, so its keys leave as late as possible.
-    let places = rules.readsAhead === 'records' ? Infinity : kept;
+    let capacity = rules.readsAhead === 'records' ? Infinity : kept;
     for (const delivery of retries) {
       if (delivery.state !== 'retrying' || delivery.skipsSchedule) continue;
       const inMs = delivery.startsAt - now;
       if (inMs > NEAR_MS) this.recalled.delete(delivery);
-      if (!isCrowded && (inMs <= NEAR_MS || (places -= 1) >= 0)) continue;
+      if (!isCrowded && (inMs <= NEAR_MS || (capacity -= 1) >= 0)) continue;
       const followers = order.followers(delivery);
       // One short pause must not turn the whole backlog of a busy key into rows.
       const isBrief = delivery.attempts <= 1 && inMs <= 2 * NEAR_MS;
@@ -192,7 +192,7 @@ export class LaneDelays implements LaneRule {
   }
 
   /** The redriven and resent deliveries in memory, without the recalled ones. */
-  get redriven(): readonly Delivery[] {
+  get manualRetries(): readonly Delivery[] {
     const { rows } = this.options.budget;
     return [...rows].filter((each) => each.operationId !== null && !this.recalled.has(each));
   }
@@ -201,9 +201,9 @@ export class LaneDelays implements LaneRule {
    * Defers redriven deliveries that wait for their tenant or key, so that those of others can follow.
    * @returns how many deliveries leave
    */
-  deferLimitedRedrives(): number {
+  deferLimitedManualRetries(): number {
     const { size } = this.moving;
-    const waiting = this.redriven.filter(
+    const waiting = this.manualRetries.filter(
       (each) => each.state === 'blocked' || this.parts.order.limits.waitsFor(each),
     );
     for (const [first] of groupBy(waiting, (each) => each.orderKey ?? each).values())
@@ -240,8 +240,8 @@ export class LaneDelays implements LaneRule {
   /** Whether a row is up to date, and the lane knows every event that it may have to wait for. */
   mayRecall(stored: PendingRecord, liveOffset: number): boolean {
     const { position } = this.parts;
-    if (stored.pause !== null && this.missesShift) return false;
-    if (stored.keySlot === undefined) return true;
+    if (stored.backoff !== null && this.missesShift) return false;
+    if (stored.keyHash === undefined) return true;
     if (position.isSearching || (stored.burst && (this.stopsReading || this.bursts.isFull())))
       return false;
     const isRead =
@@ -262,7 +262,7 @@ export class LaneDelays implements LaneRule {
     delivery.recall();
     this.moving.set(delivery, { burst: stored.burst });
     this.recalled.add(delivery);
-    if (stored.keySlot !== undefined) this.keys.recall(delivery, stored.keySlot);
+    if (stored.keyHash !== undefined) this.keys.recall(delivery, stored.keyHash);
     journal.write(delivery);
     return delivery;
   }

@@ -12,13 +12,13 @@ export interface Keyed {
   readonly topicId?: string;
 }
 
-const areOfOneRedrive = (one: Keyed, other: Keyed): boolean =>
+const areOfOneManualRetry = (one: Keyed, other: Keyed): boolean =>
   one.operationId != null &&
   one.operationId === other.operationId &&
   withoutSeek(one.topicId!) === withoutSeek(other.topicId!);
 
 const isLater = (one: Keyed, other: Keyed): boolean =>
-  one.ofFormerTopic === other.ofFormerTopic || areOfOneRedrive(one, other)
+  one.ofFormerTopic === other.ofFormerTopic || areOfOneManualRetry(one, other)
     ? one.offset > other.offset
     : other.ofFormerTopic;
 

@@ -99,17 +99,18 @@ export class LaneContents {
   /** Creates and adds the delivery of a row. It is not in the lane's order yet. */
   addStored(stored: PendingRecord, readAt: number): Delivery {
     const { topicId, offset, operationId, orderKey } = stored;
-    const redriven = stored.state === 'redrive' || operationId !== null;
+    const isManualRetry = stored.state === 'redrive' || operationId !== null;
     const recordKey = orderKey?.toString('latin1') ?? null;
-    const wantsOrder = this.isOrdered(recordKey) || (redriven && !this.kind.redrivesFollowPolicy);
-    const ordered = (stored.state !== 'delayed' || stored.keySlot !== undefined) && wantsOrder;
+    const wantsOrder =
+      this.isOrdered(recordKey) || (isManualRetry && !this.kind.manualRetriesFollowPolicy);
+    const ordered = (stored.state !== 'delayed' || stored.keyHash !== undefined) && wantsOrder;
     const ofFormerTopic = topicId !== this.options.topicId;
     const tenant = this.options.takesTurns?.() ? (stored.tenant ?? tenantOf(recordKey)) : undefined;
     const origin = { topicId, offset, recordKey, tenant, ordered, readAt, ofFormerTopic };
     // Redriven events keep the order of their offsets, whatever their tenants.
-    const delivery = this.kind.createDelivery({ ...origin, sharesTurn: redriven });
+    const delivery = this.kind.createDelivery({ ...origin, sharesTurn: isManualRetry });
     const hasRecord = stored.hasRecord ?? stored.state !== 'parked';
-    delivery.restore(stored, this.kind.reliesOnLog ? redriven : hasRecord);
+    delivery.restore(stored, this.kind.reliesOnLog ? isManualRetry : hasRecord);
     this.rows.count(delivery);
     delivery.reschedule(this.dueOf(delivery));
     if (!ofFormerTopic) this.skip.delete(offset);
@@ -144,9 +145,9 @@ export class LaneContents {
   }
 
   /** A delivery's due time under the present schedule. */
-  dueOf({ due, pause, attempts }: Delivery): number | null {
-    if (due === null || pause === null || attempts === 0 || this.kind.keepsDueTimes) return due;
-    return dueUnder(this.options.schedule(), attempts, { ...pause, due });
+  dueOf({ due, backoff, attempts }: Delivery): number | null {
+    if (due === null || backoff === null || attempts === 0 || this.kind.keepsDueTimes) return due;
+    return dueUnder(this.options.schedule(), attempts, { ...backoff, due });
   }
 
   /** Ends a delivery and its row. The key goes on at once, or in a queue after the checkpoint. */

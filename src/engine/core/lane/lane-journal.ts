@@ -18,7 +18,7 @@ import type {
   FreedKey,
 } from '../checkpoint.js';
 import type { Delivery } from '../delivery.js';
-import { slotOf, storedOrderKey } from '../order-key.js';
+import { keyHashOf, storedOrderKey } from '../order-key.js';
 
 /** One lane's part of a checkpoint. */
 export interface LaneChanges {
@@ -292,7 +292,7 @@ export class LaneJournal {
     const state = stateOf(delivery, this.options);
     const record = delivery.rowHasRecord ? null : (delivery.record ?? null);
     const { orderKey } = delivery;
-    const isRetry = state === 'retry' || (state === 'delayed' && delivery.pause !== null);
+    const isRetry = state === 'retry' || (state === 'delayed' && delivery.backoff !== null);
     const isStored = state === 'dead' || (isRetry && keepsRecords);
     const hasDue = state === 'retry' || state === 'delayed';
     const timedAt = hasDue && delivery.due === null ? this.options.now?.() : delivery.timedAt;
@@ -304,11 +304,11 @@ export class LaneJournal {
       state,
       orderKey: storedOrderKey(delivery.recordKey),
       tenant: delivery.tenant,
-      keySlot: state === 'delayed' && orderKey !== null ? slotOf(orderKey) : undefined,
+      keyHash: state === 'delayed' && orderKey !== null ? keyHashOf(orderKey) : undefined,
       attempts: delivery.attempts,
       due: hasDue ? (delivery.due ?? inFlightDue) : null,
       timedAt: timedAt ?? undefined,
-      pause: delivery.pause,
+      backoff: delivery.backoff,
       record: isStored ? record : null,
       summary: state === 'dead' || record !== null ? summarise(delivery) : delivery.summary,
       error: delivery.error,

@@ -22,7 +22,7 @@ export interface LaneLimits {
   /** How many deliveries a lane may read ahead. Beyond `catchUpBytes`, it may unload records. */
   readonly lookAhead: number;
   /** Under limits, the deliveries that a tenant or key may have besides its concurrency. */
-  readonly floodWindow: number;
+  readonly overflowWindow: number;
   /** The distant retries that may stay in memory. */
   readonly keptRetries: number;
   /** After this time, a delivery must release the floor: it gets a row, or its lane goes behind. */
@@ -43,7 +43,7 @@ export const defaultLaneLimits: LaneLimits = {
   searchBytes: 4 * 1024 * 1024,
   catchUpReady: 256,
   lookAhead: 10_000,
-  floodWindow: 256,
+  overflowWindow: 256,
   keptRetries: 32,
   settleWithinMs: 1_000,
   maxRepeated: 16,
@@ -100,7 +100,7 @@ export interface LaneKind {
   /** Whether the rows of waiting events leave their records in the log. */
   readonly reliesOnLog: boolean;
   /** Whether redriven events keep the order of their keys only if the subscription is ordered. */
-  readonly redrivesFollowPolicy: boolean;
+  readonly manualRetriesFollowPolicy: boolean;
   /** Whether the next event of a key waits until the end of the previous one is stored. */
   readonly keysWaitForCheckpoint: boolean;
   /** Whether a changed schedule applies only to later pauses. */
@@ -119,7 +119,7 @@ export interface LaneKind {
 /** The kind of a lane whose events Millrace sends to a receiver. */
 export const pushKind: LaneKind = {
   reliesOnLog: false,
-  redrivesFollowPolicy: false,
+  manualRetriesFollowPolicy: false,
   keysWaitForCheckpoint: false,
   keepsDueTimes: false,
   hasDelays: false,

@@ -37,7 +37,7 @@ export class LaneOrder {
   /** Running deliveries that are not first in the line of their key. See `resume` and `lineUp`. */
   private readonly outOfTurn = new Set<Delivery>();
   private blockedBytes = 0;
-  private lastPlace = 0;
+  private lastSequence = 0;
 
   constructor(
     private readonly budget: { readonly exhausted: boolean },
@@ -184,7 +184,7 @@ export class LaneOrder {
       return this.block(delivery);
     }
     delivery.makeReady();
-    this.givePlace(delivery);
+    this.giveSequence(delivery);
     this.limits.stop(delivery);
     if (this.limits.request(delivery)) this.ready.putFirst(delivery);
   }
@@ -226,7 +226,7 @@ export class LaneOrder {
       this.outOfTurn.add(delivery);
     } else this.unlist(delivery);
     delivery.start();
-    this.givePlace(delivery);
+    this.giveSequence(delivery);
   }
 
   /** Makes the first delivery of a key ready. It may still wait for `perKey` or `perTenant`. */
@@ -312,14 +312,14 @@ export class LaneOrder {
 
   private start(delivery: Delivery): void {
     delivery.start();
-    this.givePlace(delivery);
+    this.giveSequence(delivery);
     this.limits.start(delivery);
     if (this.rules.schedules(delivery)) delivery.clearDue();
     if (delivery.requestedRetry?.state === 'requested') delivery.setRetryState('running');
   }
 
-  private givePlace(delivery: Delivery): void {
-    delivery.place ||= this.lastPlace += 1;
+  private giveSequence(delivery: Delivery): void {
+    delivery.sequence ||= this.lastSequence += 1;
   }
 
   /** Moves due deliveries into the lines of their limits, until one is found that may start. */

@@ -1,7 +1,7 @@
 import type { AttemptFault, GapReason } from '#model/deliveries/delivery-shapes.js';
 import { OF_LANE, type EarlyCause } from '../checkpoint.js';
 import { topicIdOf, type Delivery } from '../delivery.js';
-import type { PauseWithEnd } from '../retry-schedule.js';
+import type { BackoffWithEnd } from '../retry-schedule.js';
 import type { LaneContents } from './lane-contents.js';
 import type { LaneJournal } from './lane-journal.js';
 import type { LaneOrder } from './lane-order.js';
@@ -43,9 +43,9 @@ export class LaneOutcomes {
 
   /**
    * Takes back a delivery whose attempt does not count. One with a row waits until `due`.
-   * @param keepsPlace whether it is due now, and returns to its place like one without a row
+   * @param keepsSequence whether it is due now, and returns to its place like one without a row
    */
-  putBack(delivery: Delivery, due: number, keepsPlace = false): void {
+  putBack(delivery: Delivery, due: number, keepsSequence = false): void {
     if (delivery.state !== 'in-flight') return;
     const isEarly = delivery.isEarly(due);
     // An early retry moves behind the others. A cancelled attempt passes its own `due`, and so
@@ -57,17 +57,17 @@ export class LaneOutcomes {
     if (!this.rows.has(delivery)) return this.order.putFirst(delivery);
     if (waitsUntil !== delivery.due) delivery.reschedule(waitsUntil, this.now());
     // Rows that wait behind a delivery without one could never give their budget back.
-    if (!keepsPlace || this.rows.full) return this.order.wait(delivery, waitsUntil);
+    if (!keepsSequence || this.rows.full) return this.order.wait(delivery, waitsUntil);
     this.order.putFirst(delivery);
   }
 
   /** Records a failure and schedules the retry. @param counts whether it uses up an attempt */
-  retry(delivery: Delivery, pause: PauseWithEnd, error: AttemptFault, counts = true): void {
+  retry(delivery: Delivery, backoff: BackoffWithEnd, error: AttemptFault, counts = true): void {
     if (delivery.state === 'finished') return;
     this.fail(delivery, counts);
     delivery.error = error;
-    delivery.beginPause(pause, this.now());
-    this.waitWithKey(delivery, pause.due);
+    delivery.beginBackoff(backoff, this.now());
+    this.waitWithKey(delivery, backoff.due);
   }
 
   /** Lets a running delivery wait like a retry, without a failure. Like a delay, it has no `pause`. */
@@ -134,10 +134,10 @@ export class LaneOutcomes {
    */
   retryEarly(now: number, deliveries: Iterable<Delivery> = this.contents.deliveries): void {
     for (const delivery of deliveries) {
-      const { state, attempts, earlyAt, due, pause } = delivery;
+      const { state, attempts, earlyAt, due, backoff } = delivery;
       if (state !== 'retrying' || attempts === 0 || earlyAt !== null) continue;
       if (due === null || due <= now) continue;
-      delivery.earlyAt = Math.max(now, pause?.notBefore ?? 0);
+      delivery.earlyAt = Math.max(now, backoff?.notBefore ?? 0);
       this.order.wait(delivery, due);
     }
   }
@@ -145,10 +145,10 @@ export class LaneOutcomes {
   /** Records a failed requested or early retry. Only a Retry-After changes the schedule. */
   retryFailed(delivery: Delivery, notBefore: number | null, error: AttemptFault): void {
     if (delivery.state === 'finished') return;
-    const { due, pause } = delivery;
+    const { due, backoff } = delivery;
     delivery.error = error;
-    if (pause !== null && notBefore !== null) {
-      delivery.pause = { ...pause, notBefore: Math.max(notBefore, pause.notBefore ?? 0) };
+    if (backoff !== null && notBefore !== null) {
+      delivery.backoff = { ...backoff, notBefore: Math.max(notBefore, backoff.notBefore ?? 0) };
     }
     const wasEarly = typeof delivery.earlyAt === 'number' && !delivery.isRequestedAttempt;
     delivery.earlyAt = wasEarly ? 'used' : null;
@@ -180,7 +180,7 @@ export class LaneOutcomes {
   postponeRetries(byMs: number): void {
     this.journal.shift(byMs);
     for (const delivery of this.contents.deliveries) {
-      if (delivery.pause === null || delivery.due === null) continue;
+      if (delivery.backoff === null || delivery.due === null) continue;
       delivery.postponeRetry(byMs);
       if (delivery.state === 'retrying') this.order.wait(delivery, delivery.due + byMs);
     }

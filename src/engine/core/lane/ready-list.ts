@@ -24,7 +24,7 @@ export class ReadyList {
   }
 
   put(delivery: Delivery): void {
-    delivery.place = 0;
+    delivery.sequence = 0;
     this.items.push(delivery);
     this.heldBytes += delivery.bytes;
   }
@@ -34,8 +34,8 @@ export class ReadyList {
     let [low, high] = [this.start, this.items.length];
     while (low < high) {
       const middle = (low + high) >> 1;
-      const { place } = this.items[middle]!;
-      if (place > 0 && place < delivery.place) low = middle + 1;
+      const { sequence } = this.items[middle]!;
+      if (sequence > 0 && sequence < delivery.sequence) low = middle + 1;
       else high = middle;
     }
     if (low === this.start && low > 0) this.items[--this.start] = delivery;
@@ -66,7 +66,7 @@ export class ReadyList {
 
   /** Puts `next` in the place of `delivery`. The caller must correct `bytes` with `resize`. */
   replace(delivery: Delivery, next: Delivery): void {
-    next.place = delivery.place;
+    next.sequence = delivery.sequence;
     this.items[this.items.lastIndexOf(delivery)] = next;
   }
 

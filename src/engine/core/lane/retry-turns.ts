@@ -117,7 +117,7 @@ export class RetryTurns {
 
   /** A failure that uses no attempt, such as that of a whole batch, leaves only a pause. */
   private kindOf(delivery: Delivery): Kind {
-    if (!delivery.hasFailed && delivery.pause === null) return 'untried';
+    if (!delivery.hasFailed && delivery.backoff === null) return 'untried';
     return this.failingTenants?.has(turnOf(delivery)) ? 'failing' : 'retry';
   }
 

@@ -50,7 +50,7 @@ export class GroupLimits {
     for (const scope of SCOPES) {
       const group = permit[scope] === undefined ? this.groupOf(permit, scope) : undefined;
       if (group === undefined) continue;
-      if (group.waiting === 0 && group.hasPlace) group.admit(permit);
+      if (group.waiting === 0 && group.hasSlot) group.admit(permit);
       else {
         group.enqueue(permit);
         this.plan(group);
@@ -137,7 +137,7 @@ export class GroupLimits {
   }
 
   private serve(group: Group): void {
-    while (group.waiting > 0 && group.hasPlace) {
+    while (group.waiting > 0 && group.hasSlot) {
       const permit = group.admitNext();
       if (!this.request(permit)) continue;
       permit.lane.granted(permit);
@@ -148,14 +148,14 @@ export class GroupLimits {
 
   /** Schedules a group for its next token, or forgets the group if it is idle and has a token. */
   private plan(group: Group): void {
-    const { scope, placeAt } = group;
-    if (group.waiting > 0 && placeAt < Infinity) {
-      this.refilling.set(group, placeAt);
-      return this.options.wakeAt(placeAt);
+    const { scope, slotFreeAt } = group;
+    if (group.waiting > 0 && slotFreeAt < Infinity) {
+      this.refilling.set(group, slotFreeAt);
+      return this.options.wakeAt(slotFreeAt);
     }
     if (this.refilling.size > 0) this.refilling.delete(group);
     if (!group.isIdle) return;
-    if (!group.hasPlace) return this.resting[scope].set(group, placeAt);
+    if (!group.hasSlot) return this.resting[scope].set(group, slotFreeAt);
     if (this.resting[scope].size > 0) this.resting[scope].delete(group);
     this.groups[scope].delete(group.name);
   }

@@ -80,14 +80,14 @@ export class Group {
   }
 
   /** When a further place is free, monotonic; Infinity: an attempt must start or end first. */
-  get placeAt(): number {
+  get slotFreeAt(): number {
     if (this.limit === 'concurrency') return Infinity;
     return this.bucket?.hasTokensAt(this.admitted + 1) ?? -Infinity;
   }
 
-  get hasPlace(): boolean {
-    const { placeAt } = this;
-    return Number.isFinite(placeAt) ? placeAt <= this.time.now() : placeAt < 0;
+  get hasSlot(): boolean {
+    const { slotFreeAt } = this;
+    return Number.isFinite(slotFreeAt) ? slotFreeAt <= this.time.now() : slotFreeAt < 0;
   }
 
   /** A new bucket has one token, so the first attempt never waits. */

@@ -7,7 +7,7 @@ import type { LaneChanges } from '../lane/lane-journal.js';
 import type { LaneLimits } from '../lane/lane-options.js';
 import { PendingBudget, type PendingShare } from '../lane/pending-budget.js';
 import { reconcileWithLog } from '../reconcile.js';
-import { notBeforeOf, pauseAfter, type RetrySchedule } from '../retry-schedule.js';
+import { notBeforeOf, backoffAfter, type RetrySchedule } from '../retry-schedule.js';
 import { FilterModel } from './filter-model.js';
 import { Ledger, promise } from './ledger.js';
 import { LogModel, type ModelEvent } from './log-model.js';
@@ -51,7 +51,7 @@ export const limits: LaneLimits = {
   catchUpReady: Infinity,
   lookAhead: 9,
   keptRetries: 0,
-  floodWindow: 2,
+  overflowWindow: 2,
   settleWithinMs: 1_000,
   askRegistryAgainMs: 0,
   maxRepeated: 0,
@@ -70,7 +70,7 @@ export class LaneSimulation {
   now = 10_000;
   lane!: Lane;
   budget!: PendingShare;
-  private schedule: RetrySchedule = { pausesMs: [300, 1_000], jitter: 0 };
+  private schedule: RetrySchedule = { backoffsMs: [300, 1_000], jitter: 0 };
   private halted = false;
   private open = false;
   /** Whether the lane has stopped for a seek. */
@@ -245,9 +245,9 @@ export class LaneSimulation {
   private failScheduled(delivery: Delivery, retryAfterMs: number): void {
     this.ledger.failed(delivery, this.checkpoints + 1);
     const asked = { random: 0, retryAfterMs };
-    const pause = pauseAfter(this.schedule, delivery.attempts + 1, this.now, asked);
-    if (pause === undefined) this.lane.outcomes.deadLetter(delivery, FAULT);
-    else this.lane.outcomes.retry(delivery, pause, FAULT);
+    const backoff = backoffAfter(this.schedule, delivery.attempts + 1, this.now, asked);
+    if (backoff === undefined) this.lane.outcomes.deadLetter(delivery, FAULT);
+    else this.lane.outcomes.retry(delivery, backoff, FAULT);
   }
 
   refuse(index: number): void {
@@ -287,8 +287,8 @@ export class LaneSimulation {
   }
 
   /** Changes the retry schedule. */
-  reschedule(...pausesMs: readonly number[]): void {
-    this.schedule = { pausesMs, jitter: 0 };
+  reschedule(...backoffsMs: readonly number[]): void {
+    this.schedule = { backoffsMs, jitter: 0 };
     if (!this.stopsForSeek) this.lane.outcomes.reschedule();
   }
 
@@ -312,7 +312,7 @@ export class LaneSimulation {
     const { store, lane } = this;
     if (this.unanswered !== undefined || store.wanted?.topicId !== this.log.topicId) return;
     // As the engine does. It also counts the rows again, which this model does not.
-    this.takeRedriven();
+    this.takeManualRetries();
     if (!this.stopsForSeek) lane.goBehind('seek', this.reads);
     this.stopsForSeek = true;
     if (this.ledger.underWay.length > 0 || lane.checkpoints.hasChanges) return;
@@ -340,7 +340,7 @@ export class LaneSimulation {
     this.resent += dead.length;
     for (const row of dead) {
       this.store.redrive(row, operationId, this.now);
-      this.ledger.redriven(this.eventOf(row));
+      this.ledger.manualRetries(this.eventOf(row));
     }
   }
 
@@ -368,18 +368,18 @@ export class LaneSimulation {
     const { topicId, offset, record } = event;
     if (offset >= this.reads || topicId !== this.log.topicId) return;
     const name = { subscriptionUid: UID, topicId, offset, orderKey: record.key, record };
-    const rest = { attempts: 0, due: this.now, pause: null, summary: SUMMARY, error: null };
+    const rest = { attempts: 0, due: this.now, backoff: null, summary: SUMMARY, error: null };
     const operationId = `resend ${this.operations.size}`;
     if (!this.store.resend({ ...name, ...rest, operationId })) return;
     this.operations.set(operationId, 1);
     this.resent += 1;
-    this.ledger.redriven(event);
+    this.ledger.manualRetries(event);
   }
 
   /** Not during a checkpoint, which may end a row that is being revived. */
-  takeRedriven(): void {
+  takeManualRetries(): void {
     if (this.unanswered !== undefined) return;
-    for (const one of this.store.takeRedriven()) this.lane.restore(one, this.now);
+    for (const one of this.store.takeManualRetries()) this.lane.restore(one, this.now);
   }
 
   // Checkpoints
@@ -462,7 +462,7 @@ export class LaneSimulation {
       if (round === 400) promise(false, `it does not come to rest: ${this.describe()}`);
       this.now += round % 10 === 9 ? 1_000 : 50;
       this.open = false;
-      this.takeRedriven();
+      this.takeManualRetries();
       this.takeRetries();
       this.takeSeek();
       this.readLive(3);

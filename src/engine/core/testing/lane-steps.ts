@@ -31,7 +31,7 @@ export const STEPS: Readonly<
   resume: [2, (simulation) => simulation.resume()],
   redriveAll: [1, (simulation) => simulation.redrive(() => true)],
   redriveSome: [1, (simulation, n) => simulation.redrive(({ offset }) => (offset + n) % 2 === 0)],
-  takeRedriven: [3, (simulation) => simulation.takeRedriven()],
+  takeManualRetries: [3, (simulation) => simulation.takeManualRetries()],
   retryAll: [2, (simulation) => simulation.retryNow(() => true)],
   retrySome: [1, (simulation, n) => simulation.retryNow(({ offset }) => (offset + n) % 2 === 0)],
   takeRetries: [3, (simulation) => simulation.takeRetries()],

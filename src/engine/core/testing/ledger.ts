@@ -22,7 +22,7 @@ interface Account {
   /** Whether the store ever had it as a dead letter. */
   wasDead: boolean;
   /** Whether the order of its key no longer applies to it. */
-  isRedriven: boolean;
+  isManualRetry: boolean;
   /** Whether a seek has passed it. */
   wasPassed: boolean;
 }
@@ -35,7 +35,7 @@ const NOTHING: Omit<Account, 'deliveredAt'> = {
   failedBefore: 0,
   hadRow: false,
   wasDead: false,
-  isRedriven: false,
+  isManualRetry: false,
   wasPassed: false,
 };
 
@@ -73,8 +73,8 @@ export class Ledger {
       promise(orderKey === null || other.orderKey !== orderKey, `two in flight of ${orderKey}`);
     }
     this.inFlight.set(delivery, event);
-    const { wasDead, isRedriven } = this.of(event);
-    promise(!wasDead || isRedriven, `${event.offset} is a dead letter and was sent again`);
+    const { wasDead, isManualRetry } = this.of(event);
+    promise(!wasDead || isManualRetry, `${event.offset} is a dead letter and was sent again`);
     if (!this.ordered || event.key === null || delivery.operationId !== null) return;
     const earlier = this.log.published.filter(
       ({ topicId, key, id, gone }) =>
@@ -85,7 +85,7 @@ export class Ledger {
       // (docs/design/engine.md).
       if (event.gone === 'cut' && this.filters.wasEverRejected(each)) continue;
       const isThrough =
-        this.isThrough(each) || this.of(each).isRedriven || !this.filters.wants(each);
+        this.isThrough(each) || this.of(each).isManualRetry || !this.filters.wants(each);
       promise(isThrough, `${event.offset} was sent before ${each.offset}, of its key`);
     }
   }
@@ -129,10 +129,10 @@ export class Ledger {
   }
 
   /** A user requested another delivery of the event. */
-  redriven(event: ModelEvent): void {
+  manualRetries(event: ModelEvent): void {
     const account = this.of(event);
     account.allowed += 1;
-    account.isRedriven = true;
+    account.isManualRetry = true;
     account.failures = 0;
   }
 
@@ -144,7 +144,7 @@ export class Ledger {
     for (const [{ offset }, account] of this.accounts) {
       if (offset < from) continue;
       account.allowed += 1;
-      account.isRedriven ||= account.wasDead;
+      account.isManualRetry ||= account.wasDead;
     }
   }
 
@@ -155,7 +155,7 @@ export class Ledger {
       const pending = requested.filter(
         ({ record }) => record && this.log.eventOf(record) === event,
       );
-      const { deliveredAt, isRedriven, wasDead, ...account } = this.of(event);
+      const { deliveredAt, isManualRetry, wasDead, ...account } = this.of(event);
       const isRead = event.topicId === topicId && event.offset >= offset;
       const times = isRead ? [] : deliveredAt;
       this.accounts.set(event, {
@@ -166,7 +166,7 @@ export class Ledger {
         mayRepeat: false,
         failures: pending.length > 0 ? account.failures : 0,
         wasDead: wasDead && !isRead,
-        isRedriven: isRedriven && (pending.length > 0 || !isRead),
+        isManualRetry: isManualRetry && (pending.length > 0 || !isRead),
         wasPassed: !isRead,
       });
     }
@@ -217,7 +217,8 @@ export class Ledger {
   /** The next owner must know the failed attempts. */
   private checkFailures(event: ModelEvent, account: Account, storedCheckpoint: number): void {
     const attempts = this.store.row(event.topicId, event.offset)?.attempts ?? 0;
-    const isKnown = account.failedBefore <= storedCheckpoint && !account.isRedriven && !event.gone;
+    const isKnown =
+      account.failedBefore <= storedCheckpoint && !account.isManualRetry && !event.gone;
     const isKept = !isKnown || attempts >= account.failures;
     promise(isKept, `${event.offset}: ${attempts} attempts are stored`);
     account.failures = attempts;

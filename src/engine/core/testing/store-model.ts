@@ -13,7 +13,7 @@ import type {
   ResultWrite,
   StoredSeek,
 } from '../checkpoint.js';
-import { SlotCounts } from '../delays/slot-counts.js';
+import { HashCounts } from '../delays/hash-counts.js';
 import { postpone } from '../retry-schedule.js';
 import { coveredRow } from '../sleeping-lane.js';
 
@@ -119,7 +119,7 @@ export class StoreModel {
     for (const { text, since } of checkpoint.outcomes ?? [])
       if (since! > before) this.outcomes.push(text);
     for (const end of checkpoint.ends) this.end(end);
-    const deferred = checkpoint.writes.filter(({ keySlot }) => keySlot !== undefined);
+    const deferred = checkpoint.writes.filter(({ keyHash }) => keyHash !== undefined);
     this.unblockFirst(checkpoint.freedKeys ?? [], true);
     this.unblockFirst(deferred, false);
     for (const { operationId, delivered, failed } of checkpoint.operations.filter(isNew)) {
@@ -147,8 +147,8 @@ export class StoreModel {
       topicId === (this.partition?.topicId ?? topicId) && offset >= readsFrom;
     this.take((row) => row.due === null);
     const rows = [...this.rows.values()];
-    const slots = new SlotCounts();
-    for (const { keySlot } of rows) if (keySlot !== undefined) slots.add(keySlot, 1);
+    const hashes = new HashCounts();
+    for (const { keyHash } of rows) if (keyHash !== undefined) hashes.add(keyHash, 1);
     return {
       ...PARTITION,
       ownerEpoch: this.ownerEpoch,
@@ -160,7 +160,7 @@ export class StoreModel {
           : [
               {
                 ...this.lane,
-                keySlots: slots.isEmpty ? undefined : slots,
+                keyHashes: hashes.isEmpty ? undefined : hashes,
                 hasDelayed: this.allDelayed.length > 0 || undefined,
               },
             ],
@@ -197,7 +197,7 @@ export class StoreModel {
       const isRead = row.topicId === topicId && row.offset >= offset;
       if (row.state === 'dead' && isRead) this.rename(row, `${topicId}#seek${number}`);
       if ((row.state === 'delayed' && row.operationId !== null) || !row.taken) {
-        const unordered = { ...row, keySlot: undefined, blocked: false };
+        const unordered = { ...row, keyHash: undefined, blocked: false };
         this.rows.set(nameOf(row), { ...unordered, state: 'redrive', taken: true });
         this.endAsked(row);
       }
@@ -214,7 +214,7 @@ export class StoreModel {
     this.rows.delete(nameOf(row));
   }
 
-  takeRedriven(room = Infinity): readonly PendingRecord[] {
+  takeManualRetries(room = Infinity): readonly PendingRecord[] {
     return this.take(({ due }) => due === null || (room -= 1) >= 0);
   }
 
@@ -231,7 +231,7 @@ export class StoreModel {
 
   unblockFirst(keys: readonly Keyed[], isFreed: boolean): void {
     if (keys.length === 0) return;
-    const ordered = [...this.rows.values()].filter(({ keySlot }) => keySlot !== undefined);
+    const ordered = [...this.rows.values()].filter(({ keyHash }) => keyHash !== undefined);
     const lines = groupBy(ordered, lineOf);
     for (const name of new Set(keys.map(lineOf))) {
       const rows = (lines.get(name) ?? []).toSorted((one, other) => one.offset - other.offset);
@@ -270,10 +270,10 @@ export class StoreModel {
 
   private shift(byMs: number): void {
     for (const [name, row] of this.rows) {
-      if (!['retry', 'delayed'].includes(row.state) || row.pause === null) continue;
-      const pause = postpone(row.pause, byMs);
+      if (!['retry', 'delayed'].includes(row.state) || row.backoff === null) continue;
+      const backoff = postpone(row.backoff, byMs);
       const timedAt = row.timedAt && row.timedAt + byMs;
-      this.rows.set(name, { ...row, timedAt, due: (row.due ?? 0) + byMs, pause });
+      this.rows.set(name, { ...row, timedAt, due: (row.due ?? 0) + byMs, backoff });
     }
   }
 
@@ -283,7 +283,7 @@ export class StoreModel {
     const record = write.record ?? present?.record ?? null;
     const summary = write.summary ?? present?.summary ?? null;
     const error = write.error ?? present?.error ?? null;
-    const blocked = write.keySlot !== undefined;
+    const blocked = write.keyHash !== undefined;
     this.rows.set(nameOf(write), { ...write, record, summary, error, blocked, taken: true });
   }
 
@@ -295,7 +295,7 @@ export class StoreModel {
       this.rows.set(nameOf(end), {
         ...present,
         state: 'done',
-        keySlot: undefined,
+        keyHash: undefined,
         record: null,
         operationId: null,
       });
@@ -313,11 +313,11 @@ const stored = ({ subscriptionUid, topicId, offset, ...row }: ModelRow): Pending
   state: row.state,
   orderKey: row.orderKey,
   tenant: row.tenant,
-  keySlot: row.keySlot,
+  keyHash: row.keyHash,
   attempts: row.attempts,
   due: row.due,
   timedAt: row.timedAt,
-  pause: row.pause,
+  backoff: row.backoff,
   lease: row.lease,
   burst: row.burst,
   progress: row.progress,

@@ -33,7 +33,7 @@ export class MemoryStore implements CheckpointStore, DelayedRows {
     if (lane === undefined || partition === undefined) return { rows, lanes: {} };
     const { topicId } = partition;
     const offsets = all.filter((row) => row.topicId === topicId).map((row) => row.offset);
-    const leftInLog = lane.floods?.all ?? [];
+    const leftInLog = lane.overflow?.all ?? [];
     return {
       rows,
       lanes: { 0: { topicId, offset, settled: lane.settled, leftInLog, rows: offsets } },
@@ -93,10 +93,10 @@ export class MemoryStore implements CheckpointStore, DelayedRows {
     this.model.wanted !== undefined ||
     this.model.asked.size > 0 ||
     [...this.model.rows.values()].some(({ taken }) => !taken);
-  takeRedriven: CheckpointStore['takeRedriven'] = async (partitions, roomOf) =>
+  takeManualRetries: CheckpointStore['takeManualRetries'] = async (partitions, roomOf) =>
     this.model.wanted || [...this.model.rows.values()].every(({ taken }) => taken)
       ? []
-      : this.model.takeRedriven(roomOf(UID, partitions)[0]);
+      : this.model.takeManualRetries(roomOf(UID, partitions)[0]);
   retryOperations = async () => [...new Set(this.model.asked.values())];
   requestedRetries = async () =>
     [...this.model.asked].flatMap(([name, operationId]) => {
@@ -114,10 +114,16 @@ export class MemoryStore implements CheckpointStore, DelayedRows {
         !skipped?.tenants.some((name) => name === tenant) &&
         !skipped?.keys.some((name) => name === orderKey?.toString('latin1')),
     );
-    const timeOf = ({ due, pause, attempts, requestedBy, timedAt = 0 }: PendingRecord): number => {
+    const timeOf = ({
+      due,
+      backoff,
+      attempts,
+      requestedBy,
+      timedAt = 0,
+    }: PendingRecord): number => {
       if (requestedBy || timedAt > until) return 0;
-      if (!schedule || !pause || attempts === 0) return due!;
-      return Math.min(due!, dueUnder(schedule, attempts, { ...pause, due: due! }));
+      if (!schedule || !backoff || attempts === 0) return due!;
+      return Math.min(due!, dueUnder(schedule, attempts, { ...backoff, due: due! }));
     };
     const records = delayed.filter((each) => timeOf(each) <= until).slice(0, limit);
     const later = delayed.map(timeOf).filter((time) => time > until);

@@ -2,7 +2,10 @@ import { murmur2 as driversMurmur2 } from '@platformatic/kafka';
 import * as fc from 'fast-check';
 
 import { cases } from '../../../../test/support/property-cases.js';
-import { FakeKafka, type Fate } from '../../../../test/modules/kafka-client/support/fake-kafka.js';
+import {
+  FakeKafka,
+  type Ending,
+} from '../../../../test/modules/kafka-client/support/fake-kafka.js';
 import type { OutgoingRecord, StoredAt } from '../event-log.js';
 import { LogError, LogOverloaded, LogRecordTooLarge, LogUnavailable } from '../log.errors.js';
 import { Batcher, defaultPublishLimits, murmur2, partitionFor } from './batcher.js';
@@ -81,22 +84,22 @@ describe('the batcher', () => {
   it('fails a record and those behind it after the delivery timeout', async () => {
     const kafka = new FakeKafka(1);
     const batcher = new Batcher(kafka, kafka, hasty);
-    kafka.fates = Array.from({ length: 1_000 }, (): Fate => 'lost-before');
+    kafka.endings = Array.from({ length: 1_000 }, (): Ending => 'lost-before');
     const calls = ['a', 'b', 'c'].map((value) => batcher.publish('t', [record(value)]));
     for (const [outcome] of await Promise.all(calls)) {
       expect(outcome).toBeInstanceOf(LogUnavailable);
     }
-    kafka.fates = [];
+    kafka.endings = [];
     expect(await batcher.publish('t', [record('d')])).toEqual([{ partition: 0, offset: 0 }]);
   });
 
   it('fences a failed batch, so that it cannot arrive after a later one', async () => {
     const kafka = new FakeKafka(1);
     const batcher = new Batcher(kafka, kafka, hasty);
-    kafka.fates = Array.from({ length: 1_000 }, (): Fate => 'late');
+    kafka.endings = Array.from({ length: 1_000 }, (): Ending => 'late');
     const [lost] = await batcher.publish('t', [record('lost')]);
     expect(lost).toBeInstanceOf(LogUnavailable);
-    kafka.fates = [];
+    kafka.endings = [];
     await batcher.publish('t', [record('next')]);
     await batcher.publish('t', [record('last')]);
     expect(kafka.partitions[0]?.values).toEqual(['next', 'last']);
@@ -105,10 +108,10 @@ describe('the batcher', () => {
   it('does not mistake a new record for a failed one that was stored', async () => {
     const kafka = new FakeKafka(1);
     const batcher = new Batcher(kafka, kafka, hasty);
-    kafka.fates = Array.from({ length: 1_000 }, (): Fate => 'lost-after');
+    kafka.endings = Array.from({ length: 1_000 }, (): Ending => 'lost-after');
     const [lost] = await batcher.publish('t', [record('lost')]);
     expect(lost).toBeInstanceOf(LogUnavailable);
-    kafka.fates = [];
+    kafka.endings = [];
     expect(await batcher.publish('t', [record('next')])).toEqual([{ partition: 0, offset: 1 }]);
     expect(kafka.partitions[0]?.values).toEqual(['lost', 'next']);
   });
@@ -140,11 +143,18 @@ describe('the batcher', () => {
   });
 
   it('stores acknowledged records once, at their position and in order, whatever gets lost', async () => {
-    const fate = fc.constantFrom<Fate>('ok', 'ok', 'lost-before', 'lost-after', 'late', 'moved');
+    const ending = fc.constantFrom<Ending>(
+      'ok',
+      'ok',
+      'lost-before',
+      'lost-after',
+      'late',
+      'moved',
+    );
     await fc.assert(
-      fc.asyncProperty(fc.array(fate, { maxLength: 25 }), async (fates) => {
+      fc.asyncProperty(fc.array(ending, { maxLength: 25 }), async (endings) => {
         const kafka = new FakeKafka(2);
-        kafka.fates = [...fates];
+        kafka.endings = [...endings];
         const batcher = new Batcher(kafka, kafka, hasty);
         const calls: Promise<readonly (StoredAt | LogError)[]>[] = [];
         for (let i = 0; i < 20; i += 1) {

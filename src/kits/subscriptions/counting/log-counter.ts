@@ -40,7 +40,7 @@ interface Entry {
   readonly event: CloudEvent;
 }
 
-const placeOf = ({ count, partition }: Task): string => `${count.state.topic}/${partition}`;
+const partitionOf = ({ count, partition }: Task): string => `${count.state.topic}/${partition}`;
 
 /** Reads the offsets that counts lack. All subscriptions of a partition share each slice. */
 export class LogCounter {
@@ -70,9 +70,9 @@ export class LogCounter {
       })
       .filter(({ tally }) => tally.missing > 0)
       .sort((a, b) => a.tally.missing - b.tally.missing);
-    const byPlace = groupBy(tasks, placeOf);
+    const byPartition = groupBy(tasks, partitionOf);
     for (const task of tasks) {
-      const sharing = byPlace.get(placeOf(task))!;
+      const sharing = byPartition.get(partitionOf(task))!;
       while (this.goesOn(task))
         await this.scan(task, sharing).catch((error: unknown) => this.fail(sharing, error));
     }

@@ -24,24 +24,24 @@ export interface Retention {
 }
 
 /** An offset from which events wait, over several checks. Times are Unix milliseconds. */
-export interface Place {
+export interface WaitingRange {
   readonly partition: number;
   /** The offsets that wait, in the present topic. */
   readonly range: { readonly topicId: string; readonly from: number; readonly to: number };
   /** Since when the position is the same. */
   readonly positionSince: number;
   /** Set by the caller while events wait. It may be of an earlier range. */
-  sample?: Sample & Place['range'] & { readonly takenAt: number };
+  sample?: Sample & WaitingRange['range'] & { readonly takenAt: number };
 }
 
 /** The oldest delayed or parked event of one partition. The position has passed it. */
-interface PassedPlace extends Place {
+interface PassedRange extends WaitingRange {
   readonly offset: number;
   readonly due: number;
 }
 
 /** Where a subscription stands in one partition. */
-export interface Standing extends Place {
+export interface Standing extends WaitingRange {
   readonly position: Position;
   /** Since when events wait without any progress. */
   readonly unmovedSince: number;
@@ -57,7 +57,7 @@ type Times = Partial<Record<'oldestAt' | 'unmovedSince' | 'losesAt' | 'expiringA
 
 /** The time of a place's first event, and when retention removes it; undefined: there is none. */
 export function lifeOf(
-  { sample, range }: Place,
+  { sample, range }: WaitingRange,
   retention: Retention | undefined,
   now: number,
 ): { readonly at: number; readonly losesAt: number } | undefined {
@@ -86,8 +86,8 @@ export function longerWait(one: Wait, other: Wait): Wait {
 /** Follows the positions of one subscription in one topic from check to check. Pure. */
 export class WaitWatch {
   standings: readonly Standing[] = [];
-  private delayed: readonly PassedPlace[] = [];
-  private parked: readonly PassedPlace[] = [];
+  private delayed: readonly PassedRange[] = [];
+  private parked: readonly PassedRange[] = [];
   /** The earliest due time of the delayed messages, and since when no worker has taken one. */
   private firstDue: { readonly at: number; readonly unmovedSince: number } | undefined;
   private offlineSince: number | null = null;
@@ -96,7 +96,7 @@ export class WaitWatch {
   constructor(private wasStalled: boolean) {}
 
   /** The places that need a sample. */
-  get waiting(): readonly Place[] {
+  get waiting(): readonly WaitingRange[] {
     return [...this.standings.filter(({ waits }) => waits), ...this.delayed, ...this.parked];
   }
 
@@ -157,9 +157,9 @@ export class WaitWatch {
         sample: waits ? before?.sample : undefined,
       };
     });
-    this.parked = passedPlaces(facts.parked, this.standings, parked, now);
+    this.parked = passedRanges(facts.parked, this.standings, parked, now);
     if (state.kind !== 'queue' || !facts.firstDue) return;
-    this.delayed = passedPlaces(facts.delayed, this.standings, delayed, now);
+    this.delayed = passedRanges(facts.delayed, this.standings, delayed, now);
     const at = facts.firstDue.getTime();
     const isUnmoved =
       firstDue?.at === at &&
@@ -182,7 +182,7 @@ export class WaitWatch {
       return { oldestAt: at, unmovedSince, losesAt, expiringAt: (at + losesAt) / 2 };
     });
     times.push(...this.delayedTimes(retention, now));
-    for (const life of this.parked.map((place) => lifeOf(place, retention, now)))
+    for (const life of this.parked.map((waiting) => lifeOf(waiting, retention, now)))
       if (life) times.push({ losesAt: life.losesAt, expiringAt: (life.at + life.losesAt) / 2 });
     const earliest = (field: keyof Times): number | null => {
       const time = Math.min(...times.map((each) => each[field] ?? Infinity));
@@ -205,11 +205,11 @@ export class WaitWatch {
   private delayedTimes(retention: Retention | undefined, now: number): readonly Times[] {
     if (this.firstDue === undefined) return [];
     const { at: dueAt, unmovedSince } = this.firstDue;
-    const losses = this.delayed.map((place): Times => {
-      const life = lifeOf(place, retention, now);
+    const losses = this.delayed.map((waiting): Times => {
+      const life = lifeOf(waiting, retention, now);
       if (life === undefined) return {};
       const { at, losesAt } = life;
-      const expiresFirst = place.sample?.from === place.range.from && losesAt < place.due;
+      const expiresFirst = waiting.sample?.from === waiting.range.from && losesAt < waiting.due;
       const since = expiresFirst ? at : dueAt;
       return { losesAt, expiringAt: Math.max(since, (since + losesAt) / 2) };
     });
@@ -253,12 +253,12 @@ export class WaitWatch {
   }
 }
 
-function passedPlaces(
+function passedRanges(
   byPartition: BacklogFacts['delayed' | 'parked'],
   standings: readonly Standing[],
-  earlier: readonly PassedPlace[],
+  earlier: readonly PassedRange[],
   now: number,
-): readonly PassedPlace[] {
+): readonly PassedRange[] {
   const known = new Map(earlier.map((each) => [each.partition, each]));
   return standings.flatMap(({ partition, range, startOffset }) => {
     const lowest = byPartition?.[partition];

@@ -23,8 +23,8 @@ export function worstOf<Item extends { readonly tenant: string | null }>(
     const ranking = item.tenant === null ? ofOperator : ofTenants;
     if (badness === undefined || badness <= (ranking[MAX_NAMED - 1]?.badness ?? -Infinity))
       continue;
-    const place = ranking.findLastIndex((ranked) => ranked.badness >= badness) + 1;
-    ranking.splice(place, 0, { item, badness });
+    const rank = ranking.findLastIndex((ranked) => ranked.badness >= badness) + 1;
+    ranking.splice(rank, 0, { item, badness });
     if (ranking.length > MAX_NAMED) ranking.pop();
   }
   return [...ofOperator, ...ofTenants].map(({ item }) => item);

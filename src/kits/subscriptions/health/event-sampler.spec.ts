@@ -1,4 +1,4 @@
-import type { Place } from '../domain/wait-watch.js';
+import type { WaitingRange } from '../domain/wait-watch.js';
 import { EventSampler } from './event-sampler.js';
 
 const NOW = 100_000;
@@ -16,7 +16,7 @@ function checksOf(positionSince: number, readMs: number) {
   });
   const waiting = Array.from({ length: 1_000 }, (_, from) => {
     const range = { topicId: 'log', from, to: 1_000 };
-    const standing: Place = { partition: 0, range, positionSince };
+    const standing: WaitingRange = { partition: 0, range, positionSince };
     return { topic: 'orders', standing };
   });
   return async () => {

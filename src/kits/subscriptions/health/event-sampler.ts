@@ -6,7 +6,7 @@ import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import { groupBy } from '#lib/collections/group-by.js';
 import { messageOf } from '#lib/errors/message-of.js';
 import { CLOCK, type Clock } from '#lib/time/clock.js';
-import type { Place, Retention, Sample, Standing } from '../domain/wait-watch.js';
+import type { WaitingRange, Retention, Sample, Standing } from '../domain/wait-watch.js';
 
 /** Limits the load of one call. The other standings keep their older samples until their turn. */
 const READS = 32;
@@ -19,14 +19,14 @@ const SAMPLED_BYTES = 128 * 1024;
 const ASK_AGAIN_MS = 30_000;
 
 /** A standing with its topic. */
-export interface TopicStanding<Kind extends Place = Standing> {
+export interface TopicStanding<Kind extends WaitingRange = Standing> {
   readonly topic: string;
   readonly standing: Kind;
 }
 
 const limitOf = (text: string | undefined): number => (Number(text) >= 0 ? Number(text) : Infinity);
 
-const isOutdated = ({ sample, range }: Place): boolean =>
+const isOutdated = ({ sample, range }: WaitingRange): boolean =>
   sample?.from !== range.from || (sample.at === null && sample.to !== range.to);
 
 const needsEpoch = ({ position, range, epoch }: Standing, now: number): boolean =>
@@ -35,7 +35,7 @@ const needsEpoch = ({ position, range, epoch }: Standing, now: number): boolean 
   now - (epoch?.askedAt ?? 0) >= ASK_AGAIN_MS;
 
 /** Groups the standings that ask Kafka the same question. The oldest answers come first. */
-function inTurns<Kind extends Place>(
+function inTurns<Kind extends WaitingRange>(
   all: readonly TopicStanding<Kind>[],
   about: (standing: Kind) => readonly [question: unknown, askedAt: number | undefined],
 ): readonly (readonly TopicStanding<Kind>[])[] {
@@ -79,11 +79,11 @@ export class EventSampler {
    * and failures must be reported regardless.
    */
   async sample(
-    waiting: readonly TopicStanding<Place>[],
+    waiting: readonly TopicStanding<WaitingRange>[],
     unread: readonly TopicStanding[],
     now: number,
   ): Promise<void> {
-    const places = inTurns(
+    const due = inTurns(
       waiting.filter(({ standing }) => isOutdated(standing)),
       ({ range, sample }) => [range.from, sample?.takenAt],
     );
@@ -91,7 +91,7 @@ export class EventSampler {
       unread.filter(({ standing }) => needsEpoch(standing, now)),
       ({ position, epoch }) => [position.leaderEpoch, epoch?.askedAt],
     ).slice(0, READS);
-    const unmoved = places
+    const unmoved = due
       .slice(READS)
       .filter((sharing) => sharing.some(({ standing }) => standing.positionSince < now));
     let endsAt: number | undefined;
@@ -100,7 +100,7 @@ export class EventSampler {
     const results = await Promise.allSettled([
       ...topics.map((topic) => limit(() => this.readRetention(topic, now))),
       ...epochs.map((sharing) => limit(() => this.readEpoch(sharing, now))),
-      ...places.slice(0, READS).map((sharing) => limit(() => this.readSample(sharing, now))),
+      ...due.slice(0, READS).map((sharing) => limit(() => this.readSample(sharing, now))),
       ...unmoved.map((sharing) =>
         limit(async () => {
           endsAt ??= this.clock.monotonicMs() + UNMOVED_READS_MS;
@@ -115,7 +115,7 @@ export class EventSampler {
   }
 
   private async readSample(
-    sharing: readonly TopicStanding<Place>[],
+    sharing: readonly TopicStanding<WaitingRange>[],
     takenAt: number,
   ): Promise<void> {
     const sample = await this.read(sharing[0]!);
@@ -147,7 +147,10 @@ export class EventSampler {
   }
 
   /** @returns undefined if the time is up, or the events have just expired */
-  private async read({ topic, standing }: TopicStanding<Place>): Promise<Sample | undefined> {
+  private async read({
+    topic,
+    standing,
+  }: TopicStanding<WaitingRange>): Promise<Sample | undefined> {
     const { partition, range } = standing;
     const scan = new BoundedScan(
       this.log,

@@ -3,7 +3,7 @@ import { TaskRunner } from '#lib/async/task-runner.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import type { TopicState } from '#model/topics/topic-state.js';
 import { healthLimits } from '../domain/assess-health.js';
-import type { Place } from '../domain/wait-watch.js';
+import type { WaitingRange } from '../domain/wait-watch.js';
 import type { StoredHealth } from '../persistence/health.store.js';
 import { SubscriptionDirectory } from '../subscription-directory.js';
 import { subscriptionState } from '../testing/subscription-state.js';
@@ -45,7 +45,7 @@ function worldOf(kind: 'webhook' | 'queue' = 'webhook', quietAbove = 0, sampleSi
     ];
   };
   const event = { at: now + 31_000, bytes: 1, takenAt: now };
-  const sample = async (waiting: { standing: Place }[]) => {
+  const sample = async (waiting: { standing: WaitingRange }[]) => {
     for (const { standing } of waiting) standing.sample = { ...standing.range, ...event };
   };
   const save = async (_: unknown, [change]: StoredHealth[]) => {

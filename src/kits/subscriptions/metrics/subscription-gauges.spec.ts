@@ -98,7 +98,7 @@ describe('the gauges of subscriptions', () => {
     const backlogs = await scrape('subscription_backlog_events');
     expect(backlogs.map((line) => Number(line.split(' ')[1]))).toEqual([
       1,
-      ...Array.from({ length: 50 }, (_, place) => 299 - place),
+      ...Array.from({ length: 50 }, (_, rank) => 299 - rank),
     ]);
     expect((await scrape('subscription_health'))[1]).toMatch(/"t200".*tenant="acme".*"stalled"/);
     expect(await scrape('subscriptions{kind="queue",health="healthy"}')).toEqual([' 200']);

@@ -59,7 +59,7 @@ export class HealthStore {
   /** Records those gaps that are not recorded yet. */
   async recordUnread(found: readonly UnreadGap[]): Promise<void> {
     if (found.length === 0) return;
-    const flat = found.map(({ gap, ...place }) => ({ ...place, ...gap }));
+    const flat = found.map(({ gap, ...owner }) => ({ ...owner, ...gap }));
     const missing = await this.dataSource.query<{ index: number }[]>(
       `SELECT number::int - 1 AS index
        FROM unnest($1::uuid[], $2::int[], $3::text[], $4::text[], $5::bigint[], $6::bigint[])

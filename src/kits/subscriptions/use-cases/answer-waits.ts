@@ -1,6 +1,6 @@
 import { Inject, Injectable, Logger } from '@nestjs/common';
 
-import { noteFateStatuses } from '#kafka/contracts/activity.contracts.js';
+import { noteActivityStatuses } from '#kafka/contracts/activity.contracts.js';
 import { noteMessageStatuses } from '#kafka/contracts/queues.contracts.js';
 import { RENEW_WITHIN_SECONDS, type StatusWaits } from '#kafka/contracts/status-waits.js';
 import { sendItems } from '#kafka/transport/client/request-client.js';
@@ -85,7 +85,7 @@ export class AnswerWaits {
       const note = { processId, items: own.map(({ item }) => item) };
       if (own[0]!.wait.module === 'queues')
         await sendItems(this.core, noteMessageStatuses, note, 'items');
-      else await sendItems(this.core, noteFateStatuses, note, 'items');
+      else await sendItems(this.core, noteActivityStatuses, note, 'items');
     }
   }
 

@@ -29,7 +29,7 @@ export interface Identity extends Deduplication {
 }
 
 /** Where an event is stored. */
-export interface Place {
+export interface StoredPosition {
   readonly partition: number;
   readonly offset: number;
   /** The record has this leader epoch, or a later one. */
@@ -37,7 +37,7 @@ export interface Place {
 }
 
 /** An event that an earlier publication has stored. */
-export interface Original extends Place {
+export interface Original extends StoredPosition {
   /** Undefined: the id of its repeat. */
   readonly eventId?: string | undefined;
   readonly fingerprint?: string | undefined;

@@ -8,7 +8,7 @@ import { arrayOf, columnsOf } from '#lib/database/columns-of.js';
 import { isAhead } from '#lib/database/deadlines.js';
 import { prepared } from '#lib/database/session.js';
 import { CLOCK, type Clock } from '#lib/time/clock.js';
-import type { Place } from '../domain/deduplication.js';
+import type { StoredPosition } from '../domain/deduplication.js';
 import type {
   Reservation,
   Reserved,
@@ -28,8 +28,8 @@ const EXPIRED_PER_STATEMENT = 5_000;
  * A place in a row of `stored_offsets`: partition, leader epoch and offset. A fixed size lets a
  * repeat read just one.
  */
-const PLACE_BYTES = 16;
-const NOWHERE: Place = { partition: -1, leaderEpoch: 0, offset: 0 };
+const POSITION_BYTES = 16;
+const NOWHERE: StoredPosition = { partition: -1, leaderEpoch: 0, offset: 0 };
 
 /**
  * All processes insert in the order of the keys, so they cannot deadlock. `won` lists the new rows
@@ -58,8 +58,8 @@ const FIND = `
     from_offset::float8 AS "fromOffset", window_seconds AS "windowSeconds", event_id AS "eventId",
     replace(fingerprint::text, '-', '') AS fingerprint,
     (extract(epoch FROM now() - expires_at)::float8 + window_seconds) * 1000 AS "ageMs",
-    (SELECT substring(places FROM event_index * ${PLACE_BYTES} + 1 FOR ${PLACE_BYTES})
-      FROM stored_offsets WHERE stored_offsets.attempt = reservations.attempt) AS place
+    (SELECT substring(places FROM event_index * ${POSITION_BYTES} + 1 FOR ${POSITION_BYTES})
+      FROM stored_offsets WHERE stored_offsets.attempt = reservations.attempt) AS "position"
   FROM reservations WHERE key = ANY($1::uuid[])`;
 
 /** The age of these is unknown. Their lease and their window start again, which is always safe. */
@@ -103,10 +103,10 @@ const removalFrom = (table: string): string => `
     ORDER BY expires_at LIMIT ${EXPIRED_PER_STATEMENT} FOR UPDATE SKIP LOCKED
   ))`;
 
-interface ReservationRow extends Omit<HeldReservation, 'eventId' | 'fingerprint' | 'place'> {
+interface ReservationRow extends Omit<HeldReservation, 'eventId' | 'fingerprint' | 'position'> {
   readonly eventId: string | null;
   readonly fingerprint: string | null;
-  readonly place: Buffer | null;
+  readonly position: Buffer | null;
 }
 
 /** New reservations of one tenant with one window. */
@@ -144,10 +144,12 @@ function parametersOf(requests: readonly ReservationRequest[]): unknown[] {
   ];
 }
 
-function bytesOf(places: StoredOffsets['places']): Buffer {
-  const bytes = Buffer.allocUnsafe(places.length * PLACE_BYTES);
+function bytesOf(positions: StoredOffsets['positions']): Buffer {
+  const bytes = Buffer.allocUnsafe(positions.length * POSITION_BYTES);
   let end = 0;
-  for (const { partition, leaderEpoch, offset } of places.map((place) => place ?? NOWHERE)) {
+  for (const { partition, leaderEpoch, offset } of positions.map(
+    (position) => position ?? NOWHERE,
+  )) {
     end = bytes.writeInt32BE(partition, end);
     end = bytes.writeInt32BE(leaderEpoch, end);
     end = bytes.writeDoubleBE(offset, end);
@@ -155,7 +157,7 @@ function bytesOf(places: StoredOffsets['places']): Buffer {
   return bytes;
 }
 
-function placeOf(bytes: Buffer): Place | undefined {
+function positionOf(bytes: Buffer): StoredPosition | undefined {
   const partition = bytes.readInt32BE(0);
   if (partition === NOWHERE.partition) return undefined;
   return { partition, leaderEpoch: bytes.readInt32BE(4), offset: bytes.readDoubleBE(8) };
@@ -168,7 +170,7 @@ const heldReservationOf = (
   ...row,
   eventId: row.eventId ?? undefined,
   fingerprint: row.fingerprint ?? undefined,
-  place: row.place === null ? unsaved?.places[row.index] : placeOf(row.place),
+  position: row.position === null ? unsaved?.positions[row.index] : positionOf(row.position),
 });
 
 /**
@@ -281,7 +283,7 @@ export class PostgresReservationStore implements ReservationStore {
       await this.dataSource.query(SAVE_OFFSETS, [
         arrayOf(rows.map(({ attempt }) => attempt)),
         arrayOf(rows.map(({ windowSeconds }) => windowSeconds)),
-        rows.map(({ places }) => bytesOf(places)),
+        rows.map(({ positions }) => bytesOf(positions)),
       ]);
       for (const { attempt } of rows) this.unsaved.delete(attempt);
     }

@@ -32,7 +32,7 @@ const DROPPED = new Set([
 export type Job = ReturnType<typeof jobOf>;
 
 /** The end of one message. `at` is in Unix milliseconds. */
-export interface MessageOutcome {
+export interface JobOutcome {
   readonly id: string;
   readonly at: number;
   readonly end: MessageEnd;
@@ -50,14 +50,14 @@ export interface MessageOutcome {
 }
 
 /** Offsets whose unfinished messages get no outcomes of their own. */
-export interface RangeOutcome extends Pick<MessageOutcome, 'id' | 'at' | 'tenant'> {
+export interface RangeOutcome extends Pick<JobOutcome, 'id' | 'at' | 'tenant'> {
   readonly reason: GapReason | 'purge' | 'seek' | 'too-large';
   readonly fromOffset: number;
   readonly toOffset: number;
 }
 
 /** An outcome that waits for its topic. Later versions must be able to read this form. */
-export type Outcome = MessageOutcome | RangeOutcome;
+export type Outcome = JobOutcome | RangeOutcome;
 
 /** Copies the attributes that an outcome needs. */
 export function jobOf({
@@ -77,13 +77,13 @@ export function jobOf({
 export const isOutcome = ({ source }: Job): boolean => source.startsWith(SOURCE);
 
 /** Announces only the offset and the tenant of a message. */
-export function asRange(outcome: MessageOutcome, reason: RangeOutcome['reason']): RangeOutcome {
+export function asRange(outcome: JobOutcome, reason: RangeOutcome['reason']): RangeOutcome {
   const { id, at, offset, job, tenant = job?.tenant } = outcome;
   return { id, at, tenant, reason, fromOffset: offset, toOffset: offset + 1 };
 }
 
 /** The next smaller form of an outcome that is too large for its topic. */
-export function shorten(outcome: MessageOutcome): Outcome {
+export function shorten(outcome: JobOutcome): Outcome {
   if (outcome.result?.json !== undefined) return { ...outcome, result: { error: TOO_LARGE } };
   if (outcome.unlinked) return asRange(outcome, 'too-large');
   if (outcome.shortened) return { ...outcome, unlinked: true };

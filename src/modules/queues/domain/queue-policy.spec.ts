@@ -1,6 +1,6 @@
 import type { CloudEvent } from '#model/events/cloud-event.js';
 import type { QueueSettings } from '#model/subscriptions/queue-settings.js';
-import { ackDelayMsOf, checkedSnooze, pauseProblem, queuePolicy } from './queue-policy.js';
+import { ackDelayMsOf, checkedSnooze, backoffProblem, queuePolicy } from './queue-policy.js';
 
 const settings = { delaySeconds: 60, backoffSeconds: [] } as unknown as QueueSettings;
 
@@ -81,7 +81,7 @@ describe('the pause of a nack', () => {
     [600, 90_000, -1, undefined],
     [600, 90_000, undefined, undefined],
   ])('of %p s at an age of %p ms under a retention of %p: %s', (delay, ageMs, retention, why) => {
-    expect(pauseProblem(delay, ageMs, retention)).toEqual(why && expect.stringContaining(why));
+    expect(backoffProblem(delay, ageMs, retention)).toEqual(why && expect.stringContaining(why));
   });
 });
 

@@ -56,7 +56,7 @@ export function queuePolicy(
     maxPerSecond: settings.maxPerSecond,
     ...flowOf(settings),
     schedule: {
-      pausesMs: settings.backoffSeconds.map((seconds) => seconds * 1_000),
+      backoffsMs: settings.backoffSeconds.map((seconds) => seconds * 1_000),
       jitter: JITTER,
     },
     maxDeliveries: settings.maxDeliveries ?? Infinity,
@@ -92,7 +92,7 @@ function delayMsOf(
  * @param ageMs time since the event's Kafka timestamp
  * @param retentionSeconds of the topic; negative: for ever; undefined: unknown
  */
-export function pauseProblem(
+export function backoffProblem(
   delaySeconds: number,
   ageMs: number,
   retentionSeconds: number | undefined,

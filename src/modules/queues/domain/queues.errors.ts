@@ -78,7 +78,7 @@ export class LeasedAgain extends errorClass('QUEUES.LEASED_AGAIN', 'conflict') {
  * The message became a dead letter before this ack.
  * @remedy Delete the dead letter if its work is done.
  */
-export class MessageDead extends errorClass('QUEUES.MESSAGE_DEAD', 'conflict') {
+export class JobDead extends errorClass('QUEUES.MESSAGE_DEAD', 'conflict') {
   constructor() {
     super('The job is already a dead letter. If its work is done, delete the dead letter.');
   }

@@ -78,10 +78,10 @@ export class Receipts {
     let [last, time] = [Number.NaN, ''];
     return (out, offset, mark, timestamp) => {
       if (timestamp !== last) time = timeText((last = timestamp));
-      const place = offset % BLOCK;
-      const sum = checksum(place, mark, time);
+      const index = offset % BLOCK;
+      const sum = checksum(index, mark, time);
       out.raw(signed.get(blockOf(offset))!);
-      out.byte(DIGITS.charCodeAt(place));
+      out.byte(DIGITS.charCodeAt(index));
       out.ascii(mark);
       out.ascii(time);
       out.byte(DIGITS.charCodeAt((sum / RADIX) | 0));
@@ -160,8 +160,8 @@ function timeText(timestamp: number): string {
 }
 
 /** A polynomial modulo a prime, so it notices every change of one ASCII character. */
-function checksum(place: number, mark: string, time: string): number {
-  let sum = place;
+function checksum(index: number, mark: string, time: string): number {
+  let sum = index;
   for (let at = 0; at < MARK_LENGTH; at += 1)
     sum = (sum * 131 + mark.charCodeAt(at)) % CHECKSUM_MODULUS;
   for (let at = 0; at < TIME_LENGTH; at += 1)
@@ -184,16 +184,16 @@ function numberAt(text: string, start: number, length: number): number {
 }
 
 function receiptOf({ lease, block, leased }: Run, text: string): Receipt | undefined {
-  const placeAt = text.length - OWN_LENGTH;
-  const timeAt = placeAt + 1 + MARK_LENGTH;
+  const indexAt = text.length - OWN_LENGTH;
+  const timeAt = indexAt + 1 + MARK_LENGTH;
   const checksumAt = timeAt + TIME_LENGTH;
-  const place = numberAt(text, placeAt, 1);
-  const isLeased = place < BLOCK && (leased & (1 << place)) !== 0;
+  const index = numberAt(text, indexAt, 1);
+  const isLeased = index < BLOCK && (leased & (1 << index)) !== 0;
   if (!isLeased) return undefined;
-  const mark = text.slice(placeAt + 1, timeAt);
-  const sum = checksum(place, mark, text.slice(timeAt, checksumAt));
+  const mark = text.slice(indexAt + 1, timeAt);
+  const sum = checksum(index, mark, text.slice(timeAt, checksumAt));
   if (numberAt(text, checksumAt, CHECKSUM_LENGTH) !== sum) return undefined;
   const timestamp = numberAt(text, timeAt, TIME_LENGTH) - 1;
   if (Number.isNaN(timestamp)) return undefined;
-  return { lease, offset: block * BLOCK + place, mark, timestamp };
+  return { lease, offset: block * BLOCK + index, mark, timestamp };
 }

@@ -16,10 +16,10 @@ import { PROBLEM_JSON, problemOf } from '#lib/http/problem.js';
 import { Explain, PathExamples } from '#lib/openapi/explain.decorator.js';
 import type { SettleRequest } from '#model/deliveries/queue-shapes.js';
 import type { CountableStats } from '#model/deliveries/state-counts.js';
-import { MAX_RESPONSE_BYTES } from '../domain/message-list.js';
+import { MAX_RESPONSE_BYTES } from '../domain/leased-jobs.js';
 import { QueueAccess } from '../leasing/owners/queue-access.js';
-import { ReceiveMessages, type Received } from '../use-cases/receive-messages.js';
-import { SettleMessages, settleReply, type Settled } from '../use-cases/settle-messages.js';
+import { ReceiveJobs, type Received } from '../use-cases/receive-jobs.js';
+import { SettleJobs, settleReply, type Settled } from '../use-cases/settle-jobs.js';
 import {
   AckBody,
   ExtendBody,
@@ -27,9 +27,9 @@ import {
   PeekQuery,
   ReceiptsBody,
   ReceiveBody,
-  receivedMessages,
+  receivedJobs,
   RejectBody,
-  seenMessages,
+  seenJobs,
   settleResults,
 } from './queues.dto.js';
 
@@ -48,8 +48,8 @@ export class QueuesController {
   constructor(
     private readonly access: QueueAccess,
     private readonly inspect: InspectSubscriptions,
-    private readonly receiveMessages: ReceiveMessages,
-    private readonly settleMessages: SettleMessages,
+    private readonly receiveJobs: ReceiveJobs,
+    private readonly settleJobs: SettleJobs,
   ) {}
 
   @Post('receive')
@@ -63,7 +63,7 @@ export class QueuesController {
     request: receiveExample.request,
     response: receiveExample.reply,
   })
-  @ApiResponse(receivedMessages)
+  @ApiResponse(receivedJobs)
   async receive(
     @CurrentPrincipal() principal: Principal,
     @Param('id') id: string,
@@ -79,7 +79,7 @@ export class QueuesController {
       void received?.undo();
     });
     const worker = { gone: gone.signal, maxBytes: MAX_RESPONSE_BYTES };
-    received = await this.receiveMessages.execute(principal, id, body, worker);
+    received = await this.receiveJobs.execute(principal, id, body, worker);
     void reply.type(JSON_TYPE).send(received.json);
   }
 
@@ -193,14 +193,14 @@ export class QueuesController {
       'Returns messages that wait for a worker, without leasing them. It also shows those settings of the queue that workers rely on, if they are set.',
     response: { messages: [sample.envelope] },
   })
-  @ApiResponse(seenMessages)
+  @ApiResponse(seenJobs)
   async peek(
     @CurrentPrincipal() principal: Principal,
     @Param('id') id: string,
     @Query() { limit }: PeekQuery,
     @Res() reply: FastifyReply,
   ): Promise<void> {
-    const text = await this.receiveMessages.peek(principal, id, limit);
+    const text = await this.receiveJobs.peek(principal, id, limit);
     void reply.type(JSON_TYPE).send(text);
   }
 
@@ -228,7 +228,7 @@ export class QueuesController {
     id: string,
     request: SettleRequest,
   ): Promise<void> {
-    const settled = await this.settleMessages.execute(principal, id, request);
+    const settled = await this.settleJobs.execute(principal, id, request);
     void sendResults(reply, settled);
   }
 }

@@ -13,13 +13,13 @@ import { flowFields } from '#model/subscriptions/flow-settings.js';
 import { queueSettingsSchema } from '#model/subscriptions/queue-settings.js';
 
 /** Leased messages. */
-export const receivedMessages: ApiResponseOptions = {
+export const receivedJobs: ApiResponseOptions = {
   status: 200,
   schema: receivedSchema,
 };
 
 /** Messages that a peek returns, without a lease. */
-export const seenMessages: ApiResponseOptions = {
+export const seenJobs: ApiResponseOptions = {
   status: 200,
   schema: s.object({
     messages: s.array(s.object(envelopeFields)),

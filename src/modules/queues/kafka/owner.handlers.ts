@@ -13,11 +13,11 @@ import { NO_REPLY } from '#kafka/transport/server/special-replies.js';
 import { toErrorOnWire } from '#kafka/transport/wire/wire-error.js';
 import { OwnerUnavailable } from '#kits/subscriptions/queue-owners/owner.js';
 import type { LocalOwner } from '../leasing/owners/local-owner.js';
-import { QueueOwners, type SentMessages } from '../leasing/owners/queue-owners.js';
+import { QueueOwners, type SentJobs } from '../leasing/owners/queue-owners.js';
 import { AskOwners } from '../use-cases/ask-owners.js';
 import { LeaseForModule } from '../use-cases/lease-for-module.js';
 import { PurgeQueue } from '../use-cases/purge-queue.js';
-import { SettleMessages } from '../use-cases/settle-messages.js';
+import { SettleJobs } from '../use-cases/settle-jobs.js';
 
 /** Serves other processes and modules whose workers use the queues of this one. */
 @Controller()
@@ -25,7 +25,7 @@ export class OwnerHandlers {
   constructor(
     private readonly owners: QueueOwners,
     private readonly leasing: LeaseForModule,
-    private readonly settling: SettleMessages,
+    private readonly settling: SettleJobs,
     private readonly purging: PurgeQueue,
     private readonly asking: AskOwners,
   ) {}
@@ -63,7 +63,7 @@ export class OwnerHandlers {
         void context.replied.then((isSent) =>
           isSent ? undefined : this.owners.release(owner.queue.uid, leases),
         );
-        return { count, mayPrefetch, leases, text: list.take().toString() } satisfies SentMessages;
+        return { count, mayPrefetch, leases, text: list.take().toString() } satisfies SentJobs;
       }
       case 'settle':
         return owner.settle(call.leases, call.settlement);

@@ -25,8 +25,8 @@ import { WakeUp } from '#lib/async/wake-up.js';
 import type { SettleRequest } from '#model/deliveries/queue-shapes.js';
 import { QueueAccess } from '../leasing/owners/queue-access.js';
 import { FindUnfinishedJobs } from '../use-cases/find-unfinished-jobs.js';
-import { ReceiveMessages } from '../use-cases/receive-messages.js';
-import { SettleMessages, settleReply } from '../use-cases/settle-messages.js';
+import { ReceiveJobs } from '../use-cases/receive-jobs.js';
+import { SettleJobs, settleReply } from '../use-cases/settle-jobs.js';
 
 /** A poll ends this long before the command's deadline, so that its reply arrives in time. */
 const TIME_TO_REPLY_MS = 250;
@@ -36,8 +36,8 @@ const LONGEST_POLL_MS = 30_000;
 @Controller()
 export class QueuesHandlers {
   constructor(
-    private readonly receiving: ReceiveMessages,
-    private readonly settling: SettleMessages,
+    private readonly receiving: ReceiveJobs,
+    private readonly settling: SettleJobs,
     private readonly access: QueueAccess,
     private readonly inspect: InspectSubscriptions,
     private readonly unfinished: FindUnfinishedJobs,

@@ -8,7 +8,7 @@ import { FOLLOW_INDEXES } from '#engine/persistence/plans.js';
 import type { ChosenEvent } from '#model/deliveries/delivery-shapes.js';
 import type { ListQuestion, ListState } from '#model/deliveries/lease-shapes.js';
 import { isNewestFirst } from '../domain/job-list.js';
-import type { KnownMessage } from '../leasing/core/lane-listing.js';
+import type { KnownJob } from '../leasing/core/lane-listing.js';
 
 /** A list sorts fewer `delayed` rows than this by itself. */
 const FEW = 2_000;
@@ -98,7 +98,7 @@ const EARLY_ENDS = `
           AND y.seek > x.seek AND y.causes ? key)
     ORDER BY block DESC FETCH FIRST $4 ROWS WITH TIES) AS e`;
 
-type Row = KnownMessage & { readonly partition: number };
+type Row = KnownJob & { readonly partition: number };
 
 /** Reads the rows that lists and lookups of a queue's jobs need. */
 export class ListingStore {
@@ -146,8 +146,8 @@ export class ListingStore {
   }
 
   /** See `keptRecords`. */
-  records(subscriptionUid: string, partition: number, messages: readonly KnownMessage[]) {
-    const names = messages.map((each) => ({ ...each, subscriptionUid, partition }));
+  records(subscriptionUid: string, partition: number, jobs: readonly KnownJob[]) {
+    const names = jobs.map((each) => ({ ...each, subscriptionUid, partition }));
     return keptRecords(this.dataSource.manager, names);
   }
 

@@ -1,6 +1,6 @@
 import { Injectable } from '@nestjs/common';
 
-import { RedriveStore } from '#engine/persistence/redrive.store.js';
+import { ManualRetryStore } from '#engine/persistence/manual-retry.store.js';
 import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
 import type { Principal } from '#kits/auth/principal.js';
@@ -32,7 +32,7 @@ export class CancelJob {
     private readonly follow: FollowJob,
     private readonly related: FindRelatedJobs,
     private readonly owners: QueueOwners,
-    private readonly redrives: RedriveStore,
+    private readonly manualRetries: ManualRetryStore,
     @InjectUnitOfWork('queues') private readonly unitOfWork: UnitOfWork,
   ) {}
 
@@ -106,14 +106,15 @@ export class CancelJob {
       // Since the last try, a truncated log may have given the offset to another event.
       const { queue, position, uniqueOrderKey } = tries++ === 0 ? job : await job.findAgain();
       const message = { ...position, filterRevision: newestRevision(queue), uniqueOrderKey };
-      const isRedriving = await this.redrives.hurry(queue.uid, position);
+      const hasManualRetry = await this.manualRetries.hurry(queue.uid, position);
       const result = await ('send' in owner
         ? owner.send<CancelResult>({ name: 'cancel', message })
         : owner.cancel(message));
       if (result === 'not-saved') throw new ResultsNotSaved();
       if (result === 'elsewhere') throw new OwnerUnavailable();
       // After a seek, a redriven copy may wait beside the message itself.
-      if (!isRedriving && (result !== 'absent' || !isUnfinished((await job.read()).state))) return;
+      if (!hasManualRetry && (result !== 'absent' || !isUnfinished((await job.read()).state)))
+        return;
       // The owner has yet to learn of a redrive, a seek or a new filter, so it is asked again.
       await sleep(ASK_AGAIN_MS, gone);
       throw new OwnerUnavailable();

@@ -16,8 +16,8 @@ export class IssueJobToken {
 
   execute(principal: Principal, { queue, position, names }: FoundJob, seconds: number) {
     const expiresAt = expiryOfToken(principal, this.clock.now(), seconds);
-    const message = { ...position, messageId: names.id };
-    const grant = { keyUid: principal.keyUid, subscriptionUid: queue.uid, message, expiresAt };
+    const job = { ...position, messageId: names.id };
+    const grant = { keyUid: principal.keyUid, subscriptionUid: queue.uid, message: job, expiresAt };
     return { token: this.tokens.issue(grant), expiresAt: expiresAt.toISOString() };
   }
 }

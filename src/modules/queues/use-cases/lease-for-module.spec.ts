@@ -7,7 +7,7 @@ import type { Demand } from '#model/deliveries/lease-shapes.js';
 import type { SettleRequest } from '#model/deliveries/queue-shapes.js';
 import type { LocalOwner } from '../leasing/owners/local-owner.js';
 import { LeaseForModule } from './lease-for-module.js';
-import type { SettleMessages } from './settle-messages.js';
+import type { SettleJobs } from './settle-jobs.js';
 import pDefer from 'p-defer';
 
 const LARGE = 1_000_000;
@@ -18,7 +18,7 @@ function setUp() {
   const quotas = new Quotas(new Registry());
   quotas.of('large_replies').capacity = 1;
   const settling = { apply: async (_: unknown, request: SettleRequest) => settled.push(request) };
-  const leasing = new LeaseForModule(quotas, settling as unknown as SettleMessages);
+  const leasing = new LeaseForModule(quotas, settling as unknown as SettleJobs);
   function lease(receipt: string, size: number, leftMs = 600_000) {
     const messages = [{ receipt, data: 'x'.repeat(size), attributes: {} }];
     const owner = { queue: { id: receipt, tenant: null }, lease: async () => messages };

@@ -4,9 +4,9 @@ import { callOwner } from '#kafka/contracts/queues.contracts.js';
 import { ModuleOverloaded } from '#kafka/transport/transport.errors.js';
 import { ownedBy } from '#lib/quota/quota.js';
 import { Quotas } from '#lib/quota/quotas.js';
-import type { Demand, LeasedMessage } from '#model/deliveries/lease-shapes.js';
+import type { Demand, LeasedJob } from '#model/deliveries/lease-shapes.js';
 import type { LocalOwner } from '../leasing/owners/local-owner.js';
-import { SettleMessages } from './settle-messages.js';
+import { SettleJobs } from './settle-jobs.js';
 
 /** A reply with fewer characters needs no turn. */
 const SMALL_REPLY = 128 * 1024;
@@ -21,9 +21,9 @@ export interface OpenReply {
   readonly replied: Promise<boolean>;
 }
 
-function lengthOf(messages: readonly LeasedMessage[]): number {
+function lengthOf(jobs: readonly LeasedJob[]): number {
   let length = 0;
-  for (const { data = '', attributes } of messages) {
+  for (const { data = '', attributes } of jobs) {
     length += data.length;
     for (const name in attributes) length += name.length + String(attributes[name]).length;
   }
@@ -40,7 +40,7 @@ export class LeaseForModule {
 
   constructor(
     private readonly quotas: Quotas,
-    private readonly settling: SettleMessages,
+    private readonly settling: SettleJobs,
   ) {}
 
   /** @throws ResultsNotSaved, ModuleOverloaded */
@@ -48,29 +48,29 @@ export class LeaseForModule {
     owner: LocalOwner,
     demand: Demand,
     { deadline = 0, replied }: OpenReply,
-  ): Promise<readonly LeasedMessage[]> {
-    const messages = await owner.lease(demand);
-    if (messages.length > 0) void this.releaseUnless(replied, owner, messages);
-    if (lengthOf(messages) < SMALL_REPLY) return messages;
+  ): Promise<readonly LeasedJob[]> {
+    const jobs = await owner.lease(demand);
+    if (jobs.length > 0) void this.releaseUnless(replied, owner, jobs);
+    if (lengthOf(jobs) < SMALL_REPLY) return jobs;
     const holder = ownedBy(owner.queue.tenant, `subscription ${owner.queue.id}`);
     const leftMs = deadline - Date.now();
     const waitMs = Math.max(0, leftMs - TIME_TO_REPLY_MS);
     const leave = leftMs > 0 && (await this.quotas.of('large_replies').wait(holder, waitMs));
     if (!leave) throw new ModuleOverloaded('queues', callOwner.name);
     void replied.then(leave);
-    return messages;
+    return jobs;
   }
 
   private async releaseUnless(
     replied: Promise<boolean>,
     { queue }: LocalOwner,
-    messages: readonly LeasedMessage[],
+    jobs: readonly LeasedJob[],
   ): Promise<void> {
     if (await replied) return;
     try {
       await this.settling.apply(queue, {
         verb: 'release',
-        receipts: messages.map(({ receipt }) => receipt),
+        receipts: jobs.map(({ receipt }) => receipt),
       });
     } catch (error) {
       this.logger.warn(

@@ -2,7 +2,7 @@ import { Inject, Injectable } from '@nestjs/common';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
 import { DELIVERY_POLICIES } from '#engine/delivery-module.options.js';
-import { unpackFloods } from '#engine/persistence/lanes.js';
+import { unpackOverflow } from '#engine/persistence/lanes.js';
 import type { DeliveryPolicies } from '#engine/runtime/ports.js';
 import { laneStatus, runOfRow, type LaneStatusRow } from '#engine/status/lane-status.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
@@ -28,7 +28,7 @@ import type { LaneListing } from '../leasing/core/lane-listing.js';
 import { withLive } from '../leasing/core/live-status.js';
 import { QueueAccess } from '../leasing/owners/queue-access.js';
 import { QueueOwners } from '../leasing/owners/queue-owners.js';
-import { isFlooded, selector, topicIdOf } from '../leasing/runtime/list-candidates.js';
+import { hasOverflow, selector, topicIdOf } from '../leasing/runtime/list-candidates.js';
 import { nextWalk, PartitionWalk, type Step } from '../leasing/runtime/partition-walk.js';
 import { ListingStore } from '../persistence/listing.store.js';
 import { AskOwners } from './ask-owners.js';
@@ -289,8 +289,9 @@ export class ListJobs {
     return asked.map((position, at): DeliveryStatus => {
       const row = rows[at]!;
       const { leaderEpoch } = position.read!;
-      const isInFlood = !!row.floods && isFlooded(position.read!, unpackFloods(row.floods));
-      const status = laneStatus({ subscription, policy, position, isInFlood, now }, row);
+      const isInOverflow =
+        !!row.overflow && hasOverflow(position.read!, unpackOverflow(row.overflow));
+      const status = laneStatus({ subscription, policy, position, isInOverflow, now }, row);
       const truncatedAt = row.truncatedAt?.toISOString();
       return provenStatus(subscription, { position, leaderEpoch }, { ...status, truncatedAt });
     });

@@ -24,7 +24,7 @@ import {
   jobOf,
   outcomeEvent,
   shorten,
-  type MessageOutcome,
+  type JobOutcome,
   type Outcome,
 } from '../domain/outcome.js';
 import { OutcomeTopicInvalid } from '../domain/queues.errors.js';
@@ -48,7 +48,7 @@ interface Fetched {
 /** Adds the job from the log. If the log has lost it, only its offset can be announced. */
 function withJob(
   { topic, tenant }: Queue,
-  outcome: MessageOutcome,
+  outcome: JobOutcome,
   { records, reason }: Fetched,
 ): Outcome {
   const record = records?.find(({ offset }) => offset === outcome.offset);
@@ -134,7 +134,7 @@ export class SendOutcomes {
     const stored = rows.map(
       ({ lines }) => JSON.parse(`[${lines.replaceAll('\n', ',')}]`) as Outcome[],
     );
-    const unread = stored.flat().filter((each): each is MessageOutcome => 'inLog' in each);
+    const unread = stored.flat().filter((each): each is JobOutcome => 'inLog' in each);
     const read = new Map<Outcome, Outcome>();
     for (const [topicId, outcomes] of groupBy(unread, ({ inLog }) => inLog!.topicId)) {
       const log = { topic: queue.topic, topicId, partition: rows[0]!.partition };

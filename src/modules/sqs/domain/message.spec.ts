@@ -2,7 +2,7 @@ import type { Message } from '@aws-sdk/client-sqs';
 import { randomUUID } from 'node:crypto';
 
 import { attachedEventOf } from '#kits/publishing/attached-events.js';
-import type { LeasedMessage } from '#model/deliveries/lease-shapes.js';
+import type { LeasedJob } from '#model/deliveries/lease-shapes.js';
 import { outgoingMessage, receivedMessage } from './message.js';
 import { MAX_MESSAGE_BYTES } from './queue-attributes.js';
 import { idOf, type Queue } from './queue.js';
@@ -27,11 +27,11 @@ const texts = (values: Record<string, string>) =>
 const send = (queue: Queue, MessageBody: string, attributes: Record<string, string> = {}) =>
   outgoingMessage(queue, { MessageBody, MessageAttributes: texts(attributes) }, randomUUID()).event;
 
-function receive(queue: Queue, given: object, more: Partial<LeasedMessage> = {}): Message {
+function receive(queue: Queue, given: object, more: Partial<LeasedJob> = {}): Message {
   const attributes = { id: '1', source: '/shop', type: 'paid', ...given };
   const leased = { attributes, partition: 0, offset: 0, data: '{}', encoding: 'utf8', ...more };
   const view = { queue, systemNames: ['All'], attributeNames: ['All'], arnOfId: () => undefined };
-  return receivedMessage(leased as LeasedMessage, view);
+  return receivedMessage(leased as LeasedJob, view);
 }
 
 function sendOn(queue: Queue, { Body, MessageAttributes, Attributes }: Message) {

@@ -2,7 +2,7 @@
 import { hash } from 'node:crypto';
 
 import { checkingEventOf } from '#kits/publishing/attached-events.js';
-import type { LeasedMessage } from '#model/deliveries/lease-shapes.js';
+import type { LeasedJob } from '#model/deliveries/lease-shapes.js';
 import type { CloudEvent, ExtensionValue, PlainEvent } from '#model/events/cloud-event.js';
 import { DEAD_LETTER_DELIVERIES, DEAD_LETTER_SOURCE } from '#model/events/dead-letter.js';
 import { EventData } from '#model/events/event-data.js';
@@ -209,18 +209,18 @@ export function outgoingMessage(queue: Queue, input: MessageInput, id: string): 
 /** It rises within a message group. All have 20 digits, so they also compare as text. */
 export const sequenceNumberOf = (offset: number): string => `1${String(offset).padStart(19, '0')}`;
 
-const textOf = ({ attributes }: LeasedMessage, name: string): string | undefined =>
+const textOf = ({ attributes }: LeasedJob, name: string): string | undefined =>
   (attributes[name] as ExtensionValue | undefined)?.toString();
 
 /** The id of the queue in which a message has become a dead letter, if it has. */
-export const deadLetterSourceOf = (message: LeasedMessage): string | undefined =>
+export const deadLetterSourceOf = (message: LeasedJob): string | undefined =>
   textOf(message, DEAD_LETTER_SOURCE);
 
-const isFromSqs = (message: LeasedMessage): boolean =>
+const isFromSqs = (message: LeasedJob): boolean =>
   textOf(message, 'source')!.startsWith(SOURCE_PREFIX) && MESSAGE_ID.test(textOf(message, 'id')!);
 
 /** Whether a client has sent a message to this queue or topic, or to the queue in which it failed. */
-function isAsSent(message: LeasedMessage, { name, subscription }: Queue): boolean {
+function isAsSent(message: LeasedJob, { name, subscription }: Queue): boolean {
   if (!isFromSqs(message)) return false;
   const sentTo = textOf(message, 'source')!.slice(SOURCE_PREFIX.length);
   const failedIn = deadLetterSourceOf(message);
@@ -231,7 +231,7 @@ function isAsSent(message: LeasedMessage, { name, subscription }: Queue): boolea
  * A message keeps the id that SendMessage has returned. Any other event can be stored twice, so it
  * gets a UUID of version 8 (RFC 9562) that also follows from its position.
  */
-function messageIdOf(message: LeasedMessage, queue: Queue): string {
+function messageIdOf(message: LeasedJob, queue: Queue): string {
   const { tenant, source, id } = message.attributes;
   if (isAsSent(message, queue)) return id as string;
   return hash(
@@ -241,7 +241,7 @@ function messageIdOf(message: LeasedMessage, queue: Queue): string {
 }
 
 /** The body is only the payload, so another event brings its main attributes along. */
-function messageAttributesOf(message: LeasedMessage, id: string): MessageAttributes {
+function messageAttributesOf(message: LeasedJob, id: string): MessageAttributes {
   const own = { ...decodeAttributes(textOf(message, ATTRIBUTES)) };
   const set = (name: string, StringValue: string | undefined): void => {
     if (StringValue === undefined) delete own[name];
@@ -283,7 +283,7 @@ export interface MessageView {
 const tokenOf = (text: string | undefined): string | undefined =>
   text === undefined || TOKEN.test(text) ? text : hash('sha256', text);
 
-function systemAttributesOf(message: LeasedMessage, id: string, { queue, arnOfId }: MessageView) {
+function systemAttributesOf(message: LeasedJob, id: string, { queue, arnOfId }: MessageView) {
   const { name, isFifo } = queue;
   // Clients expect a group by the queue's name. An event without a key waits for no other.
   const ownGroup = name.endsWith('.fifo') ? id : undefined;
@@ -305,7 +305,7 @@ function systemAttributesOf(message: LeasedMessage, id: string, { queue, arnOfId
 }
 
 /** A message in the response of ReceiveMessage. */
-export function receivedMessage(message: LeasedMessage, view: MessageView): object {
+export function receivedMessage(message: LeasedJob, view: MessageView): object {
   const { systemNames, attributeNames } = view;
   const MessageId = messageIdOf(message, view.queue);
   const Body = message.data ?? '';
@@ -332,7 +332,7 @@ export function receivedMessage(message: LeasedMessage, view: MessageView): obje
  * @param id a new UUID; with the former id, a topic's deduplication would drop the event
  * @throws SqsError, EventError
  */
-export function movedEvent(message: LeasedMessage, destination: Queue, id: string): CloudEvent {
+export function movedEvent(message: LeasedJob, destination: Queue, id: string): CloudEvent {
   const attributes: Record<string, unknown> = { ...message.attributes, id };
   for (const name of [DEAD_LETTER_SOURCE, DEAD_LETTER_DELIVERIES, 'delayseconds'])
     delete attributes[name];

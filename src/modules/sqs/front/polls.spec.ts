@@ -1,10 +1,10 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import pDefer, { type DeferredPromise } from 'p-defer';
 
-import type { LeasedMessage } from '#model/deliveries/lease-shapes.js';
+import type { LeasedJob } from '#model/deliveries/lease-shapes.js';
 import { Polls, type Poll } from './polls.js';
 
-const messages = (...offsets: number[]) => offsets.map((offset) => ({ offset }) as LeasedMessage);
+const messages = (...offsets: number[]) => offsets.map((offset) => ({ offset }) as LeasedJob);
 
 /** Polls of an owner whose replies the test gives. */
 function setUp() {

@@ -1,7 +1,7 @@
 import { setImmediate as endOfTurn } from 'node:timers/promises';
 
 import { WakeUp } from '#lib/async/wake-up.js';
-import type { LeasedMessage } from '#model/deliveries/lease-shapes.js';
+import type { LeasedJob } from '#model/deliveries/lease-shapes.js';
 
 /** The most messages that one request asks for, unless a single poll wants more. */
 const MESSAGES_PER_REQUEST = 200;
@@ -19,11 +19,11 @@ export interface Poll {
 /** A queue's owner, as its polls need it. */
 export interface PolledQueue {
   /** Leases the messages that are ready now. @param isShortPoll see `Demand` */
-  lease(max: number, isShortPoll: boolean): Promise<readonly LeasedMessage[]>;
+  lease(max: number, isShortPoll: boolean): Promise<readonly LeasedJob[]>;
   /** Waits briefly. @returns whether a message is ready */
   watch(): Promise<boolean>;
   /** Returns messages that no worker got, uncounted. Never rejects. */
-  release(messages: readonly LeasedMessage[]): Promise<void>;
+  release(messages: readonly LeasedJob[]): Promise<void>;
   /** The last poll has ended. */
   onIdle(): void;
 }
@@ -33,7 +33,7 @@ interface Waiting extends Poll {
   readonly until: number;
   /** Whether a request that began after its arrival has brought nothing. Only then may it time out. */
   isAsked: boolean;
-  readonly resolve: (messages: readonly LeasedMessage[]) => void;
+  readonly resolve: (messages: readonly LeasedJob[]) => void;
   readonly reject: (error: unknown) => void;
 }
 
@@ -57,7 +57,7 @@ export class Polls {
    * Waits for messages, also through a change of the owner.
    * @throws the error of `isWanted`, or that of the owner if it still fails when the time is over
    */
-  receive(poll: Poll): Promise<readonly LeasedMessage[]> {
+  receive(poll: Poll): Promise<readonly LeasedJob[]> {
     return new Promise((resolve, reject) => {
       const until = performance.now() + poll.waitMs;
       this.waiting.add({ ...poll, until, isAsked: false, resolve, reject });
@@ -114,7 +114,7 @@ export class Polls {
     let max = 0;
     for (const poll of polls) if (max < MESSAGES_PER_REQUEST) max += poll.max;
     const isShortPoll = polls.some(({ waitMs }) => waitMs === 0);
-    let messages: LeasedMessage[] = [];
+    let messages: LeasedJob[] = [];
     try {
       messages = [...(await this.queue.lease(max, isShortPoll))];
       this.failure = undefined;

@@ -13,11 +13,7 @@ import { OwnerUnavailable } from '#kits/subscriptions/queue-owners/owner.js';
 import { GroupCommit } from '#lib/async/group-commit.js';
 import type { MillraceError } from '#lib/errors/millrace-error.js';
 import type { OperationState } from '#model/deliveries/delivery-shapes.js';
-import {
-  partitionOfReceipt,
-  type Demand,
-  type LeasedMessage,
-} from '#model/deliveries/lease-shapes.js';
+import { partitionOfReceipt, type Demand, type LeasedJob } from '#model/deliveries/lease-shapes.js';
 import type { QueueStats, SettleRequest } from '#model/deliveries/queue-shapes.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { Polls, type Poll } from './polls.js';
@@ -63,11 +59,7 @@ export class QueuesClient implements OnModuleDestroy {
   }
 
   /** Leases messages. At a shutdown, it returns none. @throws the errors of `Polls.receive` */
-  async receive(
-    queueUid: string,
-    leaseSeconds: number,
-    poll: Poll,
-  ): Promise<readonly LeasedMessage[]> {
+  async receive(queueUid: string, leaseSeconds: number, poll: Poll): Promise<readonly LeasedJob[]> {
     if (this.isEnding) return [];
     const key = `${queueUid} ${leaseSeconds}`;
     let polls = this.polls.get(key);
@@ -111,7 +103,7 @@ export class QueuesClient implements OnModuleDestroy {
   }
 
   /** Returns messages uncounted. Never rejects. */
-  async release(queueUid: string, messages: readonly LeasedMessage[]): Promise<void> {
+  async release(queueUid: string, messages: readonly LeasedJob[]): Promise<void> {
     try {
       await this.settleAll(
         queueUid,
@@ -143,8 +135,8 @@ export class QueuesClient implements OnModuleDestroy {
     }
   }
 
-  private async lease(queueUid: string, demand: Demand): Promise<readonly LeasedMessage[]> {
-    const release = (late: readonly LeasedMessage[]) => this.release(queueUid, late);
+  private async lease(queueUid: string, demand: Demand): Promise<readonly LeasedJob[]> {
+    const release = (late: readonly LeasedJob[]) => this.release(queueUid, late);
     const leased = await this.owners.of(queueUid).polls.take(demand, async (owner, hasChoice) => {
       const messages = await owner.send({ name: 'lease', demand }, { hasChoice, release });
       return messages.length > 0 ? messages : undefined;

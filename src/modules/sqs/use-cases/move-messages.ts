@@ -8,7 +8,7 @@ import { TaskRunner } from '#lib/async/task-runner.js';
 import { messageOf } from '#lib/errors/message-of.js';
 import { MillraceError } from '#lib/errors/millrace-error.js';
 import { CLOCK, type Clock } from '#lib/time/clock.js';
-import type { LeasedMessage } from '#model/deliveries/lease-shapes.js';
+import type { LeasedJob } from '#model/deliveries/lease-shapes.js';
 import { deadLetterSourceOf, movedEvent } from '../domain/message.js';
 import { MAX_MOVE_RATE, type MoveStep, type MoveTask } from '../domain/move-task.js';
 import { unfinishedIn, type Queue } from '../domain/queue.js';
@@ -112,7 +112,7 @@ export class MoveMessages {
     task: MoveTask,
     principal: Principal,
     source: Queue,
-    message: LeasedMessage,
+    message: LeasedJob,
   ): Promise<void> {
     const destination =
       task.destinationArn === null
@@ -135,7 +135,7 @@ export class MoveMessages {
   }
 
   /** A Kafka producer can name any origin, so it counts only if its dead letters come here. */
-  private originOf(principal: Principal, source: Queue, message: LeasedMessage): Queue {
+  private originOf(principal: Principal, source: Queue, message: LeasedJob): Queue {
     const origin = this.directory.find(principal, deadLetterSourceOf(message) ?? '');
     if (origin?.subscription.settings.deadLetterTopic === source.subscription.topic) return origin;
     throw invalid('CouldNotDetermineMessageSource');

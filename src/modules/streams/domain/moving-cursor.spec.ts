@@ -4,7 +4,7 @@ import { cursorLayout, encodeCursor } from './cursor.js';
 import { MovingCursor, type CursorLayout } from './moving-cursor.js';
 import { encodeRange, rangeLayout } from './topic-range.js';
 
-interface Place {
+interface PartitionPosition {
   readonly partition: number;
   offset: number;
   leaderEpoch: number;
@@ -12,10 +12,13 @@ interface Place {
 
 /** The ids look like the start of a partition's part. */
 const head = { subscriptionUid: '1', readerId: 'b', topicId: '1-2', filterRevision: 1 };
-const ofSubscription = (places: readonly Place[]): string =>
-  encodeCursor({ ...head, positions: places.map((place) => ({ ...place, epoch: 1 })) });
-const ofTopic = (places: readonly Place[]): string =>
-  encodeRange({ ...head, ranges: places.map((at) => ({ ...at, from: at.offset, to: Infinity })) });
+const ofSubscription = (positions: readonly PartitionPosition[]): string =>
+  encodeCursor({ ...head, positions: positions.map((position) => ({ ...position, epoch: 1 })) });
+const ofTopic = (positions: readonly PartitionPosition[]): string =>
+  encodeRange({
+    ...head,
+    ranges: positions.map((at) => ({ ...at, from: at.offset, to: Infinity })),
+  });
 
 const PARTITIONS = [11, 1, 0, 37];
 /** Shortly before an offset gets another digit. */
@@ -27,23 +30,23 @@ const step = fc.record({
 const runs = fc.array(fc.tuple(fc.nat(PARTITIONS.length - 1), fc.array(step)));
 
 describe('a moving cursor', () => {
-  it.each<[string, (places: readonly Place[]) => string, CursorLayout]>([
+  it.each<[string, (positions: readonly PartitionPosition[]) => string, CursorLayout]>([
     ['a subscription', ofSubscription, cursorLayout],
     ['a subscription that lacks a partition', (all) => ofSubscription(all.slice(1)), cursorLayout],
     ['a topic', ofTopic, rangeLayout],
   ])('of %s equals the encoded cursor after each step', (_, encode, layout) => {
     fc.assert(
       fc.property(starts, runs, (offset, script) => {
-        const places = PARTITIONS.map((partition) => ({ partition, offset, leaderEpoch: -1 }));
+        const positions = PARTITIONS.map((partition) => ({ partition, offset, leaderEpoch: -1 }));
         const reader = { cursor: '' };
         const moving = new MovingCursor(reader, layout);
         for (const [index, steps] of script)
           for (const { by, isNewLeader } of steps) {
-            const place = places[index]!;
-            place.offset += by;
-            if (isNewLeader) place.leaderEpoch += 1;
-            reader.cursor = encode(places);
-            const bytes = moving.at(place.partition, place.offset, place.leaderEpoch);
+            const position = positions[index]!;
+            position.offset += by;
+            if (isNewLeader) position.leaderEpoch += 1;
+            reader.cursor = encode(positions);
+            const bytes = moving.at(position.partition, position.offset, position.leaderEpoch);
             expect(bytes.toString()).toBe(reader.cursor);
           }
       }),

@@ -37,8 +37,8 @@ export class SendAgain {
     const { undelivered } = await this.outstanding(principal, id);
     await this.askDelivery.start(principal, id, 'retry', { messageIds: null });
     const letters = { ids: null, filter: null, deadSince: since.toISOString() };
-    const redriven = await this.askDelivery.start(principal, id, 'redrive', letters);
-    return { ...undelivered, events: undelivered.events + redriven.total };
+    const retried = await this.askDelivery.start(principal, id, 'redrive', letters);
+    return { ...undelivered, events: undelivered.events + retried.total };
   }
 
   /** The stats of a customer's webhook, which count what it has not got. @throws the errors of AskDelivery */

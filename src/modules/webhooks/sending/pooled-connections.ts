@@ -10,7 +10,7 @@ import type { Post, SharedConnection } from './attempt.js';
 import type { IdleConnection, IdleConnections } from './idle-connections.js';
 import type { Renewals } from './renewals.js';
 import {
-  bodyBytesPerPlace,
+  bodyBytesPerSlot,
   connectionLifetimeMs,
   idlePlainConnectionMs,
   keepAliveMarginMs,
@@ -79,7 +79,7 @@ class PooledConnection extends Client implements SharedConnection, IdleConnectio
     idle.delete(this);
     // A receiver may have answered earlier requests without reading them.
     const bytes = post.body.length + (this.socket?.writableLength ?? 0);
-    this.weight = Math.max(this.weight, 1 + Math.floor(bytes / bodyBytesPerPlace));
+    this.weight = Math.max(this.weight, 1 + Math.floor(bytes / bodyBytesPerSlot));
     this.hadLongBeenIdle = now - this.idleSince >= longIdleMs;
     post.attempt.useConnection(this);
     const isLast = now - this.connectedAt >= connectionLifetimeMs;

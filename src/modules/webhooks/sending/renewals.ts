@@ -1,8 +1,8 @@
 import { boundedMap } from '#lib/collections/bounded-map.js';
 import type { Clock } from '#lib/time/clock.js';
 import {
-  firstRenewalPauseMs,
-  longestRenewalPauseMs,
+  firstRenewalBackoffMs,
+  longestRenewalBackoffMs,
   renewalMemoryMs,
   renewedOrigins,
 } from './send-limits.js';
@@ -11,7 +11,7 @@ interface Renewal {
   readonly number: number;
   readonly atMs: number;
   /** The origin's next renewal waits this long. */
-  readonly pauseMs: number;
+  readonly backoffMs: number;
 }
 
 /**
@@ -35,10 +35,12 @@ export class Renewals {
     const atMs = this.clock.monotonicMs();
     const known = this.last.get(origin);
     const last = known && atMs - known.atMs < renewalMemoryMs ? known : undefined;
-    if (last && (openedAt < last.number || atMs - last.atMs < last.pauseMs)) return last.number;
-    const pauseMs = last ? Math.min(2 * last.pauseMs, longestRenewalPauseMs) : firstRenewalPauseMs;
+    if (last && (openedAt < last.number || atMs - last.atMs < last.backoffMs)) return last.number;
+    const backoffMs = last
+      ? Math.min(2 * last.backoffMs, longestRenewalBackoffMs)
+      : firstRenewalBackoffMs;
     this.count += 1;
-    this.last.set(origin, { number: this.count, atMs, pauseMs });
+    this.last.set(origin, { number: this.count, atMs, backoffMs });
     return this.count;
   }
 }

@@ -26,7 +26,7 @@ export const idlePlainConnectionMs = 4_000;
  * Until a TLS connection closes, Node keeps up to two buffers as large as its largest request. So
  * each time this many bytes of that request take another 64 KiB place among the idle connections.
  */
-export const bodyBytesPerPlace = 32 * 1_024;
+export const bodyBytesPerSlot = 32 * 1_024;
 
 /** An idle connection is closed this long before the time that the receiver has announced. */
 export const keepAliveMarginMs = 1_000;
@@ -41,10 +41,10 @@ export const longIdleMs = 10_000;
 export const connectionLifetimeMs = 600_000;
 
 /** How long after a renewal of an origin's connections the next may follow. Each one doubles that. */
-export const firstRenewalPauseMs = 250;
+export const firstRenewalBackoffMs = 250;
 
 /** The limit of that doubling. */
-export const longestRenewalPauseMs = 60_000;
+export const longestRenewalBackoffMs = 60_000;
 
 /** After this time without a renewal, the pauses begin anew. */
 export const renewalMemoryMs = 300_000;

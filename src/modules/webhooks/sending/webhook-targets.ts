@@ -66,7 +66,7 @@ const policyOf = ({ retry, ...webhook }: WebhookSettings): PushPolicy => ({
   maxPerSecond: webhook.maxPerSecond,
   ...flowOf(webhook),
   schedule: {
-    pausesMs: retry.scheduleSeconds.map((seconds) => seconds * 1_000),
+    backoffsMs: retry.scheduleSeconds.map((seconds) => seconds * 1_000),
     jitter: retry.jitter,
   },
   attemptTimeoutMs: webhook.timeoutSeconds * 1_000 + MARGIN_MS,

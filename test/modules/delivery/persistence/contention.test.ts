@@ -4,7 +4,7 @@ import { PostgresCheckpointStore } from '#engine/persistence/checkpoint.store.js
 import { DeadLetterStore } from '#engine/persistence/dead-letter.store.js';
 import { DelayedStore } from '#engine/persistence/delayed.store.js';
 import { laneTables } from '#engine/persistence/lane-tables.js';
-import { RedriveStore } from '#engine/persistence/redrive.store.js';
+import { ManualRetryStore } from '#engine/persistence/manual-retry.store.js';
 import { RowSweep } from '#engine/persistence/row-sweep.js';
 import { forget } from '#kits/subscriptions/persistence/deleted-subscriptions.js';
 import { eventually } from '../../../support/eventually.js';
@@ -83,7 +83,7 @@ describe('concurrent transactions', () => {
     await store.write([checkpoint(partitions[0]!, ownerEpoch, { writes: [dead(uid, 1)] })]);
     let resending: Promise<unknown> | undefined;
     await whileLocked(LOCK_FLOORS, [partitions[0]!.topic, [0]], async () => {
-      resending = new RedriveStore(dataSource).resend(
+      resending = new ManualRetryStore(dataSource).resend(
         { id: randomUUID(), subscriptionUid: uid, type: 'resend' },
         [chosen(partitions[0]!, 1)],
       );
@@ -109,7 +109,9 @@ describe('concurrent transactions', () => {
       WHERE subscription_uid = $1 AND "offset" = 1 FOR UPDATE`;
     await whileLocked(lock, [uid], async () => {
       const operation = { id: randomUUID(), subscriptionUid: uid, type: 'redrive' } as const;
-      expect(await new RedriveStore(dataSource).redrive(operation, null)).toMatchObject({
+      expect(
+        await new ManualRetryStore(dataSource).retryDeadLetters(operation, null),
+      ).toMatchObject({
         total: 1,
       });
     });
@@ -135,7 +137,7 @@ describe('concurrent transactions', () => {
   it('cause no deadlock, whatever the order of their rows', async () => {
     const { dataSource } = schema;
     const store = new PostgresCheckpointStore(dataSource);
-    const redrives = new RedriveStore(dataSource);
+    const manualRetries = new ManualRetryStore(dataSource);
     const deadLetters = new DeadLetterStore(dataSource);
     const partitions = freshPartitions(3);
     const offsets = Array.from({ length: 20 }, (_, offset) => offset);
@@ -173,10 +175,13 @@ describe('concurrent transactions', () => {
       await Promise.all([
         write(partitions, offsets, ownerEpoch),
         write(partitions.toReversed(), offsets.toReversed(), ownerEpoch),
-        redrives.redrive({ id: ids[0]!, subscriptionUid: uid, type: 'redrive' }, null),
-        redrives.resend({ id: ids[1]!, subscriptionUid: uid, type: 'resend' }, resent),
+        manualRetries.retryDeadLetters(
+          { id: ids[0]!, subscriptionUid: uid, type: 'redrive' },
+          null,
+        ),
+        manualRetries.resend({ id: ids[1]!, subscriptionUid: uid, type: 'resend' }, resent),
         removeFirst(),
-        store.takeRedriven(partitions),
+        store.takeManualRetries(partitions),
         new RowSweep(dataSource).sweepDone(),
         store.acquire(partitions.toReversed()),
       ]);
@@ -185,8 +190,11 @@ describe('concurrent transactions', () => {
     await Promise.all([
       dataSource.transaction((manager) => forget(manager, laneTables, uid)),
       store.acquire(partitions),
-      redrives.redrive({ id: randomUUID(), subscriptionUid: uid, type: 'redrive' }, null),
-      store.takeRedriven(partitions),
+      manualRetries.retryDeadLetters(
+        { id: randomUUID(), subscriptionUid: uid, type: 'redrive' },
+        null,
+      ),
+      store.takeManualRetries(partitions),
     ]);
     // The deletion has skipped the rows that `takeRedriven` had locked at that moment.
     await new DelayedStore(dataSource).sweepDeleted();

@@ -3,8 +3,8 @@ import { randomUUID } from 'node:crypto';
 import type { PartitionCheckpoint } from '#engine/core/checkpoint.js';
 import { PostgresCheckpointStore } from '#engine/persistence/checkpoint.store.js';
 import { DeadLetterStore } from '#engine/persistence/dead-letter.store.js';
+import { ManualRetryStore } from '#engine/persistence/manual-retry.store.js';
 import { ProgressQueries } from '#engine/persistence/progress-queries.js';
-import { RedriveStore } from '#engine/persistence/redrive.store.js';
 import { RowSweep } from '#engine/persistence/row-sweep.js';
 import { WaitingStore } from '#engine/persistence/waiting.store.js';
 import type { DeadLetterSummary } from '#model/deliveries/delivery-shapes.js';
@@ -71,7 +71,7 @@ describe('the pending records of a subscription', () => {
     };
     expect(await verdicts()).toEqual([undefined, undefined, 'ended', 'dead']);
     const operation = { id: randomUUID(), subscriptionUid: uid, type: 'redrive' } as const;
-    await new RedriveStore(schema.dataSource).redrive(operation, null);
+    await new ManualRetryStore(schema.dataSource).retryDeadLetters(operation, null);
     expect(await verdicts()).toEqual([undefined, undefined, 'ended', 'dead']);
   });
 

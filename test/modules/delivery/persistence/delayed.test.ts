@@ -42,7 +42,7 @@ async function laneWith(count: number, floor = count) {
   const untried = {
     state: 'delayed',
     attempts: 0,
-    pause: null,
+    backoff: null,
     record: null,
     error: null,
   } as const;
@@ -91,7 +91,7 @@ describe('delayed rows', () => {
   it('are left out of a search for untried ones if they have failed', async () => {
     const { uid, partition, ownerEpoch } = await laneWith(0);
     const writes = [1, 0].map((attempts, at) =>
-      retry(uid, at, { state: 'delayed', due: DUE, orderKey: null, pause: null, attempts }),
+      retry(uid, at, { state: 'delayed', due: DUE, orderKey: null, backoff: null, attempts }),
     );
     await store.write([checkpoint(partition, ownerEpoch, { writes })]);
     const search = { partitions: [partition], until: DUE, limit: 9, onlyUntried: true };
@@ -138,7 +138,7 @@ describe('delayed rows', () => {
       state: 'delayed',
       attempts: 2,
       due: DUE + HOUR,
-      pause: { since: DUE, notBefore: null },
+      backoff: { since: DUE, notBefore: null },
     } as const;
 
     it.each([
@@ -146,13 +146,13 @@ describe('delayed rows', () => {
       [[0, 60_000], 0, DUE + 60_000],
       [[0, 1_000], 1, DUE + HOUR],
       [[HOUR], 1, DUE + HOUR],
-    ])('are found under the present schedule %j', async (pausesMs, count, next) => {
+    ])('are found under the present schedule %j', async (backoffsMs, count, next) => {
       const { uid, partition, ownerEpoch } = await laneWith(0);
       await store.write([checkpoint(partition, ownerEpoch, { writes: [retry(uid, 0, failed)] })]);
       const search = { partitions: [partition], until: DUE + 1_000, limit: 9 };
       const { records, nextDue } = await delayed.dueUntil(uid, {
         ...search,
-        schedule: { pausesMs, jitter: 0 },
+        schedule: { backoffsMs, jitter: 0 },
       });
       expect([records.length, nextDue]).toEqual([count, next]);
     });
@@ -216,7 +216,7 @@ describe('delayed rows', () => {
         state: 'delayed',
         record: null,
         orderKey,
-        keySlot: 7,
+        keyHash: 7,
         due: DUE - offset,
       });
     const foundAfter = async (changes: Parameters<typeof checkpoint>[2]) => {
@@ -236,12 +236,12 @@ describe('delayed rows', () => {
       blocked: 3,
     });
     const position = { ...partition, topicId: TOPIC_ID, offset: 3 };
-    expect(await delayed.find(uid, position)).toMatchObject({ offset: 3, keySlot: 7 });
+    expect(await delayed.find(uid, position)).toMatchObject({ offset: 3, keyHash: 7 });
     expect(await foundAfter({ writes: [retry(uid, 1, { orderKey })] })).toEqual([]);
     expect(await foundAfter({ freedKeys })).toEqual([2]);
     await delayed.expire({ ...partition, topicId: TOPIC_ID }, 3);
     expect(await foundAfter({})).toEqual([3]);
-    expect((await acquireOne(store, partition)).lanes[0]!.keySlots!.get(7)).toBe(2);
+    expect((await acquireOne(store, partition)).lanes[0]!.keyHashes!.get(7)).toBe(2);
   });
 
   it.each([
@@ -253,13 +253,13 @@ describe('delayed rows', () => {
     const untried = {
       state: 'delayed',
       attempts: 0,
-      pause: null,
+      backoff: null,
       error: null,
       record: null,
     } as const;
     const until = Date.now() + 60_000;
     const writes = [0, 1, 2].map((offset) =>
-      retry(uid, offset, { ...untried, ...key, keySlot: 7, due: until + 1 }),
+      retry(uid, offset, { ...untried, ...key, keyHash: 7, due: until + 1 }),
     );
     const changes = { floor: 3, lanes: [lane(uid)], writes, freedKeys: [key] };
     await store.write([checkpoint(partition, ownerEpoch, changes)]);
@@ -352,7 +352,7 @@ describe('other waiting rows', () => {
     const { uid, partition, ownerEpoch } = await laneWith(0);
     const later = Date.now() + 3_600_000;
     const writes = [
-      retry(uid, 0, { record: null, attempts: 0, due: later, pause: null }),
+      retry(uid, 0, { record: null, attempts: 0, due: later, backoff: null }),
       retry(uid, 1, { record: null, attempts: 0, due: null, state: 'parked' }),
       retry(uid, 2, { record: null, due: 0 }),
       // Its owner may have it in memory; a worker has it; its row has it; the log has it.
@@ -365,7 +365,7 @@ describe('other waiting rows', () => {
         record: null,
         attempts: 0,
         due: later,
-        pause: { since: later, notBefore: null },
+        backoff: { since: later, notBefore: null },
       }),
     ];
     await store.write([checkpoint(partition, ownerEpoch, { floor: 8, writes })]);

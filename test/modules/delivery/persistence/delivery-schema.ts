@@ -18,8 +18,8 @@ import type {
   PartitionName,
 } from '#engine/core/checkpoint.js';
 import { deliveryMigrations } from '#engine/persistence/delivery-migrations.js';
+import type { ChosenRecord } from '#engine/persistence/manual-retry.store.js';
 import { AVOID_TABLE_SCANS } from '#engine/persistence/plans.js';
-import type { ChosenRecord } from '#engine/persistence/redrive.store.js';
 import { dataSourceOptions } from '#lib/database/data-source-options.js';
 import { migrateSchema } from '#lib/database/migrate-schema.js';
 import type { EventSummary } from '#model/deliveries/delivery-shapes.js';
@@ -140,7 +140,7 @@ export const retry = (
   orderKey: null,
   attempts: 1,
   due: 1_700_000_100_456,
-  pause: { since: 1_700_000_100_000, notBefore: null },
+  backoff: { since: 1_700_000_100_000, notBefore: null },
   record: record(),
   summary: null,
   error: { code: 'WEBHOOKS.STATUS', message: 'It answered 500.', status: 500 },

@@ -5,8 +5,8 @@ import { PostgresCheckpointStore } from '#engine/persistence/checkpoint.store.js
 import { DELETED_AT_ONCE, DeletionStore } from '#engine/persistence/deletion.store.js';
 import { FailureGroupStore } from '#engine/persistence/failure-group.store.js';
 import { lockFloor } from '#engine/persistence/floors.js';
+import { ManualRetryStore } from '#engine/persistence/manual-retry.store.js';
 import { storePending } from '#engine/persistence/pending-writes.js';
-import { RedriveStore } from '#engine/persistence/redrive.store.js';
 import { RequestedRetryStore } from '#engine/persistence/requested-retries.js';
 import { findOperation, type NewOperation } from '#kits/subscriptions/persistence/operations.js';
 import { eventually } from '../../../support/eventually.js';
@@ -91,7 +91,7 @@ describe('a failure group', () => {
   it.each<Row>([
     failed('Failed with status code 503'),
     failed('Ended with status code 404'),
-    failed('Failed with status code 404', { place: 'at pay (orders.js)' }),
+    failed('Failed with status code 404', { frame: 'at pay (orders.js)' }),
     failed('Failed with status code 404', { summary: { ...summaryAt(1), type: 'other' } }),
     { error: { code: 'Y', message: 'Failed with status code 404' } },
     { error: { code: 'X', message: 'Failed with status code 404', status: 500 } },
@@ -162,7 +162,7 @@ describe('a deletion of dead letters', () => {
     );
     const letters = await deletions.count(uid, topics, { group });
     await write(failed('a'));
-    await new RedriveStore(schema.dataSource).redrive(operation('redrive'), [first]);
+    await new ManualRetryStore(schema.dataSource).retryDeadLetters(operation('redrive'), [first]);
     const deletion = operation('delete');
     const started = await deletions.start(deletion, letters);
     expect(started).toMatchObject({ status: 'running', total, delivered: DELETED_AT_ONCE });

@@ -2,8 +2,8 @@ import { randomUUID } from 'node:crypto';
 
 import { PostgresCheckpointStore } from '#engine/persistence/checkpoint.store.js';
 import { laneTables } from '#engine/persistence/lane-tables.js';
+import { ManualRetryStore } from '#engine/persistence/manual-retry.store.js';
 import { RateBucketStore } from '#engine/persistence/rate-buckets.js';
-import { RedriveStore } from '#engine/persistence/redrive.store.js';
 import { RowSweep } from '#engine/persistence/row-sweep.js';
 import { forget } from '#kits/subscriptions/persistence/deleted-subscriptions.js';
 import { eventually } from '../../../support/eventually.js';
@@ -61,7 +61,7 @@ describe('a deleted subscription', () => {
         }),
       ]);
     const begin = () =>
-      new RedriveStore(schema.dataSource).redrive(
+      new ManualRetryStore(schema.dataSource).retryDeadLetters(
         { id: randomUUID(), subscriptionUid: uid, type: 'redrive' },
         null,
       );
@@ -102,7 +102,7 @@ describe('a deleted subscription', () => {
     await forgetIt(uid);
     expect(await write(uid, other)).toEqual([]);
     expect(await begin()).toBeUndefined();
-    const resent = await new RedriveStore(schema.dataSource).resend(
+    const resent = await new ManualRetryStore(schema.dataSource).resend(
       { id: randomUUID(), subscriptionUid: uid, type: 'resend' },
       [chosen(partition, 7)],
     );

@@ -42,19 +42,19 @@ describe("a lane's stored position, at a floor of 10", () => {
   }
 
   const flood = { scope: 'perTenant', name: 'acme', from: 2, until: 9, count: 3 } as const;
-  const floods = { all: [flood], except: [] };
+  const overflow = { all: [flood], except: [] };
 
   it.each([
     ['is missing without a row', undefined, undefined, undefined],
     ['is the floor while it follows live', {}, 10, undefined],
     ['is its own while it is behind', { fromOffset: 4, reason: 'breaker' }, 4, 'breaker'],
-    ['is the start of its oldest flood', { floods }, 2, 'full'],
+    ['is the start of its oldest flood', { overflow }, 2, 'full'],
   ] as const)('%s', async (_, row, position, behind) => {
     expect(await read(row)).toMatchObject({ position, behind });
   });
 
   it('is that of a requested seek, also for the count of undelivered events', async () => {
-    expect(await read({ floods, settled: { until: 20, except: [] } }, TOPIC_ID)).toMatchObject({
+    expect(await read({ overflow, settled: { until: 20, except: [] } }, TOPIC_ID)).toMatchObject({
       position: 7,
       behind: 'seek',
       pending: {

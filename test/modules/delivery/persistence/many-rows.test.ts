@@ -5,8 +5,8 @@ import type { PartitionCheckpoint, PendingWrite } from '#engine/core/checkpoint.
 import { PostgresCheckpointStore } from '#engine/persistence/checkpoint.store.js';
 import { DelayedStore } from '#engine/persistence/delayed.store.js';
 import { laneTables } from '#engine/persistence/lane-tables.js';
+import { ManualRetryStore } from '#engine/persistence/manual-retry.store.js';
 import { IndexMessageLists1798588800046 } from '#engine/persistence/migrations/1798588800046-index-message-lists.js';
-import { RedriveStore } from '#engine/persistence/redrive.store.js';
 import { RequestedRetryStore } from '#engine/persistence/requested-retries.js';
 import { SeekStore } from '#engine/persistence/seeks.js';
 import { WaitingStore } from '#engine/persistence/waiting.store.js';
@@ -32,7 +32,7 @@ import {
 
 let schema: DeliverySchema;
 let store: PostgresCheckpointStore;
-let redrives: RedriveStore;
+let manualRetries: ManualRetryStore;
 let retries: RequestedRetryStore;
 let waiting: WaitingStore;
 
@@ -42,18 +42,18 @@ beforeAll(async () => {
     new IndexMessageLists1798588800046().up(queryRunner!),
   );
   store = new PostgresCheckpointStore(schema.dataSource);
-  redrives = new RedriveStore(schema.dataSource);
+  manualRetries = new ManualRetryStore(schema.dataSource);
   retries = new RequestedRetryStore(schema.dataSource);
   waiting = new WaitingStore(schema.dataSource);
 });
 afterAll(() => schema.close());
 
 const DEAD = { state: 'dead' } as const;
-const IN_LINE = { state: 'delayed', orderKey: Buffer.from('k'), keySlot: 7 } as const;
+const IN_LINE = { state: 'delayed', orderKey: Buffer.from('k'), keyHash: 7 } as const;
 const DUE = retry('', 0).due!;
 
 const find = (id: string) => findOperation(schema.dataSource.manager, id);
-async function finish(operations: RedriveStore | RequestedRetryStore): Promise<void> {
+async function finish(operations: ManualRetryStore | RequestedRetryStore): Promise<void> {
   while ((await operations.step()) === 'applied');
 }
 
@@ -79,7 +79,7 @@ async function laneWith(count: number, fields: Partial<PendingWrite>) {
     write,
     operation,
     take: async (room: number) =>
-      (await store.takeRedriven([at], () => [room])).map(({ offset }) => offset),
+      (await store.takeManualRetries([at], () => [room])).map(({ offset }) => offset),
     rows: async (condition: string) =>
       (
         await schema.dataSource.query(
@@ -106,20 +106,20 @@ describe('a large redrive', () => {
   it('goes in parts by offset, and leaves out what another one has taken', async () => {
     const { operation, rows } = await laneWith(2_500, DEAD);
     const [first, second] = [operation('redrive'), operation('redrive')];
-    expect(await redrives.redrive(first, null)).toMatchObject({ total: 2_500 });
+    expect(await manualRetries.retryDeadLetters(first, null)).toMatchObject({ total: 2_500 });
     expect(await rows(`state = 'dead' AND "offset" >= 1000`)).toBe(1_500);
-    await redrives.redrive(second, null);
-    await Promise.all([finish(redrives), finish(redrives)]);
+    await manualRetries.retryDeadLetters(second, null);
+    await Promise.all([finish(manualRetries), finish(manualRetries)]);
     expect(await rows(`state = 'redrive'`)).toBe(2_500);
     expect((await find(first.id))!.total + (await find(second.id))!.total).toBe(2_500);
   });
 
   it('is taken in portions, which a resend and a cancellation need not wait for', async () => {
     const { uid, at, operation, take } = await laneWith(9, DEAD);
-    await redrives.redrive(operation('redrive'), null);
+    await manualRetries.retryDeadLetters(operation('redrive'), null);
     expect([await take(2), await take(0), await take(1)]).toEqual([[0, 1], [], [2]]);
-    await redrives.resend(operation('resend'), [chosen(at, 20)]);
-    await redrives.hurry(uid, { ...at, offset: 7 });
+    await manualRetries.resend(operation('resend'), [chosen(at, 20)]);
+    await manualRetries.hurry(uid, { ...at, offset: 7 });
     expect(await take(0)).toEqual([7, 20]);
     expect(await laneTables.backlogs(schema.dataSource.manager, [uid])).toMatchObject([
       { waiting: 10, deferred: 5 },
@@ -132,11 +132,11 @@ describe('a large redrive', () => {
 
   it('ends with a purge, wherever its events wait', async () => {
     const { uid, operation, take, write, seek, rows } = await laneWith(1_200, DEAD);
-    const { id } = (await redrives.redrive(operation('redrive'), null))!;
+    const { id } = (await manualRetries.retryDeadLetters(operation('redrive'), null))!;
     await take(2);
     await write({ writes: [retry(uid, 0, { ...IN_LINE, operationId: id })] });
     await seek(1_200, 'purge');
-    await finish(redrives);
+    await finish(manualRetries);
     expect(await find(id)).toMatchObject({ status: 'done', total: 1_000, failed: 1_000 });
     expect([await rows('true'), await rows(`state = 'dead'`)]).toEqual([200, 200]);
   });
@@ -238,14 +238,16 @@ describe('deferred retries', () => {
   it('show their time after a pause, and hold up their key', async () => {
     const { uid, at, write } = await laneWith(2, IN_LINE);
     await write({ shifts: [{ subscriptionUid: uid, byMs: 500, ...NEW }] });
-    const first = { due: DUE + 500, pause: { since: retry(uid, 0).pause!.since + 500 } };
+    const first = { due: DUE + 500, backoff: { since: retry(uid, 0).backoff!.since + 500 } };
     expect((await waiting.retryPlan(uid)).records[0]).toMatchObject(first);
-    const fateAt = (offset: number) =>
+    const deliveriesAt = (offset: number) =>
       new KindStore(schema.dataSource, laneTables).statusRows([
         { ...at, offset, subscriptionUid: uid },
       ]);
-    expect(await fateAt(0)).toMatchObject([{ pending: [first] }]);
-    expect(await fateAt(1)).toMatchObject([{ pending: [{ state: 'parked', waitsForOffset: 0 }] }]);
+    expect(await deliveriesAt(0)).toMatchObject([{ pending: [first] }]);
+    expect(await deliveriesAt(1)).toMatchObject([
+      { pending: [{ state: 'parked', waitsForOffset: 0 }] },
+    ]);
   });
 
   it('become dead letters that block no key when their topic is deleted', async () => {

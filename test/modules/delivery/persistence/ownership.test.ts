@@ -2,9 +2,9 @@ import { randomUUID } from 'node:crypto';
 
 import type { PartitionCheckpoint } from '#engine/core/checkpoint.js';
 import { PostgresCheckpointStore } from '#engine/persistence/checkpoint.store.js';
-import { SLOTS_AT_ONCE } from '#engine/persistence/lanes.js';
+import { HASHES_AT_ONCE } from '#engine/persistence/lanes.js';
+import { ManualRetryStore } from '#engine/persistence/manual-retry.store.js';
 import { containsOffset, packOffsets } from '#engine/persistence/packed-offsets.js';
-import { RedriveStore } from '#engine/persistence/redrive.store.js';
 import { ROWS_PER_STATEMENT } from '#lib/collections/chunks-of.js';
 import { eventually } from '../../../support/eventually.js';
 import {
@@ -48,9 +48,9 @@ describe('an acquisition', () => {
       { scope: 'perTenant', name: 'acme', from: 3, until: 2 ** 40, count: 9 },
       { scope: 'perKey', name: 'acme\0ÿ"', from: 5, until: 90, count: 2 },
     ] as const;
-    const floods = { all, except: [4, 5, 6, 7, 80, 2 ** 39] };
-    const { partition } = await written({ lanes: [lane(randomUUID(), { floods })] });
-    expect((await acquireOne(store, partition)).lanes).toMatchObject([{ floods }]);
+    const overflow = { all, except: [4, 5, 6, 7, 80, 2 ** 39] };
+    const { partition } = await written({ lanes: [lane(randomUUID(), { overflow })] });
+    expect((await acquireOne(store, partition)).lanes).toMatchObject([{ overflow }]);
   });
 
   it('loads pages of whole subscriptions, limited by lanes and by pending records', async () => {
@@ -83,14 +83,17 @@ describe('an acquisition', () => {
     });
     const [former] = await store.acquire([partition], 1);
     const [present] = await store.acquire([partition], 1);
-    const redrives = new RedriveStore(schema.dataSource);
+    const manualRetries = new ManualRetryStore(schema.dataSource);
     for (const subscriptionUid of uids)
-      await redrives.redrive({ id: randomUUID(), subscriptionUid, type: 'redrive' }, null);
+      await manualRetries.retryDeadLetters(
+        { id: randomUUID(), subscriptionUid, type: 'redrive' },
+        null,
+      );
     expect(await store.nextPage(former!, 1)).toBeUndefined();
     const page = await store.nextPage(present!, 1);
     expect(offsetsOf(page!.pending)).toEqual([1]);
     expect(await store.nextPage(present!, 1)).toEqual(page);
-    expect(offsetsOf(await store.takeRedriven([partition]))).toEqual([0, 1]);
+    expect(offsetsOf(await store.takeManualRetries([partition]))).toEqual([0, 1]);
   });
 
   it('finds all of a checkpoint that took several statements, and nothing of a fenced one', async () => {
@@ -113,12 +116,12 @@ describe('an acquisition', () => {
   it('reads and counts more delayed rows of one lane than one statement returns', async () => {
     const uid = randomUUID();
     const delayed = { state: 'delayed', record: null, orderKey: Buffer.from('k') } as const;
-    const writes = Array.from({ length: SLOTS_AT_ONCE + 2 }, (_, at) =>
-      retry(uid, at, { ...delayed, keySlot: at % 2 }),
+    const writes = Array.from({ length: HASHES_AT_ONCE + 2 }, (_, at) =>
+      retry(uid, at, { ...delayed, keyHash: at % 2 }),
     );
     const { partition } = await written({ floor: 1, lanes: [lane(uid)], writes });
     const { lanes, pending } = await acquireOne(store, partition);
-    expect([0, 1].map((slot) => lanes[0]!.keySlots!.get(slot))).toEqual([10_001, 10_001]);
+    expect([0, 1].map((hash) => lanes[0]!.keyHashes!.get(hash))).toEqual([10_001, 10_001]);
     expect(offsetsOf(pending)).toEqual(offsetsOf(writes.slice(1)));
   });
 
@@ -224,7 +227,7 @@ describe('an acquisition', () => {
       orderKey: null,
       attempts: 1,
       due: retry(live, 11).due,
-      pause: retry(live, 11).pause,
+      backoff: retry(live, 11).backoff,
       operationId: null,
     });
     expect(lanes).toHaveLength(2);
@@ -277,7 +280,7 @@ describe('an acquisition', () => {
 
   describe('takes redriven rows', () => {
     const redrive = async (uid: string) =>
-      new RedriveStore(schema.dataSource).redrive(
+      new ManualRetryStore(schema.dataSource).retryDeadLetters(
         { id: randomUUID(), subscriptionUid: uid, type: 'redrive' },
         null,
       );
@@ -288,13 +291,13 @@ describe('an acquisition', () => {
         floor: 10,
         writes: [dead(uid, 5), dead(uid, 3), dead(uid, 4, { topicId: 'former' })],
       });
-      expect(await store.takeRedriven([partition])).toEqual([]);
+      expect(await store.takeManualRetries([partition])).toEqual([]);
       await redrive(uid);
-      expect(await store.takeRedriven(freshPartitions(1))).toEqual([]);
-      const taken = await store.takeRedriven([partition]);
+      expect(await store.takeManualRetries(freshPartitions(1))).toEqual([]);
+      const taken = await store.takeManualRetries([partition]);
       expect(offsetsOf(taken)).toEqual([3, 4, 5]);
       expect(taken[0]).toMatchObject({ ...partition, state: 'redrive', attempts: 0 });
-      expect(await store.takeRedriven([partition])).toEqual([]);
+      expect(await store.takeManualRetries([partition])).toEqual([]);
     });
 
     it('after the acquisition, which skips their events', async () => {
@@ -309,7 +312,7 @@ describe('an acquisition', () => {
       expect((await acquireOne(store, partition)).pending).toMatchObject([
         { offset: 5, state: 'dead' },
       ]);
-      expect(offsetsOf(await store.takeRedriven([partition]))).toEqual([4, 5]);
+      expect(offsetsOf(await store.takeManualRetries([partition]))).toEqual([4, 5]);
       expect((await acquireOne(store, partition)).pending).toHaveLength(2);
     });
 
@@ -318,10 +321,10 @@ describe('an acquisition', () => {
       const { partition } = await written({ floor: 10, writes: [dead(uid, 5)] });
       await redrive(uid);
       store.forget(partition.topic);
-      expect(await store.takeRedriven([partition])).toEqual([]);
+      expect(await store.takeManualRetries([partition])).toEqual([]);
       await acquireOne(store, partition);
       store.forget(partition.topic.slice(0, -1));
-      expect(offsetsOf(await store.takeRedriven([partition]))).toEqual([5]);
+      expect(offsetsOf(await store.takeManualRetries([partition]))).toEqual([5]);
     });
 
     it('never for a former owner', async () => {
@@ -330,8 +333,8 @@ describe('an acquisition', () => {
       const next = new PostgresCheckpointStore(schema.dataSource);
       await acquireOne(next, partition);
       await redrive(uid);
-      expect(await store.takeRedriven([partition])).toEqual([]);
-      expect(offsetsOf(await next.takeRedriven([partition]))).toEqual([5]);
+      expect(await store.takeManualRetries([partition])).toEqual([]);
+      expect(offsetsOf(await next.takeManualRetries([partition]))).toEqual([5]);
     });
 
     it('only for the new owner, even if the former one asks during the acquisition', async () => {
@@ -344,7 +347,7 @@ describe('an acquisition', () => {
         [partition.topic],
       );
       await redrive(uid);
-      const asked = store.takeRedriven([partition]);
+      const asked = store.takeManualRetries([partition]);
       await eventually(
         () => waitingSessions(schema.dataSource),
         (count) => count === 1,
@@ -353,7 +356,7 @@ describe('an acquisition', () => {
       await runner.release();
       expect(await asked).toEqual([]);
       await acquireOne(store, partition);
-      expect(offsetsOf(await store.takeRedriven([partition]))).toEqual([5]);
+      expect(offsetsOf(await store.takeManualRetries([partition]))).toEqual([5]);
     });
 
     it('again after a lost response, except rows that have changed since', async () => {
@@ -374,13 +377,13 @@ describe('an acquisition', () => {
       });
       Object.assign(schema.dataSource, { manager: failing });
       try {
-        await expect(store.takeRedriven([partition])).rejects.toThrow('terminated');
+        await expect(store.takeManualRetries([partition])).rejects.toThrow('terminated');
       } finally {
         Object.assign(schema.dataSource, { manager });
       }
       await store.write([checkpoint(partition, ownerEpoch, { writes: [retry(uid, 6)] })]);
-      expect(offsetsOf(await store.takeRedriven([partition]))).toEqual([5]);
-      expect(await store.takeRedriven([partition])).toEqual([]);
+      expect(offsetsOf(await store.takeManualRetries([partition]))).toEqual([5]);
+      expect(await store.takeManualRetries([partition])).toEqual([]);
     });
 
     it('and protects them until then from writes of an owner that does not know of them', async () => {
@@ -389,7 +392,7 @@ describe('an acquisition', () => {
       await redrive(uid);
       const late = { writes: [dead(uid, 5)], ends: [end(uid, 5, true), end(uid, 5, false)] };
       await store.write([checkpoint(partition, ownerEpoch, { floor: 10, ...late })]);
-      const taken = await store.takeRedriven([partition]);
+      const taken = await store.takeManualRetries([partition]);
       expect(taken).toMatchObject([{ offset: 5, state: 'redrive', attempts: 0 }]);
       await store.write([checkpoint(partition, ownerEpoch, { floor: 10, ...late })]);
       expect((await acquireOne(store, partition)).pending).toEqual([]);

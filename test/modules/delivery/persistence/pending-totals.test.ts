@@ -45,8 +45,8 @@ afterEach(() => schema.close());
 
 const deferred = (offset: number, more: Partial<PendingWrite> = {}) =>
   retry(uid, offset, { state: 'delayed', ...more });
-const untried = { attempts: 0, error: null, pause: null, record: null };
-const behindKey = { ...untried, orderKey: Buffer.from('k'), keySlot: 1 };
+const untried = { attempts: 0, error: null, backoff: null, record: null };
+const behindKey = { ...untried, orderKey: Buffer.from('k'), keyHash: 1 };
 const counts = () => new ProgressQueries(schema.dataSource).pending(uid);
 const backlog = async () => (await laneTables.backlogs(schema.dataSource.manager, [uid]))[0];
 

@@ -4,7 +4,7 @@ import type { DataSource } from 'typeorm';
 import { OF_LANE, type PartitionCheckpoint } from '#engine/core/checkpoint.js';
 import { PostgresCheckpointStore } from '#engine/persistence/checkpoint.store.js';
 import { DelayedStore } from '#engine/persistence/delayed.store.js';
-import { SLOTS_AT_ONCE } from '#engine/persistence/lanes.js';
+import { HASHES_AT_ONCE } from '#engine/persistence/lanes.js';
 import { IndexMessageLists1798588800046 } from '#engine/persistence/migrations/1798588800046-index-message-lists.js';
 import { PendingTotals } from '#engine/persistence/pending-totals.js';
 import { RequestedRetryStore } from '#engine/persistence/requested-retries.js';
@@ -103,7 +103,7 @@ const fill = (size: number, all = numbers(1, size)) => [
 const few = <Item>(from: number, itemAt: (offset: number) => Item): Item[] =>
   Array.from({ length: FEW }, (_, index) => itemAt(from + index));
 const nameAt = (offset: number) => ({ subscriptionUid: UID, topicId: TOPIC_ID, offset });
-const keyAt = (offset: number) => ({ orderKey: Buffer.from(`key-${offset}`), keySlot: offset });
+const keyAt = (offset: number) => ({ orderKey: Buffer.from(`key-${offset}`), keyHash: offset });
 const deferred = (offset: number, key: number) =>
   retry(UID, offset, { state: 'delayed', ...keyAt(key) });
 
@@ -178,13 +178,13 @@ const search = (until: number) => (source: DataSource) =>
     partitions: [AT],
     until,
     limit: FEW,
-    schedule: { pausesMs: [3_600_000], jitter: 0 },
+    schedule: { backoffsMs: [3_600_000], jitter: 0 },
   });
 const OTHER = { topic: 'other-1', partition: 0 };
 
 const LOADS: readonly Case[] = [
   // A new owner counts the key slots.
-  ['a first page', (source) => checkpoints(source).acquire([AT], FEW), SLOTS_AT_ONCE * 1.5],
+  ['a first page', (source) => checkpoints(source).acquire([AT], FEW), HASHES_AT_ONCE * 1.5],
   [
     'a later page',
     (source) =>
@@ -208,7 +208,7 @@ const LOADS: readonly Case[] = [
     async (source) => {
       const store = checkpoints(source);
       store['epochs'].set(`${AT.topic}/0`, 1);
-      await store.takeRedriven([AT], () => [FEW]);
+      await store.takeManualRetries([AT], () => [FEW]);
     },
   ],
   ['requested retries', (source) => checkpoints(source).requestedRetries(['1'], [AT]), WHOLE],

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 
 import type { StoredSeek } from '#engine/core/checkpoint.js';
 import { PostgresCheckpointStore } from '#engine/persistence/checkpoint.store.js';
-import { RedriveStore } from '#engine/persistence/redrive.store.js';
+import { ManualRetryStore } from '#engine/persistence/manual-retry.store.js';
 import { RequestedRetryStore } from '#engine/persistence/requested-retries.js';
 import { RowSweep } from '#engine/persistence/row-sweep.js';
 import { SeekStore } from '#engine/persistence/seeks.js';
@@ -99,7 +99,7 @@ describe('requested seeks', () => {
     const { uid, ownerEpoch, ask, row } = await sought(4);
     const redrive = async (wanted: number): Promise<string> => {
       const operation = { id: randomUUID(), subscriptionUid: uid, type: 'redrive' } as const;
-      await new RedriveStore(schema.dataSource).redrive(
+      await new ManualRetryStore(schema.dataSource).retryDeadLetters(
         operation,
         (_, { offset }) => offset === wanted,
       );

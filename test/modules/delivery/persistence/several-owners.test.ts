@@ -5,8 +5,8 @@ import { laneTables } from '#engine/persistence/lane-tables.js';
 import { LimitReportStore } from '#engine/persistence/limit-reports.js';
 import { ProgressQueries } from '#engine/persistence/progress-queries.js';
 import { RateBucketStore } from '#engine/persistence/rate-buckets.js';
+import { SlotStore } from '#modules/webhooks/persistence/slot.store.js';
 import { StallStore } from '../../../../src/modules/queues/persistence/stall.store.js';
-import { PlaceStore } from '../../../../src/modules/webhooks/persistence/place.store.js';
 import {
   acquireOne,
   checkpoint,
@@ -43,7 +43,7 @@ describe('the owners of a subscription', () => {
   const placesOf =
     (limit: number, uid = randomUUID()) =>
     (holder: string, { running = 0, wanted = limit, leaseMs = 600_000 } = {}) =>
-      new PlaceStore(schema.dataSource).claim({ uid, holder, limit, running, wanted, leaseMs });
+      new SlotStore(schema.dataSource).claim({ uid, holder, limit, running, wanted, leaseMs });
 
   it('get each place once', async () => {
     const claim = placesOf(7);

@@ -11,7 +11,7 @@ import type {
 } from '#kafka/client/publish/ports.js';
 
 /** What happens to one send. `late`: it fails, and arrives all the same after the next append. */
-export type Fate = 'ok' | 'lost-before' | 'lost-after' | 'late' | 'moved';
+export type Ending = 'ok' | 'lost-before' | 'lost-after' | 'late' | 'moved';
 
 interface ProducerState {
   epoch: number;
@@ -55,7 +55,7 @@ export class FakeKafka implements ProduceTransport, PublishTopics {
   readonly sends: (readonly ProducePart[])[] = [];
   mostInFlight = 0;
   /** Fates of the next sends; 'ok' when there is none left. */
-  fates: Fate[] = [];
+  endings: Ending[] = [];
   topic: PublishTopic | undefined;
   private readonly late: ProducePart[] = [];
   /** How often the topic is looked for in vain. */
@@ -98,19 +98,19 @@ export class FakeKafka implements ProduceTransport, PublishTopics {
     this.mostInFlight = Math.max(this.mostInFlight, this.inFlight);
     try {
       await this.held;
-      return this.decide(parts, this.fates.shift() ?? 'ok');
+      return this.decide(parts, this.endings.shift() ?? 'ok');
     } finally {
       this.inFlight -= 1;
     }
   }
 
-  private decide(parts: readonly ProducePart[], fate: Fate): readonly ProduceResult[] {
-    if (fate === 'moved') return parts.map((part) => this.result(part, refused(6)));
-    if (fate === 'late') this.late.push(...parts);
-    if (fate === 'late' || fate === 'lost-before') throw new LogUnavailable('lost');
+  private decide(parts: readonly ProducePart[], ending: Ending): readonly ProduceResult[] {
+    if (ending === 'moved') return parts.map((part) => this.result(part, refused(6)));
+    if (ending === 'late') this.late.push(...parts);
+    if (ending === 'late' || ending === 'lost-before') throw new LogUnavailable('lost');
     const results = parts.map((part) => this.result(part, this.append(part)));
     for (const part of this.late.splice(0)) this.append(part);
-    if (fate === 'lost-after') throw new LogUnavailable('lost');
+    if (ending === 'lost-after') throw new LogUnavailable('lost');
     return results;
   }
 

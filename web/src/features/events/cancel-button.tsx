@@ -3,7 +3,7 @@ import { api } from '../../api/client';
 import { ConfirmRequest, DialogButton } from '../../components';
 import { useSession } from '../session/session';
 import { useStoredEvent } from './event-content';
-import type { EventPosition, SubscriptionFate } from './queries';
+import type { EventPosition, EventDelivery } from './queries';
 
 const UNFINISHED = new Set(['waiting', 'delayed', 'running', 'retrying']);
 const RESULTS = {
@@ -44,13 +44,7 @@ export function CancelJob({ queue, job, label = 'Cancel', onResult }: Props) {
 }
 
 /** Offers `CancelJob` beside an unfinished fate, and shows the result. */
-export function CancelButton({
-  row,
-  position,
-}: {
-  row: SubscriptionFate;
-  position: EventPosition;
-}) {
+export function CancelButton({ row, position }: { row: EventDelivery; position: EventPosition }) {
   const { stored } = useStoredEvent(position);
   const [result, setResult] = useState<string>();
   return (

@@ -1,9 +1,9 @@
 import { getRouteApi, Link } from '@tanstack/react-router';
 import { Id, Notice, PageHeader, Panel } from '../../components';
 import { useSession } from '../session/session';
+import { DeliveriesPanel, StoppedGroups } from './deliveries-panel';
 import { EventDetails, StoredPayload, RepeatsLink, titleOf, useStoredEvent } from './event-content';
 import { TimelineButton } from './event-panel';
-import { FatePanel, StoppedGroups } from './fate-panel';
 import './events.css';
 
 const route = getRouteApi('/app/topics/$topic/events/$partition/$offset');
@@ -46,7 +46,7 @@ export function EventPage() {
             ))}
           </Panel>
           {can('inspect') ? (
-            <FatePanel position={position} />
+            <DeliveriesPanel position={position} />
           ) : (
             <Notice>
               To see the event's deliveries, your key needs the scope manage or inspect.

@@ -8,16 +8,21 @@ import { HiddenContents } from '../session/needs-scope';
 import { useSession } from '../session/session';
 import { SubscriptionTitle } from '../subscriptions/title';
 import { CancelButton } from './cancel-button';
+import { WorkerValue } from './delivery-row';
+import { isMatch, meaningOf, STATES, summaryOf } from './delivery-words';
 import { EventDetails, StoredPayload, titleOf, useStoredEvent } from './event-content';
 import { EventName, PanelLink, placeText, readPlace, usePanel, type Place } from './event-name';
-import { WorkerValue } from './fate-row';
-import { isMatch, meaningOf, STATES, summaryOf } from './fate-words';
 import { MatchReason } from './match-reason';
-import { fateQuery, type EventPosition, type Fate, type SubscriptionFate } from './queries';
+import {
+  deliveriesQuery,
+  type EventPosition,
+  type EventDeliveries,
+  type EventDelivery,
+} from './queries';
 import { Steps } from './steps';
 
 /** An event's state in one subscription. If it has not arrived, this says why, and what comes next. */
-function Outcome({ row }: { row: SubscriptionFate }) {
+function Outcome({ row }: { row: EventDelivery }) {
   const { id, tenant } = row.subscription;
   const [label, tone] = STATES[row.state];
   const reason = [meaningOf(row), row.attempts.length === 0 && row.error?.message]
@@ -42,25 +47,25 @@ function Outcome({ row }: { row: SubscriptionFate }) {
   );
 }
 
-const rankOf = (row: SubscriptionFate) =>
+const rankOf = (row: EventDelivery) =>
   !isMatch(row) ? 2 : Number(STATES[row.state][1] === 'good');
 
 /** The subscriptions that could have got the event, with those that still lack it first. */
-const outcomesOf = ({ data }: Fate) =>
+const outcomesOf = ({ data }: EventDeliveries) =>
   data
     .filter(({ match }) => match.result !== 'other-tenant')
     .sort((one, other) => rankOf(one) - rankOf(other));
 
 /** The short form of an event's fate: its state in each subscription, or the attempts of one. */
 export function Deliveries({ position, subscription }: Pick<Props, 'position' | 'subscription'>) {
-  const query = useQuery(fateQuery(position, { subscription }));
+  const query = useQuery(deliveriesQuery(position, { subscription }));
   if (hasStatus(query.error, 404)) return null;
   return (
     <Section title={subscription ? 'Attempts' : 'Deliveries'}>
       <Loaded query={query} what="the deliveries">
-        {(fate) =>
+        {(deliveries) =>
           subscription ? (
-            fate.data.map((row) => (
+            deliveries.data.map((row) => (
               <div key={row.subscription.id} className="stack">
                 <Steps row={row} />
                 <WorkerValue label="Progress" value={row.progress} />
@@ -74,14 +79,15 @@ export function Deliveries({ position, subscription }: Pick<Props, 'position' | 
             ))
           ) : (
             <>
-              <ul className="fate-list stack" aria-label="Deliveries of the event">
-                {outcomesOf(fate).map((row) => (
+              <ul className="delivery-list stack" aria-label="Deliveries of the event">
+                {outcomesOf(deliveries).map((row) => (
                   <Outcome key={row.subscription.id} row={row} />
                 ))}
               </ul>
-              <GroupLines lines={fate.groups} position={position} />
+              <GroupLines lines={deliveries.groups} position={position} />
               <p className="muted small">
-                {summaryOf(fate)} {fate.nextCursor && 'The event’s page lists them all.'}
+                {summaryOf(deliveries)}{' '}
+                {deliveries.nextCursor && 'The event’s page lists them all.'}
               </p>
             </>
           )

@@ -1,7 +1,7 @@
 import { plural } from '../../lib/format';
-import type { SubscriptionFate } from './queries';
+import type { EventDelivery } from './queries';
 
-type Clause = NonNullable<SubscriptionFate['match']['filter']>['clauses'][number];
+type Clause = NonNullable<EventDelivery['match']['filter']>['clauses'][number];
 
 const VERBS: Record<Clause['test'], string> = {
   exact: 'be',
@@ -43,7 +43,7 @@ function ClauseItem({ clause: { field, test, negated, expected, found } }: { cla
 }
 
 /** Why a subscription wants the event, or does not. */
-export function MatchReason({ row: { match, subscription } }: { row: SubscriptionFate }) {
+export function MatchReason({ row: { match, subscription } }: { row: EventDelivery }) {
   const { result, filter, startOffset } = match;
   if (result === 'unknown') return null;
   const name = filter?.isCurrent

@@ -2,7 +2,7 @@ import { infiniteQueryOptions, queryOptions } from '@tanstack/react-query';
 import { api, type ResponseOf } from '../../api/client';
 
 const EVENT = '/v1/topics/{topic}/events/{partition}/{offset}';
-const FATE = '/v1/topics/{topic}/events/{partition}/{offset}/deliveries';
+const DELIVERIES = '/v1/topics/{topic}/events/{partition}/{offset}/deliveries';
 const TIMELINE = '/v1/timelines/{correlationId}';
 const REFRESH_MS = 3000;
 
@@ -11,12 +11,12 @@ export type EventPosition = { topic: string; partition: number; offset: number }
 /** An event with its record's time and headers. */
 export type StoredEvent = ResponseOf<'GET', typeof EVENT>;
 /** A page of an event's fate. */
-export type Fate = ResponseOf<'GET', typeof FATE>;
+export type EventDeliveries = ResponseOf<'GET', typeof DELIVERIES>;
 /** What became of an event in one subscription. */
-export type SubscriptionFate = Fate['data'][number];
+export type EventDelivery = EventDeliveries['data'][number];
 /** Selects the subscriptions of a fate. */
-export type FateView = {
-  match?: SubscriptionFate['match']['result'];
+export type DeliveriesView = {
+  match?: EventDelivery['match']['result'];
   subscription?: string;
   cursor?: string;
 };
@@ -35,10 +35,11 @@ export const eventQuery = (params: EventPosition, raw?: true) =>
   });
 
 /** A page of an event's fate. It is not cached, because the page holds on to its first result. */
-export const fateQuery = (params: EventPosition, view: FateView) =>
+export const deliveriesQuery = (params: EventPosition, view: DeliveriesView) =>
   queryOptions({
-    queryKey: ['fate', params, view],
-    queryFn: ({ signal }) => api('GET', FATE, { params, query: { ...view, limit: 25 }, signal }),
+    queryKey: ['event deliveries', params, view],
+    queryFn: ({ signal }) =>
+      api('GET', DELIVERIES, { params, query: { ...view, limit: 25 }, signal }),
     refetchInterval: ({ state }) => state.data !== undefined && REFRESH_MS,
     gcTime: 0,
   });

@@ -52,7 +52,7 @@ const COLUMNS: Column<Row>[] = [
   { header: 'Stored', cell: ({ storedAt }) => <Time value={storedAt} /> },
 ];
 
-function NewestFate({ row: { topic, partition, offset, type, eventId } }: { row: Row }) {
+function NewestDeliveries({ row: { topic, partition, offset, type, eventId } }: { row: Row }) {
   const position = { topic, partition, offset };
   return (
     <Panel
@@ -110,7 +110,9 @@ function Findings({
       {text && new Set(rows.map(({ messageId }) => messageId)).size < rows.length && (
         <Notice>An event was published more than once. Each copy has its own deliveries.</Notice>
       )}
-      {text && rows[0] && rows.length <= FEW_ROWS && can('inspect') && <NewestFate row={rows[0]} />}
+      {text && rows[0] && rows.length <= FEW_ROWS && can('inspect') && (
+        <NewestDeliveries row={rows[0]} />
+      )}
     </>
   );
 }

@@ -1,7 +1,7 @@
 import { TextView, Time } from '../../components';
 import { formatSeconds } from '../../lib/format';
-import { ATTEMPTS, STEPS } from './fate-words';
-import type { SubscriptionFate } from './queries';
+import { ATTEMPTS, STEPS } from './delivery-words';
+import type { EventDelivery } from './queries';
 import './events.css';
 
 const TRIGGERS = { schedule: '', probe: 'probe', operation: 'on request' };
@@ -10,7 +10,7 @@ function AttemptStep({
   attempt,
   isLast,
 }: {
-  attempt: SubscriptionFate['attempts'][number];
+  attempt: EventDelivery['attempts'][number];
   isLast: boolean;
 }) {
   const { at, status, responseStatus, durationMs, trigger, error, debug } = attempt;
@@ -47,15 +47,11 @@ function AttemptStep({
 }
 
 /** A subscription's attempts, oldest first, and its next step. */
-export function Steps({
-  row,
-}: {
-  row: Pick<SubscriptionFate, 'attempts'> & Partial<SubscriptionFate>;
-}) {
+export function Steps({ row }: { row: Pick<EventDelivery, 'attempts'> & Partial<EventDelivery> }) {
   const { attempts, next } = row;
   if (attempts.length === 0 && !next) return null;
   return (
-    <ol className="fate-steps small">
+    <ol className="delivery-steps small">
       {attempts.map((attempt, index) => (
         <AttemptStep
           key={index}

@@ -53,7 +53,7 @@ function Tree({ timeline: { data, totals, ended } }: { timeline: Timeline }) {
       </div>
       <HiddenContents />
       <AxisLabels axis={axis} />
-      <ol className="fate-list" aria-label="Timeline">
+      <ol className="delivery-list" aria-label="Timeline">
         {data.map((event) => (
           <TimelineRow key={event.messageId} event={event} axis={axis} start={times[0]!} />
         ))}

@@ -1,10 +1,10 @@
 import { formatSeconds } from '../../lib/format';
-import { ATTEMPTS } from './fate-words';
-import type { SubscriptionFate } from './queries';
+import { ATTEMPTS } from './delivery-words';
+import type { EventDelivery } from './queries';
 import type { TimeAxis } from './time-axis';
 
 /** The attempts of a subscription, and its next step if that has a time. */
-export const marksOf = ({ attempts, next }: Pick<SubscriptionFate, 'attempts' | 'next'>) => [
+export const marksOf = ({ attempts, next }: Pick<EventDelivery, 'attempts' | 'next'>) => [
   ...attempts.map(({ at, status }) => ({ at, className: `tone-${ATTEMPTS[status][1]}` })),
   ...(next?.at ? [{ at: next.at, className: 'tone-info planned' }] : []),
 ];
@@ -12,7 +12,7 @@ export const marksOf = ({ attempts, next }: Pick<SubscriptionFate, 'attempts' | 
 /** The scale that all tracks share. */
 export function AxisLabels({ axis }: { axis: TimeAxis }) {
   return (
-    <div className="fate-axis" aria-hidden>
+    <div className="delivery-axis" aria-hidden>
       <svg className="track">
         {axis.ticks.map(({ seconds, x }) => (
           <text key={seconds} x={x} y="12">
@@ -25,7 +25,7 @@ export function AxisLabels({ axis }: { axis: TimeAxis }) {
 }
 
 /** A subscription's steps on the shared axis. The list below it has the same in words. */
-export function Track({ row, axis }: { row: SubscriptionFate; axis: TimeAxis }) {
+export function Track({ row, axis }: { row: EventDelivery; axis: TimeAxis }) {
   const marks = marksOf(row);
   if (marks.length === 0) return null;
   return (

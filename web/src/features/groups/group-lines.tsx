@@ -1,8 +1,8 @@
 import { Chip, EventLink, Notice, type Tone } from '../../components';
-import type { EventPosition, Fate } from '../events/queries';
+import type { EventPosition, EventDeliveries } from '../events/queries';
 import { GroupLink } from './group';
 
-type Line = Fate['groups'][number];
+type Line = EventDeliveries['groups'][number];
 
 /** A commit proves only a position, so no line says that a group has handled the event. */
 const LINES: Record<Line['state'], [label: string, tone: Tone, meaning: string]> = {
@@ -21,7 +21,7 @@ interface Props {
 export function GroupLines({ lines, position }: Props) {
   if (lines.length === 0) return null;
   return (
-    <ul className="fate-list group-lines" aria-label="Consumer groups">
+    <ul className="delivery-list group-lines" aria-label="Consumer groups">
       {lines.map(({ id, state, stoppedAtOffset: offset }) => {
         const [label, tone, meaning] = LINES[state];
         return (

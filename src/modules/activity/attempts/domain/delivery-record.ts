@@ -7,7 +7,7 @@ import {
 } from '#model/deliveries/delivery-shapes.js';
 import type { DeliveryStatus } from '#model/deliveries/delivery-status.js';
 import { hasEnded, stateFields } from '#model/deliveries/public-state.js';
-import { shownState, type SubscriptionFate } from '../../events/domain/subscription-fate.js';
+import { shownState, type EventDelivery } from '../../events/domain/event-delivery.js';
 
 const name = s.nullable(s.string(), 'Null: Millrace no longer knows it.');
 
@@ -34,22 +34,22 @@ export type DeliveryRecord = s.ObjectOf<typeof deliveryFields>;
 
 /** How far a delivery has come. A success leaves no row, so only the attempt log knows its times. */
 export function progressOf(
-  fate: SubscriptionFate,
+  delivery: EventDelivery,
   status: DeliveryStatus | undefined,
   stored?: AttemptFault | null,
 ) {
-  const shown = shownState(fate);
-  const [{ state }, newest] = [shown, fate.attempts.at(-1)];
+  const shown = shownState(delivery);
+  const [{ state }, newest] = [shown, delivery.attempts.at(-1)];
   const hasRun = state === 'completed' || state === 'dead';
   // The attempt log follows a second later, and may still end with an earlier attempt.
   const last = hasRun && newest?.status !== state ? undefined : newest;
   const began = last && new Date(Date.parse(last.at) - (last.durationMs ?? 0)).toISOString();
   const isUntried = state !== 'unknown' && !hasEnded(shown);
   // The time of a retry also applies behind an open breaker.
-  const isPlanned = fate.next?.step === 'attempt' || fate.next?.step === 'probe';
+  const isPlanned = delivery.next?.step === 'attempt' || delivery.next?.step === 'probe';
   // A status omits the receiver's answer.
   const whole = [stored, newest?.error].find(
-    (each) => each && each.message === fate.error?.message,
+    (each) => each && each.message === delivery.error?.message,
   );
   return {
     ...shown,
@@ -57,6 +57,6 @@ export function progressOf(
     startedAt: status?.startedAt ?? began ?? null,
     finishedAt: status?.finishedAt ?? (hasRun && last ? last.at : null),
     nextAttemptAt: (isPlanned && status?.until) || null,
-    error: (state !== 'completed' && (whole ?? fate.error)) || null,
+    error: (state !== 'completed' && (whole ?? delivery.error)) || null,
   };
 }

@@ -8,8 +8,8 @@ import type { CloudEvent } from '#model/events/cloud-event.js';
 import { recordTime } from '#model/events/record-time.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { checkedStatus } from '../../events/domain/checked-status.js';
+import { eventDeliveryOf } from '../../events/domain/event-delivery.js';
 import { explainMatch } from '../../events/domain/match.js';
-import { subscriptionFate } from '../../events/domain/subscription-fate.js';
 import { DeliveryModules } from '../../reading/delivery-modules.js';
 import { AttemptLog, type Attempt } from '../domain/attempt.js';
 import { progressOf, type DeliveryRecord } from '../domain/delivery-record.js';
@@ -60,7 +60,7 @@ function describe(
     partition,
     offset,
     createdAt: recordTime(stored.record?.timestamp ?? -1) ?? null,
-    ...progressOf(subscriptionFate({ subscription, match }, status, attempts), status, row?.error),
+    ...progressOf(eventDeliveryOf({ subscription, match }, status, attempts), status, row?.error),
   };
   return {
     subscription,

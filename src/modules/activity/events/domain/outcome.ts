@@ -12,7 +12,7 @@ import type {
 import type { MatchResult } from './match.js';
 
 /** What has become of an event in a subscription. Users see it through `publicState`. */
-type FateState = EngineState['state'];
+type DeliveryStateName = EngineState['state'];
 
 /** What must happen next. `resume` and `retry` are up to a user. */
 export const nextSteps = [
@@ -34,7 +34,7 @@ export interface Outcome extends Omit<
   DeliveryStatus,
   'state' | 'until' | 'truncatedAt' | 'seen' | 'attempts'
 > {
-  readonly state: FateState;
+  readonly state: DeliveryStateName;
   /** Null: nothing more happens, or that is not known. */
   readonly next: { readonly step: NextStep; readonly at: string | null } | null;
 }
@@ -52,7 +52,7 @@ export interface Evidence {
 const hasPendingRecord = ({ state }: DeliveryStatus): boolean =>
   pendingRecordStates.some((each) => each === state);
 
-function stateOf({ match, deliveryStatus, succeeded }: Evidence): FateState {
+function stateOf({ match, deliveryStatus, succeeded }: Evidence): DeliveryStateName {
   // A resend ignores the filter, so pending records and successes count without a match.
   if (deliveryStatus !== undefined && hasPendingRecord(deliveryStatus)) return deliveryStatus.state;
   if (match === 'filtered' || match === 'other-tenant')
@@ -75,7 +75,7 @@ const usualSteps: Readonly<Record<SubscriptionKind, NextStep>> = {
   batch: 'file',
 };
 
-const waitingStates: ReadonlySet<FateState> = new Set(['pending', ...pendingRecordStates]);
+const waitingStates: ReadonlySet<DeliveryStateName> = new Set(['pending', ...pendingRecordStates]);
 
 function nextOf(
   { subscription: { kind, status }, match }: Evidence,
@@ -94,7 +94,7 @@ function nextOf(
 }
 
 /** Whether nothing more happens to the event unless a user asks for it. */
-export const isFinished = (state: FateState): boolean =>
+export const isFinished = (state: DeliveryStateName): boolean =>
   state !== 'unavailable' && !isUnfinished(state);
 
 /** Combines the evidence. */

@@ -1,28 +1,29 @@
 import type { Page } from '#lib/collections/paging.js';
-import type { SubscriptionFate } from './subscription-fate.js';
+import type { EventDelivery } from './event-delivery.js';
 
 /** Stands in for a result or an error's text that the key may not read. */
 export const NEEDS_CONSUME = 'The key needs the scope consume to read what the worker reported.';
 
 /** Whether neither the filter nor the tenant of a subscription excludes the event. */
-export const isWanted = ({ match }: Pick<SubscriptionFate, 'match'>): boolean =>
+export const isWanted = ({ match }: Pick<EventDelivery, 'match'>): boolean =>
   match.result !== 'filtered' && match.result !== 'other-tenant';
 
-function outcomeOnly(fate: SubscriptionFate, showsValues: boolean): SubscriptionFate {
-  const { subscription, state, finished, next, deliveredAt, progress, result, resultError } = fate;
-  const match = { ...fate.match, filter: null };
+function outcomeOnly(delivery: EventDelivery, showsValues: boolean): EventDelivery {
+  const { subscription, state, finished, next, deliveredAt, progress, result, resultError } =
+    delivery;
+  const match = { ...delivery.match, filter: null };
   const outcome = { subscription, match, state, finished, next, deliveredAt };
   // The errors of other kinds name endpoints and destinations.
-  const error = subscription.kind === 'queue' ? fate.error : undefined;
+  const error = subscription.kind === 'queue' ? delivery.error : undefined;
   return {
     ...outcome,
-    supersededByOffset: fate.supersededByOffset,
-    isOnlyWatched: fate.isOnlyWatched,
-    gapReason: fate.gapReason,
-    cancelling: fate.cancelling,
+    supersededByOffset: delivery.supersededByOffset,
+    isOnlyWatched: delivery.isOnlyWatched,
+    gapReason: delivery.gapReason,
+    cancelling: delivery.cancelling,
     progress,
     result,
-    resultKept: fate.resultKept,
+    resultKept: delivery.resultKept,
     resultError,
     error: error && !showsValues ? { code: error.code, message: NEEDS_CONSUME } : error,
     attempts: [],
@@ -37,13 +38,13 @@ function outcomeOnly(fate: SubscriptionFate, showsValues: boolean): Subscription
  * @param showsValues whether it may read payloads, which a worker's error can quote
  */
 export function publisherView(
-  { data, nextCursor }: Page<SubscriptionFate>,
+  { data, nextCursor }: Page<EventDelivery>,
   areNamed: boolean,
   showsValues: boolean,
-): Page<SubscriptionFate> {
+): Page<EventDelivery> {
   const shown = areNamed ? data : data.filter(isWanted);
   return {
-    data: shown.map((fate) => outcomeOnly(fate, showsValues)),
+    data: shown.map((delivery) => outcomeOnly(delivery, showsValues)),
     nextCursor: shown.length < data.length ? null : nextCursor,
   };
 }

@@ -23,7 +23,7 @@ import { isMessageId, messageId as messageIdOf } from '#model/events/message-id.
 import * as sample from '#model/samples.js';
 import { attemptExample, chosenEvent } from '../../attempts/http/attempt.dto.js';
 import { AwaitEvents } from '../use-cases/await-events.js';
-import { GetFate } from '../use-cases/get-fate.js';
+import { GetEventDeliveries } from '../use-cases/get-event-deliveries.js';
 import { ListEvents, type EventList } from '../use-cases/list-events.js';
 import {
   EventDeliveriesQuery,
@@ -64,7 +64,7 @@ const foundExample = {
 @Controller()
 export class EventDeliveriesController {
   constructor(
-    private readonly getFate: GetFate,
+    private readonly getDeliveries: GetEventDeliveries,
     private readonly awaitEvents: AwaitEvents,
     private readonly listEvents: ListEvents,
     private readonly quotas: Quotas,
@@ -122,7 +122,7 @@ export class EventDeliveriesController {
   ): Promise<s.Infer<typeof eventDeliveriesSchema>> {
     const chosen = chosenEvent(partition, offset);
     const page = await this.quotas.scan(holderOf(principal), gone, () =>
-      this.getFate.execute(principal, topic, chosen, query),
+      this.getDeliveries.execute(principal, topic, chosen, query),
     );
     return { ...page, data: page.data.map(outcomeView) };
   }

@@ -18,9 +18,9 @@ import {
 } from '#model/subscriptions/subscription-state.js';
 import { attemptSchema } from '../../attempts/domain/attempt.js';
 import { groupLineSchema } from '../../groups/domain/group-view.js';
+import { SHOWN_ATTEMPTS, shownState, type EventDelivery } from '../domain/event-delivery.js';
 import { matchResults, unreadReasons, type MatchResult } from '../domain/match.js';
 import { nextSteps } from '../domain/outcome.js';
-import { SHOWN_ATTEMPTS, shownState, type SubscriptionFate } from '../domain/subscription-fate.js';
 
 const MAX_TEXT = 16 * 1024;
 
@@ -98,12 +98,12 @@ export const outcomeFields = {
 const outcomeSchema = s.object(outcomeFields);
 
 /** Shows an event's delivery in one subscription, without the engine's words. */
-export const outcomeView = (fate: SubscriptionFate) =>
+export const outcomeView = (delivery: EventDelivery) =>
   s.pick(outcomeSchema, {
-    ...fate,
-    ...shownState(fate),
-    resultKept: fate.resultKept === true,
-    hasDeadLetter: fate.deadLetterId ? true : undefined,
+    ...delivery,
+    ...shownState(delivery),
+    resultKept: delivery.resultKept === true,
+    hasDeadLetter: delivery.deadLetterId ? true : undefined,
   });
 
 const storedAt = s.nullable(s.time(), 'The time of the Kafka record.');

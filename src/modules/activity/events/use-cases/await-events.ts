@@ -29,10 +29,10 @@ import { EventNotFound } from '#model/events/topic.errors.js';
 import { DeliveryModules } from '../../reading/delivery-modules.js';
 import { ReadableTopics } from '../../reading/readable-topics.js';
 import { VisibleSubscriptions } from '../../reading/visible-subscriptions.js';
+import type { EventDelivery } from '../domain/event-delivery.js';
 import { isWanted } from '../domain/publisher-view.js';
-import type { SubscriptionFate } from '../domain/subscription-fate.js';
 import { awaitsLog, type CutStatus, type EventWait } from './event-wait.js';
-import { GetFate, shownTo } from './get-fate.js';
+import { GetEventDeliveries, shownTo } from './get-event-deliveries.js';
 import { OpenWaits } from './open-waits.js';
 
 /** The pause after a fate that did not end the wait. */
@@ -44,9 +44,9 @@ const KEEP_MS = 2_000;
 /** The time that a request without `waitSeconds` gives the modules for the present statuses. */
 const LOOK_SECONDS = 2;
 /** Each costs requests to the modules, and can have large results. */
-const FATES_PER_RESPONSE = 16;
+const FULL_READS_PER_RESPONSE = 16;
 /** No further fate begins after this time, because the response's other answers wait for it. */
-const FATES_WITHIN_MS = 500;
+const FULL_READS_WITHIN_MS = 500;
 /** The requests for large results that one response may need. They run side by side. */
 const READS_PER_RESPONSE = 5;
 
@@ -76,7 +76,7 @@ export interface WaitsRequest {
 export interface WaitAnswer {
   readonly id: string;
   readonly finished: boolean;
-  readonly outcomes: readonly SubscriptionFate[];
+  readonly outcomes: readonly EventDelivery[];
   readonly error?: MillraceError;
 }
 
@@ -117,7 +117,7 @@ export class AwaitEvents {
     @InjectRequestClient('activity') private readonly client: RequestClient,
     private readonly topics: ReadableTopics,
     private readonly subscriptions: VisibleSubscriptions,
-    private readonly getFate: GetFate,
+    private readonly getDeliveries: GetEventDeliveries,
     private readonly modules: DeliveryModules,
     private readonly waits: OpenWaits,
     private readonly waiter: StatusWaiter,
@@ -254,7 +254,7 @@ export class AwaitEvents {
       ({ at: a }, { at: b }) => a!.partition - b!.partition || a!.offset - b!.offset,
     );
     await this.quotas.scan(holderOf(principal), gone, async () => {
-      const find = await this.getFate.finder(
+      const find = await this.getDeliveries.finder(
         principal,
         topic,
         inLogOrder.map(({ at }) => at!),
@@ -275,22 +275,25 @@ export class AwaitEvents {
     const { principal, subscription, waitSeconds } = request;
     const inTurn = entries.toSorted((a, b) => a.dueAt - b.dueAt);
     if (waitSeconds === 0) await this.askOwners(entries);
-    const known = await this.outcomesWithoutFate(request, inTurn);
-    let fatesLeft = FATES_PER_RESPONSE;
-    const until = performance.now() + FATES_WITHIN_MS;
+    const known = await this.outcomesFromStatuses(request, inTurn);
+    let fullReadsLeft = FULL_READS_PER_RESPONSE;
+    const until = performance.now() + FULL_READS_WITHIN_MS;
     for (const entry of inTurn) {
       const [wait, outcomes] = [entry.wait!, known.get(entry)];
-      if (!outcomes && (!wait.needsFate || (fatesLeft -= 1) < 0 || performance.now() > until))
+      if (
+        !outcomes &&
+        (!wait.needsFullRead || (fullReadsLeft -= 1) < 0 || performance.now() > until)
+      )
         continue;
       await alone(entry, async () => {
-        const fates = (outcomes ?? (await this.wholeFate(request, entry))).filter(
-          (fate) => wait.counts(fate) && (subscription || fate.state !== 'not-matched'),
+        const deliveries = (outcomes ?? (await this.readInFull(request, entry))).filter(
+          (delivery) => wait.counts(delivery) && (subscription || delivery.state !== 'not-matched'),
         );
-        const finished = wait.isReady && fates.every((fate) => fate.finished);
+        const finished = wait.isReady && deliveries.every((delivery) => delivery.finished);
         const isEarly = (entry.pauses += 1) <= PAUSES_FOR_LOG;
         entry.dueAt = performance.now() + ASK_AGAIN_MS * (isEarly ? 1 : entry.pauses);
-        if (waitSeconds > 0 && (!finished || (isEarly && fates.some(awaitsLog)))) return;
-        const page = shownTo(principal, { data: fates, nextCursor: null }, true);
+        if (waitSeconds > 0 && (!finished || (isEarly && deliveries.some(awaitsLog)))) return;
+        const page = shownTo(principal, { data: deliveries, nextCursor: null }, true);
         entry.answer = { finished, outcomes: page.data };
       });
     }
@@ -303,11 +306,11 @@ export class AwaitEvents {
   }
 
   /** Reads large results together (ADR 298). It omits the waits whose results must come later. */
-  private async outcomesWithoutFate({ principal, gone }: WaitsRequest, entries: readonly Entry[]) {
+  private async outcomesFromStatuses({ principal, gone }: WaitsRequest, entries: readonly Entry[]) {
     const reads: { bytes: number; cut: CutStatus[] }[] = [];
     const chosen = entries.filter(({ wait }) => {
-      const { needsFate, cutBytes, cutStatuses } = wait!;
-      if (needsFate || cutBytes === 0) return !needsFate;
+      const { needsFullRead, cutBytes, cutStatuses } = wait!;
+      if (needsFullRead || cutBytes === 0) return !needsFullRead;
       let read = reads.find(({ bytes }) => bytes + cutBytes <= MAX_RESULTS_BYTES);
       if (!read && reads.length === READS_PER_RESPONSE) return false;
       if (!read) reads.push((read = { bytes: 0, cut: [] }));
@@ -324,18 +327,20 @@ export class AwaitEvents {
     return new Map(chosen.map((entry) => [entry, entry.wait!.outcomesWith(statuses)]));
   }
 
-  private wholeFate(request: WaitsRequest, { asked, at, wait }: Entry) {
+  private readInFull(request: WaitsRequest, { asked, at, wait }: Entry) {
     const { principal, topic, gone } = request;
     return this.quotas.scan(holderOf(principal), gone, async () => {
-      const find = await this.getFate.finder(principal, topic, [at!], request.subscription);
+      const find = await this.getDeliveries.finder(principal, topic, [at!], request.subscription);
       const { stored } = await find(at!, asked.messageId);
-      const fates: SubscriptionFate[] = [];
+      const deliveries: EventDelivery[] = [];
       for (const [{ position }, targets] of wait!.byEvent) {
         const subscriptions = targets.map(({ subscription }) => subscription);
         for (const part of chunksOf(subscriptions, MAX_STATUSES))
-          fates.push(...(await this.getFate.fatesOf(principal, part, stored, position)));
+          deliveries.push(
+            ...(await this.getDeliveries.deliveriesOf(principal, part, stored, position)),
+          );
       }
-      return fates;
+      return deliveries;
     });
   }
 }

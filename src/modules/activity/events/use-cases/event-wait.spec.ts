@@ -9,7 +9,7 @@ it.each<[DeliveryStatus['state'][], boolean]>([
   [['dead-letter', 'committed'], true],
   [['skipped'], true],
   [['gap'], true],
-])('the ends %j need the whole fate: %s', (states, needsFate) => {
+])('the ends %j need the whole fate: %s', (states, needsFullRead) => {
   const targets = states.map(() => ({
     subscription: { kind: 'queue', filters: [] },
     match: { result: 'matched' },
@@ -24,7 +24,7 @@ it.each<[DeliveryStatus['state'][], boolean]>([
   };
   wait.start(waiter as StatusWaiter, ['key'], true);
   for (const [index, state] of states.entries()) takers[index]!({ state });
-  expect([wait.isReady, wait.needsFate]).toEqual([true, needsFate]);
+  expect([wait.isReady, wait.needsFullRead]).toEqual([true, needsFullRead]);
 });
 
 it.each<[string, number, DeliveryStatus | undefined, unknown]>([
@@ -41,7 +41,7 @@ it.each<[string, number, DeliveryStatus | undefined, unknown]>([
   wait.start({ wait: (...args) => (takers.push(args[3]), () => {}) }, ['key'], true);
   takers[0]!({ state: 'delivered', isCut: true, bytes });
   const outcomes = wait.outcomesWith(new Map([[wait.cutStatuses[0]!, read]]));
-  expect([outcomes?.[0]!.result, wait.needsFate]).toEqual([result, result === undefined]);
+  expect([outcomes?.[0]!.result, wait.needsFullRead]).toEqual([result, result === undefined]);
 });
 
 it.each([

@@ -8,13 +8,13 @@ import {
 } from '#model/deliveries/delivery-status.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { checkedStatus } from '../domain/checked-status.js';
+import { eventDeliveryOf, type EventDelivery } from '../domain/event-delivery.js';
 import type { LocatedEvent, Match } from '../domain/match.js';
 import { isWanted } from '../domain/publisher-view.js';
-import { subscriptionFate, type SubscriptionFate } from '../domain/subscription-fate.js';
 import type { Waiter } from './shared-waits.js';
 
 /** Only the attempt log may know more about these ends. */
-export const awaitsLog = ({ state, error }: SubscriptionFate): boolean =>
+export const awaitsLog = ({ state, error }: EventDelivery): boolean =>
   state === 'passed' || (state === 'dead-letter-removed' && !error);
 
 /** The clocks of Postgres and this process may differ by so much. */
@@ -39,11 +39,11 @@ export interface CutStatus {
 /** Collects the outcomes of one event in its subscriptions. It keeps no payload, and no large result. */
 export class EventWait {
   /** Whether `outcomes` is not enough, so that the caller must read the whole fate. */
-  needsFate = false;
+  needsFullRead = false;
   /** Called when the last status has arrived. */
   onReady: (() => void) | undefined;
   private readonly began = Date.now();
-  private readonly fates = new Map<Target, SubscriptionFate>();
+  private readonly deliveries = new Map<Target, EventDelivery>();
   private readonly cut = new Map<Target, CutStatus>();
   /** For a superseded unique job: the position of the job that stands for it. */
   private readonly successors = new Map<Target, LocatedEvent>();
@@ -62,9 +62,9 @@ export class EventWait {
   }
 
   /** A subscription whose status has not arrived is `unavailable`. */
-  get outcomes(): readonly SubscriptionFate[] {
+  get outcomes(): readonly EventDelivery[] {
     return this.targets.map(
-      (each) => this.fates.get(each) ?? subscriptionFate(each, undefined, []),
+      (each) => this.deliveries.get(each) ?? eventDeliveryOf(each, undefined, []),
     );
   }
 
@@ -87,25 +87,25 @@ export class EventWait {
       const [cut, known] = [this.cut.get(target), outcomes[index]!];
       if (cut === undefined) return known;
       const status = read.get(cut);
-      const fate = subscriptionFate(target, status && this.checked(target, status), []);
-      this.needsFate ||=
-        fate.state !== known.state || status?.truncatedAt !== cut.noted.truncatedAt;
-      return fate;
+      const delivery = eventDeliveryOf(target, status && this.checked(target, status), []);
+      this.needsFullRead ||=
+        delivery.state !== known.state || status?.truncatedAt !== cut.noted.truncatedAt;
+      return delivery;
     });
-    return this.needsFate ? undefined : whole;
+    return this.needsFullRead ? undefined : whole;
   }
 
   /** The jobs whose owners may know more than their notes, which have only what is stored. */
   get unfinishedJobs() {
-    return [...this.fates].flatMap(([target, { finished, progress }]) => {
+    return [...this.deliveries].flatMap(([target, { finished, progress }]) => {
       if (finished || target.subscription.kind !== 'queue' || this.cut.has(target)) return [];
       const { position } = this.successors.get(target) ?? this.located;
       // An end since the note would lack its result.
       const correct = (status: DeliveryStatus | undefined): void => {
         if (status && isUnfinished(status.state))
-          this.fates.set(
+          this.deliveries.set(
             target,
-            subscriptionFate(target, this.checked(target, { ...status, progress }), []),
+            eventDeliveryOf(target, this.checked(target, { ...status, progress }), []),
           );
       };
       return { subscription: target.subscription, position, correct };
@@ -113,7 +113,7 @@ export class EventWait {
   }
 
   /** Whether the wait includes an outcome. A stream that is only watched never finishes an event. */
-  counts({ isOnlyWatched }: SubscriptionFate): boolean {
+  counts({ isOnlyWatched }: EventDelivery): boolean {
     return this.areNamed || !isOnlyWatched;
   }
 
@@ -148,7 +148,7 @@ export class EventWait {
     for (const target of this.targets) {
       // Only a resend delivers an event that the filter excludes.
       if (isWanted(target)) ask(waiter, target);
-      else this.needsFate = true;
+      else this.needsFullRead = true;
     }
   }
 
@@ -165,10 +165,10 @@ export class EventWait {
 
   private take(target: Target, status: DeliveryStatus, wantsEnd: boolean): void {
     const checked = this.checked(target, status);
-    const fate = subscriptionFate(target, checked, []);
-    if (wantsEnd && !fate.finished && this.counts(fate)) return;
+    const delivery = eventDeliveryOf(target, checked, []);
+    if (wantsEnd && !delivery.finished && this.counts(delivery)) return;
     const mayBeOtherEvent = Date.parse(status.truncatedAt ?? '') > this.began - CLOCK_SKEW_MS;
-    const mayBeRedriven = wantsEnd && fate.state === 'dead-letter' && this.open.size > 1;
+    const mayBeRetried = wantsEnd && delivery.state === 'dead-letter' && this.open.size > 1;
     const mayHaveSucceeded = checked.state === 'skipped' || checked.state === 'gap';
     if (status.isCut) {
       const { position } = this.successors.get(target) ?? this.located;
@@ -176,9 +176,9 @@ export class EventWait {
       this.cut.set(target, { subscription: target.subscription, position, noted: status, bytes });
     }
     const isTooLarge = this.cutBytes > MAX_RESULTS_BYTES;
-    if (isTooLarge || mayBeOtherEvent || mayBeRedriven || mayHaveSucceeded || awaitsLog(fate))
-      this.needsFate = true;
-    this.fates.set(target, fate);
+    if (isTooLarge || mayBeOtherEvent || mayBeRetried || mayHaveSucceeded || awaitsLog(delivery))
+      this.needsFullRead = true;
+    this.deliveries.set(target, delivery);
     this.open.get(target)!();
     this.open.delete(target);
     if (this.isReady) this.onReady?.();

@@ -51,6 +51,6 @@ function listed({ record, event }: Hit, text?: string): ListedEvent {
   const { topic, partition, offset, timestamp } = record;
   const { id: eventId, source, type, tenant = null } = event;
   const names = { messageId: messageId(topic, event), eventId, source, type, tenant };
-  const place = { topic, partition, offset, storedAt: recordTime(timestamp) ?? null };
-  return { ...names, ...keyFieldsOf(event), ...place, excerpt: excerptOf(event, text) };
+  const position = { topic, partition, offset, storedAt: recordTime(timestamp) ?? null };
+  return { ...names, ...keyFieldsOf(event), ...position, excerpt: excerptOf(event, text) };
 }

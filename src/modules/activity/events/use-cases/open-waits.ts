@@ -21,7 +21,7 @@ import { matchPage, scopeOf, type MatchQuery } from '../domain/match-page.js';
 import { explainMatch } from '../domain/match.js';
 import { isWanted } from '../domain/publisher-view.js';
 import { EventWait } from './event-wait.js';
-import { GetFate, type FoundEvent } from './get-fate.js';
+import { GetEventDeliveries, type FoundEvent } from './get-event-deliveries.js';
 import { sharingWaits, type Waiter } from './shared-waits.js';
 
 /** Opens waits within their quota, and checks that they may go on. */
@@ -33,7 +33,7 @@ export class OpenWaits {
     @InjectStateTable(keysState) private readonly keys: StateTable<KeyState>,
     @InjectStateTable(subscriptionsState) private readonly table: StateTable<SubscriptionState>,
     @Inject(CLOCK) private readonly clock: Clock,
-    private readonly getFate: GetFate,
+    private readonly getDeliveries: GetEventDeliveries,
     private readonly waiter: StatusWaiter,
     private readonly quotas: Quotas,
   ) {
@@ -54,7 +54,7 @@ export class OpenWaits {
     const all = { ...query, limit: Infinity };
     // Any tenant may wait for an event that the log no longer has.
     const scope = { ...scopeOf(stored, all), ...(stored.event && { others: { count: 0 } }) };
-    const visible = this.getFate.subscriptionsOf(principal, uid, scope).subscriptions;
+    const visible = this.getDeliveries.subscriptionsOf(principal, uid, scope).subscriptions;
     for (const name of scope.ids)
       if (!visible.some(({ id }) => id === name)) throw new SubscriptionNotFound(name);
     const [areNamed, showsValues] = [scope.ids.length > 0, hasScope(principal, 'consume')];

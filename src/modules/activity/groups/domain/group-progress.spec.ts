@@ -77,10 +77,16 @@ class Scene {
     const bounds = (offsets: number[]) => ({ ...address, offsets: new Map(offsets.entries()) });
     const [starts, ends] = [bounds(this.starts), bounds(this.logs.map(({ length }) => length))];
     const followed = follow(before, { group, topic: address.topic, starts, ends, now });
-    for (const place of waitingIn(followed, before)) {
-      const log = this.logs[place.partition]!;
-      const offset = log.findIndex((at, index) => at !== null && index >= place.range.from);
-      place.sample = { ...place.range, at: log[offset] ?? null, offset, bytes: 1, takenAt: now };
+    for (const standing of waitingIn(followed, before)) {
+      const log = this.logs[standing.partition]!;
+      const offset = log.findIndex((at, index) => at !== null && index >= standing.range.from);
+      standing.sample = {
+        ...standing.range,
+        at: log[offset] ?? null,
+        offset,
+        bytes: 1,
+        takenAt: now,
+      };
     }
     const retention = { ms: this.retentionMs, bytes: Infinity };
     const circumstances = { now, stuckMs: 5 * MINUTE_MS, watchedSince, isReplaced, retention };

@@ -4,7 +4,11 @@
  * Burrow, Millrace sees only the latest commit, so it measures how long events wait for the next
  * one (ADR 333). Times are Unix milliseconds. Pure.
  */
-import { lifeOf, type Place, type Retention } from '#kits/subscriptions/domain/wait-watch.js';
+import {
+  lifeOf,
+  type WaitingRange,
+  type Retention,
+} from '#kits/subscriptions/domain/wait-watch.js';
 import type { GroupInfo } from '#model/log/cluster-info.js';
 import type { TopicOffsets } from '#model/log/log-record.js';
 
@@ -21,7 +25,7 @@ export const isTrouble = (state: GroupState): state is GroupTrouble =>
   groupTroubles.some((trouble) => trouble === state);
 
 /** Where a group is in one partition. `range` has the offsets that wait for it. */
-export interface PartitionProgress extends Place {
+export interface PartitionProgress extends WaitingRange {
   /** Null: it has the partition, but no commit. `range` then begins where Millrace first saw it end. */
   readonly commit: number | null;
   readonly lag: number;

@@ -178,11 +178,11 @@ export function lineOf(
 ): GroupLine | undefined {
   const progress = topics.find((each) => each.topic === topic && each.topicId === topicId);
   if (progress === undefined) return undefined;
-  const place = progress.partitions.find((each) => each.partition === partition);
-  const commit = place?.commit ?? null;
+  const standing = progress.partitions.find((each) => each.partition === partition);
+  const commit = standing?.commit ?? null;
   if (commit !== null && offset < commit) return { id, state: 'passed' };
   if (progress.state === 'replaced') return undefined;
-  const stoppedAt = place && isStoppedAtKnownEvent(place) ? firstWaiting(place) : Infinity;
+  const stoppedAt = standing && isStoppedAtKnownEvent(standing) ? firstWaiting(standing) : Infinity;
   if (offset === stoppedAt) return { id, state: 'stopped' };
   if (isShared || (commit === null && offset < stoppedAt)) return { id, state: 'unknown' };
   return { id, state: 'not-reached', ...(offset > stoppedAt && { stoppedAtOffset: stoppedAt }) };

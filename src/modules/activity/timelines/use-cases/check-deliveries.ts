@@ -10,9 +10,9 @@ import { EventNotFound, TopicNotFound } from '#model/events/topic.errors.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import type { Attempt } from '../../attempts/domain/attempt.js';
 import { checkedStatus } from '../../events/domain/checked-status.js';
+import { shownState, eventDeliveryOf } from '../../events/domain/event-delivery.js';
 import { explainMatch, matchResultOf, type LocatedEvent } from '../../events/domain/match.js';
-import { shownState, subscriptionFate } from '../../events/domain/subscription-fate.js';
-import { GetFate } from '../../events/use-cases/get-fate.js';
+import { GetEventDeliveries } from '../../events/use-cases/get-event-deliveries.js';
 import { DeliveryModules } from '../../reading/delivery-modules.js';
 import type { Entry } from '../domain/chain.js';
 import { COMPLETED, withDelivery, type TimelineState } from '../domain/event-state.js';
@@ -71,28 +71,28 @@ export function stepOf(
   logged: Attempt[] = [],
 ) {
   const { subscription: own, match } = delivery;
-  const fate = subscriptionFate(
+  const assessed = eventDeliveryOf(
     delivery,
     status && checkedStatus(own, delivery, match, status),
     logged,
   );
-  const { subscription, state, deliveredAt, attempts } = fate;
+  const { subscription, state, deliveredAt, attempts } = assessed;
   const successor = state === 'superseded' ? successors?.get(own.uid) : undefined;
-  const last = successor ? subscriptionFate(delivery, successor, []) : fate;
+  const last = successor ? eventDeliveryOf(delivery, successor, []) : assessed;
   const { next, error } = last;
   const willMove = state === 'dead-letter' && own.kind === 'queue' && own.settings.deadLetterTopic;
-  const finished = (last.finished || !!fate.isOnlyWatched) && !willMove && !status?.owesOutcome;
+  const finished = (last.finished || !!assessed.isOnlyWatched) && !willMove && !status?.owesOutcome;
   const failed = FAILURES.has(last.state) || (!last.finished && error !== undefined);
   const answer = attempts.findLast((each) => each.error)?.error?.answer?.slice(0, 200);
   const facts = { finished, failed, next, error, answer, deliveredAt, attempts };
-  return { step: { subscription, ...shownState(fate), ...facts }, last: shownState(last) };
+  return { step: { subscription, ...shownState(assessed), ...facts }, last: shownState(last) };
 }
 
 /** Finds the fates of many events, in batches. */
 @Injectable()
 export class CheckDeliveries {
   constructor(
-    private readonly fates: GetFate,
+    private readonly getDeliveries: GetEventDeliveries,
     private readonly modules: DeliveryModules,
   ) {}
 
@@ -127,7 +127,7 @@ export class CheckDeliveries {
         ({ position: a }, { position: b }) => a!.partition - b!.partition || a!.offset - b!.offset,
       );
       const positions = sorted.map(({ position }) => position!);
-      const find = await this.fates.finder(principal, topic, positions).catch(unlessLost);
+      const find = await this.getDeliveries.finder(principal, topic, positions).catch(unlessLost);
       for (const entry of sorted) {
         const found = await find?.(entry.position!, entry.messageId).catch(unlessLost);
         if (found?.stored.event && found.stored.position.topicId === entry.position!.topicId)
@@ -142,7 +142,7 @@ export class CheckDeliveries {
     { tenant }: Entry,
   ) {
     const scope = { tenants: tenant ? [tenant] : [], ids: [], others: { afterId: '', count: 0 } };
-    const { subscriptions } = this.fates.subscriptionsOf(principal, topicUid, scope);
+    const { subscriptions } = this.getDeliveries.subscriptionsOf(principal, topicUid, scope);
     return subscriptions.filter(({ id }) => ids?.includes(id) ?? true);
   }
 
@@ -157,9 +157,9 @@ export class CheckDeliveries {
         const { reason, failed, finished } = step;
         if (reason === 'not-matched') continue;
         check.state = withDelivery(check.state, last, finished);
-        const place = failed || !finished ? check.failed : check.total;
+        const rank = failed || !finished ? check.failed : check.total;
         check.shown = check.shown
-          .toSpliced(place, 0, delivery.subscription)
+          .toSpliced(rank, 0, delivery.subscription)
           .slice(0, SHOWN_DELIVERIES);
         check.total += 1;
         check.failed += Number(failed);

@@ -40,12 +40,12 @@ function pageOf(
   { nodes, states, unfolded }: Survey,
   query: TimelineRequest,
   from: string,
-  place: number,
+  rank: number,
 ) {
   const { view = 'folded', limit } = query;
   const found = nodes.findIndex(({ copies }) => copies[0].messageId === from);
   const page: number[] = [];
-  for (let at = found < 0 ? place : found; at < nodes.length && page.length <= limit; at += 1)
+  for (let at = found < 0 ? rank : found; at < nodes.length && page.length <= limit; at += 1)
     if (view === 'all' || (view === 'failed' ? states[at] === 'failed' : unfolded[at]))
       page.push(at);
   return page;
@@ -91,21 +91,21 @@ export class GetTimeline {
     const cursor = query.cursor
       ? decodePageCursor(query.cursor, 3)
       : [Date.now(), query.from ?? '', 0];
-    const [began, from, place] = cursor as [number, string, number];
-    if (![began, place].every((n) => Number.isSafeInteger(n) && n >= 0)) throw new CursorInvalid();
+    const [began, from, rank] = cursor as [number, string, number];
+    if (![began, rank].every((n) => Number.isSafeInteger(n) && n >= 0)) throw new CursorInvalid();
     // No survey could satisfy a time in the future, such as one from another process's clock.
     const since = Math.min(began, Date.now());
     const subscriptions = query.subscription?.split(',');
     for (const each of subscriptions ?? []) await this.visible.require(principal, each);
     const asked = { id, tenant: query.tenant, subscriptions };
     const { chain, survey } = await this.surveys.execute(principal, asked, since);
-    const page = survey ? pageOf(survey, query, from, place) : [];
+    const page = survey ? pageOf(survey, query, from, rank) : [];
     const silent = new Set(survey?.silent);
     const data = survey ? await this.rows({ principal, silent }, survey, page, query.limit) : [];
     const last = page[query.limit];
     const next = survey
       ? last && [since, survey.notable[last]!.messageId, last]
-      : [since, from, place];
+      : [since, from, rank];
     return {
       correlationId: chain.correlationId,
       tenant: survey?.tenant ?? (chain.tenant || null),

@@ -3,7 +3,7 @@ import { partitionFor } from '#kafka/client/publish/batcher.js';
 import type { AcceptedEvent } from '#kits/publishing/domain/accept-event.js';
 import type { Position, PublishOutcome } from '#kits/publishing/domain/stored-events.js';
 import { newUid } from '#lib/entities/ids.js';
-import type { Place, Plan } from '../../domain/deduplication.js';
+import type { StoredPosition, Plan } from '../../domain/deduplication.js';
 import type { Reservation, ReservationId, PartitionEnd, StoredOffsets } from './ports.js';
 import { RESERVATION_HEADER, markOf } from './reservation-terms.js';
 
@@ -104,18 +104,20 @@ export class Attempt {
   }
 
   storedOffsets(sent: SentOutcomes): StoredOffsets {
-    const places = this.plan.representatives.map((representative): Place | undefined => {
-      if (representative instanceof Error) return undefined;
-      if (typeof representative !== 'number') return representative;
-      const outcome = sent[representative];
-      if (outcome === undefined || outcome instanceof Error) return undefined;
-      const { partition, offset } = outcome;
-      return { partition, offset, leaderEpoch: this.ends[partition]!.leaderEpoch };
-    });
+    const positions = this.plan.representatives.map(
+      (representative): StoredPosition | undefined => {
+        if (representative instanceof Error) return undefined;
+        if (typeof representative !== 'number') return representative;
+        const outcome = sent[representative];
+        if (outcome === undefined || outcome instanceof Error) return undefined;
+        const { partition, offset } = outcome;
+        return { partition, offset, leaderEpoch: this.ends[partition]!.leaderEpoch };
+      },
+    );
     const windowSeconds = Math.max(
       ...this.reservations.map(({ identity }) => identity.windowSeconds),
     );
-    return { attempt: this.id, places, windowSeconds };
+    return { attempt: this.id, positions, windowSeconds };
   }
 
   /** The outcome of each event. A repeat within the request fails if its original has failed. */

@@ -12,7 +12,7 @@ import { identitiesOf, type Deduplication } from '../../domain/deduplication.js'
 import { Deduplicator, type Send } from './deduplicator.js';
 import type { ReservationStore, TopicLog } from './ports.js';
 import { LEASE_MS } from './reservation-terms.js';
-import { SimulatedWorld, type Fate, type Step } from './testing/simulated-world.js';
+import { SimulatedWorld, type Ending, type Step } from './testing/simulated-world.js';
 
 const HOUR = 3_600;
 
@@ -28,7 +28,7 @@ interface Request {
   readonly keys?: readonly Deduplication[];
   readonly topicSeconds?: number;
   readonly partial?: boolean;
-  readonly fate?: Fate;
+  readonly ending?: Ending;
   readonly step?: Step;
   /** Replaces some of the ports. */
   readonly change?: (ports: Ports) => Partial<Ports>;
@@ -48,12 +48,18 @@ function acceptedOf(id: string): AcceptedEvent {
 
 /** One request to a process of its own. */
 function publish(world: SimulatedWorld, request: Request): Promise<readonly PublishOutcome[]> {
-  const { ids, keys, topicSeconds = HOUR, fate = 'stores', step = () => world.pause(1) } = request;
+  const {
+    ids,
+    keys,
+    topicSeconds = HOUR,
+    ending = 'stores',
+    step = () => world.pause(1),
+  } = request;
   const send: Send = async (events) => {
     await step();
     // A sender only throws if it has sent nothing.
     const sentStep = () => step().catch(() => undefined);
-    const [outcomes] = await Promise.all([world.produce(events, fate), sentStep()]);
+    const [outcomes] = await Promise.all([world.produce(events, ending), sentStep()]);
     await sentStep();
     return outcomes;
   };
@@ -134,7 +140,12 @@ describe.each([
   ['ids', byId, ['a1', 'a2', 'b1', 'a2', 'a3', 'c1']],
   ['keys', withOwnKeys, ['a1!', 'a1', 'a2', 'b1', 'a2', 'b1!', 'a3', 'c1']],
 ])('a publisher of events with %s that stops at any step', (_names, requestOf, ids) => {
-  const fates: readonly Fate[] = ['stores', 'is slow', 'stores a part, and times out', 'refuses'];
+  const endings: readonly Ending[] = [
+    'stores',
+    'is slow',
+    'stores a part, and times out',
+    'refuses',
+  ];
 
   /** Stops a batch with an old event at each of its steps, and repeats it at once. */
   async function faultsOfStops(
@@ -142,12 +153,12 @@ describe.each([
     change?: Request['change'],
   ): Promise<readonly string[]> {
     const faults: string[] = [];
-    for (const fate of fates) {
+    for (const ending of endings) {
       for (let last = 1; ; last += 1) {
         const world = new SimulatedWorld();
         await answer(world, requestOf(['a1']));
         const { step, stopped } = stoppingAt(world, last, forMs);
-        void publish(world, { ...requestOf(ids), fate, step }).catch((error: unknown) => {
+        void publish(world, { ...requestOf(ids), ending, step }).catch((error: unknown) => {
           if (!(error instanceof RepeatUndecided)) throw error;
         });
         let retry: Promise<readonly PublishOutcome[]> | undefined;
@@ -226,12 +237,12 @@ describe.each([
         await world.pause(pick(0, 0, 5, 300));
         if (isFaulty && random() < 0.03) throw new LogOverloaded('A port fails.');
       };
-      const fate = isFaulty
-        ? pick<Fate>('stores', 'is slow', 'stores a part, and times out', 'refuses')
+      const ending = isFaulty
+        ? pick<Ending>('stores', 'is slow', 'stores a part, and times out', 'refuses')
         : 'stores';
       const outcomes = await Promise.race([
         life.stopped,
-        publish(world, { ...requestOf(ids), fate, step }).catch((error: unknown) => {
+        publish(world, { ...requestOf(ids), ending, step }).catch((error: unknown) => {
           if (!(error instanceof LogOverloaded || error instanceof RepeatUndecided)) throw error;
         }),
       ]);
@@ -266,7 +277,7 @@ describe('a repeat', () => {
   beforeEach(() => void (world = new SimulatedWorld()));
 
   it('within a batch shares the position or the error of its original', async () => {
-    const errors = await answer(world, { ids: ['a1', 'a1'], fate: 'refuses' });
+    const errors = await answer(world, { ids: ['a1', 'a1'], ending: 'refuses' });
     expect(errors).toEqual([expect.any(LogDiskFull), expect.any(LogDiskFull)]);
     const [first, second] = await answer(world, { ids: ['a1', 'a1'] });
     expect(first).not.toHaveProperty('duplicate');
@@ -274,7 +285,7 @@ describe('a repeat', () => {
   });
 
   it.each<[string, Partial<Request>]>([
-    ['Kafka has refused', { fate: 'refuses' }],
+    ['Kafka has refused', { ending: 'refuses' }],
     [
       'was never sent',
       { change: () => ({ send: () => Promise.reject(new LogOverloaded('Full.')) }) },
@@ -322,7 +333,7 @@ describe('a repeat', () => {
   });
 
   it('with other content is refused only if the first request was stored', async () => {
-    await answer(world, { ids: ['a1'], keys: key('k', 'one'), fate: 'refuses' });
+    await answer(world, { ids: ['a1'], keys: key('k', 'one'), ending: 'refuses' });
     await answer(world, { ids: ['a2'], keys: key('k', 'two') });
     await expect(answer(world, { ids: ['a3'], keys: key('k', 'one') })).rejects.toThrow(
       IdempotencyKeyReused,
@@ -355,8 +366,10 @@ describe('a repeat', () => {
 
   it('that stays undecided holds back only the later events of its partition', async () => {
     const ids = ['a0', 'a1', 'a2', 'b1', 'c1', 'd1', 'e1'];
-    const places = (await answer(new SimulatedWorld(), withOwnKeys(ids))) as Position[];
-    const isHeld = places.map(({ partition }, at) => at > 0 && partition === places[1]!.partition);
+    const positions = (await answer(new SimulatedWorld(), withOwnKeys(ids))) as Position[];
+    const isHeld = positions.map(
+      ({ partition }, at) => at > 0 && partition === positions[1]!.partition,
+    );
     expect(isHeld.slice(1)).toContain(false);
     void publish(world, { ...withOwnKeys(['a1']), step: stoppingAt(world, 2).step });
     await world.run();

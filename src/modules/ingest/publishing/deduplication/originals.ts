@@ -1,19 +1,23 @@
 import { groupBy } from '#lib/collections/group-by.js';
-import type { Identity, Original, Place } from '../../domain/deduplication.js';
+import type { Identity, Original, StoredPosition } from '../../domain/deduplication.js';
 import type { ReservationStore, HeldReservation, SearchRange, TopicLog } from './ports.js';
 import { LEASE_MS, markOf } from './reservation-terms.js';
 
 /** A living publisher has mostly saved its stored offsets by then, which spares the search. */
 const SEARCH_AFTER_MS = 250;
 
-const rangeOf = ({ place, partition, fromOffset }: HeldReservation): Omit<SearchRange, 'ageMs'> =>
-  place === undefined
+const rangeOf = ({
+  position,
+  partition,
+  fromOffset,
+}: HeldReservation): Omit<SearchRange, 'ageMs'> =>
+  position === undefined
     ? { partition, from: fromOffset }
-    : { partition: place.partition, from: place.offset, to: place.offset + 1 };
+    : { partition: position.partition, from: position.offset, to: position.offset + 1 };
 
 /** Whether the reservation's holder can still store the event. */
-const isLeased = ({ place, ageMs }: HeldReservation): boolean =>
-  place === undefined && ageMs < LEASE_MS;
+const isLeased = ({ position, ageMs }: HeldReservation): boolean =>
+  position === undefined && ageMs < LEASE_MS;
 
 /** Finds out for one request which of its events other requests have stored. */
 export class Originals {
@@ -66,17 +70,17 @@ export class Originals {
     return { held: await this.store.find([...wanted.keys()]), isInWindow };
   }
 
-  private note(places: ReadonlyMap<HeldReservation, Place>): void {
-    for (const [{ key, eventId, fingerprint }, place] of places)
-      this.found.set(key, { ...place, eventId, fingerprint });
+  private note(positions: ReadonlyMap<HeldReservation, StoredPosition>): void {
+    for (const [{ key, eventId, fingerprint }, position] of positions)
+      this.found.set(key, { ...position, eventId, fingerprint });
   }
 
   private async locate(
     reservations: readonly HeldReservation[],
-  ): Promise<ReadonlyMap<HeldReservation, Place>> {
-    const places = await this.confirmed(reservations);
+  ): Promise<ReadonlyMap<HeldReservation, StoredPosition>> {
+    const positions = await this.confirmed(reservations);
     const doubtful = reservations.filter(
-      (reservation) => !places.has(reservation) && this.isSearchDue(reservation),
+      (reservation) => !positions.has(reservation) && this.isSearchDue(reservation),
     );
     for (const group of groupBy(doubtful, (reservation) =>
       JSON.stringify(rangeOf(reservation)),
@@ -85,12 +89,12 @@ export class Originals {
       const ageMs = Math.min(...group.map((reservation) => reservation.ageMs));
       const records = await this.log.search({ ...rangeOf(group[0]!), ageMs }, new Set(marks));
       marks.forEach((mark, at) => {
-        const place = records.get(mark);
-        if (place === undefined) this.searched.add(mark);
-        else places.set(group[at]!, place);
+        const position = records.get(mark);
+        if (position === undefined) this.searched.add(mark);
+        else positions.set(group[at]!, position);
       });
     }
-    return places;
+    return positions;
   }
 
   /**
@@ -98,18 +102,18 @@ export class Originals {
    */
   private async confirmed(
     reservations: readonly HeldReservation[],
-  ): Promise<Map<HeldReservation, Place>> {
-    const places = new Map<HeldReservation, Place>();
+  ): Promise<Map<HeldReservation, StoredPosition>> {
+    const positions = new Map<HeldReservation, StoredPosition>();
     const intactUntil = new Map<string, number>();
     for (const reservation of reservations) {
-      if (reservation.place === undefined) continue;
-      const { partition, offset, leaderEpoch } = reservation.place;
+      if (reservation.position === undefined) continue;
+      const { partition, offset, leaderEpoch } = reservation.position;
       const epoch = `${partition}/${leaderEpoch}`;
       const end = intactUntil.get(epoch) ?? (await this.log.intactUntil(partition, leaderEpoch));
       intactUntil.set(epoch, end);
-      if (offset < end) places.set(reservation, reservation.place);
+      if (offset < end) positions.set(reservation, reservation.position);
     }
-    return places;
+    return positions;
   }
 
   private isSearchDue(reservation: HeldReservation): boolean {

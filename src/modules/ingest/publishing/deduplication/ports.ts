@@ -1,4 +1,4 @@
-import type { Identity, Place } from '../../domain/deduplication.js';
+import type { Identity, StoredPosition } from '../../domain/deduplication.js';
 
 /** The right to store the event with an identity, and where to look for it if its publisher dies. */
 export interface Reservation {
@@ -25,14 +25,14 @@ export interface HeldReservation extends ReservationId, Omit<Reservation, 'ident
   /** By the store's clock. */
   readonly ageMs: number;
   /** From the stored offsets of its attempt. Undefined: only the log can tell. */
-  readonly place: Place | undefined;
+  readonly position: StoredPosition | undefined;
 }
 
 /** Where an attempt has stored its events. */
 export interface StoredOffsets {
   readonly attempt: string;
   /** By the index in the request. Undefined: not stored, or unknown. */
-  readonly places: readonly (Place | undefined)[];
+  readonly positions: readonly (StoredPosition | undefined)[];
   /** The longest window of the attempt's reservations. */
   readonly windowSeconds: number;
 }
@@ -59,7 +59,7 @@ export interface ReservationStore {
 }
 
 /** A recent end of a partition, and a recent epoch of its leader. */
-export type PartitionEnd = Omit<Place, 'partition'>;
+export type PartitionEnd = Omit<StoredPosition, 'partition'>;
 
 /** A range of a partition. Without `to`, it reaches the present end. */
 export interface SearchRange {
@@ -80,5 +80,8 @@ export interface TopicLog {
   /**
    * Finds the records whose reservation header has one of the values. It skips what it cannot read.
    */
-  search(range: SearchRange, marks: ReadonlySet<string>): Promise<ReadonlyMap<string, Place>>;
+  search(
+    range: SearchRange,
+    marks: ReadonlySet<string>,
+  ): Promise<ReadonlyMap<string, StoredPosition>>;
 }

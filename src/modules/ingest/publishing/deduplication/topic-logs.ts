@@ -9,7 +9,7 @@ import type { Holder } from '#lib/quota/quota.js';
 import { Quotas } from '#lib/quota/quotas.js';
 import { CLOCK, type Clock } from '#lib/time/clock.js';
 import type { TopicState } from '#model/topics/topic-state.js';
-import type { Place } from '../../domain/deduplication.js';
+import type { StoredPosition } from '../../domain/deduplication.js';
 import type { PartitionEnd, SearchRange, TopicLog } from './ports.js';
 import { RESERVATION_HEADER } from './reservation-terms.js';
 
@@ -116,9 +116,9 @@ export class TopicLogs {
     range: SearchRange,
     marks: ReadonlySet<string>,
     timeUp: AbortSignal,
-  ): Promise<ReadonlyMap<string, Place>> {
+  ): Promise<ReadonlyMap<string, StoredPosition>> {
     const scan = new BoundedScan(this.log, topic, await this.readablePart(topic.name, range));
-    const found = new Map<string, Place>();
+    const found = new Map<string, StoredPosition>();
     const latest = this.clock.now().getTime() - range.ageMs + LATER_BY_MS;
     let laterRecords = 0;
     try {

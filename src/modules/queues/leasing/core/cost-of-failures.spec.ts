@@ -25,7 +25,7 @@ class Queue implements DelayKeeper {
       subscriptionUid: 'u',
       topicId: 't',
       ordered: () => false,
-      schedule: () => ({ pausesMs: [], jitter: 0 }),
+      schedule: () => ({ backoffsMs: [], jitter: 0 }),
       budget: new PendingBudget(maxPending).share(),
       limits: defaultLaneLimits,
       summarise: () => ({ messageId: 'm', eventId: 'e', source: 's', type: 't', key: null }),
@@ -51,17 +51,17 @@ class Queue implements DelayKeeper {
     return delivery;
   }
 
-  nack(delivery: QueueDelivery, pauseMs = 0): void {
+  nack(delivery: QueueDelivery, backoffMs = 0): void {
     this.lane.withdraw(delivery);
     delivery.noteEnd('nack');
-    this.lane.retryAfter(delivery, pauseMs, this.now, FAULT);
+    this.lane.retryAfter(delivery, backoffMs, this.now, FAULT);
   }
 
   /** Publishes messages, and lets each fail once. @returns the rows that this writes */
-  failNew(count: number, pauseMs: number): string[] {
+  failNew(count: number, backoffMs: number): string[] {
     this.publish(count);
     for (const each of Array.from({ length: count }, () => this.receive()))
-      this.nack(each, pauseMs);
+      this.nack(each, backoffMs);
     return this.save();
   }
 

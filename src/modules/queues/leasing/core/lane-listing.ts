@@ -1,20 +1,20 @@
 /** The part of a queue's list that only a lane's memory knows. Pure. */
 import type { StoredRun } from '#engine/core/checkpoint.js';
-import { spans, type StoredFloods } from '#engine/core/floods/flood.js';
+import { spans, type StoredOverflow } from '#engine/core/overflow/overflow-range.js';
 import type { DebugInfo } from '#model/deliveries/delivery-shapes.js';
 import type { DeliveryStatus } from '#model/deliveries/delivery-status.js';
 import type { ListQuestion, ListState } from '#model/deliveries/lease-shapes.js';
 import { recordTime } from '#model/events/record-time.js';
+import { hasFailed, type LaneJobState } from './job-counts.js';
 import type { LeasingLane } from './leasing-lane.js';
 import type { LiveStatus } from './live-status.js';
-import { hasFailed, type MessageState } from './message-counts.js';
 import { ofQueue, type QueueDelivery } from './queue-delivery.js';
 
 /** The offsets in `others` of all lanes together. They must fit into one reply. */
 const MOST_OTHERS = 80_000;
 
 /** A message whose state is known from memory or from its row. */
-export interface KnownMessage {
+export interface KnownJob {
   readonly topicId: string;
   readonly offset: number;
   readonly rowHasRecord: boolean;
@@ -29,16 +29,16 @@ export interface KnownMessage {
 export interface LaneListing {
   readonly partition: number;
   /** The first messages in the wanted state, ascending. */
-  readonly known: readonly KnownMessage[];
+  readonly known: readonly KnownJob[];
   /** Offsets in other states, which a row or the log could suggest for this one. */
   readonly others: readonly number[];
   /** For `completed`, the log is read back from here. For `waiting`, the unread part starts here. */
   readonly edge: number;
-  readonly floods?: StoredFloods;
+  readonly overflow?: StoredOverflow;
 }
 
 /** The status of a job in memory. @param counted from `LeasingLane.stateOf` */
-export function liveStatusOf(delivery: QueueDelivery, counted: MessageState): LiveStatus {
+export function liveStatusOf(delivery: QueueDelivery, counted: LaneJobState): LiveStatus {
   const { due, lease } = delivery;
   const attempts = delivery.attempts + (counted === 'leased' ? 1 : 0);
   const run = { attempts, startedAt: recordTime(delivery.startOf(attempts) ?? -1) };
@@ -49,23 +49,24 @@ export function liveStatusOf(delivery: QueueDelivery, counted: MessageState): Li
   return { state: delivery.state === 'blocked' ? 'parked' : 'due', ...run };
 }
 
-function knownOf(delivery: QueueDelivery, counted: MessageState): KnownMessage {
+function knownOf(delivery: QueueDelivery, counted: LaneJobState): KnownJob {
   const { topicId, offset, rowHasRecord, lease, endedLease } = delivery;
   const debug = { worker: (lease ?? endedLease?.id)?.worker };
   return { topicId, offset, rowHasRecord, debug, live: liveStatusOf(delivery, counted) };
 }
 
 /** Moves an offset down, past unfinished messages and floods that fill their whole range. */
-function passUnfinished(edge: number, descending: readonly number[], floods?: StoredFloods) {
-  const full = floods?.all.filter(
-    (each) => each.count >= each.until - each.from && !floods.except.some((at) => spans(each, at)),
+function passUnfinished(edge: number, descending: readonly number[], overflow?: StoredOverflow) {
+  const full = overflow?.all.filter(
+    (each) =>
+      each.count >= each.until - each.from && !overflow.except.some((at) => spans(each, at)),
   );
   for (let at = 0; ;) {
     for (; at < descending.length && descending[at]! >= edge - 1; at += 1)
       edge = Math.min(edge, descending[at]!);
-    const flood = full?.find((each) => spans(each, edge - 1));
-    if (flood === undefined) return edge;
-    edge = flood.from;
+    const overflowRange = full?.find((each) => spans(each, edge - 1));
+    if (overflowRange === undefined) return edge;
+    edge = overflowRange.from;
   }
 }
 
@@ -79,7 +80,7 @@ export function listLane(
   const last = after[partition] ?? -1;
   const wanted: QueueDelivery[] = [];
   let others: number[] = [];
-  for (const [delivery, counted] of lane.messageStates(now)) {
+  for (const [delivery, counted] of lane.jobStates(now)) {
     const { offset, rowState } = delivery;
     let own: ListState = counted === 'leased' ? 'running' : 'waiting';
     if (counted === 'delayed') own = hasFailed(delivery) ? 'retrying' : 'delayed';
@@ -88,17 +89,18 @@ export function listLane(
     else if (own === state) wanted.push(ofQueue(delivery));
     else if (rowState !== 'none' || offset >= unreadFrom) others.push(offset);
   }
-  const floods = state === 'waiting' || state === 'completed' ? lane.floods.toStored() : undefined;
+  const overflow =
+    state === 'waiting' || state === 'completed' ? lane.overflow.toStored() : undefined;
   let edge = unreadFrom;
   if (state === 'completed') {
     // A lane that went behind has dropped waiting messages, which only its position knows.
     const { until, except } = lane.position.settledOffsets();
     others = [...new Set([...others.filter((offset) => offset < until), ...except])];
     others.sort((one, other) => other - one);
-    edge = passUnfinished(Math.min(last, until), others, floods);
+    edge = passUnfinished(Math.min(last, until), others, overflow);
     others = others.filter((offset) => offset < edge);
   } else others = others.concat(lane.staleRows);
   wanted.sort((one, other) => one.offset - other.offset);
   const known = wanted.slice(0, count).map((each) => knownOf(each, lane.stateOf(each, now)!));
-  return { partition, known, others: others.slice(0, MOST_OTHERS / after.length), edge, floods };
+  return { partition, known, others: others.slice(0, MOST_OTHERS / after.length), edge, overflow };
 }

@@ -14,7 +14,7 @@ function laneOf(): LeasingLane {
     subscriptionUid: 'u',
     topicId: 't',
     ordered: () => true,
-    schedule: () => ({ pausesMs: [], jitter: 0 }),
+    schedule: () => ({ backoffsMs: [], jitter: 0 }),
     budget: new PendingBudget(100).share(),
     limits: defaultLaneLimits,
     summarise: () => ({ messageId: 'm', eventId: 'e', source: 's', type: 't', key: null }),

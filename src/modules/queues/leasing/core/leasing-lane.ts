@@ -12,8 +12,8 @@ import type { LaneKind, Offer } from '#engine/core/lane/lane-options.js';
 import { type GroupedEvent, isUnique } from '#engine/core/order-key.js';
 import type { AttemptFault } from '#model/deliveries/delivery-shapes.js';
 import type { AckResult } from '#model/deliveries/lease-shapes.js';
+import type { LaneJobState } from './job-counts.js';
 import { LeaseEnds } from './lease-ends.js';
-import type { MessageState } from './message-counts.js';
 import { ofQueue, QueueDelivery } from './queue-delivery.js';
 import { UniqueJobs } from './unique-jobs.js';
 import { YoungLeases } from './young-leases.js';
@@ -28,7 +28,7 @@ const queueKind: LaneKind = {
   hasDelays: true,
   mayCancel: true,
   isAlwaysOrdered: isUnique,
-  redrivesFollowPolicy: true,
+  manualRetriesFollowPolicy: true,
   keysWaitForCheckpoint: true,
   // A worker may have chosen the pause with its nack, so a new schedule must not change it.
   keepsDueTimes: true,
@@ -126,7 +126,7 @@ export class LeasingLane extends Lane {
   }
 
   /** The waiting and leased deliveries with the states that users see, in any order. */
-  *messageStates(now: number): IterableIterator<readonly [Delivery, MessageState]> {
+  *jobStates(now: number): IterableIterator<readonly [Delivery, LaneJobState]> {
     this.unique.collapse();
     for (const delivery of this.contents.deliveries) {
       const state = this.stateOf(delivery, now);
@@ -135,8 +135,8 @@ export class LeasingLane extends Lane {
   }
 
   /** Undefined: the delivery is ending, or its row still stands for it. */
-  stateOf({ state, due, pause }: Delivery, now: number): MessageState | undefined {
-    const isDue = (due ?? 0) <= (pause === null ? now : this.retryClock(now));
+  stateOf({ state, due, backoff }: Delivery, now: number): LaneJobState | undefined {
+    const isDue = (due ?? 0) <= (backoff === null ? now : this.retryClock(now));
     if (state === 'in-flight') return 'leased';
     if (state === 'blocked' || state === 'deferring') return isDue ? 'blocked' : 'delayed';
     if (state === 'retrying') return isDue ? 'ready' : 'delayed';
@@ -312,14 +312,14 @@ export class LeasingLane extends Lane {
   /**
    * Returns a taken delivery to the lane without counting an attempt: for example, its worker
    * released it, or its record could not be loaded. It keeps its place, unless it is a retry.
-   * @param pauseMs how long it waits after `due` if it has a row
+   * @param backoffMs how long it waits after `due` if it has a row
    */
-  putBack(delivery: QueueDelivery, due: number, pauseMs = 0): void {
+  putBack(delivery: QueueDelivery, due: number, backoffMs = 0): void {
     if (delivery.state !== 'in-flight') return;
     delivery.clearDue();
-    delivery.pause = null;
+    delivery.backoff = null;
     this.limits.stop(delivery, true);
-    this.outcomes.putBack(delivery, due + pauseMs, pauseMs === 0 && !delivery.isRetry);
+    this.outcomes.putBack(delivery, due + backoffMs, backoffMs === 0 && !delivery.isRetry);
     this.unique.entered(delivery);
     this.rows.update(delivery);
   }
@@ -327,14 +327,14 @@ export class LeasingLane extends Lane {
   /** Lets the event wait for `pauseMs`. @param counts whether it uses up an attempt */
   retryAfter(
     delivery: QueueDelivery,
-    pauseMs: number,
+    backoffMs: number,
     now: number,
     error: AttemptFault,
     counts = true,
   ): void {
-    const due = this.retryClock(now) + pauseMs;
+    const due = this.retryClock(now) + backoffMs;
     // The store recalls a row without attempts from `since` on, so an earlier time would spin.
-    const since = counts ? due - pauseMs : due;
+    const since = counts ? due - backoffMs : due;
     this.outcomes.retry(delivery, { since, notBefore: null, due }, error, counts);
     if (!counts) this.unique.entered(delivery);
   }
@@ -358,7 +358,7 @@ export class LeasingLane extends Lane {
    */
   waitsInLog({ topicId, offset }: Position, liveOffset: number, event?: GroupedEvent): boolean {
     if (topicId !== this.options.topicId) return false;
-    return (event && this.floods.has(event)) || !this.contents.isSettled(offset, liveOffset);
+    return (event && this.overflow.has(event)) || !this.contents.isSettled(offset, liveOffset);
   }
 
   /** Like `settleUnread`, with the fate `cancelled`. */
@@ -383,7 +383,7 @@ export class LeasingLane extends Lane {
     });
     delivery.acknowledge();
     this.acknowledged.add(delivery);
-    this.floods.exclude(offset, event);
+    this.overflow.exclude(offset, event);
     this.contents.deliveries.add(delivery);
     this.rows.keep(delivery);
     return delivery;

@@ -1,12 +1,12 @@
 import type { EndedLease, LeaseId, PendingRecord, PendingWrite } from '#engine/core/checkpoint.js';
 import { Delivery } from '#engine/core/delivery.js';
-import { placeOf } from '#engine/core/failure-cause.js';
+import { throwSiteOf } from '#engine/core/failure-cause.js';
 import type { AttemptFault, DebugInfo } from '#model/deliveries/delivery-shapes.js';
 import type { RetryOptions } from '#model/events/retry-options.js';
 import type { Failure } from './failures.js';
 
 /** This id sorts after every real lease, so an old receipt cannot acknowledge a redriven event. */
-const REDRIVEN: LeaseId = { seek: 0, ownerEpoch: Infinity, number: 0 };
+const MANUAL_RETRY: LeaseId = { seek: 0, ownerEpoch: Infinity, number: 0 };
 
 /** The leases of a lane that end at one time. */
 export interface LeaseGroup {
@@ -40,7 +40,7 @@ export class QueueDelivery extends Delivery {
   /** The worker and the stack of the attempt that made it a dead letter. */
   debug: DebugInfo | undefined = undefined;
   /** Where a worker has thrown an error. It counts while that is the delivery's error. */
-  private thrown: { readonly error: AttemptFault; readonly place?: string } | undefined = undefined;
+  private thrown: { readonly error: AttemptFault; readonly frame?: string } | undefined = undefined;
   /** Since when its workers have had no handler for it, in Unix milliseconds. */
   unhandledSince: number | undefined = undefined;
   /** The lease's entry in `LeaseEnds`. */
@@ -62,8 +62,8 @@ export class QueueDelivery extends Delivery {
   }
 
   /** Notes the place of a failure. A retry does not keep the whole stack, which is large. */
-  notePlace({ error, stack }: Failure): void {
-    this.thrown = stack ? { error, place: placeOf(stack, error.message) } : undefined;
+  noteFrame({ error, stack }: Failure): void {
+    this.thrown = stack ? { error, frame: throwSiteOf(stack, error.message) } : undefined;
   }
 
   /** The fields about leases for the delivery's pending record. */
@@ -75,7 +75,7 @@ export class QueueDelivery extends Delivery {
       firstDeliveredAt: this.firstDeliveredAt ?? undefined,
       endedLease: ended ? { ...ended, id: this.toStore(ended.id) } : undefined,
       progress: this.progress,
-      place: this.thrown?.error === this.error ? this.thrown?.place : undefined,
+      frame: this.thrown?.error === this.error ? this.thrown?.frame : undefined,
       debug: this.state === 'dead-lettering' ? this.debug : undefined,
     };
   }
@@ -131,7 +131,7 @@ export class QueueDelivery extends Delivery {
     this.lease = id;
     this.lastLease = id;
     this.endedLease = null;
-    this.pause = null;
+    this.backoff = null;
     this.reschedule(until, since);
   }
 
@@ -159,7 +159,7 @@ export class QueueDelivery extends Delivery {
 
   /** A user wants the event again, so no earlier receipt counts. */
   voidReceipts(): void {
-    this.lastLease = REDRIVEN;
+    this.lastLease = MANUAL_RETRY;
     this.endedLease = null;
   }
 }

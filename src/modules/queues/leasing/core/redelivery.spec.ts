@@ -1,7 +1,7 @@
 import { backoffOf, isLastAttempt, type RedeliveryRules, comesAlone } from './redelivery.js';
 
-const rules = (maxDeliveries: number, pausesMs = [1_000, 5_000]) => ({
-  schedule: { pausesMs, jitter: 0.2 },
+const rules = (maxDeliveries: number, backoffsMs = [1_000, 5_000]) => ({
+  schedule: { backoffsMs, jitter: 0.2 },
   maxDeliveries,
 });
 
@@ -12,8 +12,8 @@ function backoffAfter(queue: RedeliveryRules, failed: number, random: number) {
 
 describe('the backoff of a queue', () => {
   it('repeats its last pause until the deliveries are used up', () => {
-    const pauses = [1, 2, 3, 4].map((failed) => backoffAfter(rules(4), failed, 0));
-    expect(pauses).toEqual([1_000, 5_000, 5_000, undefined]);
+    const backoffs = [1, 2, 3, 4].map((failed) => backoffAfter(rules(4), failed, 0));
+    expect(backoffs).toEqual([1_000, 5_000, 5_000, undefined]);
   });
 
   it('never ends without a limit', () => {
@@ -43,10 +43,10 @@ describe("a job's own backoff", () => {
   it.each([
     [undefined, [2_000, 3_000, 3_000]],
     [true, [2_000, 5_000, 5_000]],
-  ] as const)("replaces the queue's, or only lengthens it (capped: %s)", (isCapped, pauses) => {
+  ] as const)("replaces the queue's, or only lengthens it (capped: %s)", (isCapped, backoffs) => {
     const job = { expiredLeases: 0, retry: { backoffSeconds: [2, 3], isCapped } };
     expect([0, 1, 2].map((attempts) => backoffOf({ ...job, attempts }, rules(9), 0))).toEqual(
-      pauses,
+      backoffs,
     );
   });
 });

@@ -18,28 +18,29 @@ export interface RedeliveryRules {
 /** One expired lease is no sign of a bad message: every killed worker causes one. */
 const EXPIRIES_BEFORE_ALONE = 2;
 
-type Message = Pick<QueueDelivery, 'attempts' | 'expiredLeases'> &
+type Job = Pick<QueueDelivery, 'attempts' | 'expiredLeases'> &
   Partial<Pick<QueueDelivery, 'retry'>>;
 
 /** Whether a failure of its running or next attempt makes a message a dead letter. */
-export const isLastAttempt = ({ attempts, retry }: Message, rules: RedeliveryRules): boolean =>
+export const isLastAttempt = ({ attempts, retry }: Job, rules: RedeliveryRules): boolean =>
   attempts + 1 >= maxAttemptsOf(retry, rules.maxDeliveries);
 
 /** Whether the loss of its running or next lease reaches a message's limit. */
-export const isLastLease = (message: Message, rules: RedeliveryRules): boolean =>
+export const isLastLease = (job: Job, rules: RedeliveryRules): boolean =>
   rules.maxLostLeases === undefined
-    ? isLastAttempt(message, rules)
-    : message.expiredLeases + 1 >= rules.maxLostLeases;
+    ? isLastAttempt(job, rules)
+    : job.expiredLeases + 1 >= rules.maxLostLeases;
 
 /** The pause after a message's running attempt, in milliseconds. @param random 0 to 1 */
 export function backoffOf(
-  { attempts, retry }: Message,
-  { schedule: { pausesMs, jitter } }: RedeliveryRules,
+  { attempts, retry }: Job,
+  { schedule: { backoffsMs, jitter } }: RedeliveryRules,
   random: number,
 ): number {
-  const pauseIn = (pauses: readonly number[]): number => pauses[attempts] ?? pauses.at(-1) ?? 0;
-  const ofQueue = pauseIn(pausesMs);
-  const wanted = retry?.backoffSeconds ? pauseIn(retry.backoffSeconds) * 1_000 : ofQueue;
+  const backoffIn = (backoffs: readonly number[]): number =>
+    backoffs[attempts] ?? backoffs.at(-1) ?? 0;
+  const ofQueue = backoffIn(backoffsMs);
+  const wanted = retry?.backoffSeconds ? backoffIn(retry.backoffSeconds) * 1_000 : ofQueue;
   return Math.round(Math.max(wanted, retry?.isCapped ? ofQueue : 0) * (1 + jitter * random));
 }
 
@@ -47,12 +48,12 @@ export function backoffOf(
  * Whether a message is suspected of crashing workers, and so gets a response to itself. On its last
  * lease one expiry is enough, because a second crash would make it a dead letter.
  */
-export const comesAlone = (message: Message, rules: RedeliveryRules): boolean =>
-  message.expiredLeases >= (isLastLease(message, rules) ? 1 : EXPIRIES_BEFORE_ALONE);
+export const comesAlone = (job: Job, rules: RedeliveryRules): boolean =>
+  job.expiredLeases >= (isLastLease(job, rules) ? 1 : EXPIRIES_BEFORE_ALONE);
 
 /**
  * Whether a message may wait in a worker, and others behind it. A crash there costs each of them a
  * lease. So it must have one to spare, and must not have been in a crash before.
  */
-export const mayPrefetch = (message: Message, rules: RedeliveryRules): boolean =>
-  rules.allowsPrefetch === true && message.expiredLeases === 0 && !isLastLease(message, rules);
+export const mayPrefetch = (job: Job, rules: RedeliveryRules): boolean =>
+  rules.allowsPrefetch === true && job.expiredLeases === 0 && !isLastLease(job, rules);

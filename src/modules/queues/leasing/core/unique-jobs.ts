@@ -75,7 +75,7 @@ export class UniqueJobs implements LaneRule {
     if (this.unchecked.size === 0) return;
     const gathering = this.gatherings.get(recordKey);
     if (gathering?.isDue) gathering.until ??= offset;
-    if ((this.readSinceCollapse += 1) >= this.options.limits.floodWindow / 2) this.collapse();
+    if ((this.readSinceCollapse += 1) >= this.options.limits.overflowWindow / 2) this.collapse();
   }
 
   /** Call it before a job is chosen or counted, and before each checkpoint. */

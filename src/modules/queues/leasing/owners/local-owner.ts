@@ -16,7 +16,7 @@ import type {
   Demand,
   Hold,
   JobPosition,
-  LeasedMessage,
+  LeasedJob,
   LeasedOffsets,
   ListQuestion,
   OwnerStatus,
@@ -27,12 +27,12 @@ import { TransformFailed } from '#model/events/transform/transform.errors.js';
 import { transformFailureOf } from '#model/events/transform/transform.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import {
-  leasedMessages,
+  leasedJobs,
   MAX_RESPONSE_BYTES,
-  messagesOfRun,
-  peekedMessage,
-  type LeasedMessages,
-} from '../../domain/message-list.js';
+  jobsOfRun,
+  peekedJob,
+  type LeasedJobs,
+} from '../../domain/leased-jobs.js';
 import { ResultsNotSaved } from '../../domain/queues.errors.js';
 import type { Receipts } from '../../domain/receipt.js';
 import type { LaneListing } from '../core/lane-listing.js';
@@ -95,33 +95,33 @@ export class LocalOwner implements Owner {
   }
 
   /** Like `receive`, for a worker of this process while the queue has further owners. */
-  async receiveHere(demand: Demand, signal?: AbortSignal): Promise<LeasedMessages> {
-    const messages = await this.receive(demand, signal);
-    if (messages.count === 0) return messages;
+  async receiveHere(demand: Demand, signal?: AbortSignal): Promise<LeasedJobs> {
+    const jobs = await this.receive(demand, signal);
+    if (jobs.count === 0) return jobs;
     this.refillsUntil = performance.now() + REFILL_MS;
     if (!this.isReady) this.keepsUntil = performance.now() + KEEP_MS;
-    return messages;
+    return jobs;
   }
 
   /** Leases messages. May return none before the demand's time is over. @throws ResultsNotSaved */
-  async receive(demand: Demand, signal?: AbortSignal): Promise<LeasedMessages> {
+  async receive(demand: Demand, signal?: AbortSignal): Promise<LeasedJobs> {
     const runs = await this.leaseRuns(demand, signal);
-    const messages = leasedMessages(this.subscriber.state, runs, this.receipts, demand.maxBytes);
+    const jobs = leasedJobs(this.subscriber.state, runs, this.receipts, demand.maxBytes);
     // The engine counted record bytes, but their JSON is longer. Release messages that do not fit.
-    const { surplus, count } = messages;
+    const { surplus, count } = jobs;
     if (surplus.length > 0) await this.subscriber.settle(surplus, { verb: 'release' });
     this.counter.inc({ verb: 'receive' }, count);
     this.spans?.received(this.subscriber.state, runs, count);
-    return messages;
+    return jobs;
   }
 
   /** Like `receive`, for another module. @throws ResultsNotSaved */
-  async lease(demand: Demand): Promise<readonly LeasedMessage[]> {
+  async lease(demand: Demand): Promise<readonly LeasedJob[]> {
     const runs = await this.leaseRuns({ ...demand, failsByExpiry: true });
-    const messages = runs.flatMap((run) => messagesOfRun(this.queue.uid, run, this.receipts));
-    this.counter.inc({ verb: 'receive' }, messages.length);
-    this.spans?.received(this.queue, runs, messages.length);
-    return messages;
+    const jobs = runs.flatMap((run) => jobsOfRun(this.queue.uid, run, this.receipts));
+    this.counter.inc({ verb: 'receive' }, jobs.length);
+    this.spans?.received(this.queue, runs, jobs.length);
+    return jobs;
   }
 
   async watch(waitMs = WATCH_MS): Promise<boolean> {
@@ -157,22 +157,22 @@ export class LocalOwner implements Owner {
     return results;
   }
 
-  cancel(message: Cancellation): Promise<CancelResult> {
-    return this.subscriber.cancellations.apply(message);
+  cancel(job: Cancellation): Promise<CancelResult> {
+    return this.subscriber.cancellations.apply(job);
   }
 
   /** The JSON of each message that waits for a worker. @throws OwnerUnavailable */
   peek(limit: number): Promise<string[]> {
     return this.unlessMoved(async () => {
-      const messages: string[] = [];
+      const jobs: string[] = [];
       let bytes = 0;
       for await (const event of this.subscriber.peek()) {
-        const message = peekedMessage(this.queue, this.shaped(event), event.partition);
-        bytes += Buffer.byteLength(message);
-        if (bytes > MAX_RESPONSE_BYTES && messages.length > 0) break;
-        if (messages.push(message) === limit) break;
+        const job = peekedJob(this.queue, this.shaped(event), event.partition);
+        bytes += Buffer.byteLength(job);
+        if (bytes > MAX_RESPONSE_BYTES && jobs.length > 0) break;
+        if (jobs.push(job) === limit) break;
       }
-      return messages;
+      return jobs;
     });
   }
 

@@ -20,7 +20,7 @@ import type {
   SettleResult,
   QueueCounts,
 } from '#model/deliveries/lease-shapes.js';
-import { noMessages, type LeasedMessages } from '../../domain/message-list.js';
+import { noJobs, type LeasedJobs } from '../../domain/leased-jobs.js';
 import { Receipts } from '../../domain/receipt.js';
 import { PullDelivery } from '../runtime/pull-delivery.js';
 import type { PullSubscriber } from '../runtime/pull-subscriber.js';
@@ -31,7 +31,7 @@ import { QueueSpans } from './queue-spans.js';
 const VERBS = ['receive', 'ack', 'nack', 'release', 'extend', 'reject'];
 
 /** Leased messages on their way from the owner. */
-export interface SentMessages extends Omit<LeasedMessages, 'list'> {
+export interface SentJobs extends Omit<LeasedJobs, 'list'> {
   readonly text: string;
 }
 
@@ -132,21 +132,21 @@ export class QueueOwners implements OnModuleDestroy {
     demand: Demand,
     signal: AbortSignal,
     checkAccess: () => void,
-  ): Promise<LeasedMessages> {
+  ): Promise<LeasedJobs> {
     const sole = this.sole(queueUid);
     if (sole !== undefined) {
-      const messages = await sole.receive(demand, signal);
-      if (messages.count > 0 || !demand.isShortPoll || this.sole(queueUid)) return messages;
+      const jobs = await sole.receive(demand, signal);
+      if (jobs.count > 0 || !demand.isShortPoll || this.sole(queueUid)) return jobs;
     }
     const atOnce = { ...demand, waitMs: 0 };
     const lease = async (owner: LocalOwner | RemoteOwner, hasChoice: () => boolean) => {
       checkAccess();
-      const messages = await ('send' in owner
+      const jobs = await ('send' in owner
         ? this.fetch(queueUid, owner, atOnce, hasChoice)
         : owner.receiveHere(atOnce, signal));
-      return messages.count > 0 ? messages : undefined;
+      return jobs.count > 0 ? jobs : undefined;
     };
-    return (await this.of(queueUid).polls.take(demand, lease, signal)) ?? noMessages();
+    return (await this.of(queueUid).polls.take(demand, lease, signal)) ?? noJobs();
   }
 
   /** Releases messages that reached no worker, without using up an attempt. Never rejects. */
@@ -174,13 +174,13 @@ export class QueueOwners implements OnModuleDestroy {
     owner: RemoteOwner,
     demand: Demand,
     hasChoice: () => boolean,
-  ): Promise<LeasedMessages> {
-    const { text, ...messages } = await owner.send<SentMessages>(
+  ): Promise<LeasedJobs> {
+    const { text, ...jobs } = await owner.send<SentJobs>(
       { name: 'receive', demand },
       { hasChoice, release: (late) => this.release(queueUid, late.leases) },
     );
     const list = new JsonWriter();
     list.text(text);
-    return { ...messages, list };
+    return { ...jobs, list };
   }
 }

@@ -22,33 +22,33 @@ export class Cancellations {
   ) {}
 
   /** Cancels a message, and waits until that is saved. @throws an error of the store or the log */
-  apply(message: Cancellation): Promise<CancelResult> {
-    return this.queue.lanes.keepAwake(() => this.cancel(message));
+  apply(job: Cancellation): Promise<CancelResult> {
+    return this.queue.lanes.keepAwake(() => this.cancel(job));
   }
 
-  private async cancel(message: Cancellation): Promise<CancelResult> {
+  private async cancel(job: Cancellation): Promise<CancelResult> {
     // The reader notices only a truncation of what it has read. The offset may then get a new event.
-    this.queue.lanes.resume(message.partition);
-    const { uniqueOrderKey } = message;
+    this.queue.lanes.resume(job.partition);
+    const { uniqueOrderKey } = job;
     // Otherwise a duplicate would run in its place, unless the two happen to be merged already.
     if (uniqueOrderKey !== undefined) await this.reading.readAll();
-    const leases = this.queue.lanes.wake(message.partition);
+    const leases = this.queue.lanes.wake(job.partition);
     if (leases && uniqueOrderKey !== undefined)
       if (!(await this.duplicates.mergeKey(leases, uniqueOrderKey))) return 'not-saved';
-    const event = leases && (await this.groupsOf(leases, message));
+    const event = leases && (await this.groupsOf(leases, job));
     if (leases?.policy().hasOutcomes)
-      for (const each of [...setAsideCopiesOf(leases, message), message])
+      for (const each of [...setAsideCopiesOf(leases, job), job])
         await leases.results.loadJob(each);
-    if (leases === undefined || !this.owns(leases, message)) return 'elsewhere';
-    const ofCopies = setAsideCopiesOf(leases, message).map((copy) => cancelRead(leases, copy));
-    const delivery = leases.lane.find(message) ?? leases.lane.successorOf(message);
-    const direct = delivery ? cancelRead(leases, delivery) : cancelUnread(leases, message, event);
+    if (leases === undefined || !this.owns(leases, job)) return 'elsewhere';
+    const ofCopies = setAsideCopiesOf(leases, job).map((copy) => cancelRead(leases, copy));
+    const delivery = leases.lane.find(job) ?? leases.lane.successorOf(job);
+    const direct = delivery ? cancelRead(leases, delivery) : cancelUnread(leases, job, event);
     leases.owned.deliveryEnded();
-    const result = direct === 'absent' ? await this.cancelRow(leases, message) : direct;
+    const result = direct === 'absent' ? await this.cancelRow(leases, job) : direct;
     this.queue.pump();
     if (!(await this.services.save([leases.owned.owner.name]))) return 'not-saved';
     // If the lane was closed meanwhile, the checkpoint may not have stored the cancellation.
-    if (!this.owns(leases, message)) return 'elsewhere';
+    if (!this.owns(leases, job)) return 'elsewhere';
     const isEnded = result === 'cancelled' || result === 'absent';
     return isEnded && ofCopies.includes('cancelling') ? 'cancelling' : result;
   }
@@ -56,12 +56,12 @@ export class Cancellations {
   /** Reads the tenant and the key of an event that may wait in a flood, or get an outcome. */
   private async groupsOf(
     { lane, owned, policy }: LaneLeases,
-    message: Cancellation,
+    job: Cancellation,
   ): Promise<GroupedEvent | undefined> {
-    const delivery = lane.find(message);
-    if (lane.floods.isOn ? delivery?.lease : delivery || !policy().hasOutcomes) return undefined;
+    const delivery = lane.find(job);
+    if (lane.overflow.isOn ? delivery?.lease : delivery || !policy().hasOutcomes) return undefined;
     try {
-      return (await this.services.records.fromLog(owned, message)).grouped;
+      return (await this.services.records.fromLog(owned, job)).grouped;
     } catch (error) {
       if (error instanceof RecordMissing) return undefined;
       throw error;
@@ -117,12 +117,12 @@ function cancelRead(leases: LaneLeases, delivery: QueueDelivery): CancelResult {
 
 function cancelUnread(
   { lane, owned }: LaneLeases,
-  message: Cancellation,
+  job: Cancellation,
   event?: GroupedEvent,
 ): CancelResult {
-  if (!lane.waitsInLog(message, owned.owner.liveOffset, event)) return 'absent';
+  if (!lane.waitsInLog(job, owned.owner.liveOffset, event)) return 'absent';
   // The lane's filter is outdated. `MissedEvents` would bring a cancelled message back.
-  if (lane.position.filterRevision < message.filterRevision) return 'absent';
-  lane.cancelUnread(message, event);
+  if (lane.position.filterRevision < job.filterRevision) return 'absent';
+  lane.cancelUnread(job, event);
   return 'cancelled';
 }

@@ -8,8 +8,8 @@ const LEASE_MS = 30_000;
 let queue: QueueSimulation;
 afterEach(() => queue.kill());
 
-async function start(keys: string, pauseMs = 0, delayMs = 0): Promise<LeasedEvent[]> {
-  const schedule = { pausesMs: [pauseMs], jitter: 0 };
+async function start(keys: string, backoffMs = 0, delayMs = 0): Promise<LeasedEvent[]> {
+  const schedule = { backoffsMs: [backoffMs], jitter: 0 };
   const limits = { maxDeliveries: 9, maxOutstanding: 100, maxPerSecond: null };
   queue = new QueueSimulation({ ordered: true, schedule, leaseMs: LEASE_MS, ...limits });
   queue.now += HOUR_MS;
@@ -44,11 +44,11 @@ describe.each(['runs', 'is down'] as const)('the clock goes back while the owner
     expect(await receiveAfter(1)).toMatchObject([{ offset: 0, deliveryCount: 2 }]);
   });
 
-  it.each([4_000, 60_000])('ends a pause of %i ms after its own length', async (pauseMs) => {
-    await settle(await start('abc', pauseMs), { verb: 'nack', delayMs: null });
+  it.each([4_000, 60_000])('ends a pause of %i ms after its own length', async (backoffMs) => {
+    await settle(await start('abc', backoffMs), { verb: 'nack', delayMs: null });
     await goBack();
     expect(await offsetsAfter(0)).toEqual([]);
-    expect(await offsetsAfter(pauseMs - 1)).toEqual([]);
+    expect(await offsetsAfter(backoffMs - 1)).toEqual([]);
     expect(await offsetsAfter(1)).toEqual([0, 1, 2]);
   });
 

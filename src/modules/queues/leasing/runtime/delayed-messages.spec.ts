@@ -14,7 +14,7 @@ const MAX_PENDING = 8;
 let queue: QueueSimulation;
 
 async function start(ordered: boolean, maxOutstanding = 3, limits = {}): Promise<void> {
-  const schedule = { pausesMs: [], jitter: 0 };
+  const schedule = { backoffsMs: [], jitter: 0 };
   const policy = { schedule, maxDeliveries: 5, maxPerSecond: null, leaseMs: 2 * WEEK };
   queue = new QueueSimulation({ ...policy, ...limits, ordered, maxOutstanding }, MAX_PENDING, 2);
   await queue.takeOver();

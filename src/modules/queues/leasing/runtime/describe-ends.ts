@@ -5,7 +5,7 @@ import { topicIdOf, type Delivery } from '#engine/core/delivery.js';
 import type { OutcomeOf } from '#engine/core/lane/lane-journal.js';
 import { ReadEvent } from '#engine/runtime/read-event.js';
 import type { SubscriberLane } from '#engine/runtime/subscriber.js';
-import { jobOf, type Job, type MessageOutcome } from '../../domain/outcome.js';
+import { jobOf, type Job, type JobOutcome } from '../../domain/outcome.js';
 import type { PullPolicy } from '../../domain/queue-policy.js';
 
 type Position = Pick<Delivery, 'topicId' | 'offset'>;
@@ -39,7 +39,7 @@ export function describeEnds(
     const { offset, error } = delivery;
     // The lane may have settled an `acknowledged` message without reading it.
     const none = delivery.state === 'acknowledged' ? result?.tenant : null;
-    const outcome: MessageOutcome = {
+    const outcome: JobOutcome = {
       id: randomUUID(),
       at: now(),
       end,

@@ -2,7 +2,7 @@ import { QueueSimulation } from './testing/queue-simulation.js';
 
 const POLICY = {
   ordered: false,
-  schedule: { pausesMs: [], jitter: 0 },
+  schedule: { backoffsMs: [], jitter: 0 },
   maxDeliveries: 5,
   maxPerSecond: null,
   leaseMs: 60_000,

@@ -11,7 +11,7 @@ afterEach(() => run.simulation.kill());
 
 /** The simulated queue looks 12 messages ahead. */
 async function start(options: Partial<RunOptions>, events: ReturnType<typeof eventsOf>) {
-  run = new QueueRun({ ordered: false, maxOutstanding: 1_000, floodWindow: 2, ...options });
+  run = new QueueRun({ ordered: false, maxOutstanding: 1_000, overflowWindow: 2, ...options });
   await run.publish(events);
   await run.simulation.takeOver();
 }
@@ -73,7 +73,7 @@ describe('a flood in a queue with limits', () => {
 
   it('does not begin with messages that wait for a long delay', async () => {
     const reminders = ['k', 'l'].flatMap((key) => eventsOf(1, 'a', key, 12_000));
-    await start({ perTenant: ONE, ordered: true, floodWindow: 1 }, [
+    await start({ perTenant: ONE, ordered: true, overflowWindow: 1 }, [
       ...reminders,
       ...eventsOf(1, 'a', 'm'),
     ]);
@@ -88,7 +88,7 @@ describe('a flood in a queue with limits', () => {
     await run.crash();
     await run.simulation.owner.subscriber.counts();
     await run.settle(1, ACK);
-    expect(run.simulation.store.model.lane?.floods?.except).toEqual([7]);
+    expect(run.simulation.store.model.lane?.overflow?.except).toEqual([7]);
     await run.drain();
   });
 
@@ -97,7 +97,7 @@ describe('a flood in a queue with limits', () => {
     await receive();
     await run.cancel(1);
     expect(await run.simulation.owner.subscriber.counts()).toMatchObject({ ready: 7, leased: 1 });
-    expect(run.simulation.store.model.lane?.floods?.except).toEqual([7]);
+    expect(run.simulation.store.model.lane?.overflow?.except).toEqual([7]);
     await run.drain();
   });
 
@@ -120,16 +120,16 @@ describe('a flood in a queue with limits', () => {
     await run.simulation.kill();
     run.simulation.records.length = 10;
     await run.simulation.takeOver();
-    expect(run.simulation.store.model.lane?.floods?.all).toMatchObject([{ from: 3, until: 10 }]);
+    expect(run.simulation.store.model.lane?.overflow?.all).toMatchObject([{ from: 3, until: 10 }]);
   });
 
   it('drains after the limits are switched off', async () => {
     await start({ perTenant: { concurrency: null, maxPerSecond: 0.01 } }, eventsOf(20, 'a'));
     await receive();
     await run.wait(0, null);
-    expect(run.simulation.store.model.lane?.floods).toBeDefined();
+    expect(run.simulation.store.model.lane?.overflow).toBeDefined();
     run.simulation.policy = { ...run.simulation.policy, perTenant: null };
     await run.drain();
-    expect(run.simulation.store.model.lane?.floods).toBeUndefined();
+    expect(run.simulation.store.model.lane?.overflow).toBeUndefined();
   });
 });

@@ -14,7 +14,7 @@ async function start(policy: Partial<QueueSimulation['policy']> = {}): Promise<v
     ordered: true,
     ordering: 'key-or-partition',
     allowsPrefetch: true,
-    schedule: { pausesMs: [], jitter: 0 },
+    schedule: { backoffsMs: [], jitter: 0 },
     maxDeliveries: Infinity,
     maxLostLeases: 1_000,
     maxOutstanding: 1_000,
@@ -63,10 +63,10 @@ describe('a queue whose worker takes followers', () => {
     ['aaaa', { maxOutstanding: 4 }, 2, 9, '0 +1'],
   ])(
     'with %s and %j gives %i places and %i followers "%s"',
-    async (keys, policy, places, followers, offsets) => {
+    async (keys, policy, slots, followers, offsets) => {
       await start(policy);
       await publish(keys);
-      expect(shown(await receive(places, followers))).toBe(offsets);
+      expect(shown(await receive(slots, followers))).toBe(offsets);
     },
   );
 

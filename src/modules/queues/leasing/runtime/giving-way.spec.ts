@@ -9,7 +9,7 @@ async function queueWith(messages: number): Promise<QueueSimulation> {
   const queue = new QueueSimulation({
     ...limits,
     ordered: false,
-    schedule: { pausesMs: [], jitter: 0 },
+    schedule: { backoffsMs: [], jitter: 0 },
   });
   started.push(queue);
   for (let count = 0; count < messages; count += 1)

@@ -18,7 +18,7 @@ const rowOf = (offset: number) => queue.store.model.row(TOPIC_ID, offset);
 const offsetsOf = (runs: readonly LeasedRun[]) => eventsOf(runs).map(({ offset }) => offset);
 
 async function start(policy: Partial<QueueSimulation['policy']>, jobs: object[]) {
-  const schedule = { pausesMs: [0], jitter: 0 };
+  const schedule = { backoffsMs: [0], jitter: 0 };
   const limits = { maxDeliveries: 1, maxOutstanding: 20, maxPerSecond: null };
   queue = new QueueSimulation(
     { ordered: false, schedule, leaseMs: 3_000, ...limits, ...policy },
@@ -106,12 +106,12 @@ describe("a job's own options", () => {
   it('apply to a lease that ends at a new owner, which lacks the record', async () => {
     const extensions = { maxattempts: 3, backoffseconds: '60,120' };
     await start({}, [{ extensions, bytes: 5_000, isUnique: true }]);
-    for (const pauseMs of [MINUTE_MS, 2 * MINUTE_MS]) {
+    for (const backoffMs of [MINUTE_MS, 2 * MINUTE_MS]) {
       const runs = await next();
       await restartAfter(0);
       expect(await settle(runs, NACK)).toEqual(['done']);
-      expect(rowOf(0)?.due).toBe(queue.now + pauseMs);
-      await restartAfter(pauseMs);
+      expect(rowOf(0)?.due).toBe(queue.now + backoffMs);
+      await restartAfter(backoffMs);
     }
     await settle(await next(), NACK);
     expect(rowOf(0)).toMatchObject({ state: 'dead', attempts: 3 });

@@ -3,7 +3,7 @@ import { eventsOf, runsOf, type LeasedEvent } from './testing/leased-event.js';
 import { QueueSimulation } from './testing/queue-simulation.js';
 
 const LEASE_MS = 3_000;
-const PAUSE_MS = 10_000;
+const BACKOFF_MS = 10_000;
 const EXTEND = { verb: 'extend', leaseMs: 60_000 } as const;
 const NACK = { verb: 'nack', delayMs: 0 } as const;
 
@@ -12,7 +12,7 @@ afterEach(() => queue.kill());
 
 /** An ordered queue with two messages of one key. */
 async function start(maxDeliveries = Infinity) {
-  const schedule = { pausesMs: [PAUSE_MS], jitter: 0 };
+  const schedule = { backoffsMs: [BACKOFF_MS], jitter: 0 };
   const limits = { maxDeliveries, maxOutstanding: 100, maxPerSecond: null };
   queue = new QueueSimulation({ ordered: true, schedule, leaseMs: LEASE_MS, ...limits });
   for (const type of 'ab') queue.publish({ key: 'k', type, delayMs: 0, bytes: 10 });
@@ -72,12 +72,12 @@ describe.each(['the same', 'a new'])('an expired lease, with %s owner', (owner) 
     await pass(EXTEND.leaseMs - 1);
     expect(await receive()).toEqual([]);
     await pass(1);
-    await pass(PAUSE_MS);
+    await pass(BACKOFF_MS);
     expect(await receive()).toMatchObject([{ offset: 0, deliveryCount: 2, alone: false }]);
   });
 
   it('takes an ack after a later lease was released', async () => {
-    await pass(PAUSE_MS);
+    await pass(BACKOFF_MS);
     expect(await settle(await receive(), { verb: 'release' })).toBe('done');
     expect(await settle(leased, { verb: 'ack' })).toBe('done');
   });

@@ -25,7 +25,7 @@ import {
   isLastLease,
   mayPrefetch,
 } from '../core/redelivery.js';
-import type { UnhandledPauses } from '../core/unhandled-pauses.js';
+import type { UnhandledBackoffs } from '../core/unhandled-backoffs.js';
 import { LaneResults } from './lane-results.js';
 
 /**
@@ -111,7 +111,7 @@ export class LaneLeases {
     readonly policy: () => PullPolicy,
     private readonly subscription: ReportedSubscription,
     private readonly brake: FailureBrake,
-    private readonly unhandled: UnhandledPauses,
+    private readonly unhandled: UnhandledBackoffs,
   ) {
     if (!(owned.lane instanceof LeasingLane)) throw new TypeError('The lane has no leases.');
     this.lane = owned.lane;
@@ -121,10 +121,10 @@ export class LaneLeases {
 
   /** Whether the lane will soon have more events: the log has them already. */
   get catchesUp(): boolean {
-    const { floods, position, wantsMore, isInterrupted } = this.lane;
+    const { overflow, position, wantsMore, isInterrupted } = this.lane;
     const { liveOffset } = this.owned.owner;
     if (this.owned.decoding.isWaiting) return false;
-    if (floods.wantsFeeding(liveOffset)) return true;
+    if (overflow.wantsFeeding(liveOffset)) return true;
     return isInterrupted || (wantsMore && position.nextOffset < liveOffset);
   }
 
@@ -253,10 +253,10 @@ export class LaneLeases {
   ): SettleResult | Promise<SettleResult> {
     delivery.unhandledSince = undefined;
     if (isLastAttempt(delivery, this.policy())) return this.deadLetter(delivery, failure);
-    const pauseMs = backoffOf(delivery, this.policy(), Math.random());
+    const backoffMs = backoffOf(delivery, this.policy(), Math.random());
     if (!isLogged) this.recordFailure(delivery, failure, moment);
-    delivery.notePlace(failure);
-    this.lane.retryAfter(delivery, delayMs ?? pauseMs, moment.now, failure.error);
+    delivery.noteFrame(failure);
+    this.lane.retryAfter(delivery, delayMs ?? backoffMs, moment.now, failure.error);
     return 'done';
   }
 
@@ -268,12 +268,16 @@ export class LaneLeases {
     moment: Moment,
   ): SettleResult | Promise<SettleResult> {
     delivery.unhandledSince ??= moment.now;
-    const pauseMs = this.unhandled.next(moment.now - delivery.unhandledSince, limitMs, moment.mono);
-    if (pauseMs === undefined) return this.deadLetter(delivery, failure);
+    const backoffMs = this.unhandled.next(
+      moment.now - delivery.unhandledSince,
+      limitMs,
+      moment.mono,
+    );
+    if (backoffMs === undefined) return this.deadLetter(delivery, failure);
     this.entryOf(delivery, moment)?.record('released');
     // It has not run, so its tenant and key get their tokens back.
     this.lane.limits.stop(delivery, true);
-    this.lane.retryAfter(delivery, pauseMs, moment.now, failure.error, false);
+    this.lane.retryAfter(delivery, backoffMs, moment.now, failure.error, false);
     return 'done';
   }
 
@@ -289,7 +293,7 @@ export class LaneLeases {
     const { moment } = this;
     const entry = this.entryOf(delivery, moment, failure);
     delivery.debug = debugInfoOf({ worker: delivery.lastLease?.worker, stack: failure.stack });
-    if (isLoaded) delivery.notePlace(failure);
+    if (isLoaded) delivery.noteFrame(failure);
     if (isLoaded) this.lane.outcomes.deadLetter(delivery, failure.error);
     else this.lane.putBack(delivery, moment.now);
     entry?.record();
@@ -415,8 +419,8 @@ export class LaneLeases {
       delivery.unhandledSince = undefined;
       // The count makes it a retry, which the lane must know when it begins to wait.
       delivery.expiredLeases += 1;
-      const pauseMs = backoffOf(delivery, policy, Math.random());
-      return this.lane.retryAfter(delivery, pauseMs, moment.now, failure.error, false);
+      const backoffMs = backoffOf(delivery, policy, Math.random());
+      return this.lane.retryAfter(delivery, backoffMs, moment.now, failure.error, false);
     }
     delivery.expiredLeases += 1;
   }

@@ -1,5 +1,5 @@
 import type { KeptRecord } from '#engine/core/checkpoint.js';
-import { waitsIn, type StoredFloods } from '#engine/core/floods/flood.js';
+import { waitsIn, type StoredOverflow } from '#engine/core/overflow/overflow-range.js';
 import { withoutSeek } from '#engine/core/stored-states.js';
 import { asDelivered } from '#engine/runtime/decoding.js';
 import type { Decoder } from '#engine/runtime/ports.js';
@@ -17,8 +17,8 @@ export const fromRow = ({ record, ...at }: EventPosition & { record: KeptRecord 
   ReadEvent.at(record, at);
 
 /** Whether an event waits in one of these floods. */
-export const isFlooded = (read: ReadEvent, floods?: StoredFloods): boolean =>
-  floods !== undefined && waitsIn(floods, read.offset, read.grouped);
+export const hasOverflow = (read: ReadEvent, overflow?: StoredOverflow): boolean =>
+  overflow !== undefined && waitsIn(overflow, read.offset, read.grouped);
 
 /** Kafka's id of an event's topic, also for a dead letter that a seek has set aside. */
 export const topicIdOf = ({ record }: ReadEvent): string => withoutSeek(record.topicId);

@@ -9,7 +9,7 @@ it.each([false, true])(
   async (restarts) => {
     queue = new QueueSimulation({
       ordered: false,
-      schedule: { pausesMs: [0], jitter: 0 },
+      schedule: { backoffsMs: [0], jitter: 0 },
       leaseMs: 600_000,
       maxDeliveries: 9,
       maxOutstanding: 100,
@@ -39,6 +39,6 @@ it.each([false, true])(
     ]);
     await subscriber.settle(runs, { verb: 'ack' });
     await pass();
-    expect(subscriber.rests).toBe(true);
+    expect(subscriber.mayStopReading).toBe(true);
   },
 );

@@ -15,7 +15,7 @@ const DOWN = new LogUnavailable('Kafka is down.');
 
 let queue: QueueSimulation;
 beforeEach(() => {
-  const schedule = { pausesMs: [0], jitter: 0 };
+  const schedule = { backoffsMs: [0], jitter: 0 };
   const limits = { maxDeliveries: 9, maxOutstanding: 100, maxPerSecond: null };
   queue = new QueueSimulation({ ordered: false, schedule, leaseMs: LEASE_MS, ...limits });
 });
@@ -93,7 +93,7 @@ describe.each([
 describe('a resend', () => {
   async function resend() {
     const name = { subscriptionUid: UID, topicId: TOPIC_ID, offset: 0, operationId: 'resend' };
-    const blank = { orderKey: null, attempts: 0, pause: null, summary: null, error: null };
+    const blank = { orderKey: null, attempts: 0, backoff: null, summary: null, error: null };
     const row = { ...name, ...blank, due: queue.now, record: queue.records[0]! };
     expect(queue.store.model.resend(row)).toBe(true);
     while (await queue.store.hasRequests()) {

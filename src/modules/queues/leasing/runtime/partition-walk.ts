@@ -1,6 +1,6 @@
 /** Finds the candidates for a queue's list, in the list's order. See ADR 276. */
 import type { KeptRecord } from '#engine/core/checkpoint.js';
-import { rangeOf } from '#engine/core/floods/flood.js';
+import { rangeOf } from '#engine/core/overflow/overflow-range.js';
 import { ReadEvent } from '#engine/runtime/read-event.js';
 import { BoundedScan } from '#kafka/client/bounded-scan.js';
 import type { EventLog } from '#kafka/client/event-log.js';
@@ -11,8 +11,8 @@ import { ReverseScan } from '#kafka/client/reverse-scan.js';
 import type { ListQuestion } from '#model/deliveries/lease-shapes.js';
 import type { LogRecord } from '#model/log/log-record.js';
 import { isNewestFirst } from '../../domain/job-list.js';
-import type { KnownMessage, LaneListing } from '../core/lane-listing.js';
-import { isFlooded } from './list-candidates.js';
+import type { KnownJob, LaneListing } from '../core/lane-listing.js';
+import { hasOverflow } from './list-candidates.js';
 
 const RECORDS_AT_ONCE = 64;
 /** All walks share these, but each needs one. A row may have a megabyte. */
@@ -24,17 +24,17 @@ export interface Step {
   readonly partition: number;
   readonly offset: number;
   readonly read?: ReadEvent;
-  readonly known?: KnownMessage;
+  readonly known?: KnownJob;
 }
 
 /** The three sources of one partition: its owner's memory, its rows, and the log. */
 export interface WalkSources {
   readonly address: PartitionAddress;
   readonly lane: LaneListing;
-  readonly rows: readonly KnownMessage[];
+  readonly rows: readonly KnownJob[];
   /** The offsets of the log that the list can have. */
   readonly bounds: Readonly<Record<'from' | 'to', number>>;
-  keptRecords(messages: readonly KnownMessage[]): Promise<readonly (KeptRecord | undefined)[]>;
+  keptRecords(jobs: readonly KnownJob[]): Promise<readonly (KeptRecord | undefined)[]>;
 }
 
 /** Merges the known messages of one partition with its records in the log, by offset. */
@@ -44,13 +44,13 @@ export class PartitionWalk {
   /** Whether the partition may have more steps, which only the next request can find. */
   isCut = false;
   private readonly sign: 1 | -1;
-  private readonly known: KnownMessage[];
+  private readonly known: KnownJob[];
   private readonly others: Set<number>;
   /** Memory and rows are complete up to this offset, times `sign`. */
   private readonly horizon: number;
   private readonly scans: (BoundedScan | ReverseScan)[];
   private readonly timeUp = AbortSignal.timeout(READ_MS);
-  private kept = new Map<KnownMessage, KeptRecord | undefined>();
+  private kept = new Map<KnownJob, KeptRecord | undefined>();
   private fetched: readonly LogRecord[] = [];
 
   constructor(
@@ -90,7 +90,7 @@ export class PartitionWalk {
     await Promise.all(this.scans.map((scan) => scan.close()));
   }
 
-  private scansOf({ partition, edge, floods }: LaneListing, { state, after }: ListQuestion) {
+  private scansOf({ partition, edge, overflow }: LaneListing, { state, after }: ListQuestion) {
     const { address, bounds } = this.sources;
     const topic = { name: address.topic, id: address.topicId };
     const last = after[partition]!;
@@ -102,7 +102,7 @@ export class PartitionWalk {
     if (bounds.from >= bounds.to) return [];
     if (this.sign < 0) return [new ReverseScan(this.log, topic, range(0, Math.min(edge, last)))];
     if (state !== 'waiting') return [];
-    const { from, until } = rangeOf(floods?.all ?? []);
+    const { from, until } = rangeOf(overflow?.all ?? []);
     return [
       range(Math.max(from, last + 1), Math.min(until, edge)),
       range(Math.max(edge, last + 1), Infinity),
@@ -130,14 +130,14 @@ export class PartitionWalk {
 
   /** Among the records that the lane has read, those of a flood wait, and no others. */
   private admit(record: LogRecord): ReadEvent | undefined {
-    const { edge, floods } = this.sources.lane;
+    const { edge, overflow } = this.sources.lane;
     const read = ReadEvent.of(record);
-    const waits = read.offset >= edge || isFlooded(read, floods);
+    const waits = read.offset >= edge || hasOverflow(read, overflow);
     return waits === this.sign > 0 ? read : undefined;
   }
 
   /** @returns undefined if the event is gone. Its next attempt records the gap. */
-  private async load(known: KnownMessage): Promise<ReadEvent | undefined> {
+  private async load(known: KnownJob): Promise<ReadEvent | undefined> {
     const { address } = this.sources;
     const { topicId, offset } = known;
     if (known.rowHasRecord) {

@@ -7,7 +7,7 @@ async function start(count: number, policy: Partial<QueueSimulation['policy']> =
   simulation = new QueueSimulation({
     ordered: false,
     allowsPrefetch: true,
-    schedule: { pausesMs: [], jitter: 0 },
+    schedule: { backoffsMs: [], jitter: 0 },
     maxDeliveries: 3,
     maxOutstanding: 1_000,
     maxPerSecond: null,

@@ -217,7 +217,7 @@ describe('a queue', () => {
     async (maxLostLeases) => {
       await play({ ordered: true, maxOutstanding: 1_000, maxLostLeases }, async (run) => {
         const { simulation } = run;
-        simulation.policy = { ...simulation.policy, schedule: { pausesMs: [60_000], jitter: 0 } };
+        simulation.policy = { ...simulation.policy, schedule: { backoffsMs: [60_000], jitter: 0 } };
         await run.crash();
         await run.publish([PLAIN, PLAIN]);
         for (const between of ['wake', 'crash', 'handOver', 'wake'] as const) {
@@ -244,8 +244,8 @@ describe('a queue', () => {
           else for (const at of given.keys()) await run.settle(at, { verb: 'ack' });
           if (between !== 'nothing') await run[between]();
         }
-        const fates = run.model.messages.map(({ fate }) => fate);
-        expect(fates).toEqual(Array<string>(8).fill('finished').with(3, 'dead'));
+        const outcomes = run.model.messages.map(({ outcome }) => outcome);
+        expect(outcomes).toEqual(Array<string>(8).fill('finished').with(3, 'dead'));
         await run.wait(1_100, null);
         const rows = [...run.simulation.store.model.rows.values()];
         expect(rows.find(({ state }) => state === 'dead')?.error?.message).toMatch(/alone.*crash/);
@@ -478,7 +478,7 @@ describe('a queue', () => {
       ordered: fc.constantFrom(false, false, true),
       maxOutstanding: fc.constantFrom(1_000, 1_000, 3),
       maxPending: fc.constantFrom(4, 100),
-      floodWindow: fc.constantFrom(2, 6, 256),
+      overflowWindow: fc.constantFrom(2, 6, 256),
       debounce: fc.constantFrom(null, null, null, { seconds: 1, maxSeconds: 6 }),
       perTenant: fc.constantFrom(null, null, { concurrency: 1, maxPerSecond: null }),
     });
@@ -504,7 +504,7 @@ describe('a queue', () => {
       ordered: fc.boolean(),
       maxOutstanding: fc.constant(1_000),
       maxPending: fc.constantFrom(4, 100),
-      floodWindow: fc.constantFrom(1, 2),
+      overflowWindow: fc.constantFrom(1, 2),
       decodes: fc.boolean(),
       perTenant: limit,
       perKey: limit,

@@ -29,7 +29,7 @@ import { LeasingLane } from '../core/leasing-lane.js';
 import type { QueueDelivery } from '../core/queue-delivery.js';
 import { holdOf, type QueueHold } from '../core/queue-hold.js';
 import { comesAlone, mayPrefetch } from '../core/redelivery.js';
-import { UnhandledPauses } from '../core/unhandled-pauses.js';
+import { UnhandledBackoffs } from '../core/unhandled-backoffs.js';
 import { Cancellations } from './cancellations.js';
 import { DeferredDuplicates } from './deferred-duplicates.js';
 import { describeEnds } from './describe-ends.js';
@@ -96,7 +96,7 @@ export class PullSubscriber extends Subscriber {
   /** A lane whose next message needs a free place, or a response to itself. The next response starts there. */
   private passedOver: LaneLeases | undefined;
   private readonly brake: FailureBrake;
-  private readonly unhandled = new UnhandledPauses();
+  private readonly unhandled = new UnhandledBackoffs();
   private readonly settling: Settling;
   private readonly reading: ReadDemand;
   private readonly duplicates: DeferredDuplicates;
@@ -135,16 +135,16 @@ export class PullSubscriber extends Subscriber {
     return count;
   }
 
-  get readsOn(): boolean {
+  get mayRead(): boolean {
     return this.reading.until !== undefined;
   }
 
   /** The lanes' readers stop while no worker asks. The next request starts them again. */
-  override get rests(): boolean {
-    return !this.readsOn;
+  override get mayStopReading(): boolean {
+    return !this.mayRead;
   }
 
-  override get needsItsLanes(): boolean {
+  override get keepsLanesAwake(): boolean {
     const { decoding } = this.topics.get(this.state.topic)!;
     return this.all.isInUse || this.delayed.isRecalling || decoding.isWaiting;
   }
@@ -154,7 +154,7 @@ export class PullSubscriber extends Subscriber {
   }
 
   override get maySleep(): boolean {
-    return super.maySleep && !this.brake.isOn && this.rests && !this.needsItsLanes;
+    return super.maySleep && !this.brake.isOn && this.mayStopReading && !this.keepsLanesAwake;
   }
 
   /** Whether checkpoints can be saved at present. Otherwise workers get no events. */
@@ -239,7 +239,7 @@ export class PullSubscriber extends Subscriber {
     this.delayed.lookAgain();
     this.services.onDeadLetters?.(this.state.uid);
     // A lane that begins asleep calls no `pump`, but waiting workers may now get messages.
-    if (this.readsOn) this.wake(0, this.services.clock.monotonicMs());
+    if (this.mayRead) this.wake(0, this.services.clock.monotonicMs());
   }
 
   override partitionLost(topic: string): void {
@@ -313,7 +313,8 @@ export class PullSubscriber extends Subscriber {
   /** See `Settling.settle`. */
   settle(runs: readonly LeasedOffsets[], settlement: Settlement): Promise<readonly SettleResult[]> {
     // A new owner may hear of a busy worker only by its extensions. See `ReadDemand`.
-    if (settlement.verb === 'extend' && this.groups.isOn && this.rests) this.reading.readFor(0);
+    if (settlement.verb === 'extend' && this.groups.isOn && this.mayStopReading)
+      this.reading.readFor(0);
     return this.all.keepAwake(() => this.settling.settle(runs, settlement));
   }
 
@@ -389,7 +390,7 @@ export class PullSubscriber extends Subscriber {
     this.useCap();
     this.polls.serve((demand) => this.take(demand, now, mono));
     this.watchers.serve(() => this.canTake(now, mono) || undefined);
-    if (this.readsOn) this.delayed.recall(now);
+    if (this.mayRead) this.delayed.recall(now);
     this.duplicates.mergeNoted(mono);
     this.planWake(now, mono);
     return this.taken > taken;
@@ -399,8 +400,8 @@ export class PullSubscriber extends Subscriber {
   override proceed(): void {
     this.pump();
     for (const owned of this.lanes) {
-      const { position, checkpoints, floods } = owned.lane;
-      if (!position.followsLive || !checkpoints.isIdle || !floods.isEmpty) owned.progressed();
+      const { position, checkpoints, overflow } = owned.lane;
+      if (!position.followsLive || !checkpoints.isIdle || !overflow.isEmpty) owned.progressed();
     }
   }
 
@@ -425,7 +426,7 @@ export class PullSubscriber extends Subscriber {
 
   private useCap(): void {
     // A partition that is still being acquired may have stored leases, like one of another owner.
-    if (!this.readsOn || this.needsOneOwner || (!this.isShared && this.isComplete))
+    if (!this.mayRead || this.needsOneOwner || (!this.isShared && this.isComplete))
       return void (this.cap = undefined);
     const partitionCount = this.totalPartitions;
     const { maxOutstanding } = this.policy;
@@ -470,9 +471,9 @@ export class PullSubscriber extends Subscriber {
     const taken: Taken[] = [];
     let bytes = 0;
     const { busy, policy } = this;
-    const places = Math.min(maxEvents, policy.maxOutstanding - busy);
+    const slots = Math.min(maxEvents, policy.maxOutstanding - busy);
     // Prefetch leaves half of all leases to workers that have a free place.
-    let most = Math.max(places, Math.min(places + prefetch, Math.floor(this.ownPart / 2) - busy));
+    let most = Math.max(slots, Math.min(slots + prefetch, Math.floor(this.ownPart / 2) - busy));
     let count = 0;
     for (const [partition, leases] of this.turns()) {
       if (count >= most) break;
@@ -486,7 +487,7 @@ export class PullSubscriber extends Subscriber {
       ) {
         const delivery = this.takeFrom(leases, now, mono < this.brake.nextAt);
         if (delivery === undefined) break;
-        if (!mayPrefetch(delivery, policy)) most = comesAlone(delivery, policy) ? 1 : places;
+        if (!mayPrefetch(delivery, policy)) most = comesAlone(delivery, policy) ? 1 : slots;
         if ((count += 1) > most) {
           leases.lane.putBack(delivery, delivery.due ?? now);
           leases.owned.deliveryEnded();
@@ -634,7 +635,7 @@ export class PullSubscriber extends Subscriber {
     const consider = (ms: number): void => {
       if (ms > 0) inMs = Math.min(inMs, ms);
     };
-    if (this.readsOn) consider(this.delayed.recallAt - now);
+    if (this.mayRead) consider(this.delayed.recallAt - now);
     consider(this.duplicates.mergeAt - mono);
     if (this.cap)
       consider(this.cap.partitionCount === Infinity ? RECHECK_MS : this.cap.countAt - mono);

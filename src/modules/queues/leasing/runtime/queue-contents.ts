@@ -7,9 +7,9 @@ import { RecordMissing, type RecordLoader } from '#engine/runtime/record-loader.
 import { limitWaitsOf } from '#engine/status/limit-waits.js';
 import { waitAtMost } from '#lib/async/wait.js';
 import type { JobPosition, ListQuestion, QueueCounts } from '#model/deliveries/lease-shapes.js';
+import { countJobs } from '../core/job-counts.js';
 import { listLane, liveStatusOf, type LaneListing } from '../core/lane-listing.js';
 import type { LiveStatus } from '../core/live-status.js';
-import { countMessages } from '../core/message-counts.js';
 import type { QueueFacts } from '../core/queue-hold.js';
 import type { LaneLeases } from './lane-leases.js';
 import type { OwnedQueue, QueueLanes } from './queue-lanes.js';
@@ -43,24 +43,24 @@ export async function countsOf(
     const { limited } = limitWaitsOf(leases.owned.lane);
     allLimited += limited;
     const room = { onlyScheduled: isFull, onlyStored: budget.exhausted, limits };
-    const ofLane = countMessages([...leases.lane.messageStates(now)], room);
+    const ofLane = countJobs([...leases.lane.jobStates(now)], room);
     for (const state of Object.keys(counts) as (keyof typeof counts)[])
       counts[state] += ofLane[state];
-    const { floods } = leases.lane;
-    const flooded = floods.count;
-    const limitedFloods = limited - limits.size;
+    const { overflow } = leases.lane;
+    const overflowing = overflow.count;
+    const limitedRanges = limited - limits.size;
     // A flood that waits for no limit waits for earlier messages, or remains from a former limit.
-    counts.ready += limitedFloods;
-    const free = limits.isOn ? 0 : flooded - floods.stopped;
+    counts.ready += limitedRanges;
+    const free = limits.isOn ? 0 : overflowing - overflow.stopped;
     counts.ready += free;
-    counts.blocked += flooded - limitedFloods - free;
+    counts.blocked += overflowing - limitedRanges - free;
     if (!isFull) counts.available += free;
     const moves = ofLane.available + ofLane.leased > 0 || position.followsLive;
     // Unread messages behind limited ones mostly wait for the same limits.
     if (
       isFull ||
       budget.exhausted ||
-      limited + flooded > floods.stopped ||
+      limited + overflowing > overflow.stopped ||
       !(moves || leases.catchesUp)
     )
       stopped.push(name.partition);
@@ -143,7 +143,7 @@ export async function* readyEventsOf(
   now: number,
 ): AsyncGenerator<ReadEvent> {
   const ready = lanes.flatMap((leases) =>
-    [...leases.lane.messageStates(now)]
+    [...leases.lane.jobStates(now)]
       .flatMap(([delivery, state]) => (state === 'ready' ? [delivery] : []))
       .sort((one, other) => one.offset - other.offset)
       .map((delivery, rank) => ({ leases, delivery, rank })),
@@ -196,7 +196,7 @@ export function laneFactsOf(
   const cannotRead = unread.length > 0 && !unread.some(isBusy) && !sleepsBehind;
   // A flood is not fed while the row budget is used up, so its messages wait without being ready.
   const hasWaiting = ({ lane }: LaneLeases): boolean =>
-    lane.hasReady(now) || (budget.exhausted && !lane.floods.isEmpty);
+    lane.hasReady(now) || (budget.exhausted && !lane.overflow.isEmpty);
   for (const { lane } of lanes) lane.advance(now);
   return {
     hasWaiting: sleepsBehind || unread.length > 0 || lanes.some(hasWaiting),

@@ -14,8 +14,8 @@ import type { AttemptFault, DeadLetterSummary } from '#model/deliveries/delivery
 import type { CloudEvent } from '#model/events/cloud-event.js';
 
 const PAGE = { letters: 200, bytes: 1024 * 1024 };
-const FIRST_PAUSE_MS = 1_000;
-const LONGEST_PAUSE_MS = 60_000;
+const FIRST_BACKOFF_MS = 1_000;
+const LONGEST_BACKOFF_MS = 60_000;
 
 /** The mover uses these to publish one queue's dead letters to its dead-letter topic. */
 export interface MoverPorts {
@@ -53,7 +53,7 @@ export class QueueMover {
   private hasFailed = false;
   /** When to retry the failed letters, in monotonic milliseconds. */
   private retryAt = Infinity;
-  private pauseMs = FIRST_PAUSE_MS;
+  private backoffMs = FIRST_BACKOFF_MS;
 
   constructor(
     private readonly uid: string,
@@ -87,10 +87,10 @@ export class QueueMover {
     } finally {
       this.hasNews ||= !isDone;
     }
-    if (!this.hasFailed) this.pauseMs = FIRST_PAUSE_MS;
+    if (!this.hasFailed) this.backoffMs = FIRST_BACKOFF_MS;
     else if (this.retryAt === Infinity) {
-      this.retryAt = this.ports.monotonicMs() + this.pauseMs;
-      this.pauseMs = Math.min(2 * this.pauseMs, LONGEST_PAUSE_MS);
+      this.retryAt = this.ports.monotonicMs() + this.backoffMs;
+      this.backoffMs = Math.min(2 * this.backoffMs, LONGEST_BACKOFF_MS);
     }
   }
 
@@ -107,7 +107,7 @@ export class QueueMover {
       // Save first. An unconfirmed checkpoint is written again, and would restore a removed row.
       if (!(await this.ports.save()) || stopped.aborted || this.isReassigned) return false;
       const moved = await this.record(letters, await this.publish(letters));
-      if (isRetry && moved > 0) this.pauseMs = FIRST_PAUSE_MS;
+      if (isRetry && moved > 0) this.backoffMs = FIRST_BACKOFF_MS;
       const { id, deadAt } = letters.at(-1)!.summary;
       if (this.hasFailed) this.after = { id, deadAt: new Date(deadAt) };
     }

@@ -57,9 +57,9 @@ export class ReadDemand {
 
   /** Lets the lanes read while a request waits, and for a while after it. */
   readFor(waitMs: number): void {
-    const rests = this.until === undefined;
+    const wasStopped = this.until === undefined;
     this.until = Math.max(this.until ?? 0, this.services.clock.monotonicMs() + waitMs + READ_ON_MS);
-    if (rests) this.lanes.wakeBehind();
+    if (wasStopped) this.lanes.wakeBehind();
     this.queue.proceed();
   }
 

@@ -341,7 +341,7 @@ function ackLate(
 function needsEvent({ lane, owned: { owner } }: LaneLeases, receipt: Receipt): boolean {
   if (receipt.topicId !== owner.topicId) return false;
   if (receipt.lease.ownerEpoch < owner.ownerEpoch) return true;
-  return lane.find(receipt) === undefined && lane.floods.mayHave(receipt.offset);
+  return lane.find(receipt) === undefined && lane.overflow.mayHave(receipt.offset);
 }
 
 async function readAndAck(leases: LaneLeases, receipt: Receipt): Promise<Verdict> {

@@ -70,10 +70,10 @@ export async function loadRecords(
 /**
  * Reads the options of the loaded deliveries. They may forbid what the queue's settings allowed
  * when the deliveries were taken.
- * @param places the worker's free places
+ * @param slots the worker's free places
  * @returns how many of the first ones the response may have
  */
-export function applyOptions(taken: readonly Taken[], places: number): number {
+export function applyOptions(taken: readonly Taken[], slots: number): number {
   let count = 0;
   let most = Infinity;
   for (const each of taken) {
@@ -82,7 +82,7 @@ export function applyOptions(taken: readonly Taken[], places: number): number {
     for (const delivery of grantable(each)) {
       delivery.retry ??= retryOptionsOf(leases.owned.eventOf(delivery).event);
       if (delivery.retry && !mayPrefetch(delivery, policy))
-        most = Math.min(most, comesAlone(delivery, policy) ? 1 : places);
+        most = Math.min(most, comesAlone(delivery, policy) ? 1 : slots);
       // A follower waits in the worker, even if that has a free place.
       if (most < Infinity && followers?.has(delivery)) return count;
       if (count >= most) return count;

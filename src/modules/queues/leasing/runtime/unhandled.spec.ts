@@ -16,7 +16,7 @@ describe.each([false, true])('a message without a handler (ordered: %s)', (order
   afterEach(() => queue.kill());
 
   async function start(count: number, events: object[] = []) {
-    const schedule = { pausesMs: [0], jitter: 0 };
+    const schedule = { backoffsMs: [0], jitter: 0 };
     const limits = { maxDeliveries: 2, maxOutstanding: 5, maxPerSecond: null };
     queue = new QueueSimulation({ ordered, schedule, leaseMs: 3_000, ...limits }, 10);
     queue.brakeAfter = 3;
@@ -62,8 +62,8 @@ describe.each([false, true])('a message without a handler (ordered: %s)', (order
   it('has a row that the search for untried events leaves alone until it is due', async () => {
     await start(1);
     await settleNext(UNHANDLED);
-    const { pause, due } = queue.store.model.row(TOPIC_ID, 0)!;
-    expect(pause?.since).toBe(due);
+    const { backoff, due } = queue.store.model.row(TOPIC_ID, 0)!;
+    expect(backoff?.since).toBe(due);
   });
 
   it('gets its whole time again after a handler has had it', async () => {

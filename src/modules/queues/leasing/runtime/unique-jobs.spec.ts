@@ -7,7 +7,7 @@ const ACK = { verb: 'ack' } as const;
 let run: QueueRun;
 
 async function start(options: Partial<RunOptions> = {}): Promise<void> {
-  run = new QueueRun({ ordered: false, maxOutstanding: 1_000, floodWindow: 8, ...options });
+  run = new QueueRun({ ordered: false, maxOutstanding: 1_000, overflowWindow: 8, ...options });
   await run.simulation.takeOver();
 }
 const receive = async (most = 100, prefetch = 0) =>
@@ -273,7 +273,7 @@ describe('delayed unique jobs', () => {
     while (earlyEnds.size < 3) await run.wait(100, null);
     expect(Object.fromEntries(earlyEnds)).toEqual({ 1: 4, 3: 4, 2: 5 });
     const { subscriber } = run.simulation.owner;
-    expect(subscriber.readsOn).toBe(false);
+    expect(subscriber.mayRead).toBe(false);
     // They would keep the jobs that are due from returning to memory.
     expect(subscriber.laneIn(PARTITION)!.lane.delays.recalled.size).toBe(0);
   });

@@ -33,7 +33,7 @@ export class BatchFill {
 
 /** After this many failures, Millrace looks for the cause among the events. */
 const REPEATED = 2;
-const SHORTEST_LAST_PAUSE_MS = 1_000;
+const SHORTEST_LAST_BACKOFF_MS = 1_000;
 
 /** The circumstances of a batch's failure. */
 interface BatchFailure {
@@ -56,7 +56,7 @@ export function stepAfter(
   { blamesEvents, receiverWorks, isCrowded }: BatchFailure,
   schedule: RetrySchedule,
 ): 'wait' | 'sample' | 'halve' {
-  const usedUp = failures > schedule.pausesMs.length;
+  const usedUp = failures > schedule.backoffsMs.length;
   if (usedUp && (blamesEvents || receiverWorks)) return 'halve';
   const searches = suspected || ((failures >= REPEATED || isCrowded) && (blamesEvents || usedUp));
   if (!searches) return 'wait';
@@ -67,10 +67,12 @@ export function stepAfter(
  * A schedule with only the pause after a batch's last failure. The last pause repeats, because only
  * single events become dead letters.
  */
-export const nextPauseOf = (
-  { pausesMs, jitter }: RetrySchedule,
+export const nextBackoffOf = (
+  { backoffsMs, jitter }: RetrySchedule,
   failures: number,
 ): RetrySchedule => ({
-  pausesMs: [pausesMs[failures - 1] ?? Math.max(pausesMs.at(-1) ?? 0, SHORTEST_LAST_PAUSE_MS)],
+  backoffsMs: [
+    backoffsMs[failures - 1] ?? Math.max(backoffsMs.at(-1) ?? 0, SHORTEST_LAST_BACKOFF_MS),
+  ],
   jitter,
 });

@@ -9,7 +9,7 @@ export class BatchMember extends Delivery {
 
   /** A batch's failure leaves `attempts` unchanged, so a member's pause also shows a failure. */
   override get hasFailed(): boolean {
-    return this.attempts > 0 || (this.pause !== null && this.batch !== undefined);
+    return this.attempts > 0 || (this.backoff !== null && this.batch !== undefined);
   }
 
   /** Decoding may have been switched on or off, so a batch must measure the record again. */

@@ -4,9 +4,9 @@ import type { LaneChanges, LaneJournal } from '#engine/core/lane/lane-journal.js
 import { pushKind, type LaneKind } from '#engine/core/lane/lane-options.js';
 import { DELIVERY_BYTES } from '#engine/core/lane/lane-reading.js';
 import type { LaneRule } from '#engine/core/lane/lane-rules.js';
-import { dueUnder, type PauseWithEnd } from '#engine/core/retry-schedule.js';
+import { dueUnder, type BackoffWithEnd } from '#engine/core/retry-schedule.js';
 import type { AttemptFault } from '#model/deliveries/delivery-shapes.js';
-import { BatchFill, nextPauseOf, type BatchLimits } from './batch-rules.js';
+import { BatchFill, nextBackoffOf, type BatchLimits } from './batch-rules.js';
 import { Batch, BatchMember } from './batch.js';
 
 /** The unfinished batches of a lane. Each change is stored with the lane's row. Pure. */
@@ -223,11 +223,15 @@ export class BatchingLane extends Lane {
    * Lets the members of a failed batch wait. They keep their attempts. Without room for rows, they
    * wait in the log until there is room.
    */
-  retryTogether(members: readonly BatchMember[], pause: PauseWithEnd, error: AttemptFault): void {
+  retryTogether(
+    members: readonly BatchMember[],
+    backoff: BackoffWithEnd,
+    error: AttemptFault,
+  ): void {
     const { full } = this.rows;
     for (const member of members.toReversed()) {
-      if (full && !this.rows.has(member)) this.outcomes.putBack(member, pause.due);
-      else this.outcomes.retry(member, pause, error, false);
+      if (full && !this.rows.has(member)) this.outcomes.putBack(member, backoff.due);
+      else this.outcomes.retry(member, backoff, error, false);
     }
     this.journal.rowMoved();
   }
@@ -243,11 +247,11 @@ export class BatchingLane extends Lane {
     super.applySettings(liveOffset);
     this.closesAt = undefined;
     for (const { failures, waiting, sample } of this.batches.all) {
-      const schedule = nextPauseOf(this.options.schedule(), failures);
+      const schedule = nextBackoffOf(this.options.schedule(), failures);
       for (const member of failures === 0 ? [] : waiting) {
-        const { pause, due } = member;
-        if (pause === null || due === null || member === sample) continue;
-        this.setDue(member, dueUnder(schedule, 1, { ...pause, due }));
+        const { backoff, due } = member;
+        if (backoff === null || due === null || member === sample) continue;
+        this.setDue(member, dueUnder(schedule, 1, { ...backoff, due }));
       }
     }
   }

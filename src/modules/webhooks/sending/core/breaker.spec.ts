@@ -2,7 +2,7 @@ import * as fc from 'fast-check';
 
 import { Breaker, type BreakerOptions } from './breaker.js';
 
-const options: BreakerOptions = { failures: 3, firstPauseMs: 100, longestPauseMs: 1_000 };
+const options: BreakerOptions = { failures: 3, firstBackoffMs: 100, longestBackoffMs: 1_000 };
 
 type Step = 'succeed' | 'fail' | 'start' | 'abandon' | number;
 
@@ -36,7 +36,7 @@ class NaiveBreaker {
     this.openings += 1;
     this.isProbing = false;
     this.probeAt =
-      now + Math.min(options.firstPauseMs * 2 ** (this.openings - 1), options.longestPauseMs);
+      now + Math.min(options.firstBackoffMs * 2 ** (this.openings - 1), options.longestBackoffMs);
   }
 }
 

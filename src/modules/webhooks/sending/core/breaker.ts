@@ -5,14 +5,14 @@ import type { Lane } from '#engine/core/lane.js';
 export interface BreakerOptions {
   /** Failures in a row that open the breaker. */
   readonly failures: number;
-  readonly firstPauseMs: number;
-  readonly longestPauseMs: number;
+  readonly firstBackoffMs: number;
+  readonly longestBackoffMs: number;
 }
 
 const defaultBreakerOptions: BreakerOptions = {
   failures: 20,
-  firstPauseMs: 1_000,
-  longestPauseMs: 60_000,
+  firstBackoffMs: 1_000,
+  longestBackoffMs: 60_000,
 };
 
 /**
@@ -31,7 +31,7 @@ export type BreakerState = 'closed' | 'open' | 'probing';
  */
 export class Breaker {
   private failures = 0;
-  private pauseMs: number;
+  private backoffMs: number;
   private current: BreakerState = 'closed';
   private probeAt = 0;
   private hasSucceeded = false;
@@ -42,7 +42,7 @@ export class Breaker {
     private readonly options: BreakerOptions = defaultBreakerOptions,
     private readonly mostRefusals = 0,
   ) {
-    this.pauseMs = options.firstPauseMs;
+    this.backoffMs = options.firstBackoffMs;
   }
 
   get state(): BreakerState {
@@ -96,7 +96,7 @@ export class Breaker {
     this.refusals = 0;
     this.hasSucceeded = true;
     this.failures = 0;
-    this.pauseMs = this.options.firstPauseMs;
+    this.backoffMs = this.options.firstBackoffMs;
     this.current = 'closed';
   }
 
@@ -117,10 +117,10 @@ export class Breaker {
     else this.failures += 1;
     if (!opens) return;
     if (this.current === 'probing') {
-      this.pauseMs = Math.min(this.pauseMs * 2, this.options.longestPauseMs);
+      this.backoffMs = Math.min(this.backoffMs * 2, this.options.longestBackoffMs);
     }
     // A late failure of an attempt from before the breaker opened must not postpone the probe.
-    if (this.current !== 'open') this.probeAt = now + this.pauseMs;
+    if (this.current !== 'open') this.probeAt = now + this.backoffMs;
     this.current = 'open';
   }
 }

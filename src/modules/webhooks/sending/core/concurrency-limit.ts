@@ -22,7 +22,7 @@ const MEASURED_ROUNDS = 2;
 /** A doubled limit must raise the rate by this factor. Otherwise requests only wait elsewhere. */
 const WORTHWHILE = 1.25;
 /** The longest pause between two trials that changed nothing, in measurements. */
-const LONGEST_PAUSE = 64;
+const LONGEST_BACKOFF = 64;
 
 /**
  * Finds the limit that a receiver can use, by trials: it doubles or halves the limit, and keeps the
@@ -38,8 +38,8 @@ class LimitSearch {
   private before: Measured | undefined;
   private upwards = true;
   /** Measurements until the next trial. */
-  private pause = 0;
-  private nextPause = 1;
+  private backoff = 0;
+  private nextBackoff = 1;
 
   constructor(private readonly range: { readonly from: number; readonly to: number }) {}
 
@@ -69,7 +69,7 @@ class LimitSearch {
   interrupt(): void {
     this.forget();
     this.before = undefined;
-    this.pause = this.nextPause;
+    this.backoff = this.nextBackoff;
   }
 
   private forget(): void {
@@ -77,8 +77,8 @@ class LimitSearch {
   }
 
   private rest(): void {
-    this.pause = this.nextPause;
-    this.nextPause = Math.min(LONGEST_PAUSE, this.nextPause * 2);
+    this.backoff = this.nextBackoff;
+    this.nextBackoff = Math.min(LONGEST_BACKOFF, this.nextBackoff * 2);
   }
 
   /** Ends a trial. @returns the better one of both limits */
@@ -91,8 +91,8 @@ class LimitSearch {
     const { from, to } = this.range;
     if (best === now && best.limit > from && best.limit < to) {
       // The trial was better, so try a further step in the same direction without a pause.
-      this.pause = 0;
-      this.nextPause = 1;
+      this.backoff = 0;
+      this.nextBackoff = 1;
     } else {
       this.upwards = !this.upwards;
       this.rest();
@@ -102,8 +102,8 @@ class LimitSearch {
 
   /** Begins the next trial if it is time. @returns the limit to try */
   private tryAnother(now: Measured, isSlow: boolean): number {
-    if (this.pause > 0) {
-      this.pause -= 1;
+    if (this.backoff > 0) {
+      this.backoff -= 1;
       return now.limit;
     }
     const { from, to } = this.range;

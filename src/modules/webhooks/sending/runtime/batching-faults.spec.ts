@@ -125,7 +125,7 @@ describe('batches', () => {
         // Long enough that no dead letters use up the room for rows.
         simulation.policy = {
           ...simulation.policy,
-          schedule: { pausesMs: range(2_000, 2_050), jitter: 0 },
+          schedule: { backoffsMs: range(2_000, 2_050), jitter: 0 },
         };
         await simulation.takeOver();
         try {

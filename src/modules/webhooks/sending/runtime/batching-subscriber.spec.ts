@@ -191,7 +191,7 @@ describe('a failed batch', () => {
     await simulation.add(8);
     simulation.reply = () => 200;
     simulation.batch = limits;
-    simulation.policy = { ...simulation.policy, schedule: { pausesMs: [0], jitter: 0 } };
+    simulation.policy = { ...simulation.policy, schedule: { backoffsMs: [0], jitter: 0 } };
     await simulation.change();
     expect(simulation.requests.slice(1).map(({ length }) => length)).toEqual(sizes);
     expect(simulation.accepted).toEqual(range(0, 8));

@@ -1,9 +1,9 @@
 import type { Delivery } from '#engine/core/delivery.js';
 import type { Lane, LaneSetup } from '#engine/core/lane.js';
-import { notBeforeOf, pauseAfter, type RetrySchedule } from '#engine/core/retry-schedule.js';
+import { notBeforeOf, backoffAfter, type RetrySchedule } from '#engine/core/retry-schedule.js';
 import { RecordMissing, type RecordLoader } from '#engine/runtime/record-loader.js';
 import type { SubscriberLane } from '#engine/runtime/subscriber.js';
-import { BatchFill, nextPauseOf, stepAfter, type BatchLimits } from '../core/batch-rules.js';
+import { BatchFill, nextBackoffOf, stepAfter, type BatchLimits } from '../core/batch-rules.js';
 import type { Batch, BatchMember } from '../core/batch.js';
 import { BatchingLane, type BatchRules } from '../core/batching-lane.js';
 import { refusalStatuses } from '../core/breaker.js';
@@ -118,13 +118,13 @@ class BatchRequest {
     const step = stepAfter(batch, { blamesEvents, receiverWorks, isCrowded }, schedule);
     const soon = notBeforeOf(now, retryAfterMs) ?? now;
     const extra = { random: Math.random(), retryAfterMs };
-    const pause = pauseAfter(nextPauseOf(schedule, batch.failures), 1, now, extra)!;
-    lane.retryTogether(members, step === 'halve' ? { ...pause, due: soon } : pause, error);
+    const backoff = backoffAfter(nextBackoffOf(schedule, batch.failures), 1, now, extra)!;
+    lane.retryTogether(members, step === 'halve' ? { ...backoff, due: soon } : backoff, error);
     if (step === 'halve') this.halveSuspects(members, accepted);
     if (step !== 'sample') return;
     batch.sample = members[Math.floor(Math.random() * members.length)]!;
     // The sample must be due before its batch, even if the schedule has no pause.
-    lane.setDue(batch.sample, Math.min(soon, pause.due - 1));
+    lane.setDue(batch.sample, Math.min(soon, backoff.due - 1));
   }
 
   private halveSuspects(members: readonly BatchMember[], accepted: number): void {

@@ -132,7 +132,7 @@ describe.each([
   beforeEach(async () => {
     // Only the test moves the time, so the subscriber's real timer must not fire.
     jest.spyOn(Subscriber.prototype as unknown as { wake(): void }, 'wake').mockReturnValue();
-    hook.policy = { ...hook.policy, schedule: { pausesMs: [600_000], jitter: 0 } };
+    hook.policy = { ...hook.policy, schedule: { backoffsMs: [600_000], jitter: 0 } };
     hook.reply = () => 503;
     await hook.change();
     await hook.add(events, { tenant: 'own' });

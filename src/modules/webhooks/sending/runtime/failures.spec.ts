@@ -8,13 +8,13 @@ import { BatchSimulation, range } from './testing/batch-simulation.js';
 const HOUR = 3_600_000;
 const MAX_PENDING = 16;
 const TWO = { concurrency: 2, maxPerSecond: null };
-const hourly = (retries: number) => ({ pausesMs: Array<number>(retries).fill(HOUR), jitter: 0 });
+const hourly = (retries: number) => ({ backoffsMs: Array<number>(retries).fill(HOUR), jitter: 0 });
 
 let hook: BatchSimulation;
 afterEach(() => hook.kill());
 
 async function start(policy: Partial<PushPolicy> = {}, keptRetries = 0): Promise<void> {
-  const limits = { keptRetries, maxWaiting: 8, lookAhead: 12, floodWindow: 2 };
+  const limits = { keptRetries, maxWaiting: 8, lookAhead: 12, overflowWindow: 2 };
   hook = new BatchSimulation(MAX_PENDING, limits);
   hook.batch = undefined;
   hook.policy = { ...hook.policy, schedule: hourly(3), ...policy };
@@ -63,10 +63,10 @@ describe('a retry that has left memory', () => {
     expect(triesOfFirst()).toBe(2);
   });
 
-  it.each([60_000, 2 * HOUR])('follows a new pause of %i ms', async (pauseMs) => {
-    hook.policy = { ...hook.policy, schedule: { pausesMs: [pauseMs, HOUR], jitter: 0 } };
+  it.each([60_000, 2 * HOUR])('follows a new pause of %i ms', async (backoffMs) => {
+    hook.policy = { ...hook.policy, schedule: { backoffsMs: [backoffMs, HOUR], jitter: 0 } };
     await hook.change();
-    await hook.pass(pauseMs / 2 - 1, 2);
+    await hook.pass(backoffMs / 2 - 1, 2);
     expect(triesOfFirst()).toBe(1);
     await hook.pass(2);
     expect(triesOfFirst()).toBe(2);
@@ -115,7 +115,7 @@ describe.each([
   });
 
   it('serve as probes when their failures have opened the breaker', async () => {
-    await start({ ...policy, schedule: { pausesMs: [1_000, HOUR], jitter: 0 } });
+    await start({ ...policy, schedule: { backoffsMs: [1_000, HOUR], jitter: 0 } });
     hook.reply = () => 503;
     for (const key of range(0, 10)) await hook.add(1, { key: `k${key}` });
     await hook.pass(1_000);
@@ -301,15 +301,15 @@ describe.each(['runs', 'is down'] as const)('the clock goes back while the owner
     [4_000, false],
     [60_000, false],
     [4_000, true],
-  ])('ends a pause of %i ms after its own length (batches: %s)', async (pauseMs, hasBatches) => {
-    await start({ ordered: true, schedule: { pausesMs: [pauseMs], jitter: 0 } });
+  ])('ends a pause of %i ms after its own length (batches: %s)', async (backoffMs, hasBatches) => {
+    await start({ ordered: true, schedule: { backoffsMs: [backoffMs], jitter: 0 } });
     if (hasBatches) hook.batch = { maxEvents: 2, maxBytes: 10_000, maxWaitMs: 0 };
     hook.now += HOUR;
     hook.reply = () => 503;
     await hook.change();
     await hook.add(2, { key: 'k' });
     await hook.pass(1_500);
-    expect(await acceptedAround(pauseMs)).toEqual([[], [0, 1]]);
+    expect(await acceptedAround(backoffMs)).toEqual([[], [0, 1]]);
   });
 
   it('sends a debounced key after its quiet time', async () => {

@@ -6,8 +6,8 @@ import { BatchSimulation, range } from './testing/batch-simulation.js';
 const ONE = { concurrency: 1, maxPerSecond: null };
 
 async function limitedWebhook(): Promise<BatchSimulation> {
-  const simulation = new BatchSimulation(20, { lookAhead: 12, floodWindow: 2 });
-  const schedule = { pausesMs: range(2_000, 2_200), jitter: 0 };
+  const simulation = new BatchSimulation(20, { lookAhead: 12, overflowWindow: 2 });
+  const schedule = { backoffsMs: range(2_000, 2_200), jitter: 0 };
   simulation.batch = undefined;
   simulation.policy = { ...simulation.policy, ordered: true, perTenant: ONE, schedule };
   await simulation.takeOver();

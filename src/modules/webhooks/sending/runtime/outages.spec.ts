@@ -16,7 +16,7 @@ const DAMAGED = new LogUnreadable({
 
 let webhook: BatchSimulation;
 beforeEach(() => {
-  webhook = new BatchSimulation(20, { lookAhead: 12, floodWindow: 2 });
+  webhook = new BatchSimulation(20, { lookAhead: 12, overflowWindow: 2 });
   webhook.batch = undefined;
 });
 afterEach(() => webhook.kill());
@@ -46,7 +46,7 @@ describe('a webhook that cannot read the log', () => {
     await webhook.takeOver();
     webhook.reply = () => 500;
     await webhook.add(40, { tenant: 'a' });
-    expect(webhook.store.model.lane?.floods).toBeDefined();
+    expect(webhook.store.model.lane?.overflow).toBeDefined();
     await outage(() => (webhook.reply = () => 200), 40);
     expect(webhook.accepted).toEqual(range(0, 40));
   });

@@ -29,8 +29,8 @@ describe.each([false, true])('a webhook without batches (ordered: %s)', (ordered
   beforeEach(async () => {
     simulation = new BatchSimulation(1_000, { maxWaiting: 60 });
     simulation.batch = undefined;
-    const pausesMs = [5_000, ...range(0, 5).map(() => MINUTE)];
-    simulation.policy = { ...simulation.policy, ordered, schedule: { pausesMs, jitter: 0 } };
+    const backoffsMs = [5_000, ...range(0, 5).map(() => MINUTE)];
+    simulation.policy = { ...simulation.policy, ordered, schedule: { backoffsMs, jitter: 0 } };
     await simulation.takeOver();
     await simulation.pass(0);
   });
@@ -168,7 +168,7 @@ describe('an ordered webhook whose keys all wait for a retry', () => {
   async function openBreaker(keys: number, retryAfterMs = 0): Promise<void> {
     simulation = new BatchSimulation();
     simulation.batch = undefined;
-    const schedule = { pausesMs: [5_000, 30 * MINUTE], jitter: 0 };
+    const schedule = { backoffsMs: [5_000, 30 * MINUTE], jitter: 0 };
     simulation.policy = { ...simulation.policy, ordered: true, schedule };
     simulation.reply = () => 503;
     await simulation.takeOver();

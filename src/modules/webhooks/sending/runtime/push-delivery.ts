@@ -12,7 +12,7 @@ import { EgressProxy } from '#lib/net/egress-proxy.js';
 import { Quotas } from '#lib/quota/quotas.js';
 import { CLOCK, type Clock } from '#lib/time/clock.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
-import { PlaceStore } from '../../persistence/place.store.js';
+import { SlotStore } from '../../persistence/slot.store.js';
 import { SlowRequestStore } from '../../persistence/slow-request.store.js';
 import { EndpointMonitor } from '../endpoint-monitor.js';
 import { IdleConnections } from '../idle-connections.js';
@@ -42,7 +42,7 @@ export class PushDelivery implements DeliveryMode, DeliveryListener {
     private readonly endpoints: EndpointMonitor,
     private readonly accepts: AcceptQueue,
     @Inject(EgressProxy) private readonly proxy: EgressProxy | null,
-    private readonly places: PlaceStore,
+    private readonly slots: SlotStore,
     private readonly idle: IdleConnections,
     @Inject(CLOCK) private readonly clock: Clock,
     private readonly marks: SlowRequestStore,
@@ -67,7 +67,7 @@ export class PushDelivery implements DeliveryMode, DeliveryListener {
       shareQueues,
       admission: this.admission,
       handshakes: this.handshakes,
-      places: this.places,
+      slots: this.slots,
       accepts: this.accepts,
     });
   }

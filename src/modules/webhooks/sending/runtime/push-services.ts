@@ -6,7 +6,7 @@ import type { Admission } from './admission.js';
 import type { Handshakes } from './handshakes.js';
 import type { DeliveryListener, DeliveryTargets } from './ports.js';
 import type { ShareQueues } from './share-queues.js';
-import type { PlaceLeases } from './shared-places.js';
+import type { SlotLeases } from './shared-slots.js';
 
 /** The webhook subscribers of a process share these services. */
 export interface PushServices extends SubscriberServices {
@@ -20,6 +20,6 @@ export interface PushServices extends SubscriberServices {
   readonly shareQueues: ShareQueues;
   readonly admission: Admission;
   readonly handshakes: Handshakes;
-  readonly places: PlaceLeases;
+  readonly slots: SlotLeases;
   readonly accepts: Pick<AcceptQueue, 'pause'>;
 }

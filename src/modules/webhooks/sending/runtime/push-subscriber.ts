@@ -1,6 +1,6 @@
 import type { Delivery } from '#engine/core/delivery.js';
 import { Gate } from '#engine/core/gate.js';
-import { notBeforeOf, pauseAfter } from '#engine/core/retry-schedule.js';
+import { notBeforeOf, backoffAfter } from '#engine/core/retry-schedule.js';
 import { hasStaleRecord, RecordMissing } from '#engine/runtime/record-loader.js';
 import { RECHECK_MS, Subscriber, type SubscriberLane } from '#engine/runtime/subscriber.js';
 import { RegistryUnavailable } from '#kits/schema-registry/registry.errors.js';
@@ -19,9 +19,9 @@ import { isExcused, isRejection } from './blame.js';
 import type { AttemptOutcome, DeliveryTarget, FailedOutcome, PushPolicy } from './ports.js';
 import type { PushServices } from './push-services.js';
 import { reportRequest } from './request-entries.js';
-import { keepHandshake, LONGEST_LOAD_MS, sendConditions, sharedPlace } from './send-conditions.js';
+import { keepHandshake, LONGEST_LOAD_MS, sendConditions, sharedSlot } from './send-conditions.js';
 import type { Sender } from './sender.js';
-import { SharedPlaces } from './shared-places.js';
+import { SharedSlots } from './shared-slots.js';
 
 interface Taken {
   readonly owned: SubscriberLane;
@@ -52,7 +52,7 @@ export class PushSubscriber extends Subscriber implements Sender {
   /** Whether no attempt runs, and the next one waits for a condition that is not a limit. */
   private isStopped = false;
   /** Undefined until it shares its `maxInFlight` with another process. */
-  places: SharedPlaces | undefined;
+  slots: SharedSlots | undefined;
   busy = 0;
   /** The number of running attempts above the initial concurrency limit. */
   private extra = 0;
@@ -93,7 +93,7 @@ export class PushSubscriber extends Subscriber implements Sender {
   }
 
   /** Lanes read even while the breaker is open: a probe needs a whole batch, or untried events. */
-  get readsOn(): boolean {
+  get mayRead(): boolean {
     return !this.halted && !this.gone;
   }
 
@@ -185,7 +185,7 @@ export class PushSubscriber extends Subscriber implements Sender {
 
   /** The next owner must leave room for the requests that go on here. */
   override beforeHandOver(): Promise<void> | undefined {
-    return this.sharedPlaces()?.report();
+    return this.sharedSlots()?.report();
   }
 
   /**
@@ -225,9 +225,9 @@ export class PushSubscriber extends Subscriber implements Sender {
       void this.attempt(found.owned, found.delivery, mono);
     }
     const { unmet } = this.gate;
-    if (this.places !== undefined) this.wake(this.places.adjust(unmet === sharedPlace, mono), mono);
+    if (this.slots !== undefined) this.wake(this.slots.adjust(unmet === sharedSlot, mono), mono);
     if (!keepHandshake.has(unmet)) this.services.handshakes.leave(this);
-    if (this.readsOn) {
+    if (this.mayRead) {
       this.delayed.recall(now);
       this.planWake(now, mono);
     }
@@ -252,9 +252,9 @@ export class PushSubscriber extends Subscriber implements Sender {
   }
 
   /** Undefined: the subscription has no `maxInFlight`, or this process may use all of it. */
-  sharedPlaces(): SharedPlaces | undefined {
+  sharedSlots(): SharedSlots | undefined {
     if (this.policy.maxInFlight == null || !this.isShared) return undefined;
-    return (this.places ??= new SharedPlaces(this, this.services));
+    return (this.slots ??= new SharedSlots(this, this.services));
   }
 
   /** The requests in flight that began between two monotonic times. */
@@ -521,8 +521,8 @@ export class PushSubscriber extends Subscriber implements Sender {
     if (!counts) return owned.lane.outcomes.putBack(delivery, now);
     if (delivery.isEarly(now)) return this.extraRetryFailed(owned, delivery, failed);
     const extra = { random: Math.random(), retryAfterMs };
-    const pause = pauseAfter(this.schedule, delivery.attempts + 1, now, extra);
-    if (pause !== undefined) return owned.lane.outcomes.retry(delivery, pause, error);
+    const backoff = backoffAfter(this.schedule, delivery.attempts + 1, now, extra);
+    if (backoff !== undefined) return owned.lane.outcomes.retry(delivery, backoff, error);
     owned.lane.outcomes.deadLetter(delivery, error);
     this.services.countsOf(owned.state.topic).deadLetters += 1;
   }

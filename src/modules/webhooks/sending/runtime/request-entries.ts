@@ -72,7 +72,7 @@ function countAttempt(
 ): void {
   const first = members[0]!;
   // The failure of a batch uses up no attempt, but leaves a pause.
-  const isFirst = first.attempts === 0 && first.pause === null;
+  const isFirst = first.attempts === 0 && first.backoff === null;
   if (outcome.outcome !== 'delivered') return counter.failed(uid, outcome.error, isFirst);
   const { rejected } = outcome;
   if (rejected && (rejected.all || 2 * rejected.indexes.size > members.length))

@@ -54,7 +54,7 @@ const room: SendCondition = {
     // The quota is the real limit now. A trial of any higher limit would measure nothing.
     if (!hasShare) sender.limit.restrict(busy);
     if (!admission.allows(handshakes.lacksConnection(target.origin))) {
-      admission.join(sender, sender.places?.allows(busy, mono) || handshakes.hasTurn(sender, mono));
+      admission.join(sender, sender.slots?.allows(busy, mono) || handshakes.hasTurn(sender, mono));
       return Infinity;
     }
     if (hasShare) return AT_ONCE;
@@ -99,28 +99,28 @@ const handshake: SendCondition = {
   stillAllows: () => true,
 };
 
-const lacksPlace = (sender: Sender, mono: number): boolean =>
-  sender.sharedPlaces()?.allows(sender.busy, mono) === false;
+const lacksSlot = (sender: Sender, mono: number): boolean =>
+  sender.sharedSlots()?.allows(sender.busy, mono) === false;
 
 /** Claiming a place costs a transaction, so a webhook without one first waits for a due event. */
-const worthAPlace: SendCondition = {
+const worthASlot: SendCondition = {
   notBefore: (sender, mono, now) =>
-    lacksPlace(sender, mono) && !sender.hasDue(now) ? sender.nextDueAt(mono, now) : AT_ONCE,
+    lacksSlot(sender, mono) && !sender.hasDue(now) ? sender.nextDueAt(mono, now) : AT_ONCE,
   why: null,
   isLimit: true,
 };
 
 /** A place of a `maxInFlight` that several processes share. `pump` claims one while this is unmet. */
-export const sharedPlace: SendCondition = {
-  notBefore: (sender, mono) => (lacksPlace(sender, mono) ? Infinity : AT_ONCE),
+export const sharedSlot: SendCondition = {
+  notBefore: (sender, mono) => (lacksSlot(sender, mono) ? Infinity : AT_ONCE),
   why: null,
   isLimit: true,
-  stillAllows: (sender, mono) => sender.sharedPlaces()?.covers(mono) !== false,
-  keepsAwake: ({ places }) => places?.isIdle === false,
+  stillAllows: (sender, mono) => sender.sharedSlots()?.covers(mono) !== false,
+  keepsAwake: ({ slots }) => slots?.isIdle === false,
 };
 
 /** A webhook keeps its turn for a handshake while it waits for these. It needs all three at once. */
-export const keepHandshake: ReadonlySet<unknown> = new Set([room, handshake, sharedPlace]);
+export const keepHandshake: ReadonlySet<unknown> = new Set([room, handshake, sharedSlot]);
 
 /** Everything that must hold before a request. The first unmet one gives the timer and the reason. */
 export const sendConditions: readonly SendCondition[] = [
@@ -135,6 +135,6 @@ export const sendConditions: readonly SendCondition[] = [
   growth,
   maxPerSecond,
   handshake,
-  worthAPlace,
-  sharedPlace,
+  worthASlot,
+  sharedSlot,
 ];

@@ -6,7 +6,7 @@ import type { Breaker } from '../core/breaker.js';
 import type { ConcurrencyLimit } from '../core/concurrency-limit.js';
 import type { DeliveryTarget } from './ports.js';
 import type { PushServices } from './push-services.js';
-import type { SharedPlaces } from './shared-places.js';
+import type { SharedSlots } from './shared-slots.js';
 
 /** A `PushSubscriber`, as its conditions see it. `state` has the webhook's id and settings. */
 export interface Sender extends Omit<Subscriber, 'gate'> {
@@ -15,12 +15,12 @@ export interface Sender extends Omit<Subscriber, 'gate'> {
   readonly breaker: Breaker;
   readonly limit: ConcurrencyLimit;
   readonly holder: Holder;
-  readonly places: SharedPlaces | undefined;
+  readonly slots: SharedSlots | undefined;
   readonly probe: Delivery | undefined;
   readonly gone: boolean;
   readonly holdUntil: number;
   readonly loadAgainAt: number;
-  sharedPlaces(): SharedPlaces | undefined;
+  sharedSlots(): SharedSlots | undefined;
   hasDue(now: number): boolean;
   nextDueAt(mono: number, now: number): number;
 }

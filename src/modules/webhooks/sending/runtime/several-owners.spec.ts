@@ -2,7 +2,7 @@ import { jest } from '@jest/globals';
 
 import { MemoryBucket } from '#engine/runtime/testing/memory-bucket.js';
 import { BatchSimulation } from './testing/batch-simulation.js';
-import { MemoryPlaces } from './testing/memory-places.js';
+import { MemorySlots } from './testing/memory-slots.js';
 import { SubscriberSimulation } from './testing/subscriber-simulation.js';
 
 const RANGE = { from: 256, to: 256 };
@@ -80,12 +80,12 @@ describe('a webhook with three owners', () => {
   });
 
   describe('and maxInFlight', () => {
-    let places: MemoryPlaces;
+    let slots: MemorySlots;
     const open = () => owners.map((owner) => owner.open.length);
     function limitTo(maxInFlight: number): [SubscriberSimulation, SubscriberSimulation] {
-      places = new MemoryPlaces();
+      slots = new MemorySlots();
       const range = { from: maxInFlight, to: maxInFlight };
-      owners = [0, 1, 2].map(() => new SubscriberSimulation(range, { maxInFlight, places }));
+      owners = [0, 1, 2].map(() => new SubscriberSimulation(range, { maxInFlight, slots }));
       for (const owner of owners) owner.partitions = 3;
       return [owners[0]!, owners[1]!];
     }
@@ -94,7 +94,7 @@ describe('a webhook with three owners', () => {
         for (const owner of owners) owner.nowMs += 20;
         jest.advanceTimersByTime(20);
         await Promise.all(owners.map((owner) => owner.answer(answers, 0)));
-        expect(open().reduce((sum, each) => sum + each)).toBeLessThanOrEqual(places.held);
+        expect(open().reduce((sum, each) => sum + each)).toBeLessThanOrEqual(slots.held);
       }
     }
 
@@ -105,21 +105,21 @@ describe('a webhook with three owners', () => {
       for (const owner of owners.slice(1)) owner.fill(30);
       await pass(10_000);
       expect(open()).toEqual([limit, 0, 0]);
-      expect(places.statements).toBeLessThan(100);
+      expect(slots.statements).toBeLessThan(100);
       await pass(6_000, 1);
       expect(owners.map(({ starts }) => starts.length)).toEqual([30, 30, 30]);
-      places.statements = 0;
+      slots.statements = 0;
       await pass(2_000);
-      expect([places.held, places.statements, jest.getTimerCount()]).toEqual([0, 0, 0]);
+      expect([slots.held, slots.statements, jest.getTimerCount()]).toEqual([0, 0, 0]);
     });
 
     it('sends nothing while the store is down, and then goes on', async () => {
       const [first] = limitTo(1);
-      places.isDown = true;
+      slots.isDown = true;
       first.fill(1);
       await pass(500);
-      expect([open(), places.statements]).toEqual([[0, 0, 0], 1]);
-      places.isDown = false;
+      expect([open(), slots.statements]).toEqual([[0, 0, 0], 1]);
+      slots.isDown = false;
       await pass(1_000);
       expect(open()).toEqual([1, 0, 0]);
     });
@@ -128,7 +128,7 @@ describe('a webhook with three owners', () => {
       const [first, second] = limitTo(3);
       first.partitions = 1;
       first.fill(2);
-      expect(places.statements).toBe(0);
+      expect(slots.statements).toBe(0);
       first.partitions = 3;
       await first.subscriber.beforeHandOver();
       second.fill(5);
@@ -140,7 +140,7 @@ describe('a webhook with three owners', () => {
       const [first] = limitTo(1);
       first.restore(1);
       await pass(6_000);
-      places.isDown = true;
+      slots.isDown = true;
       first.loading[0]!();
       await pass(20);
       expect(first.starts).toEqual([]);
@@ -167,9 +167,9 @@ describe('a batched webhook with two owners', () => {
     await hook.takeOver();
     await hook.add(2);
     await hook.pass(1_000, 3);
-    const { statements } = hook.places;
+    const { statements } = hook.slots;
     await hook.pass(10_000, 2);
     await hook.kill();
-    expect([statements, hook.requests, hook.places.statements]).toEqual([0, [[0, 1]], 2]);
+    expect([statements, hook.requests, hook.slots.statements]).toEqual([0, [[0, 1]], 2]);
   });
 });

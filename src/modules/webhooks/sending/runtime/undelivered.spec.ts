@@ -22,7 +22,7 @@ const steps = {
 
 async function play(tenant: string | null, script: (run: BatchSimulation) => Promise<void>) {
   // Each success is stored at once, so the count has no second of delay.
-  const run = new BatchSimulation(40, { maxWaiting: 10, maxRepeated: 0, floodWindow: 2 });
+  const run = new BatchSimulation(40, { maxWaiting: 10, maxRepeated: 0, overflowWindow: 2 });
   const filter = tenant === null ? null : { exact: { type: 't' } };
   run.state = { ...run.state, tenant, filters: [{ number: 1, from: {}, filter }] };
   await run.takeOver();

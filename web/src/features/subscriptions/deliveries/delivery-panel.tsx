@@ -13,10 +13,10 @@ import {
 } from '../../../components';
 import { formatBytes } from '../../../lib/format';
 import { readJson } from '../../../lib/json';
+import { STATES } from '../../events/delivery-words';
 import { EventDetails, Payload, titleOf } from '../../events/event-content';
 import type { Place } from '../../events/event-name';
 import { EventPanel, OpenEventButton } from '../../events/event-panel';
-import { STATES } from '../../events/fate-words';
 import { ResendButton } from '../../events/resend-button';
 import { Steps } from '../../events/steps';
 import { Hidden } from '../../session/needs-scope';

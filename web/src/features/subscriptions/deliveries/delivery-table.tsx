@@ -2,6 +2,7 @@ import type { ReactNode } from 'react';
 import type { Schemas } from '../../../api/client';
 import { Chip, Table, Time, type Column } from '../../../components';
 import { formatSeconds } from '../../../lib/format';
+import { ATTEMPTS } from '../../events/delivery-words';
 import {
   EventName,
   PanelLink,
@@ -10,7 +11,6 @@ import {
   usePanel,
   withTopic,
 } from '../../events/event-name';
-import { ATTEMPTS } from '../../events/fate-words';
 import { DeliveryPanel } from './delivery-panel';
 
 /** An attempt in a list. */

@@ -1,7 +1,7 @@
 import type { Schemas } from '../../../api/client';
 import { Chip, Facts, Section, Time } from '../../../components';
 import { formatSeconds } from '../../../lib/format';
-import { meaningOf, STATES } from '../../events/fate-words';
+import { meaningOf, STATES } from '../../events/delivery-words';
 
 /** A job or a delivery. */
 export type WorkRecord = Schemas['DeliveryView'] &

@@ -5,7 +5,7 @@ import { api, type Schemas } from '../../../api/client';
 import { Icon, ListChanged, Name, Sparkline, Table, Time, type Column } from '../../../components';
 import { useSteadyRows } from '../../../hooks/use-steady-rows';
 import { formatCompact, formatCount, formatShare } from '../../../lib/format';
-import { STATES } from '../../events/fate-words';
+import { STATES } from '../../events/delivery-words';
 import { TenantLink } from '../../tenants/tenant-access';
 import { countText } from '../detail/totals';
 import { DeadLetters, HealthChip, RecentLoss } from '../health';

@@ -14,7 +14,7 @@ export interface SimulatedRecord {
 }
 
 /** What Kafka does with a request. */
-export type Fate = 'stores' | 'is slow' | 'stores a part, and times out' | 'refuses';
+export type Ending = 'stores' | 'is slow' | 'stores a part, and times out' | 'refuses';
 
 /** Runs before and after each effect. It may pause, reject, or never return. */
 export type Step = () => Promise<void>;
@@ -108,10 +108,13 @@ export class SimulatedWorld {
   }
 
   /** Kafka handles a request, whether or not its sender still lives. */
-  async produce(events: readonly AcceptedEvent[], fate: Fate): Promise<readonly PublishOutcome[]> {
-    if (fate === 'refuses') return events.map(() => new LogDiskFull());
-    await this.pause(fate === 'stores' ? 1 : SLOW_MS);
-    if (fate !== 'stores a part, and times out') return events.map((event) => this.append(event));
+  async produce(
+    events: readonly AcceptedEvent[],
+    ending: Ending,
+  ): Promise<readonly PublishOutcome[]> {
+    if (ending === 'refuses') return events.map(() => new LogDiskFull());
+    await this.pause(ending === 'stores' ? 1 : SLOW_MS);
+    if (ending !== 'stores a part, and times out') return events.map((event) => this.append(event));
     for (const event of events.slice(0, Math.ceil(events.length / 2))) this.append(event);
     return events.map(() => new LogUnavailable('It may be stored.'));
   }
@@ -131,14 +134,14 @@ export class SimulatedWorld {
     const reservation = this.reservations.get(key);
     if (reservation === undefined) return undefined;
     const { eventId, fingerprint, windowSeconds } = reservation.identity;
-    const place = this.storedOffsets.get(reservation.attempt)?.places[reservation.index];
+    const position = this.storedOffsets.get(reservation.attempt)?.positions[reservation.index];
     return {
       ...reservation,
       key,
       eventId,
       fingerprint,
       windowSeconds,
-      place,
+      position,
       ageMs: this.now - reservation.at,
     };
   }

@@ -8,13 +8,13 @@ export const MAX_DELIVERIES = 3;
 /** `unsure`: an ack got no `ok`, so it may count or not. */
 type Fate = 'open' | 'unsure' | 'finished' | 'dead';
 
-interface Message extends Pick<SimulatedEvent, 'key' | 'tenant' | 'isUnique'> {
+interface Job extends Pick<SimulatedEvent, 'key' | 'tenant' | 'isUnique'> {
   /** Whether the filter that is valid at its offset lets it through. */
   readonly isWanted: boolean;
   /** Whether an outdated filter was applied to it, so that it comes late, or although unwanted. */
   readonly hasStaleFilter: boolean;
   readonly firstDue: number;
-  fate: Fate;
+  outcome: Fate;
   due: number;
   /** Deliveries that have counted. */
   count: number;
@@ -42,9 +42,9 @@ interface Message extends Pick<SimulatedEvent, 'key' | 'tenant' | 'isUnique'> {
 }
 
 /** A message as if no worker had ever got it. */
-const reopened = (message: Message): Message => ({
+const reopened = (message: Job): Job => ({
   ...message,
-  fate: 'open',
+  outcome: 'open',
   count: 0,
   expired: 0,
   due: message.firstDue,
@@ -58,7 +58,7 @@ const reopened = (message: Message): Message => ({
 /** A plain queue in memory. It checks what the real one answers. Times are Unix milliseconds. */
 export class QueueModel {
   maxLostLeases: number | undefined;
-  readonly messages: Message[] = [];
+  readonly messages: Job[] = [];
   /** All leases that workers ever got. */
   readonly receipts: LeasedEvent[] = [];
   /** The receipts before this index are older than the last seek. */
@@ -67,33 +67,39 @@ export class QueueModel {
   constructor(private readonly ordered: boolean) {}
 
   get unfinished(): readonly number[] {
-    return this.messages.flatMap(({ fate, isWanted, hasSuperseded }, offset) =>
-      fate === 'open' && (isWanted || hasSuperseded) ? [offset] : [],
+    return this.messages.flatMap(({ outcome, isWanted, hasSuperseded }, offset) =>
+      outcome === 'open' && (isWanted || hasSuperseded) ? [offset] : [],
     );
   }
 
   publish(
-    message: Pick<
-      Message,
-      'key' | 'tenant' | 'isUnique' | 'isWanted' | 'hasStaleFilter' | 'firstDue'
-    >,
+    message: Pick<Job, 'key' | 'tenant' | 'isUnique' | 'isWanted' | 'hasStaleFilter' | 'firstDue'>,
   ): void {
-    this.messages.push({ ...message, fate: 'open', due: message.firstDue, count: 0, expired: 0 });
+    this.messages.push({
+      ...message,
+      outcome: 'open',
+      due: message.firstDue,
+      count: 0,
+      expired: 0,
+    });
   }
 
   /** @param knowsFilter whether the owner knows the newest filter */
   received(leased: LeasedEvent, now: number, knowsFilter: boolean, lostLeases: number): void {
     const { offset } = leased;
     const message = this.messages[offset]!;
-    const { fate, lease, due, count, key, tenant } = message;
-    promise(fate === 'open' || fate === 'unsure', `${offset} is ${fate}, but came back`);
+    const { outcome, lease, due, count, key, tenant } = message;
+    promise(outcome === 'open' || outcome === 'unsure', `${offset} is ${outcome}, but came back`);
     promise(message.isWanted || message.hasStaleFilter, `the filter excludes ${offset}`);
     promise(!message.isCancelling, `${offset} is cancelled, but came back`);
     promise(lease === undefined, `two workers have ${offset}`);
     promise(due <= now, `${offset} came too early`);
-    promise(fate === 'unsure' || leased.deliveryCount === count + 1, `${offset} has a wrong count`);
     promise(
-      fate === 'unsure' ||
+      outcome === 'unsure' || leased.deliveryCount === count + 1,
+      `${offset} has a wrong count`,
+    );
+    promise(
+      outcome === 'unsure' ||
         leased.alone ===
           message.expired >=
             Math.min(
@@ -107,7 +113,7 @@ export class QueueModel {
       if (other.tenant !== tenant) continue;
       promise(other.lease === undefined, `workers have ${at} and ${offset}, of one key`);
       const isOwed =
-        other.fate === 'open' && other.isWanted && (knowsFilter || !other.hasStaleFilter);
+        other.outcome === 'open' && other.isWanted && (knowsFilter || !other.hasStaleFilter);
       promise(at >= offset || !isOwed, `${offset} came before ${at}, of its key`);
     }
     if (leased.deliveryCount === 1) message.firstDeliveredAt = now;
@@ -115,10 +121,10 @@ export class QueueModel {
       leased.firstDeliveredAt === message.firstDeliveredAt,
       `${offset} has a wrong first time`,
     );
-    message.fate = 'open';
+    message.outcome = 'open';
     // After an ack that did not count, the lease has gone on and may have expired.
     if (this.maxLostLeases === undefined) message.expired += leased.deliveryCount - 1 - count;
-    else if (fate === 'unsure') message.expired = lostLeases;
+    else if (outcome === 'unsure') message.expired = lostLeases;
     message.count = leased.deliveryCount - 1;
     message.lease = { of: leased, since: now, endsAt: leased.endsAt };
     this.receipts.push(leased);
@@ -136,8 +142,9 @@ export class QueueModel {
     const expected = this.expected(leased, message, settlement);
     // The owner may have forgotten a later lease that has ended.
     const newest = this.receipts.findLast(({ offset }) => offset === leased.offset);
-    const isOvertaken = message.fate === 'open' && newest !== leased && result === 'leased-again';
-    const isAny = (message.fate === 'unsure' || isOvertaken) && expected !== 'outdated';
+    const isOvertaken =
+      message.outcome === 'open' && newest !== leased && result === 'leased-again';
+    const isAny = (message.outcome === 'unsure' || isOvertaken) && expected !== 'outdated';
     promise(
       result === expected || isAny,
       `${settlement.verb} of ${leased.offset}: ${result}, not ${expected}`,
@@ -153,8 +160,8 @@ export class QueueModel {
     if (settlement.verb === 'nack') this.noteEnd(message);
     else message.ended = undefined;
     message.lease = undefined;
-    if (settlement.verb === 'ack') message.fate = 'finished';
-    if (settlement.verb === 'reject') message.fate = 'dead';
+    if (settlement.verb === 'ack') message.outcome = 'finished';
+    if (settlement.verb === 'reject') message.outcome = 'dead';
     if (settlement.verb === 'nack') this.fail(message, now + settlement.delayMs!);
     if (settlement.verb === 'release' && settlement.delayMs !== undefined)
       Object.assign(message, { due: now + settlement.delayMs, expired: 0 });
@@ -167,9 +174,9 @@ export class QueueModel {
     promise(by > offset && isOfKey && message.key !== undefined, `${by} superseded ${offset}`);
     promise(!message.lease && message.count === 0, `${offset} was superseded after its start`);
     // A unique job may run as early as one that it has superseded.
-    if (message.isUnique && message.fate !== 'finished')
+    if (message.isUnique && message.outcome !== 'finished')
       successor.due = Math.min(successor.due, message.due);
-    message.fate = 'finished';
+    message.outcome = 'finished';
     // The successor must come now, whatever a newer filter says.
     successor.hasSuperseded = true;
   }
@@ -178,8 +185,8 @@ export class QueueModel {
   cancelled(offset: number, result: CancelResult, isReachable: boolean): void {
     const message = this.messages[offset]!;
     const ifOpen = message.lease ? 'cancelling' : 'cancelled';
-    const expected = message.fate === 'open' ? ifOpen : 'absent';
-    const isAny = message.fate === 'unsure' || (result === 'absent' && !isReachable);
+    const expected = message.outcome === 'open' ? ifOpen : 'absent';
+    const isAny = message.outcome === 'unsure' || (result === 'absent' && !isReachable);
     promise(result === expected || isAny, `cancel of ${offset}: ${result}, not ${expected}`);
     if (result === 'cancelling') message.isCancelling = true;
     if (result === 'cancelled') this.endCancelled(message);
@@ -188,9 +195,9 @@ export class QueueModel {
   /** An ack got no `ok`. */
   doubt(leased: LeasedEvent): void {
     const message = this.messages[leased.offset]!;
-    if (message.fate !== 'open' || this.expected(leased, message, { verb: 'ack' }) !== 'done')
+    if (message.outcome !== 'open' || this.expected(leased, message, { verb: 'ack' }) !== 'done')
       return;
-    message.fate = 'unsure';
+    message.outcome = 'unsure';
     this.noteEnd(message);
     message.lease = undefined;
   }
@@ -210,8 +217,8 @@ export class QueueModel {
       if (isAnnounced || !isStoreUp) continue;
       message.expired += 1;
       if (this.maxLostLeases === undefined) this.fail(message, now);
-      else if (message.expired >= this.maxLostLeases && message.fate === 'open')
-        message.fate = 'dead';
+      else if (message.expired >= this.maxLostLeases && message.outcome === 'open')
+        message.outcome = 'dead';
     }
   }
 
@@ -243,13 +250,13 @@ export class QueueModel {
   seek(to: number): void {
     this.validFrom = this.receipts.length;
     for (const [offset, message] of this.messages.entries()) {
-      this.messages[offset] = { ...reopened(message), fate: offset < to ? 'finished' : 'open' };
+      this.messages[offset] = { ...reopened(message), outcome: offset < to ? 'finished' : 'open' };
     }
   }
 
   private expected(
     leased: LeasedEvent,
-    { lease, fate, isCancelling }: Message,
+    { lease, outcome, isCancelling }: Job,
     { verb }: Settlement,
   ): SettleResult {
     if (this.receipts.indexOf(leased) < this.validFrom) return 'outdated';
@@ -258,37 +265,42 @@ export class QueueModel {
     // Only a later lease refuses an ack. After a crash, a late `extend` may resume an earlier one.
     if (lease && this.receipts.indexOf(lease.of) > this.receipts.indexOf(leased))
       return 'leased-again';
-    return fate === 'dead' ? 'dead' : 'done';
+    return outcome === 'dead' ? 'dead' : 'done';
   }
 
-  private endCancelled(message: Message): void {
-    Object.assign(message, { fate: 'finished', lease: undefined, ended: undefined });
+  private endCancelled(message: Job): void {
+    Object.assign(message, { outcome: 'finished', lease: undefined, ended: undefined });
   }
 
-  private noteEnd(message: Message): void {
+  private noteEnd(message: Job): void {
     const { lease, count, expired } = message;
     if (lease !== undefined) message.ended = { of: lease.of, count, expired };
   }
 
   /** The owner may let an ended lease go on, if no worker has its message or its key. */
-  private resume(message: Message, leased: LeasedEvent, now: number): void {
-    const { ended, lease, fate, key, tenant } = message;
-    if (ended?.of !== leased || lease !== undefined || fate === 'dead') return;
-    const hasKey = (other: Message) => other.lease && other.key === key && other.tenant === tenant;
+  private resume(message: Job, leased: LeasedEvent, now: number): void {
+    const { ended, lease, outcome, key, tenant } = message;
+    if (ended?.of !== leased || lease !== undefined || outcome === 'dead') return;
+    const hasKey = (other: Job) => other.lease && other.key === key && other.tenant === tenant;
     promise(
       !(this.ordered || message.isUnique) || key === undefined || !this.messages.some(hasKey),
       `two workers have the key of ${leased.offset}`,
     );
-    Object.assign(message, { fate: 'open', count: ended.count, expired: ended.expired, due: now });
+    Object.assign(message, {
+      outcome: 'open',
+      count: ended.count,
+      expired: ended.expired,
+      due: now,
+    });
     // A later lease, which a crash has erased, may have set another time.
     message.firstDeliveredAt = leased.firstDeliveredAt;
     message.lease = { of: leased, since: now, endsAt: now, isResumed: true };
   }
 
-  private fail(message: Message, due: number): void {
+  private fail(message: Job, due: number): void {
     message.lease = undefined;
     message.count += 1;
     message.due = due;
-    if (message.count >= MAX_DELIVERIES && message.fate === 'open') message.fate = 'dead';
+    if (message.count >= MAX_DELIVERIES && message.outcome === 'open') message.outcome = 'dead';
   }
 }

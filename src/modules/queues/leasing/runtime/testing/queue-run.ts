@@ -7,7 +7,7 @@ import { TOPIC_ID, type SimulatedEvent } from '#engine/runtime/testing/engine-si
 import type { WriteOutcome } from '#engine/runtime/testing/memory-store.js';
 import type { Settlement, SettleResult } from '#model/deliveries/lease-shapes.js';
 import type { FlowSettings } from '#model/subscriptions/flow-settings.js';
-import type { MessageOutcome } from '../../../domain/outcome.js';
+import type { JobOutcome } from '../../../domain/outcome.js';
 import type { LeasingLane } from '../../core/leasing-lane.js';
 import { eventsOf, runsOf, type LeasedEvent } from './leased-event.js';
 import { MAX_DELIVERIES, QueueModel } from './queue-model.js';
@@ -24,7 +24,7 @@ export interface RunOptions extends FlowSettings {
   /** The rows that it may have beyond `maxOutstanding`; default: as in production. */
   readonly maxPending?: number;
   /** See `LaneLimits.floodWindow`; default: as in production. */
-  readonly floodWindow?: number;
+  readonly overflowWindow?: number;
   /** Whether its topic decodes; default: no. */
   readonly decodes?: boolean;
   /** With it, every ack has a result that names its lease. */
@@ -49,14 +49,14 @@ export class QueueRun {
       {
         hasOutcomes: true,
         ...options,
-        schedule: { pausesMs: [], jitter: 0 },
+        schedule: { backoffsMs: [], jitter: 0 },
         maxDeliveries: MAX_DELIVERIES,
         allowsPrefetch: true,
         maxPerSecond: null,
         leaseMs: LEASE_MS,
       },
       options.maxPending,
-      options.floodWindow,
+      options.overflowWindow,
     );
     this.simulation.registry.isUsed = options.decodes === true;
     this.model = new QueueModel(options.ordered || options.debounce != null);
@@ -148,7 +148,7 @@ export class QueueRun {
     const { owner, state } = this.simulation;
     const filterRevision = state.filters.at(-1)!.number;
     const { orderKey } = ReadEvent.of(this.simulation.records[offset]!);
-    const isOpen = messages[offset].fate === 'open';
+    const isOpen = messages[offset].outcome === 'open';
     const uniqueOrderKey = messages[offset].isUnique && isOpen ? orderKey! : undefined;
     const message = { topicId: TOPIC_ID, partition: 0, offset, filterRevision, uniqueOrderKey };
     const result = await owner.subscriber.cancellations.apply(message);
@@ -329,10 +329,10 @@ export class QueueRun {
       }
     }
     promise(this.model.unfinished.length === 0, `${this.model.unfinished.join()} never came`);
-    for (const [offset, { fate }] of this.model.messages.entries()) {
+    for (const [offset, { outcome }] of this.model.messages.entries()) {
       const row = this.simulation.store.model.row(TOPIC_ID, offset);
       promise(
-        fate !== 'dead' || (row?.state === 'dead' && row.record !== null),
+        outcome !== 'dead' || (row?.state === 'dead' && row.record !== null),
         `the dead letter ${offset} is lost`,
       );
     }
@@ -344,7 +344,7 @@ export class QueueRun {
     const { outcomes, earlyEnds, results } = this.simulation.store.model;
     if (!this.simulation.policy.hasOutcomes)
       return promise(outcomes.length === 0, 'it stored outcomes');
-    const all = outcomes.map((text) => JSON.parse(text) as MessageOutcome);
+    const all = outcomes.map((text) => JSON.parse(text) as JobOutcome);
     for (const [offset, { isWanted, tenant }] of this.model.messages.entries()) {
       if (!isWanted) continue;
       const own = all.filter((each) => each.offset === offset);
@@ -374,13 +374,13 @@ export class QueueRun {
     const { messages } = this.model;
     const stored = this.simulation.store.model;
     // The size of a queue's flood is an estimate.
-    if (stored.lane?.floods !== undefined) return;
+    if (stored.lane?.overflow !== undefined) return;
     // A dead letter is stored only after its record is loaded.
     const isUnsure = messages.map(
-      ({ fate, hasStaleFilter }, offset) =>
-        fate === 'unsure' ||
-        (fate === 'open' && hasStaleFilter) ||
-        (fate === 'dead' && stored.row(TOPIC_ID, offset)?.state !== 'dead'),
+      ({ outcome, hasStaleFilter }, offset) =>
+        outcome === 'unsure' ||
+        (outcome === 'open' && hasStaleFilter) ||
+        (outcome === 'dead' && stored.row(TOPIC_ID, offset)?.state !== 'dead'),
     );
     const least = this.model.unfinished.filter((offset) => !isUnsure[offset]).length;
     const most = least + isUnsure.filter(Boolean).length;
@@ -441,15 +441,15 @@ export class QueueRun {
           `the progress of ${offset} is not stored`,
         );
       if (!hasResults || verdicts[index] === 'not-saved') continue;
-      const { fate, tenant = null, isWanted, isCancelling } = this.model.messages[offset]!;
+      const { outcome, tenant = null, isWanted, isCancelling } = this.model.messages[offset]!;
       const result = stored.results.get(offset);
       // A lane does not track events that its filter excludes, so a repeated ack may count again.
       if (isDone && !isWanted) continue;
       // A cancelled message keeps no result, even if its worker finishes.
-      if (!isDone || fate === 'finished' || isCancelling)
+      if (!isDone || outcome === 'finished' || isCancelling)
         promise(result === before.get(offset), `a stale ack changed the result of ${offset}`);
       else if (isWanted) {
-        const isOwn = fate === 'unsure' || result?.json === JSON.stringify(name);
+        const isOwn = outcome === 'unsure' || result?.json === JSON.stringify(name);
         promise(isOwn && result?.tenant === tenant, `the result of ${offset} is lost or wrong`);
       }
     }

@@ -29,10 +29,16 @@ export class QueueSimulation extends EngineSimulation<PullSubscriber> {
   constructor(
     public policy: Omit<PullPolicy, 'delayMsOf'>,
     maxPending = pullLimits.maxPending,
-    floodWindow = pullLimits.lane.floodWindow,
+    overflowWindow = pullLimits.lane.overflowWindow,
     windows: Partial<LaneLimits> = SMALL_WINDOWS,
   ) {
-    const lane = { ...pullLimits.lane, ...windows, catchUpReady: 1, keptRetries: 1, floodWindow };
+    const lane = {
+      ...pullLimits.lane,
+      ...windows,
+      catchUpReady: 1,
+      keptRetries: 1,
+      overflowWindow,
+    };
     super({ ...pullLimits, maxPending, lane });
     const settings = { maxPerSecond: null, debounce: policy.debounce };
     this.state = { ...this.state, kind: 'queue', settings } as SubscriptionState;

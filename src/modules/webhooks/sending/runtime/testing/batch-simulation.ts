@@ -18,7 +18,7 @@ import { Handshakes } from '../handshakes.js';
 import type { AttemptOutcome, DeliveryTarget, PushPolicy, TargetOrigin } from '../ports.js';
 import { sendConditions } from '../send-conditions.js';
 import { ShareQueues } from '../share-queues.js';
-import { MemoryPlaces } from './memory-places.js';
+import { MemorySlots } from './memory-slots.js';
 
 /** A status, the rejected offsets of a 200, or a promise of a status. */
 export type Reply = number | readonly number[] | Promise<number>;
@@ -40,7 +40,7 @@ export class BatchSimulation extends EngineSimulation<BatchingSubscriber> {
     ordered: false,
     inFlight: { from: 4, to: 4 },
     maxPerSecond: null,
-    schedule: { pausesMs: [5_000, 60_000, 60_000], jitter: 0 },
+    schedule: { backoffsMs: [5_000, 60_000, 60_000], jitter: 0 },
     attemptTimeoutMs: 15_000,
   };
   reply: (offsets: readonly number[]) => Reply = () => 200;
@@ -122,7 +122,7 @@ export class BatchSimulation extends EngineSimulation<BatchingSubscriber> {
     return this.pass(0);
   }
 
-  readonly places = new MemoryPlaces();
+  readonly slots = new MemorySlots();
 
   protected createSubscriber(state: SubscriptionState, shared: SubscriberServices) {
     const services = {
@@ -137,7 +137,7 @@ export class BatchSimulation extends EngineSimulation<BatchingSubscriber> {
       shareQueues: new ShareQueues(),
       admission: new Admission(new Quota(Infinity)),
       handshakes: this.handshakes,
-      places: this.places,
+      slots: this.slots,
       accepts: { pause: undefined },
       extraAttempts: new Quota(0),
     };

@@ -23,7 +23,7 @@ import type { PushServices } from '../push-services.js';
 import { PushSubscriber } from '../push-subscriber.js';
 import { sendConditions } from '../send-conditions.js';
 import { ShareQueues } from '../share-queues.js';
-import { MemoryPlaces } from './memory-places.js';
+import { MemorySlots } from './memory-slots.js';
 import '#engine/core/testing/check-transitions.js';
 
 const record = { key: null, value: null, headers: [], timestamp: 0 };
@@ -98,7 +98,7 @@ export class SubscriberSimulation {
       admission = undefined as Admission | undefined,
       handshakes = undefined as Handshakes | undefined,
       origin = new SimulatedOrigin(),
-      places = new MemoryPlaces(),
+      slots = new MemorySlots(),
       perTenant = null as PushPolicy['perTenant'],
       id = 'u',
       tenant = state.tenant,
@@ -108,7 +108,7 @@ export class SubscriberSimulation {
       conditions = sendConditions,
     } = {},
   ) {
-    const schedule = { pausesMs: [1_000], jitter: 0 };
+    const schedule = { backoffsMs: [1_000], jitter: 0 };
     const attemptTimeoutMs = 15_000;
     this.policy = {
       ordered: false,
@@ -163,7 +163,7 @@ export class SubscriberSimulation {
       shareQueues,
       admission: admission ?? new Admission(attempts),
       handshakes: handshakes ?? new Handshakes({ monotonicMs: () => this.nowMs }),
-      places,
+      slots,
       bulk: this.bulk,
       accepts: this.accepts,
     };
@@ -207,7 +207,7 @@ export class SubscriberSimulation {
           state: 'retry',
           attempts: 1,
           due: 0,
-          pause: null,
+          backoff: null,
           orderKey: null,
           operationId: null,
         },

@@ -1,7 +1,7 @@
 import { Link } from '@tanstack/react-router';
 import { Sparkline, Stat, Stats } from '../../../../components';
 import { formatBytes, formatCount, formatSeconds, formatShare } from '../../../../lib/format';
-import { STATES } from '../../../events/fate-words';
+import { STATES } from '../../../events/delivery-words';
 import { useRange, useSeries } from '../../../start/range';
 import { nounsOf } from '../../kinds';
 import { toneOfErrors } from '../../shares';

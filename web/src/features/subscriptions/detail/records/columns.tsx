@@ -1,8 +1,8 @@
 import { Time, type Column } from '../../../../components';
 import { compactJson } from '../../../../lib/json';
+import { meaningOf } from '../../../events/delivery-words';
 import { keyTextOf } from '../../../events/event-key';
 import { EventName, PanelLink, placeText } from '../../../events/event-name';
-import { meaningOf } from '../../../events/fate-words';
 import { durationOf, StateChip, type WorkRecord } from '../../deliveries/record';
 import { FaultCell } from '../fault';
 import { useSubscription } from '../use-subscription';

@@ -4,7 +4,7 @@ import { api } from '../../../../api/client';
 import { Badge, Empty, Failure, Panel, Tabs, Time } from '../../../../components';
 import { useParam } from '../../../../hooks/use-param';
 import { formatCount } from '../../../../lib/format';
-import { STATES } from '../../../events/fate-words';
+import { STATES } from '../../../events/delivery-words';
 import { useSession } from '../../../session/session';
 import { ScheduledEvents } from '../../../topics/scheduled-view';
 import { nounsOf } from '../../kinds';

@@ -1,0 +1,421 @@
+import type { FlowSettings } from '#model/subscriptions/flow-settings.js';
+import type { PendingRecord } from '../checkpoint.js';
+import type { Delivery } from '../delivery.js';
+import type { LaneChanges } from '../lane/lane-journal.js';
+import type { LaneOptions, Offer } from '../lane/lane-options.js';
+import type { LaneParts } from '../lane/lane-parts.js';
+import { MOST_WINDOWS } from '../lane/lane-reading.js';
+import type { LaneRule } from '../lane/lane-rules.js';
+import type { Scope } from '../limits/limit-group.js';
+import { tenantOf, type GroupedEvent } from '../order-key.js';
+import { GroupSizes } from './group-sizes.js';
+import {
+  overflowBefore,
+  groupOf,
+  rangeOf,
+  spans,
+  type OverflowRange,
+  type StoredOverflow,
+} from './overflow-range.js';
+
+/** The lane's row lists all floods, so their number has a limit. */
+const MOST_RANGES = 1_000;
+/** A window is the deliveries that one tenant or key may have. A lane has room for this many. */
+const SHARED_WINDOWS = 16;
+/**
+ * A window is at most this part of the lane's free room. Under `perTenant`, a key's window is this
+ * part of a tenant's.
+ */
+const SHARE = 1 / 8;
+/** A window never shrinks below this part of a full one. */
+const LEAST = 1 / 32;
+
+/** The pinned rows, in multiples of `lookAhead`, at which a lane stops reading and feeding. */
+const MOST_PINNED = { reading: 2, feeding: 3 };
+
+/** Floods call these functions of their lane. */
+interface OverflowingLane {
+  /** Creates the delivery of an event. */
+  admit(offer: Offer, readAt: number): void;
+  /** Whether another rule must see each event, so that no flood may start. */
+  needsEachEvent(): boolean;
+  /** Whether another rule has no room for further events. */
+  isFull(): boolean;
+  /** Whether a delivery waits for a retry or a long delay, or behind one that does. */
+  waitsForDelay(delivery: Delivery): boolean;
+}
+
+/**
+ * Keeps a tenant or key with many waiting events from filling a lane that has limits. The lane
+ * takes a window of the group's events. The rest is a flood: the lane's position passes it, and a
+ * second reader feeds it to the lane later (docs/design/engine.md). Pure.
+ *
+ * An event goes through its tenant's flood first, and then through its key's, so it is never in
+ * both. While a flood exists, each delivery gets a row. So the position waits for no delivery, and
+ * the checkpoint that shortens a flood also stores the events that have left it.
+ */
+export class LaneOverflow implements LaneRule {
+  /** Ordered by the last feeding, so the flood that has waited longest comes first. */
+  private readonly overflow = new Set<OverflowRange>();
+  private readonly byName = {
+    perTenant: new Map<string | undefined, OverflowRange>(),
+    perKey: new Map<string | undefined, OverflowRange>(),
+  };
+  private readonly sizes = {
+    perTenant: new GroupSizes('perTenant'),
+    perKey: new GroupSizes('perKey'),
+  };
+  private except = new Set<number>();
+  /** No flood starts before this offset, or later events with rows or floods could overtake it. */
+  private startsFrom = 0;
+
+  constructor(
+    private readonly options: LaneOptions,
+    private readonly parts: LaneParts,
+    private readonly lane: OverflowingLane,
+  ) {
+    this.load(options.row?.overflow);
+  }
+
+  get isEmpty(): boolean {
+    return this.overflow.size === 0;
+  }
+
+  get hasTenants(): boolean {
+    return this.byName.perTenant.size > 0;
+  }
+
+  /** Whether the lane has floods, or may get some. */
+  get isOn(): boolean {
+    return (
+      !this.isEmpty ||
+      this.limits !== undefined ||
+      this.options.failureShare?.()?.level === 'tenants-full'
+    );
+  }
+
+  get all(): readonly Readonly<OverflowRange>[] {
+    return [...this.overflow];
+  }
+
+  /** How many events wait in floods. */
+  get count(): number {
+    return this.all.reduce((sum, { count }) => sum + count, 0);
+  }
+
+  /** How many of them wait for room for failures. */
+  get stopped(): number {
+    const overflow = this.all.filter(({ scope, name }) => this.isStopped(scope, name));
+    return overflow.reduce((sum, { count }) => sum + count, 0);
+  }
+
+  get readsAhead(): 'offsets' | undefined {
+    return this.limits && 'offsets';
+  }
+
+  get stopsReading(): boolean {
+    const { contents, position } = this.parts;
+    // The events before a flood hold the position until their rows are stored.
+    const isHeld = !this.isEmpty && contents.withoutRow.size > 0;
+    const isFar = position.span >= MOST_WINDOWS * this.options.limits.lookAhead;
+    return (isHeld && isFar) || !this.mayPin('reading');
+  }
+
+  get overflows(): boolean {
+    const { contents, rows } = this.parts;
+    if (this.isEmpty && rows.pinned <= 0) return false;
+    const hasTooManyRows = rows.pinned > this.options.limits.maxWaiting;
+    return hasTooManyRows || contents.isCrowded || (!this.isEmpty && rows.full);
+  }
+
+  /** A retry and the events behind it take no place in the tenant's window. */
+  failed(delivery: Delivery): void {
+    if (!this.isOn) return;
+    this.left(delivery);
+    for (const each of this.parts.order.followers(delivery)) this.sizes.perTenant.delete(each);
+  }
+
+  left(delivery: Delivery): void {
+    this.sizes.perTenant.delete(delivery);
+    this.sizes.perKey.delete(delivery);
+  }
+
+  dropped(deliveries: ReadonlySet<Delivery>): void {
+    for (const delivery of deliveries) this.left(delivery);
+  }
+
+  collect(changes: LaneChanges): LaneChanges {
+    if (changes.row === undefined || this.isEmpty) return changes;
+    return { ...changes, row: { ...changes.row, overflow: this.toStored() } };
+  }
+
+  /** Takes an event of the live or the catch-up reader into a flood, or gives it to the lane. */
+  offer(offer: Offer, readAt: number): void {
+    if (!this.takes(offer)) this.admit(offer, readAt);
+  }
+
+  /**
+   * Floods may be fed up to this offset now. A fed event must not overtake one that the lane has
+   * yet to read again, or that a newer filter may still match.
+   */
+  feedsUntil(liveOffset: number): number {
+    const { position, rows } = this.parts;
+    if (position.isSearching || rows.full || !this.mayPin('feeding') || this.lane.isFull())
+      return 0;
+    return Math.min(liveOffset, position.followsLive ? Infinity : position.nextOffset);
+  }
+
+  /** Whether a flood has room for further events. */
+  wantsFeeding(liveOffset: number): boolean {
+    return !this.isEmpty && this.nextOffset(this.feedsUntil(liveOffset)) !== undefined;
+  }
+
+  /** Whether an event waits in a flood. The lane's position shows such an event as settled. */
+  has(event: GroupedEvent): boolean {
+    return this.holding(event) !== undefined;
+  }
+
+  /** Whether an offset lies in the range of any flood. `has` also checks the tenant and the key. */
+  mayHave(offset: number): boolean {
+    return (
+      !this.except.has(offset) && this.all.some((overflowRange) => spans(overflowRange, offset))
+    );
+  }
+
+  /** Keeps floods from feeding an event, because the event has ended or has a row. */
+  exclude(offset: number, event?: GroupedEvent): void {
+    const overflowRange = event && this.holding(event);
+    if (overflowRange !== undefined && overflowRange.count > 0) overflowRange.count -= 1;
+    if (this.mayHave(offset)) this.addException(offset);
+  }
+
+  /** Counts all deliveries towards their windows, for example after limits were switched on. */
+  trackAll(): void {
+    if (this.isOn) for (const delivery of this.parts.contents.deliveries) this.track(delivery);
+  }
+
+  /** Notes a pending record that the lane has taken from Postgres. */
+  restored({ topicId, offset, state, operationId }: PendingRecord): void {
+    if (topicId !== this.options.topicId || state === 'done' || state === 'dead') return;
+    if (state === 'redrive' || operationId !== null) this.exclude(offset);
+    else this.startsFrom = Math.max(this.startsFrom, offset);
+  }
+
+  /** Ends all floods at an offset, because the lane is about to read again from there. */
+  cut(end: number): void {
+    this.startsFrom = Math.max(this.startsFrom, this.parts.position.matchedUntil);
+    this.load(overflowBefore(this.toStored(), end));
+  }
+
+  /**
+   * The offset at which the flood reader should read next; undefined: no flood needs events.
+   * @param end feeding stops before this offset
+   * @param preferred is returned if a flood starts at this offset and its window has room
+   */
+  nextOffset(end: number, preferred?: number): number | undefined {
+    let next: number | undefined;
+    for (const { scope, name, from } of this.overflow) {
+      if (from >= end || (next !== undefined && from !== preferred)) continue;
+      const filled = this.filled(scope, name);
+      if (from === preferred && filled < 1) return from;
+      if (filled <= 1 / 2) next ??= from;
+    }
+    return next;
+  }
+
+  /**
+   * Gives events of the floods that start in `from`..`until` to the lane, while windows have room.
+   * @param offers the events of that range that may be in a flood, by offset. The iteration stops
+   *   once all windows are full.
+   */
+  feed(from: number, until: number, offers: Iterable<Offer>, readAt: number): void {
+    const moving = new Set(
+      this.all.filter((overflowRange) => overflowRange.from >= from && overflowRange.from < until),
+    );
+    for (const offer of offers) {
+      const overflowRange = this.holding(offer);
+      if (overflowRange === undefined || !moving.has(overflowRange)) continue;
+      if (this.filled(overflowRange.scope, overflowRange.name) >= 1) {
+        moving.delete(overflowRange);
+        this.advance(overflowRange, offer.offset);
+        if (moving.size === 0) break;
+        continue;
+      }
+      overflowRange.count -= 1;
+      const ofKey =
+        overflowRange.scope === 'perTenant' &&
+        (this.of('perKey', offer) ?? this.startIfFull('perKey', offer));
+      if (!ofKey) this.admit({ ...offer, isFed: true }, readAt);
+      else {
+        this.extend(ofKey, offer.offset);
+        if (moving.delete(ofKey)) this.advance(ofKey, offer.offset);
+      }
+    }
+    for (const overflowRange of moving) this.advance(overflowRange, until);
+  }
+
+  /** The limits of tenants and keys; undefined: no flood may start. */
+  private get limits(): FlowSettings | undefined {
+    const { groups } = this.options;
+    return groups?.isOn && !this.lane.needsEachEvent() ? groups.settings : undefined;
+  }
+
+  /** The floods for the lane's row; undefined: there are none. */
+  toStored(): StoredOverflow | undefined {
+    if (this.isEmpty) return undefined;
+    const { all } = this;
+    const { from } = rangeOf(all);
+    for (const offset of this.except) if (offset < from) this.except.delete(offset);
+    const except = [...this.except].sort((one, other) => one - other);
+    return { all: all.map((overflowRange) => ({ ...overflowRange })), except };
+  }
+
+  /** Adds an event to a flood if its group has or needs one. @returns whether it is in a flood */
+  private takes(event: GroupedEvent): boolean {
+    const { offset } = event;
+    if (this.parts.contents.knows(offset)) {
+      // The group's flood may grow past this offset, and would then feed the event a second time.
+      const isAfter = this.endingBefore('perTenant', event) ?? this.endingBefore('perKey', event);
+      if (isAfter && !this.has(event)) this.addException(offset);
+      return false;
+    }
+    if (!this.has(event)) {
+      let overflowRange =
+        this.endingBefore('perTenant', event) ?? this.endingBefore('perKey', event);
+      // No flood starts at an event that is read again. The position could jump over the settled
+      // events after it, so these would get no exception, and the flood would feed them later.
+      if (offset >= Math.max(this.startsFrom, this.parts.position.readUntil))
+        overflowRange ??=
+          this.startIfStopped(event) ??
+          this.startIfFull('perKey', event) ??
+          this.startIfFull('perTenant', event);
+      if (overflowRange === undefined) return false;
+      this.extend(overflowRange, offset);
+    }
+    this.parts.position.passOver(offset);
+    return true;
+  }
+
+  /** Counts a delivery towards the windows of its groups. Repeating this changes nothing. */
+  private track(delivery: Delivery | undefined): void {
+    if (delivery === undefined) return;
+    const { perTenant, perKey } = this.sizes;
+    if (!delivery.isRetry) perKey.add(delivery);
+    // Long waits do not count for a tenant, or they would keep its due events in the log.
+    if (!this.lane.waitsForDelay(delivery)) perTenant.add(delivery);
+    if (!this.isEmpty) this.parts.rows.pin(delivery);
+  }
+
+  private admit(offer: Offer, readAt: number): void {
+    this.lane.admit(offer, readAt);
+    this.track(this.parts.contents.deliveries.at(offer.offset));
+  }
+
+  private mayPin(step: keyof typeof MOST_PINNED): boolean {
+    return this.parts.rows.pinned < MOST_PINNED[step] * this.options.limits.lookAhead;
+  }
+
+  private of(scope: Scope, event: GroupedEvent): OverflowRange | undefined {
+    const overflow = this.byName[scope];
+    return overflow.size === 0 ? undefined : overflow.get(groupOf(scope, event));
+  }
+
+  private endingBefore(scope: Scope, event: GroupedEvent): OverflowRange | undefined {
+    const overflowRange = this.of(scope, event);
+    return overflowRange !== undefined && overflowRange.until <= event.offset
+      ? overflowRange
+      : undefined;
+  }
+
+  private holding(event: GroupedEvent): OverflowRange | undefined {
+    const { offset } = event;
+    const ofTenant = this.of('perTenant', event);
+    const overflowRange = spans(ofTenant, offset) ? ofTenant : this.of('perKey', event);
+    return spans(overflowRange, offset) && !this.except.has(offset) ? overflowRange : undefined;
+  }
+
+  /** How full a group's window is; 1: full. Windows shrink as the lane fills, so that many fit. */
+  private filled(scope: Scope, name: string): number {
+    if (this.isStopped(scope, name)) return Infinity;
+    const { overflowWindow } = this.options.limits;
+    const { deliveries } = this.parts.contents;
+    const { limits } = this;
+    let window = Math.min(
+      overflowWindow,
+      (SHARED_WINDOWS * overflowWindow - deliveries.size) * SHARE,
+    );
+    if (scope === 'perKey' && limits?.perTenant) window *= SHARE;
+    const running = limits?.[scope]?.concurrency ?? 0;
+    const filled =
+      this.sizes[scope].of(name) / (Math.max(window, overflowWindow * LEAST) + running);
+    // A flood whose limit was removed must not slow its group. It is fed whenever few are ready.
+    const isLeftOver = scope === 'perTenant' ? !limits?.perTenant : this.lane.needsEachEvent();
+    return isLeftOver ? Math.min(filled, this.parts.order.size / overflowWindow) : filled;
+  }
+
+  private startIfFull(scope: Scope, event: GroupedEvent): OverflowRange | undefined {
+    const { limits } = this;
+    // An ordered key runs one event at a time, so it can flood the lane even without `perKey`.
+    const isLimited = limits && (limits[scope] ?? (scope === 'perKey' && this.options.ordered()));
+    const name = isLimited ? groupOf(scope, event) : undefined;
+    if (name === undefined || this.overflow.size >= MOST_RANGES || this.filled(scope, name) < 1)
+      return undefined;
+    return this.start(scope, name, event.offset);
+  }
+
+  /** Whether there is no room for further failures of a group. */
+  private isStopped(scope: Scope, name: string): boolean {
+    const share = this.options.failureShare?.();
+    if (share === undefined) return false;
+    return (
+      share.level === 'full' ||
+      share.tenants.has(scope === 'perKey' ? (tenantOf(name) ?? '') : name)
+    );
+  }
+
+  private startIfStopped({ tenant = '', offset }: GroupedEvent): OverflowRange | undefined {
+    const isStopped = this.options.failureShare?.()?.tenants.has(tenant);
+    return isStopped ? this.start('perTenant', tenant, offset) : undefined;
+  }
+
+  private start(scope: Scope, name: string, offset: number): OverflowRange {
+    const overflowRange = { scope, name, from: offset, until: offset, count: 0 };
+    this.add(overflowRange);
+    if (this.overflow.size === 1) this.trackAll();
+    return overflowRange;
+  }
+
+  private extend(overflowRange: OverflowRange, offset: number): void {
+    overflowRange.until = offset + 1;
+    overflowRange.count += 1;
+    this.startsFrom = Math.max(this.startsFrom, overflowRange.until);
+    this.parts.journal.rowMoved();
+  }
+
+  private advance(overflowRange: OverflowRange, offset: number): void {
+    overflowRange.from = offset;
+    overflowRange.count = Math.max(1, Math.min(overflowRange.count, overflowRange.until - offset));
+    this.overflow.delete(overflowRange);
+    if (offset < overflowRange.until) this.overflow.add(overflowRange);
+    else this.byName[overflowRange.scope].delete(overflowRange.name);
+    if (this.isEmpty) this.except.clear();
+    this.parts.journal.rowMoved();
+  }
+
+  private addException(offset: number): void {
+    this.except.add(offset);
+    this.parts.journal.rowMoved();
+  }
+
+  private add(overflowRange: OverflowRange): void {
+    this.overflow.add(overflowRange);
+    this.byName[overflowRange.scope].set(overflowRange.name, overflowRange);
+    this.startsFrom = Math.max(this.startsFrom, overflowRange.until);
+  }
+
+  private load(stored: StoredOverflow | undefined): void {
+    for (const each of [this.overflow, this.byName.perTenant, this.byName.perKey]) each.clear();
+    for (const overflowRange of stored?.all ?? []) this.add({ ...overflowRange });
+    this.except = new Set(stored?.except);
+  }
+}

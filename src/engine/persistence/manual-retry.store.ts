@@ -1,0 +1,295 @@
+import type { DataSource, EntityManager } from 'typeorm';
+
+import type { RecordPosition } from '#kafka/client/read-record.js';
+import {
+  findOperation,
+  runOnce,
+  type NewOperation,
+} from '#kits/subscriptions/persistence/operations.js';
+import { columnsOf, lastOfEach } from '#lib/database/columns-of.js';
+import type { EventSummary, OperationState } from '#model/deliveries/delivery-shapes.js';
+import type { KeptRecord } from '../core/checkpoint.js';
+import { stateIn } from '../core/stored-states.js';
+import { FIRST_DEAD, isRowId, type DeadLetterPosition } from './dead-letter.store.js';
+import { shareFloors, shareFloorsOfLanes } from './floors.js';
+import {
+  RECORD_COLUMNS,
+  recordOf,
+  recordParameters,
+  statementParts,
+  type RecordColumns,
+} from './kept-records.js';
+import {
+  applyNextPart,
+  LISTED,
+  listedRows,
+  listParts,
+  startParts,
+  type ApplyPart,
+  type PartOutcome,
+} from './operation-parts.js';
+import { storedTenant } from './pending-records.js';
+
+/** A subscription keeps the dead letters of this many dry runs. */
+export const KEPT_COUNTS = 16;
+
+/** Dead letters per query if a filter selects them; each may be as large as an event can be. */
+const MATCHED_AT_ONCE = 50;
+
+/** Whether a dead letter is selected. */
+export type DeadLetterPredicate = (
+  record: KeptRecord,
+  position: RecordPosition,
+) => boolean | Promise<boolean>;
+
+/** Selects a subscription's dead letters; null: all. */
+export type DeadLetterSelection =
+  | readonly string[]
+  | { readonly group: string }
+  | DeadLetterPredicate
+  | null;
+
+/** An event of the topic to resend. */
+export interface ChosenRecord extends RecordPosition {
+  /** The record's key; null: the delivery waits for no other event. */
+  readonly orderKey: Buffer | null;
+  readonly tenant?: string | undefined;
+  readonly record: KeptRecord;
+  readonly summary: EventSummary;
+}
+
+/**
+ * Starts deliveries again. If the operation's id exists, a start changes nothing and returns the
+ * stored operation. If the subscription was deleted, it returns undefined.
+ */
+export class ManualRetryStore {
+  constructor(private readonly dataSource: DataSource) {}
+
+  /**
+   * Gives dead letters all their attempts again. The owner of their partition takes them. The
+   * operation's total counts the letters that are dead at this moment.
+   * @param deadSince only letters that died at or after this time (RFC 3339)
+   */
+  async retryDeadLetters(
+    operation: NewOperation,
+    selection: DeadLetterSelection,
+    deadSince?: string,
+  ): Promise<OperationState | undefined> {
+    const known = await findOperation(this.dataSource.manager, operation.id);
+    if (known !== undefined) return known;
+    await this.list(operation, 'listed', selection, deadSince);
+    return this.retryCounted(operation);
+  }
+
+  /** Counts dead letters, and remembers them for `redriveCounted` with the same operation. */
+  async count(operation: NewOperation, selection: DeadLetterSelection): Promise<number> {
+    await this.list(operation, 'counted', selection);
+    const counts = `operation_parts WHERE subscription_uid = $1 AND state = 'counted'`;
+    await this.dataSource.query(
+      `DELETE FROM ${counts} AND operation_id IN (
+         SELECT operation_id FROM ${counts} AND number = 0 AND operation_id <> $2
+         ORDER BY counted_at DESC OFFSET ${KEPT_COUNTS - 1})`,
+      [operation.subscriptionUid, operation.id],
+    );
+    return (await listedRows(this.dataSource.manager, operation)) ?? 0;
+  }
+
+  /**
+   * Redrives the counted letters that have stayed dead since the count.
+   * @returns undefined also if the count is no longer stored
+   */
+  async retryCounted(operation: NewOperation): Promise<OperationState | undefined> {
+    const { manager } = this.dataSource;
+    if ((await listedRows(manager, operation)) === null)
+      return findOperation(manager, operation.id);
+    return runOnce(this.dataSource, operation, (each) => startParts(each, operation, reviveDead));
+  }
+
+  /** Continues a large redrive. */
+  step(): Promise<PartOutcome> {
+    return applyNextPart(this.dataSource, 'redrive', reviveDead);
+  }
+
+  /** Lets the owner take an event's redriven rows at its next poll, even without room. @returns whether any wait */
+  async hurry(
+    uid: string,
+    { partition, offset }: Pick<RecordPosition, 'partition' | 'offset'>,
+  ): Promise<boolean> {
+    const [, waiting] = await this.dataSource.query<[unknown[], number]>(
+      `UPDATE pending_records SET due = NULL WHERE subscription_uid = $1 AND state = 'redrive'
+         AND partition = $2 AND "offset" = $3 AND NOT taken`,
+      [uid, partition, offset],
+    );
+    return waiting > 0;
+  }
+
+  /**
+   * Resends events, whether they were delivered or not. Events that are still to be sent stay as
+   * they are and do not count.
+   */
+  async resend(
+    operation: NewOperation,
+    records: readonly ChosenRecord[],
+  ): Promise<OperationState | undefined> {
+    const chosen = lastOfEach(
+      records,
+      ({ topicId, partition, offset }) => `${topicId}/${partition}/${offset}`,
+    );
+    return runOnce(this.dataSource, operation, async (manager) => {
+      await shareFloors(manager, chosen);
+      let total = 0;
+      for (const part of statementParts(chosen))
+        total += await insertManualRetries(manager, operation, part);
+      return total;
+    });
+  }
+
+  /** An event keeps its id when it is dead-lettered again, so `dead_at` is a letter's version. */
+  private async list(
+    operation: NewOperation,
+    state: 'counted' | 'listed',
+    selection: DeadLetterSelection,
+    deadSince?: string,
+  ): Promise<void> {
+    const { ids, group } = await this.lettersOf(operation.subscriptionUid, selection);
+    const sql = `SELECT id, partition, "offset", dead_at AS version FROM pending_records
+      WHERE subscription_uid = $1 AND state = 'dead' AND ($2::bigint[] IS NULL OR id = ANY ($2))
+        AND ($3::text IS NULL OR failure_group = $3) AND ($4::timestamptz IS NULL OR dead_at >= $4)`;
+    const parameters = [operation.subscriptionUid, ids, group, deadSince];
+    await listParts(this.dataSource, operation, state, sql, parameters);
+  }
+
+  private async lettersOf(
+    subscriptionUid: string,
+    selection: DeadLetterSelection,
+  ): Promise<Revived> {
+    if (typeof selection === 'function')
+      return { ids: await this.matching(subscriptionUid, selection) };
+    if (selection !== null && 'group' in selection) return { ids: null, ...selection };
+    return { ids: selection?.filter(isRowId) ?? null };
+  }
+
+  /** Applies the filter before the transaction, which a long list would otherwise make long. */
+  private async matching(
+    subscriptionUid: string,
+    isMeant: DeadLetterPredicate,
+  ): Promise<readonly string[]> {
+    const ids: string[] = [];
+    let after = FIRST_DEAD;
+    for (;;) {
+      const rows = await this.deadAfter(subscriptionUid, after);
+      for (const row of rows) if (await isMeantRow(row, isMeant)) ids.push(row.id);
+      if (rows.length < MATCHED_AT_ONCE) return ids;
+      const last = rows.at(-1)!;
+      after = { deadAt: last.dead_at, id: last.id };
+    }
+  }
+
+  private deadAfter(subscriptionUid: string, after: DeadLetterPosition): Promise<DeadRow[]> {
+    return this.dataSource.query<DeadRow[]>(
+      `SELECT e.id, e.dead_at, e.topic, e.topic_id, e.partition, e."offset", ${RECORD_COLUMNS}
+       FROM pending_records e
+       WHERE e.subscription_uid = $1 AND e.state = 'dead'
+         AND (e.dead_at, e.id) > ($2::timestamptz, $3::bigint)
+       ORDER BY e.dead_at, e.id LIMIT ${MATCHED_AT_ONCE}`,
+      [subscriptionUid, after.deadAt, after.id],
+    );
+  }
+}
+
+interface DeadRow extends RecordColumns {
+  readonly id: string;
+  readonly dead_at: Date;
+  readonly topic: string;
+  readonly topic_id: string;
+  readonly partition: number;
+  readonly offset: string;
+}
+
+function isMeantRow(row: DeadRow, isMeant: DeadLetterPredicate): boolean | Promise<boolean> {
+  const record = recordOf(row);
+  const { topic, topic_id: topicId, partition } = row;
+  return (
+    record !== undefined &&
+    isMeant(record, { topic, topicId, partition, offset: Number(row.offset) })
+  );
+}
+
+/** The letters of a redrive. All conditions must hold. */
+interface Revived {
+  /** Null: all. */
+  readonly ids: readonly string[] | null;
+  readonly group?: string;
+}
+
+/** Skips rows that others are changing now: they are no longer dead. A later purge ends a redrive. */
+const reviveDead: ApplyPart = async (manager, part) => {
+  // A seek changes dead letters that stay dead, and holds these floors meanwhile.
+  await shareFloorsOfLanes(manager, part[0]);
+  const [, revived] = await manager.query<[unknown[], number]>(
+    `UPDATE pending_records SET state = 'redrive', taken = false, attempts = 0, due = $5,
+       operation_id = $2, dead_at = NULL, updated_at = clock_timestamp()
+     WHERE id = ANY (ARRAY(SELECT id FROM ${LISTED} WHERE dead_at = version FOR UPDATE OF e SKIP LOCKED))
+       AND NOT EXISTS (SELECT FROM operations WHERE subscription_uid = $1 AND type = 'purge'
+         AND created_at > (SELECT created_at FROM operations WHERE id = $2))`,
+    [...part, new Date()],
+  );
+  return revived;
+};
+
+/** Redrives some letters within the transaction that starts an operation. @returns how many */
+export async function reviveChosen(
+  manager: EntityManager,
+  { id, subscriptionUid }: NewOperation,
+  rowIds: readonly string[],
+): Promise<number> {
+  if (rowIds.length === 0) return 0;
+  const [{ ids, versions }] = await manager.query<[{ ids: string; versions: string }]>(
+    `SELECT array_agg(id)::text AS ids, array_agg(dead_at)::text AS versions
+     FROM pending_records WHERE id = ANY ($1::bigint[])`,
+    [rowIds],
+  );
+  return reviveDead(manager, [subscriptionUid, id, ids, versions]);
+}
+
+/**
+ * The rows get no due time, so that their owner takes them before it reads their events.
+ * @returns how many events were not already going to be sent
+ */
+async function insertManualRetries(
+  manager: EntityManager,
+  { id, subscriptionUid }: NewOperation,
+  records: readonly ChosenRecord[],
+): Promise<number> {
+  const rows = await manager.query<unknown[]>(
+    `INSERT INTO pending_records AS e
+       (topic, partition, topic_id, "offset", order_key, summary, record_key, record_headers,
+        record_timestamp, record_value, tenant, subscription_uid, operation_id, due, state, attempts,
+        taken)
+     SELECT topic, partition, topic_id, "offset", order_key, summary, record_key, record_headers,
+       record_timestamp, substring($12::bytea FROM value_start FOR value_size), tenant,
+       $13::uuid, $14, NULL, 'redrive', 0, false
+     FROM unnest($1::text[], $2::int[], $3::text[], $4::bigint[], $5::bytea[], $6::json[],
+         $7::bytea[], $8::json[], $9::bigint[], $10::int[], $11::int[], $15::bytea[])
+       AS w (topic, partition, topic_id, "offset", order_key, summary, record_key, record_headers,
+         record_timestamp, value_start, value_size, tenant)
+     ON CONFLICT (subscription_uid, topic_id, partition, "offset") DO UPDATE
+     SET state = 'redrive', taken = false, attempts = 0, due = excluded.due,
+       order_key = excluded.order_key, record_key = excluded.record_key, tenant = excluded.tenant,
+       summary = coalesce(e.summary, excluded.summary),
+       record_value = excluded.record_value, record_headers = excluded.record_headers,
+       record_timestamp = excluded.record_timestamp, operation_id = excluded.operation_id,
+       dead_at = NULL, updated_at = clock_timestamp()
+     WHERE ${stateIn('finished', 'e.state')}
+     RETURNING 1`,
+    [
+      ...columnsOf(records, 'topic', 'partition', 'topicId', 'offset', 'orderKey'),
+      records.map(({ summary }) => JSON.stringify(summary)),
+      ...recordParameters(records.map(({ record }) => record)),
+      subscriptionUid,
+      id,
+      records.map(storedTenant),
+    ],
+  );
+  return rows.length;
+}

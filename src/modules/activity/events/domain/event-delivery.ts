@@ -1,0 +1,70 @@
+import { briefError } from '#kits/subscriptions/domain/delivery-status.js';
+import type { DeliveryStatus } from '#model/deliveries/delivery-status.js';
+import { publicState, type ShownState } from '#model/deliveries/public-state.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
+import type { Attempt } from '../../attempts/domain/attempt.js';
+import type { Match } from './match.js';
+import { isFinished, outcomeOf, type Outcome } from './outcome.js';
+
+/** A fate shows so many attempts per subscription: the newest. */
+export const SHOWN_ATTEMPTS = 20;
+
+/** A subscription, and whether it wants the event. */
+export interface MatchedSubscription {
+  readonly subscription: Pick<SubscriptionState, 'id' | 'kind' | 'tenant' | 'status'>;
+  readonly match: Match;
+}
+
+/** What became of an event in one subscription. */
+export interface EventDelivery extends MatchedSubscription, Outcome {
+  readonly finished: boolean;
+  readonly deliveredAt: string | null;
+  readonly attempts: readonly Attempt[];
+  readonly hasEarlierAttempts: boolean;
+}
+
+/** Whether a delivery is possible. Webhooks and queues can get a filtered event by a resend. */
+export const mayGetEvent = ({
+  subscription: { kind },
+  match: { result },
+}: MatchedSubscription): boolean =>
+  result === 'filtered' ? kind === 'webhook' || kind === 'queue' : result !== 'other-tenant';
+
+/**
+ * Combines what is known about an event and a subscription.
+ * @param deliveryStatus undefined: its module was not asked, or has not replied
+ * @param logged the attempts at the event's position, oldest first
+ */
+export function eventDeliveryOf(
+  { subscription, match }: MatchedSubscription,
+  deliveryStatus: DeliveryStatus | undefined,
+  logged: readonly Attempt[],
+): EventDelivery {
+  const { id, kind, tenant, status } = subscription;
+  // A file that was written again lacks the events that were lost meanwhile.
+  const isDoubtful = kind === 'batch' && deliveryStatus?.state === 'gap';
+  const attempts = isDoubtful
+    ? []
+    : logged.filter(({ at }) => at > (deliveryStatus?.truncatedAt ?? ''));
+  const deliveredAt = attempts.findLast((each) => each.status === 'completed')?.at ?? null;
+  const succeeded = deliveredAt !== null;
+  const outcome = outcomeOf({ subscription, match: match.result, deliveryStatus, succeeded });
+  // A dead letter takes its error along when it is moved or deleted.
+  const lastError =
+    outcome.state === 'dead-letter-removed' &&
+    attempts.findLast((each) => each.status === 'dead')?.error;
+  return {
+    subscription: { id, kind, tenant, status },
+    match,
+    ...outcome,
+    ...(lastError && { error: briefError(lastError) }),
+    finished: isFinished(outcome.state),
+    deliveredAt,
+    attempts: attempts.slice(-SHOWN_ATTEMPTS),
+    hasEarlierAttempts: attempts.length > SHOWN_ATTEMPTS,
+  };
+}
+
+/** The state and the reason that users see. */
+export const shownState = (delivery: EventDelivery): ShownState =>
+  publicState(delivery, delivery.subscription.status);

@@ -1,0 +1,49 @@
+import { Inject, Injectable } from '@nestjs/common';
+
+import { ProgressQueries } from '#engine/persistence/progress-queries.js';
+import { lagFrom, type Progress } from '#kits/subscriptions/domain/progress.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
+import type { QueueStats } from '#model/deliveries/queue-shapes.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
+import { countWorkers, sumCounts } from '../domain/whole-queue.js';
+import { QueueOwners } from '../leasing/owners/queue-owners.js';
+import { OutcomeStore } from '../persistence/outcome.store.js';
+
+/** Returns a queue's stats. It counts the messages anew each time. */
+@Injectable()
+export class CountJobs {
+  constructor(
+    @Inject(CLOCK) private readonly clock: Clock,
+    private readonly rows: ProgressQueries,
+    private readonly owners: QueueOwners,
+    private readonly outcomes: OutcomeStore,
+  ) {}
+
+  /**
+   * @param ownEventsOnly whether `backlog` leaves out the unread offsets
+   * @throws OwnerUnavailable, LogUnavailable, DatabaseUnavailable
+   */
+  async execute(
+    queue: SubscriptionState,
+    { partitions }: Progress,
+    ownEventsOnly = false,
+  ): Promise<QueueStats> {
+    const parts = partitions.length === 0 ? [] : await this.owners.counts(queue.uid);
+    const { unreadFrom, oldestAt, available, stopped, ...counts } = sumCounts(parts);
+    const { deadLetters } = await this.rows.pending(queue.uid);
+    let unread = 0;
+    let obtainable = available;
+    for (const { partition, committedOffset, ...bounds } of partitions) {
+      const offsets = lagFrom(unreadFrom[partition] ?? committedOffset, bounds);
+      unread += offsets;
+      if (!ownEventsOnly && !stopped.includes(partition)) obtainable += offsets;
+    }
+    const ageMs = oldestAt === null ? 0 : Math.max(0, this.clock.now().getTime() - oldestAt);
+    const backlog = counts.leased + (queue.status === 'active' ? obtainable : 0);
+    const hasOutcomes = queue.kind === 'queue' && queue.settings.outcomeTopic != null;
+    const unsentOutcomes = hasOutcomes ? await this.outcomes.count(queue.uid) : undefined;
+    const oldestAgeSeconds = Math.floor(ageMs / 1_000);
+    const workers = countWorkers(parts);
+    return { ...counts, unread, backlog, deadLetters, oldestAgeSeconds, unsentOutcomes, workers };
+  }
+}

@@ -1,0 +1,227 @@
+import { Injectable } from '@nestjs/common';
+import type { ReceiveRequest, SettleReply } from '#kafka/contracts/queues.contracts.js';
+import { holderOf } from '#kits/auth/holder.js';
+import type { Principal } from '#kits/auth/principal.js';
+import { MillraceError } from '#lib/errors/millrace-error.js';
+import { Quotas, ShareUsedUp } from '#lib/quota/quotas.js';
+import { queueLimits, receiveDefaults } from '#model/subscriptions/queue-settings.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
+import {
+  endList,
+  peekedList,
+  startList,
+  whyEmpty,
+  type LeasedJobs,
+} from '../domain/leased-jobs.js';
+import { ackDelayMsOf, millisecondsOf } from '../domain/queue-policy.js';
+import { keepsResults } from '../domain/results.js';
+import { interleave, worstHold } from '../domain/whole-queue.js';
+import { QueueAccess } from '../leasing/owners/queue-access.js';
+import { QueueOwners } from '../leasing/owners/queue-owners.js';
+import { SettleJobs, settleReply } from './settle-jobs.js';
+
+/** A waiting poll checks its key, its queue and the queue's owner this often. */
+const CHECK_EVERY_MS = 1_000;
+/** A receipt's result takes less of a response than this, also with a problem. */
+const MAX_RESULT_BYTES = 320;
+
+/** The connection to a worker. */
+export interface Worker {
+  /** Aborts when a response can no longer reach the worker. */
+  readonly gone: AbortSignal;
+  /** Bytes of the messages in a response. The first message may be larger, unless the request has acks. */
+  readonly maxBytes: number;
+}
+
+/** The response for a worker. */
+export interface Received {
+  readonly json: Buffer;
+  /** Returns the messages uncounted, because the worker did not get them. Never rejects. */
+  readonly undo: () => Promise<void>;
+}
+
+const empty = (members: object): Received => ({
+  json: endList(startList(), members),
+  undo: async () => {},
+});
+
+/** A worker that waits for the results of its acks gets only what is ready. */
+const waitMsOf = ({ ack = [], waitAfterAck, waitSeconds }: ReceiveRequest): number =>
+  ack.length > 0 && !waitAfterAck ? 0 : (waitSeconds ?? receiveDefaults.waitSeconds) * 1_000;
+
+/** Leases messages to a worker. Saves the request's acks first. */
+@Injectable()
+export class ReceiveJobs {
+  constructor(
+    private readonly access: QueueAccess,
+    private readonly owners: QueueOwners,
+    private readonly quotas: Quotas,
+    private readonly settling: SettleJobs,
+  ) {}
+
+  /** @throws SubscriptionNotFound, SubscriptionBroken, KeyInvalid, OwnerUnavailable, ResultsNotSaved, ShareUsedUp */
+  async execute(
+    principal: Principal,
+    id: string,
+    request: ReceiveRequest,
+    worker: Worker,
+  ): Promise<Received> {
+    const queue = await this.access.require(principal, id);
+    const { ack = [] } = request;
+    const acking = ack.length > 0 ? this.acknowledge(queue, ack) : undefined;
+    if (acking && !this.sharesCommit(queue)) await acking;
+    const leave = this.quotas.of('readers').take(holderOf(principal));
+    if (leave === undefined) {
+      await acking;
+      throw new ShareUsedUp('readers');
+    }
+    const maxBytes = worker.maxBytes - ack.length * MAX_RESULT_BYTES;
+    try {
+      if (request.max === 0)
+        return await this.watch(principal, queue, request, worker, await acking);
+      return await this.lease(principal, queue, request, { gone: worker.gone, maxBytes }, acking);
+    } catch (error) {
+      const acked = await acking;
+      // The queue or the key may end during the wait. The worker must learn that its acks count,
+      // and its next request gets the error.
+      if (acked && request.waitAfterAck && error instanceof MillraceError) return empty(acked);
+      throw error;
+    } finally {
+      leave();
+    }
+  }
+
+  /**
+   * Returns messages that wait for a worker, without leasing them.
+   * @returns JSON @throws SubscriptionNotFound, SubscriptionBroken, OwnerUnavailable
+   */
+  async peek(principal: Principal, id: string, limit: number): Promise<string> {
+    const queue = await this.access.require(principal, id);
+    const lists = await this.owners
+      .of(queue.uid)
+      .withAll<string[]>((owner) =>
+        'send' in owner ? owner.send({ name: 'peek', limit }) : owner.peek(limit),
+      );
+    return peekedList(this.access.present(queue), interleave(lists).slice(0, limit));
+  }
+
+  /**
+   * Whether a request's acks and leases go into one commit. A queue with limits stores both, and an
+   * ack frees its place at once. An ordered key is free only after the commit, and requests to
+   * another process could overtake each other.
+   */
+  private sharesCommit(queue: SubscriptionState): boolean {
+    if (queue.kind !== 'queue') return false;
+    const { perTenant, perKey, ordering, debounce } = queue.settings;
+    if (!(perTenant || perKey) || ordering !== 'none' || debounce) return false;
+    return this.owners.sole(queue.uid) !== undefined;
+  }
+
+  /**
+   * Saves the acks.
+   * @throws the error of an ack that the worker must send again, so all results are final
+   */
+  private async acknowledge(
+    queue: SubscriptionState,
+    receipts: readonly string[],
+  ): Promise<SettleReply> {
+    const settled = await this.settling.apply(queue, { verb: 'ack', receipts });
+    const temporary = settled.errors.find((error) => error?.kind === 'unavailable');
+    if (temporary !== undefined) throw temporary;
+    return settleReply(settled);
+  }
+
+  private async lease(
+    principal: Principal,
+    queue: SubscriptionState,
+    request: ReceiveRequest,
+    worker: Worker,
+    acking: Promise<SettleReply> | undefined,
+  ): Promise<Received> {
+    const polling = this.poll(principal, queue, request, worker);
+    await Promise.allSettled([polling, acking]);
+    const { count, mayPrefetch, leases, list } = await polling;
+    const acked = await acking?.catch(async (error: unknown) => {
+      await this.owners.release(queue.uid, leases);
+      throw error;
+    });
+    // A message that leaves no space for the results waits for a request without acks.
+    const fits = acked === undefined || list.length <= worker.maxBytes;
+    if (count > 0 && fits && !worker.gone.aborted) {
+      const ackDelayMs = queue.kind === 'queue' ? ackDelayMsOf(queue.settings) : 0;
+      // The setting may have changed while the poll waited.
+      const maxResultBytes = keepsResults(this.access.present(queue))
+        ? queueLimits.resultBytes
+        : undefined;
+      const json = endList(list, { ackDelayMs, mayPrefetch, maxResultBytes, ...acked });
+      return { json, undo: () => this.owners.release(queue.uid, leases) };
+    }
+    await this.owners.release(queue.uid, leases);
+    return this.explain(principal, queue, acked);
+  }
+
+  /** Waits for a message without leasing it, so that a worker can wait for several queues. */
+  private async watch(
+    principal: Principal,
+    queue: SubscriptionState,
+    request: ReceiveRequest,
+    worker: Worker,
+    acked: SettleReply | undefined,
+  ): Promise<Received> {
+    for (let leftMs = waitMsOf(request); ;) {
+      const ready = await this.owners.of(queue.uid).polls.watch(CHECK_EVERY_MS);
+      this.access.requireStill(principal, queue);
+      if (ready) return empty({ ready, ...acked });
+      leftMs -= CHECK_EVERY_MS;
+      if (leftMs <= 0 || worker.gone.aborted || this.owners.isEnding)
+        return this.explain(principal, queue, acked);
+    }
+  }
+
+  /** The response without messages, with the reason if some wait. */
+  private explain(principal: Principal, queue: SubscriptionState, acked?: SettleReply): Received {
+    const { status } = this.access.requireStill(principal, queue);
+    const hold = worstHold(this.owners.of(queue.uid).owners.map((owner) => owner.hold));
+    return empty({ ...whyEmpty(status, hold), ...acked });
+  }
+
+  private async poll(
+    principal: Principal,
+    queue: SubscriptionState,
+    request: ReceiveRequest,
+    { gone, maxBytes }: Worker,
+  ): Promise<LeasedJobs> {
+    const { max, waitSeconds, leaseSeconds } = request;
+    const until = performance.now() + waitMsOf(request);
+    const maxEvents = max ?? receiveDefaults.max;
+    const prefetch = Math.min(request.prefetch ?? 0, queueLimits.messages.maximum - maxEvents);
+    // Acks with results may reach the owner in another order than their jobs have run. And a
+    // transform that fails would take a job out of the middle of a line.
+    const hasNone = keepsResults(queue) || queue.transform != null;
+    const room = hasNone ? 0 : queueLimits.messages.maximum - maxEvents - prefetch;
+    const followers = Math.min(request.followers ?? 0, room);
+    const leaseMs = millisecondsOf(leaseSeconds);
+    // Postgres cannot look into a stored lease whose JSON has a NUL or half a surrogate pair.
+    const worker = request.worker?.replaceAll(/[\p{Cc}\p{Cs}]/gu, '\uFFFD');
+    const isShortPoll = waitSeconds === 0;
+    for (;;) {
+      this.access.requireStill(principal, queue);
+      const waitMs = Math.min(Math.max(0, until - performance.now()), CHECK_EVERY_MS);
+      const demand = {
+        maxEvents,
+        prefetch,
+        followers,
+        maxBytes,
+        leaseMs,
+        waitMs,
+        isShortPoll,
+        worker,
+      };
+      const jobs = await this.owners.receive(queue.uid, demand, gone, () =>
+        this.access.requireStill(principal, queue),
+      );
+      const isOver = gone.aborted || this.owners.isEnding || performance.now() >= until;
+      if (jobs.count > 0 || isOver) return jobs;
+    }
+  }
+}
