@@ -5,36 +5,25 @@ import {
   type OnApplicationBootstrap,
   type OnModuleDestroy,
 } from '@nestjs/common';
-import type { ConfigType } from '@nestjs/config';
-import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import type { StatusAddress } from '#kafka/contracts/status-requests.js';
 import { StateTables } from '#kafka/transport/state/state-tables.js';
-import { RecordDecoder } from '#kits/schema-registry/record-decoder.js';
-import { DecodingReports } from '#kits/subscriptions/health/decoding-reports.js';
 import { PartitionWatch } from '#kits/subscriptions/health/partition-watch.js';
 import { SummedLog } from '#kits/subscriptions/health/summed-log.js';
-import { SubscriptionDirectory } from '#kits/subscriptions/subscription-directory.js';
 import { SubscriptionNotFound } from '#kits/subscriptions/subscription.errors.js';
-import { AwaitedEvents } from '#kits/subscriptions/waits/awaited-events.js';
 import { TaskRunner } from '#lib/async/task-runner.js';
-import { kafkaConfig } from '#lib/config/kafka.config.js';
 import { FailoverWatch } from '#lib/database/failover/failover-watch.js';
-import { Quotas } from '#lib/quota/quotas.js';
 import { CLOCK, type Clock } from '#lib/time/clock.js';
 import type { OperationState } from '#model/deliveries/delivery-shapes.js';
 import {
-  DELIVERY_LIMITS,
   DELIVERY_MODE,
   DELIVERY_OPTIONS,
   type DeliveryMode,
   type DeliveryModuleOptions,
 } from './delivery-module.options.js';
-import { PostgresCheckpointStore } from './persistence/checkpoint.store.js';
-import { DelayedStore } from './persistence/delayed.store.js';
+import { EngineFactory } from './engine-factory.js';
 import { LimitReportStore } from './persistence/limit-reports.js';
 import { PendingTotals } from './persistence/pending-totals.js';
-import { RateBucketStore } from './persistence/rate-buckets.js';
-import { DeliveryEngine, type DeliveryLimits } from './runtime/delivery-engine.js';
+import type { DeliveryEngine } from './runtime/delivery-engine.js';
 
 const REPORT_LIMITS_EVERY_MS = 1_000;
 const READ_SHARES_EVERY_MS = 2_000;
@@ -49,46 +38,21 @@ export class DeliveryProcess implements OnApplicationBootstrap, OnModuleDestroy 
   constructor(
     @Inject(DELIVERY_OPTIONS) options: DeliveryModuleOptions,
     @Inject(DELIVERY_MODE) private readonly mode: DeliveryMode,
-    @Inject(DELIVERY_LIMITS) limits: DeliveryLimits,
-    @Inject(kafkaConfig.KEY) kafka: ConfigType<typeof kafkaConfig>,
-    @Inject(EVENT_LOG) eventLog: EventLog,
     @Inject(CLOCK) clock: Clock,
+    factory: EngineFactory,
     private readonly tables: StateTables,
     partitions: PartitionWatch,
-    store: PostgresCheckpointStore,
-    delayedRows: DelayedStore,
-    buckets: RateBucketStore,
-    subscriptions: SubscriptionDirectory,
-    quotas: Quotas,
-    decoder: RecordDecoder,
-    decodingListener: DecodingReports,
     private readonly limitReports: LimitReportStore,
     totals: PendingTotals,
     tasks: TaskRunner,
-    awaited: AwaitedEvents,
     failovers: FailoverWatch,
   ) {
     const { module } = options;
     this.logger = new Logger(`Delivery ${module}`);
-    const summed = new SummedLog(this.logger, subscriptions.kind, 'warnings', tasks);
-    this.engine = new DeliveryEngine({
-      groupId: `${kafka.prefix}${module}.delivery`,
-      eventLog,
-      store,
-      delayedRows,
-      buckets,
-      subscriptions,
-      kind: mode,
-      decoder,
-      decodingListener,
-      clock,
-      log: {
-        log: (text) => this.logger.log(text),
-        warn: (...line) => summed.write('warn', ...line),
-      },
-      limits,
-      awaited,
-      lookAhead: quotas.of('look_ahead_bytes'),
+    const summed = new SummedLog(this.logger, options.kind, 'warnings', tasks);
+    this.engine = factory.create(module, {
+      log: (text) => this.logger.log(text),
+      warn: (...line) => summed.write('warn', ...line),
     });
     failovers.onFailover(module, () => this.engine.startOver());
     mode.watch(this.engine);

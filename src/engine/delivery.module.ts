@@ -12,6 +12,7 @@ import {
   type DeliveryModuleOptions,
 } from './delivery-module.options.js';
 import { DeliveryProcess } from './delivery-process.js';
+import { EngineFactory } from './engine-factory.js';
 import { deliveryHandlers } from './kafka/delivery.handlers.js';
 import { LaneAdapter } from './lane-adapter.js';
 import { PostgresCheckpointStore } from './persistence/checkpoint.store.js';
@@ -103,6 +104,7 @@ export class DeliveryModule {
         DeleteDeadLetters,
         ListFailureGroups,
         DeliveryProcess,
+        EngineFactory,
         ListWaitingEvents,
         DeliverAgain,
         SweepExpired,

@@ -19,6 +19,7 @@ import { CreateBatches1798588800015 } from './persistence/migrations/17985888000
 import { FileMetrics, PostgresProgressStore } from './persistence/progress.store.js';
 import { RequestStore } from './persistence/request.store.js';
 import { PipelineModule } from './pipeline/pipeline.module.js';
+import { FileEngineFactory } from './pipeline/writing/file-engine-factory.js';
 import { WritingProcess } from './pipeline/writing/writing-process.js';
 import { FlushBatches } from './use-cases/flush-batches.js';
 import { MarkFolders } from './use-cases/mark-folders.js';
@@ -46,6 +47,7 @@ import { MarkFolders } from './use-cases/mark-folders.js';
         MarkFolders,
         PostgresProgressStore,
         WritingProcess,
+        FileEngineFactory,
       ],
     }),
   ],

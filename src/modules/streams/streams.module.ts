@@ -24,6 +24,8 @@ import { BrowseStart } from './reading/browse-start.js';
 import { LeaseKeeper } from './reading/lease-keeper.js';
 import { LeaseProof } from './reading/lease-proof.js';
 import { RangeStart } from './reading/range-start.js';
+import { ReaderFactory } from './reading/reader-factory.js';
+import { ReaderKeys } from './reading/reader-keys.js';
 import { Readers } from './reading/readers.js';
 import { SkipCommitter } from './reading/skip-committer.js';
 import { StreamAdapter } from './reading/stream-adapter.js';
@@ -79,6 +81,8 @@ import { PollEvents } from './use-cases/poll-events.js';
       PositionStore,
       RangeStart,
       Readers,
+      ReaderFactory,
+      ReaderKeys,
       SkipCommitter,
       StreamResponder,
       TopicWatch,

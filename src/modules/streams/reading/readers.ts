@@ -1,36 +1,22 @@
 import { Inject, Injectable, type OnModuleDestroy } from '@nestjs/common';
 
-import { EVENT_LOG, type EventLog, type TopicDescription } from '#kafka/client/event-log.js';
-import { keysState } from '#kafka/contracts/access.contracts.js';
-import type { StateTable } from '#kafka/transport/state/state-table.js';
-import { InjectStateTable } from '#kafka/transport/tokens.js';
-import { KeyUses } from '#kits/auth/key-uses.js';
-import { OpenTopics } from '#kits/auth/open-topics.js';
-import { seesSubscription, seesTopic } from '#kits/auth/permissions.js';
-import { ADMIN, principalOf } from '#kits/auth/principal.js';
-import { RecordDecoder } from '#kits/schema-registry/record-decoder.js';
-import { DecodingReports } from '#kits/subscriptions/health/decoding-reports.js';
-import { DeliveryMetrics } from '#kits/subscriptions/metrics/delivery-metrics.js';
+import type { TopicDescription } from '#kafka/client/event-log.js';
 import { SubscriptionDirectory } from '#kits/subscriptions/subscription-directory.js';
-import { Reporter } from '#kits/telemetry/attempt-log/reporter.js';
 import { TaskRunner } from '#lib/async/task-runner.js';
 import { newUid } from '#lib/entities/ids.js';
 import { ShuttingDown } from '#lib/http/request-errors.js';
 import type { Holder, Quota } from '#lib/quota/quota.js';
 import { Quotas } from '#lib/quota/quotas.js';
-import { CLOCK, type Clock } from '#lib/time/clock.js';
-import type { KeyState } from '#model/access/key-state.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { TooManyReaders } from '../domain/streams.errors.js';
-import { GapStore } from '../persistence/gap.store.js';
 import { LeaseKeeper } from './lease-keeper.js';
-import { LeaseProof } from './lease-proof.js';
-import { Reader, type ReaderIdentity, type ReaderServices } from './reader.js';
+import { ReaderFactory } from './reader-factory.js';
+import { ReaderKeys } from './reader-keys.js';
+import type { Reader, ReaderIdentity, ReaderServices } from './reader.js';
 import { SkipCommitter } from './skip-committer.js';
 import type { StartingPoint } from './starting-point.js';
 import { STREAM_LIMITS, type StreamLimits } from './stream-limits.js';
 import { TopicReader, type TopicReading } from './topic-reader.js';
-import { TopicWatch } from './topic-watch.js';
 import { Watchers, watcherServices, type Watch } from './watchers.js';
 
 /** A timer for each expiry would miss a step of the clock, and Node's timers end at 24 days. */
@@ -75,36 +61,26 @@ export class Readers implements OnModuleDestroy {
   private readonly checkingKeys = this.tasks.add({
     name: 'Checking the keys of readers',
     everyMs: CHECK_KEYS_EVERY_MS,
-    run: () => this.checkKeys(),
+    run: () => this.keys.check(this.holders.keys()),
     isNeeded: () => this.holders.size > 0,
   });
   private draining = false;
 
   constructor(
-    @Inject(EVENT_LOG) private readonly log: EventLog,
     @Inject(STREAM_LIMITS) private readonly limits: StreamLimits,
-    @InjectStateTable(keysState) private readonly keys: StateTable<KeyState>,
+    private readonly factory: ReaderFactory,
+    private readonly keys: ReaderKeys,
     private readonly directory: SubscriptionDirectory,
     private readonly keeper: LeaseKeeper,
     private readonly watchers: Watchers,
-    private readonly topics: TopicWatch,
-    private readonly gaps: GapStore,
-    private readonly leases: LeaseProof,
-    private readonly reporter: Reporter,
-    private readonly metrics: DeliveryMetrics,
     private readonly skips: SkipCommitter,
-    private readonly uses: KeyUses,
-    private readonly openTopics: OpenTopics,
-    private readonly decoder: RecordDecoder,
-    private readonly decoding: DecodingReports,
-    @Inject(CLOCK) private readonly clock: Clock,
     quotas: Quotas,
     private readonly tasks: TaskRunner,
   ) {
     this.quota = quotas.of('readers');
     this.forgetChanges = [
       directory.onChange((uid, state) => this.onSubscription(uid, state)),
-      keys.onChange((uid, key) => this.onKey(uid, key)),
+      keys.onRevoked((uid) => this.onRevoked(uid)),
     ];
   }
 
@@ -139,12 +115,9 @@ export class Readers implements OnModuleDestroy {
 
   /** Opens a reader without a subscription. @throws TooManyReaders, ShuttingDown */
   readTopic(holder: Holder, reading: TopicReading): TopicReader {
-    const reader = this.admit(
-      holder,
-      () => new TopicReader(this.log, this.limits, this.decoder, reading),
-    );
+    const reader = this.admit(holder, () => this.factory.ofTopic(reading));
     this.ofTopics.add(reader);
-    if (this.isRevoked(reader.keyUid)) reader.end('revoked');
+    if (this.keys.isRevoked(reader.keyUid)) reader.end('revoked');
     return reader;
   }
 
@@ -195,21 +168,9 @@ export class Readers implements OnModuleDestroy {
     identity: ReaderIdentity,
     own: Partial<ReaderServices> = {},
   ): Reader {
-    const { log, limits, topics, gaps, leases, reporter, decoder, decoding } = this;
-    const counts = this.metrics.of(subscription.topic);
-    const services = {
-      log,
-      limits,
-      topics,
-      gaps,
-      leases,
-      reporter,
-      counts,
-      decoder,
-      decoding,
-      ...own,
-    };
-    const reader = this.admit(holder, () => new Reader(services, subscription, identity, topic.id));
+    const reader = this.admit(holder, () =>
+      this.factory.ofSubscription(subscription, topic.id, identity, own),
+    );
     this.open.add(reader);
     return reader;
   }
@@ -235,36 +196,11 @@ export class Readers implements OnModuleDestroy {
 
   /** Applies changes of the subscription and the key that came while the reader was opened. */
   private catchUp(reader: Reader): void {
-    if (this.isRevoked(reader.keyUid)) reader.end('revoked');
+    if (this.keys.isRevoked(reader.keyUid)) reader.end('revoked');
     const now = this.directory.find(reader.subscription.uid);
     if (now === undefined) reader.end('deleted');
     else if (now !== reader.subscription) reader.update(now);
     if (this.draining) reader.end('shutdown');
-  }
-
-  /**
-   * Ends the readers whose key has expired or has lost their topic. The other keys are in use, even
-   * without a new request.
-   */
-  private checkKeys(): void {
-    const now = this.clock.now().getTime();
-    for (const reader of this.holders.keys()) {
-      const key = this.keys.get(reader.keyUid);
-      if (key === undefined) continue;
-      if (key.expiresAt !== undefined && Date.parse(key.expiresAt) <= now) reader.end('expired');
-      else if (key.tenant !== null && !this.mayStillRead(key, reader)) reader.end('revoked');
-      else this.uses.note(key.uid);
-    }
-  }
-
-  private mayStillRead(key: KeyState, reader: Reader | TopicReader): boolean {
-    const principal = this.openTopics.grantTo(principalOf(key));
-    if (reader instanceof TopicReader) return seesTopic(principal, reader.topicName);
-    return seesSubscription(principal, reader.subscription);
-  }
-
-  private isRevoked(keyUid: string): boolean {
-    return keyUid !== ADMIN.keyUid && this.keys.get(keyUid) === undefined;
   }
 
   private onSubscription(uid: string, state: SubscriptionState | undefined): void {
@@ -275,8 +211,7 @@ export class Readers implements OnModuleDestroy {
     }
   }
 
-  private onKey(uid: string, key: KeyState | undefined): void {
-    if (key !== undefined) return;
+  private onRevoked(uid: string): void {
     for (const reader of [...this.open, ...this.ofTopics])
       if (reader.keyUid === uid) reader.end('revoked');
   }

@@ -1,47 +1,26 @@
 import {
-  Inject,
   Injectable,
   Logger,
   type OnApplicationBootstrap,
   type OnModuleDestroy,
 } from '@nestjs/common';
-import type { ConfigType } from '@nestjs/config';
 
-import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
-import { topicsState } from '#kafka/contracts/catalog.contracts.js';
-import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { StateTables } from '#kafka/transport/state/state-tables.js';
-import { InjectStateTable } from '#kafka/transport/tokens.js';
-import { decodesFor } from '#kits/schema-registry/read-once.js';
 import { RecordDecoder } from '#kits/schema-registry/record-decoder.js';
-import { DecodingReports } from '#kits/subscriptions/health/decoding-reports.js';
 import { PartitionWatch } from '#kits/subscriptions/health/partition-watch.js';
-import { DeliveryMetrics } from '#kits/subscriptions/metrics/delivery-metrics.js';
 import { SubscriptionDirectory } from '#kits/subscriptions/subscription-directory.js';
-import { Reporter } from '#kits/telemetry/attempt-log/reporter.js';
 import { forEachYielding } from '#lib/async/for-each-yielding.js';
 import type { PeriodicTask } from '#lib/async/periodic-task.js';
 import { TaskRunner } from '#lib/async/task-runner.js';
-import { kafkaConfig } from '#lib/config/kafka.config.js';
 import { FailoverWatch } from '#lib/database/failover/failover-watch.js';
 import { messageOf } from '#lib/errors/message-of.js';
-import { CLOCK, type Clock } from '#lib/time/clock.js';
-import type { TopicState } from '#model/topics/topic-state.js';
-import { DESTINATIONS, SPOOL, type Destinations, type Spool } from '../../domain/ports.js';
 import { FileStore } from '../../persistence/file.store.js';
-import { PostgresProgressStore } from '../../persistence/progress.store.js';
 import { RequestStore } from '../../persistence/request.store.js';
 import { MarkFolders } from '../../use-cases/mark-folders.js';
-import { FileEngine } from './file-engine.js';
-import type { BatchSubscription, WriterTimes } from './writer-ports.js';
+import { FileEngineFactory } from './file-engine-factory.js';
+import type { FileEngine } from './file-engine.js';
+import type { BatchSubscription } from './writer-ports.js';
 
-const times: WriterTimes = {
-  lingerMs: 50,
-  saveMs: 5_000,
-  backOffMs: 200,
-  registryRetryMs: 2_000,
-  handOverMs: 5_000,
-};
 const POLL_EVERY_MS = 1_000;
 const MIRROR_EVERY_MS = 5_000;
 const MARK_EVERY_MS = 5_000;
@@ -65,16 +44,7 @@ export class WritingProcess implements OnApplicationBootstrap, OnModuleDestroy {
   private listeners: readonly (() => void)[] = [];
 
   constructor(
-    @Inject(kafkaConfig.KEY) kafka: ConfigType<typeof kafkaConfig>,
-    @Inject(EVENT_LOG) eventLog: EventLog,
-    @Inject(CLOCK) clock: Clock,
-    @Inject(SPOOL) spool: Spool,
-    @Inject(DESTINATIONS) destinations: Destinations,
-    @InjectStateTable(topicsState) topics: StateTable<TopicState>,
-    store: PostgresProgressStore,
-    { recorder }: Reporter,
-    metrics: DeliveryMetrics,
-    decodingReports: DecodingReports,
+    factory: FileEngineFactory,
     private readonly decoder: RecordDecoder,
     private readonly directory: SubscriptionDirectory<'batch'>,
     private readonly requests: RequestStore,
@@ -85,23 +55,7 @@ export class WritingProcess implements OnApplicationBootstrap, OnModuleDestroy {
     failovers: FailoverWatch,
     private readonly tasks: TaskRunner,
   ) {
-    this.engine = new FileEngine({
-      groupId: `${kafka.prefix}batches.delivery`,
-      eventLog,
-      clock,
-      spool,
-      destinations,
-      store,
-      recorder,
-      times,
-      decoder,
-      decodingReports,
-      decodes: (subscription) => decodesFor(decoder, subscription),
-      countsOf: (topic) => metrics.of(topic),
-      retentionOf: (topicUid) => topics.get(topicUid),
-      awaitChanges: () => directory.caughtUp(),
-      warn: (message) => this.logger.warn(message),
-    });
+    this.engine = factory.create((message) => this.logger.warn(message));
     failovers.onFailover('batches', () => this.engine.startOver());
     partitions.watch('batches', this.engine);
   }
