@@ -53,7 +53,6 @@ export class AppModule {
     const loaders = Object.entries(domainModules).filter(([name]) =>
       settings.modules.includes(name),
     );
-    // First of all, because the code of a module registers the state tables that it reads.
     const chosen = await Promise.all(loaders.map(([, load]) => load()));
     if (isDevMode(settings.env ?? {}))
       chosen.push((await import('#platform/dev/dev.module.js')).DevModule);

@@ -8,8 +8,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 
 import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import { connectTransports, startTransports } from '#kafka/transport/connect-transports.js';
-import type { StateTable } from '#kafka/transport/state/state-table.js';
-import { stateTableOf } from '#kafka/transport/tokens.js';
+import { StateTables } from '#kafka/transport/state/state-tables.js';
 import { TaskRunner } from '#lib/async/task-runner.js';
 import { httpConfig } from '#lib/config/http.config.js';
 import { logConfig } from '#lib/config/log.config.js';
@@ -19,7 +18,6 @@ import type { Heartbeat } from '#lib/database/failover/heartbeat.js';
 import { LISTEN_BACKLOG } from '#lib/http/accept-queue.js';
 import { configureHttp } from '#lib/http/configure-http.js';
 import { httpAdapter } from '#lib/http/http-adapter.js';
-import type { TopicState } from '#model/topics/topic-state.js';
 import { AppModule } from '../app.module.js';
 import { ApplicationLogger } from './application-logger.js';
 import { listenFailure, urlOfAddress } from './listening.js';
@@ -101,7 +99,7 @@ export function urlOf(app: NestFastifyApplication): string {
 
 /** Whether the catalog is empty, as in a new installation. */
 export const hasNoTopics = (app: NestFastifyApplication): boolean =>
-  [...app.get<StateTable<TopicState>>(stateTableOf(topicsState)).uids()].length === 0;
+  [...app.get(StateTables).of(topicsState).table.uids()].length === 0;
 
 /** The newest heartbeat of each module's schema. The map stays current. */
 export const heartbeatsOf = (app: NestFastifyApplication): ReadonlyMap<string, Heartbeat> =>

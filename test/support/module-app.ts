@@ -7,7 +7,7 @@ import { keysState } from '#kafka/contracts/access.contracts.js';
 import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import type { StateContract } from '#kafka/contracts/contract.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
-import { stateTableOf } from '#kafka/transport/tokens.js';
+import { StateTables } from '#kafka/transport/state/state-tables.js';
 import { hashOf } from '#kits/auth/api-key.js';
 import type { AppSettings } from '#lib/config/settings.js';
 import { newUid } from '#lib/entities/ids.js';
@@ -109,7 +109,7 @@ export class ModuleApp {
 
   /** The process's table of the states of a contract. */
   tableOf<State>(contract: StateContract<State>): StateTable<State> {
-    return this.app.get<StateTable<State>>(stateTableOf(contract), { strict: false });
+    return this.app.get(StateTables, { strict: false }).of(contract).table;
   }
 
   /** Adds a state to its table, or removes it. */

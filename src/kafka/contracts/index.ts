@@ -9,6 +9,7 @@ import {
   type CommandContract,
   type Contract,
   type EventContract,
+  type StateContract,
 } from './contract.js';
 import * as encryption from './encryption.contracts.js';
 import * as health from './health.contracts.js';
@@ -64,4 +65,9 @@ export const publicCommands = allContracts.filter(
 /** The events that modules announce, and that other programs can read. */
 export const domainEvents = allContracts.filter(
   (contract): contract is EventContract<unknown> => contract.kind === 'event',
+);
+
+/** The compacted topics from which processes fill their tables. */
+export const stateContracts = allContracts.filter(
+  (contract): contract is StateContract<unknown> => contract.kind === 'state',
 );

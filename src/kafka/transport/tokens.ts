@@ -23,19 +23,12 @@ export const moduleTransportOf = (module: ModuleName): string => `millrace.trans
 export const stateTableOf = (contract: { readonly name: string }): string =>
   `millrace.state-table.${contract.name}`;
 
-const withSource = new Map<string, StateContract<unknown>>();
+/** Injection token of the StateSource of a contract. `tableSource` provides it. */
+export const stateSourceOf = (contract: { readonly name: string }): string =>
+  `millrace.state-source.${contract.name}`;
 
-/**
- * Injection token of the StateSource of a contract. `tableSource` provides it. The process compares
- * only topics whose contract is named here.
- */
-export function stateSourceOf<State>(contract: StateContract<State>): string {
-  withSource.set(contract.name, contract);
-  return `millrace.state-source.${contract.name}`;
-}
-
-/** Contracts for which the loaded code provides a source. */
-export const statesWithSource = (): readonly StateContract<unknown>[] => [...withSource.values()];
+/** Injection token of the contracts of all state topics. */
+export const STATE_CONTRACTS = Symbol('STATE_CONTRACTS');
 
 /** Injects the RequestClient of a module that was imported with `sendsRequests: true`. */
 export const InjectRequestClient = (module: ModuleName): ParameterDecorator & PropertyDecorator =>
@@ -45,18 +38,7 @@ export const InjectRequestClient = (module: ModuleName): ParameterDecorator & Pr
 export const InjectUnitOfWork = (module: ModuleName): ParameterDecorator & PropertyDecorator =>
   Inject(unitOfWorkOf(module));
 
-const wanted = new Map<string, StateContract<unknown>>();
-
-/**
- * Injects the process's table of a state topic. The process reads only topics whose contract is
- * named here.
- */
-export function InjectStateTable<State>(
+/** Injects the process's table of a state topic. A process reads only the topics that it injects. */
+export const InjectStateTable = <State>(
   contract: StateContract<State>,
-): ParameterDecorator & PropertyDecorator {
-  wanted.set(contract.name, contract);
-  return Inject(stateTableOf(contract));
-}
-
-/** The contracts of all tables that the loaded code injects. */
-export const wantedStateTables = (): readonly StateContract<unknown>[] => [...wanted.values()];
+): ParameterDecorator & PropertyDecorator => Inject(stateTableOf(contract));

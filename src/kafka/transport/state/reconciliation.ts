@@ -1,5 +1,11 @@
-import { Injectable, Logger, type OnApplicationBootstrap } from '@nestjs/common';
-import { ModuleRef } from '@nestjs/core';
+import {
+  Inject,
+  Injectable,
+  Logger,
+  type OnApplicationBootstrap,
+  type OnModuleInit,
+} from '@nestjs/common';
+import { DiscoveryService, ModuleRef } from '@nestjs/core';
 
 import type { StateContract } from '#kafka/contracts/contract.js';
 import type { PeriodicTask } from '#lib/async/periodic-task.js';
@@ -7,7 +13,7 @@ import { TaskRunner } from '#lib/async/task-runner.js';
 import { within } from '#lib/async/wait.js';
 import { FailoverWatch } from '#lib/database/failover/failover-watch.js';
 import { keyedRecord } from '../connection/record-sender.js';
-import { statesWithSource, stateSourceOf } from '../tokens.js';
+import { STATE_CONTRACTS, stateSourceOf } from '../tokens.js';
 import { TransportCore } from '../transport-core.js';
 import { TransportRegistry } from '../transport-registry.js';
 import { TransportUnavailable } from '../transport.errors.js';
@@ -65,8 +71,9 @@ interface Compared {
  * everything again if a process could not read a part of a topic.
  */
 @Injectable()
-export class Reconciliation implements OnApplicationBootstrap {
+export class Reconciliation implements OnModuleInit, OnApplicationBootstrap {
   private readonly logger = new Logger(Reconciliation.name);
+  private withSource: readonly StateContract<unknown>[] = [];
   private compared: readonly Compared[] = [];
   private readonly task: PeriodicTask = this.tasks.add({
     name: 'Comparing the state topics',
@@ -76,6 +83,8 @@ export class Reconciliation implements OnApplicationBootstrap {
   });
 
   constructor(
+    @Inject(STATE_CONTRACTS) private readonly contracts: readonly StateContract<unknown>[],
+    private readonly discovery: DiscoveryService,
     private readonly core: TransportCore,
     private readonly registry: TransportRegistry,
     private readonly tables: StateTables,
@@ -90,8 +99,15 @@ export class Reconciliation implements OnApplicationBootstrap {
     });
   }
 
+  /** An owner needs the table of its own topic even if nothing injects it, and before the tables start. */
+  onModuleInit(): void {
+    const provided = new Set(this.discovery.getProviders().map(({ token }) => token));
+    this.withSource = this.contracts.filter((contract) => provided.has(stateSourceOf(contract)));
+    for (const contract of this.withSource) this.tables.of(contract);
+  }
+
   onApplicationBootstrap(): void {
-    this.compared = statesWithSource().flatMap((contract) => this.comparedState(contract));
+    this.compared = this.withSource.flatMap((contract) => this.comparedState(contract));
     // `startTransports` reports tables that cannot be completed.
     void this.tables.complete().then(
       () => this.task.run(),

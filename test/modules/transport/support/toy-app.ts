@@ -4,6 +4,7 @@ import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import { getDataSourceToken } from '@nestjs/typeorm';
 import type { DataSource } from 'typeorm';
 import { LogModule } from '#kafka/client/log.module.js';
+import { stateContracts } from '#kafka/contracts/index.js';
 import type { RequestClient } from '#kafka/transport/client/request-client.js';
 import { connectTransports, startTransports } from '#kafka/transport/connect-transports.js';
 import type { ModuleTransport } from '#kafka/transport/module-transport.js';
@@ -95,7 +96,7 @@ export class ToyApp {
         CommonModule,
         LogModule,
         ToyCommonModule,
-        StateTablesModule.forRoot(),
+        StateTablesModule.forRoot([...stateContracts, widgets, secrets]),
         ...(options.modules ?? [alpha, beta]).map(toyModule),
       ],
     };
