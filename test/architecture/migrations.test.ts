@@ -3,7 +3,7 @@ import { FIRST_MIGRATION } from '#platform/data-format.js';
 import { readSources, type Source } from './support/sources.js';
 
 const MIGRATION = /^(.*)\/persistence\/migrations\/(\d{13})-([a-z-]+)\.ts$/;
-const OWNER = /^src\/(?:modules|shared(?:\/auth)?|kafka|common\/database)\/([a-z-]+)$/;
+const OWNER = /^src\/(?:modules|kits(?:\/auth)?|kafka|lib\/database)\/([a-z-]+)$/;
 /** Postgres 15 cannot set a column's storage in CREATE TABLE. */
 const CHANGE = /ALTER TABLE(?!.* SET STORAGE )/;
 
@@ -18,7 +18,8 @@ function faultsOf(sources: readonly Source[]): readonly string[] {
     .toSorted((one, other) => one.path.localeCompare(other.path))
     .flatMap(({ path, text }) => {
       const [, folder = '', timestamp, what = ''] = MIGRATION.exec(path) ?? [];
-      const [, owner] = OWNER.exec(folder) ?? [];
+      // The engine's folder had another name when its first migration was released.
+      const owner = folder === 'src/engine' ? 'delivery' : OWNER.exec(folder)?.[1];
       if (owner === undefined) return `${path}: path`;
       // The second start would refuse the database.
       if (Number(timestamp) < FIRST_MIGRATION) return `${path}: timestamp`;

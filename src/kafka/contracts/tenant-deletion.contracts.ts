@@ -40,14 +40,3 @@ export const clearSchemaFaults = {
   carriesEvents: true as const,
 };
 export const clearActivity = clearing('activity', 'counters');
-
-/** A request for each module that stores something of a tenant. */
-export const clearRequests = [
-  clearSubscriptions,
-  clearSources,
-  clearScheduler,
-  clearJobs,
-  clearResults,
-  clearSchemaFaults,
-  clearActivity,
-] as const;

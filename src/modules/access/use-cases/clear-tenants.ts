@@ -1,7 +1,7 @@
 import { Inject, Injectable } from '@nestjs/common';
 import { Gauge } from 'prom-client';
 
-import { clearRequests, type Cleared } from '#kafka/contracts/tenant-deletion.contracts.js';
+import { type Cleared } from '#kafka/contracts/tenant-deletion.contracts.js';
 import { tenantsState } from '#kafka/contracts/tenants.contracts.js';
 import { RequestClient } from '#kafka/transport/client/request-client.js';
 import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
@@ -22,6 +22,7 @@ import { moduleNames, type ModuleName } from '#model/module-names.js';
 import { finishOf } from '../domain/tenant-deletion.js';
 import { TenantDeletionStore, type DuePart } from '../persistence/tenant-deletion.store.js';
 import { TenantStore } from '../persistence/tenant.store.js';
+import { clearRequests } from './clear-requests.js';
 import { SurveyRotation, timely } from './survey-rotation.js';
 
 type ClearContract = (typeof clearRequests)[number];

@@ -1,6 +1,5 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import { clearRequests } from '#kafka/contracts/tenant-deletion.contracts.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
 import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
@@ -16,6 +15,7 @@ import { newTenant, requireTenantId, type Tenant } from '../domain/tenant.js';
 import { KeyStore } from '../persistence/key.store.js';
 import { TenantDeletionStore } from '../persistence/tenant-deletion.store.js';
 import { TenantStore } from '../persistence/tenant.store.js';
+import { clearRequests } from './clear-requests.js';
 
 /**
  * Begins the deletion of a tenant: one transaction refuses its id, forgets its description and
