@@ -1,6 +1,6 @@
 /**
- * `npm run bench -- event-deliveries [--events 100000] [--filtered 900] [--requests 200]`: the time of an
- * event's fate with an empty attempt log, and with a full one.
+ * `npm run bench -- event-deliveries [--events 100000] [--filtered 900] [--requests 200]`: the time
+ * to get an event's deliveries with an empty attempt log, and with a full one.
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import { parseArgs } from 'node:util';

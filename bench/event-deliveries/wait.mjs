@@ -1,6 +1,6 @@
 /**
- * `npm run bench -- wait [events]`: the time from a success to the response of a waiting fate,
- * against a fate that does not wait.
+ * `npm run bench -- wait [events]`: the time from a success to the response of a request that waits
+ * for an event's deliveries, against one that does not wait.
  */
 import { once } from 'node:events';
 import { createServer } from 'node:http';

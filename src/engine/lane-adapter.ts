@@ -36,7 +36,10 @@ const SEEK_WAIT_MS = 3_000;
 const READ_WITHIN_MS = 1_000;
 const POLL_EVERY_MS = 25;
 
-/** Connects the kinds that run the delivery engine to the subscription kit. */
+/**
+ * Connects the subscription kinds that use the delivery engine, webhooks and queues, to the shared
+ * subscription code in `kits/subscriptions`.
+ */
 @Injectable()
 export class LaneAdapter implements KindAdapter<LaneStatusRow> {
   private readonly withOneOwner = this.directory.indexBy(oneOwnerKey);
@@ -68,11 +71,14 @@ export class LaneAdapter implements KindAdapter<LaneStatusRow> {
     const reported = await this.limitReports.stats(subscription.uid, flowSettingsOf(subscription));
     const others = this.withOneOwner.groups().map(({ first }) => first);
     const owners = ownEventsOnly ? {} : oneOwnerStats(subscription, others);
-    // A queue's own count of `limited` is newer.
+    // `stats` goes last, because a queue's own count of `limited` is newer than the reported one.
     return { ...reported, ...owners, ...stats };
   }
 
-  /** Makes the partitions' owners move the subscription. See also `awaitsSeeks`. */
+  /**
+   * Asks the partitions' owners to move the subscription to new offsets. `awaitsSeeks` says when
+   * this waits for them.
+   */
   async seek({ uid, topic, status }: SubscriptionState, seek: Seek): Promise<OperationState> {
     const { operationId: id, type, onStart } = seek;
     const stored = await this.seeks.ask(
@@ -80,7 +86,8 @@ export class LaneAdapter implements KindAdapter<LaneStatusRow> {
       { ...seek, topic },
     );
     let operation = this.delivery.carryOut(uid, stored);
-    // A resume may follow at once. Before the move, it would send from the former position.
+    // The seek of a paused or disabled subscription always waits. The user may resume it right
+    // away, and until the owners have moved it, it would send from the former position.
     if (!this.options.awaitsSeeks && status === 'active') return operation;
     const deadline = this.clock.monotonicMs() + SEEK_WAIT_MS;
     while (operation.status === 'running' && this.clock.monotonicMs() < deadline) {
@@ -120,8 +127,9 @@ export class LaneAdapter implements KindAdapter<LaneStatusRow> {
   }
 
   /**
-   * The limit of an event's flood; undefined: it is in none. Only its tenant and key can tell,
-   * so it reads the event.
+   * Checks whether an event waits in an overflow range, and if so for which limit. Returns
+   * undefined if it is in no such range. A range holds only the events of one tenant or key, so
+   * this has to read the event from the log.
    * @throws LogUnavailable, DatabaseUnavailable
    */
   private async waitIn(

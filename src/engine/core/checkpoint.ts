@@ -1,4 +1,9 @@
-/** The engine stores this state, and loads it when it acquires a partition. Times are Unix ms. */
+/**
+ * The state that the engine stores, and loads again when it acquires a partition. A checkpoint is
+ * one write of a partition's changes: its floor (the lowest offset that is not settled), its lanes
+ * (one for each subscription), and its pending records (rows for single events that failed or take
+ * long). Times are Unix milliseconds.
+ */
 import type { PassedOffsets } from '#kits/subscriptions/domain/delivery-status.js';
 import type { OperationStep } from '#kits/subscriptions/domain/operation.js';
 import type {
@@ -27,17 +32,20 @@ export interface PartitionName {
 export const nameOf = ({ topic, partition }: PartitionName): string => `${topic}/${partition}`;
 
 /**
- * `retry`: waits for its next attempt, or its attempt takes long. `parked`: waits behind an earlier
- * event of its key, or for its turn beside a flood.
- * `redrive`: is sent again on request. `dead`: is a dead letter. `done`: is
- * settled; the row stays until the stored floor passes it. `delayed`: waits for its due time
- * or for its key, and its owner does not have it in memory.
+ * The state of a pending record.
+ * - `retry`: the event waits for its next attempt, or its attempt is taking long.
+ * - `parked`: it waits behind an earlier event of its key, or waits to be sent in a lane that has
+ *   an overflow range.
+ * - `redrive`: a user has asked to send it again, by a manual retry or a resend.
+ * - `dead`: it is a dead letter.
+ * - `done`: it is settled. The row stays until the stored floor passes it.
+ * - `delayed`: it waits for its due time or for its key, and is not in the owner's memory.
  */
 export type PendingState = 'retry' | 'parked' | 'redrive' | 'dead' | 'done' | 'delayed';
 
 /** A Kafka record as a pending record stores it. */
 export interface KeptRecord {
-  /** Approximate size in memory; undefined: the size of key and value. */
+  /** Approximate size in memory. If undefined, the size of the key and value is used. */
   readonly bytes?: number;
   /** Whether the record was read with the schema registry's decoder, instead of as raw bytes. */
   readonly isDecoded?: boolean;
@@ -65,7 +73,7 @@ export interface PendingName {
 
 /** Identifies a lease in a lane. The events that are leased together share it. */
 export interface LeaseId {
-  /** Only in a row of 0.1.0: see `PendingFields.progress`. */
+  /** Only set in rows that version 0.1.0 wrote. `PendingFields.progress` has replaced it. */
   readonly progress?: string;
   /** The lane's `LaneRow.seek` when the lease began. A later seek voids the lease. */
   readonly seek: number;
@@ -74,33 +82,42 @@ export interface LeaseId {
   readonly number: number;
   /** The name of the worker that holds the lease. */
   readonly worker?: string | undefined;
-  /** The events' own options. A lease may end while their records are not in memory. */
+  /**
+   * The events' own retry options. They are kept here because a lease may end while the records are
+   * not in memory.
+   */
   readonly retry?: RetryOptions | undefined;
-  /** The worker was told to run nothing beside the event. */
+  /** The worker was told to run no other job at the same time as this one. */
   readonly alone?: true | undefined;
-  /** The worker also got the event before this one in its key, and runs the two in turn. */
+  /** The worker also got the previous event of this key, and runs the two one after the other. */
   readonly follows?: true | undefined;
-  /** Its expiry is a failed attempt in every queue. */
+  /** An expiry of this lease counts as a failed attempt, even if the queue sets `maxLostLeases`. */
   readonly failsByExpiry?: true | undefined;
-  /** A user has cancelled the event. It ends with this lease. */
+  /** A user has cancelled the event, so it will not run again once this lease ends. */
   readonly cancelled?: true;
-  /** The worker has announced its stop, so an expiry counts as a release. */
+  /** The worker has announced that it is shutting down, so an expiry counts as a release. */
   readonly stopping?: true;
-  /** Only in a row: since when the event's workers have had no handler for it. */
+  /** Since when the workers have had no handler for the event. Only set in a pending record. */
   readonly unhandledSince?: number | undefined;
 }
 
-/** The newest lease of an event that waits again. Its worker may still extend it, or nack. */
+/**
+ * The last lease of an event that is waiting again. Its worker may still send a late extend or
+ * nack.
+ */
 export interface EndedLease {
   readonly id: LeaseId;
-  /** `receive`: the worker asked for a lease of no time. */
+  /** What ended the lease. `receive` means that the worker asked for a lease of 0 seconds. */
   readonly by: 'expiry' | 'nack' | 'receive' | 'snooze';
   /** The delivery had these counts before the lease ended. */
   readonly attempts: number;
   readonly expiredLeases: number;
 }
 
-/** Leases with the same start and end. The lane's row lists them until they get pending records. */
+/**
+ * Leases with the same start and end, in compact form. The lane's row lists them until they get
+ * pending records.
+ */
 export interface PackedLeases {
   readonly lease: LeaseId;
   readonly since: number;
@@ -117,36 +134,39 @@ export interface StoredBatch {
   readonly suspected: boolean;
 }
 
-/** The events of a key for which one debounced delivery stands. */
+/** The times of a burst: the events of one key that debouncing merges into a single delivery. */
 export interface Burst {
   /** When the burst's first event could have run: its timestamp, or the end of its delay. */
   readonly firstAt: number;
   /** The timestamp of the delivery's own event. */
   readonly lastAt: number;
-  /** When the delay of a queue's message ends; 0: the message has no delay. */
+  /** When the job's delay ends, or 0 if the event has no delay. */
   readonly notBefore: number;
 }
 
 /** The fields of a pending record that are both written and loaded. */
 interface PendingFields extends PendingName {
   readonly state: PendingState;
-  /** Tenant and key, see order-key.ts; null: the delivery waits for no other event. */
+  /** The tenant and key (see order-key.ts), or null if the delivery waits for no other event. */
   readonly orderKey: Buffer | null;
   readonly tenant?: string | undefined;
-  /** Set for a `delayed` row that keeps the order of its key: see `slotOf` and `FreedKey`. */
+  /**
+   * The hash of the key, set for a `delayed` row that keeps the order of its key. See `keyHashOf`
+   * and `FreedKey`.
+   */
   readonly keyHash?: number | undefined;
   readonly attempts: number;
-  /** Time of the next attempt; null: none is scheduled. */
+  /** The time of the next attempt, or null if none is scheduled. */
   readonly due: number | null;
   /** See `Delivery.timedAt`. */
   readonly timedAt?: number | undefined;
-  /** The pause since its last failure; null: it has not failed. */
+  /** The backoff since the last failure, or null if the event has not failed. */
   readonly backoff: Backoff | null;
   /** Set if a worker has the event. The lease ends at `due`. */
   readonly lease?: LeaseId | undefined;
-  /** How many of its leases have expired; undefined: none. */
+  /** How many of the event's leases have expired. Undefined means none. */
   readonly expiredLeases?: number | undefined;
-  /** When the lease of the first attempt began. A released lease is no attempt. */
+  /** When the lease of the first attempt began. A released lease does not count as an attempt. */
   readonly firstDeliveredAt?: number | undefined;
   readonly endedLease?: EndedLease | undefined;
   readonly burst?: Burst | undefined;
@@ -162,9 +182,9 @@ export interface PendingWrite extends PendingFields {
   /** Null keeps the stored summary. The same applies to `error`. */
   readonly summary: EventSummary | null;
   readonly error: AttemptFault | null;
-  /** Where a queue's worker has thrown `error`. */
+  /** The stack frames at which a queue's worker threw `error`. */
   readonly frame?: string | undefined;
-  /** Only a queue's dead letter has it. */
+  /** Only set for a queue's dead letter. */
   readonly debug?: DebugInfo | undefined;
 }
 
@@ -195,13 +215,16 @@ export interface EarlyEnd extends PendingName {
   readonly cause: EarlyCause;
 }
 
-/** How a message has ended. */
+/** How a job has ended. */
 export type MessageEnd = 'delivered' | 'dead' | EarlyCause;
 
-/** An outcome for a queue's `outcomeTopic`. The checkpoint that stores the message's end has it. */
+/**
+ * An event for a queue's `outcomeTopic`, which says how a job ended. It is stored by the same
+ * checkpoint as the end of the job.
+ */
 export interface OutcomeWrite {
   readonly subscriptionUid: string;
-  /** Whose share of the storage it uses. */
+  /** The tenant whose share of the storage this event counts against. */
   readonly tenant: string | undefined;
   /** One line of JSON. */
   readonly text: string;
@@ -209,53 +232,69 @@ export interface OutcomeWrite {
   since?: number | undefined;
 }
 
-/** A proof that the floor is the position of a lane, which then needs no row (ADR 265). */
+/**
+ * A marker that says that a lane's position is the partition's floor. Such a lane is "covered", and
+ * needs no row of its own (ADR 265).
+ */
 export type CoveredLane = Pick<LaneRow, 'subscriptionUid' | 'filterRevision'>;
 
-/** The subscriptions whose covered lanes in a partition have the same filter number. */
+/** The subscriptions whose covered lanes in a partition have the same filter revision. */
 export interface CoveredLanes {
   readonly filterRevision: number;
   readonly uids: readonly string[];
 }
 
-/** A subscription's position in a partition. Without a row or a proof, that is its start. */
+/**
+ * The stored state of a lane, mainly the subscription's position in the partition. A lane with
+ * neither a row nor a `CoveredLane` is at the subscription's start.
+ */
 export interface LaneRow {
   readonly subscriptionUid: string;
   /** Set if the store has only a `CoveredLane`. The lane stores this row with its first change. */
   readonly isImplied?: true | undefined;
-  /** The offset from which the lane catches up; null: the lane follows the live reader. */
+  /**
+   * The offset from which the lane catches up, or null if it gets its events from the partition's
+   * shared reader.
+   */
   readonly fromOffset: number | null;
   readonly reason: BehindReason | null;
-  /** When the subscription was paused or disabled, which stops retry clocks; null: it is active. */
+  /**
+   * When the subscription was paused or disabled, or null if it is active. Backoffs do not elapse
+   * while it is halted.
+   */
   readonly haltedAt: number | null;
   /** The number of the newest filter that the lane has applied before its position. */
   readonly filterRevision: number;
-  /** The offsets that the lane has settled beyond its position; null: none are stored. */
+  /** The offsets that the lane has settled beyond its position, or null if none are stored. */
   readonly settled: SettledOffsets | null;
   /** Events that still wait in the log, although the lane's position has passed them. */
   readonly overflow?: StoredOverflow | undefined;
-  /** Number of the newest seek; 0: none. */
+  /** The number of the newest seek, or 0 if there was none. */
   readonly seek: number;
   /**
    * The offset of the newest seek, or else of the subscription's start. While `fromOffset` equals
    * this offset, it does not prove that an owner has read that far.
    */
   readonly putAt: number;
-  /** The leader epoch of `putAt`; undefined: it is unknown, or the lane has moved on. */
+  /** The leader epoch of `putAt`. Undefined if it is unknown, or if the lane has moved on. */
   readonly putEpoch?: number | undefined;
-  /** The unfinished batches of a webhook's lane; undefined: none. */
+  /** The unfinished batches of a webhook's lane, if it has any. */
   readonly batches?: readonly StoredBatch[] | undefined;
   /** Running leases without pending records. Only a queue with limits or debounce lists them. */
   readonly leases?: readonly PackedLeases[] | undefined;
   /** Whether the subscription has `delayed` rows. Set only during an acquisition. */
   readonly hasDelayed?: true | undefined;
-  /** The number of the lane's `delayed` rows in each key slot, from an acquisition. The lane takes it over. */
+  /**
+   * The number of the lane's `delayed` rows for each key hash. Only set during an acquisition. The
+   * lane keeps this object and updates it.
+   */
   readonly keyHashes?: HashCounts | undefined;
 }
 
 /**
- * A key whose first `delayed` row may now be recalled. Rows with a key slot are blocked until then.
- * If a row with a lower offset is stored later, it takes the place of the unblocked one.
+ * A key whose first `delayed` row may now be loaded back into memory. Until then, rows with a
+ * `keyHash` are marked as blocked. If a row of the key with a lower offset is stored later, that
+ * row becomes the unblocked one instead.
  */
 export interface FreedKey {
   readonly subscriptionUid: string;
@@ -271,7 +310,7 @@ export interface CountedOnce {
   readonly since: number;
 }
 
-/** A delay of scheduled retries. */
+/** Postpones the scheduled retries of a lane, after its subscription was paused. */
 export interface RetryShift {
   readonly byMs: number;
 }
@@ -293,10 +332,16 @@ export interface PartitionCheckpoint extends PartitionName {
   readonly ownerEpoch: number;
   /** Rises with each checkpoint of an owner epoch, from 1. */
   readonly sequence: number;
-  /** The sequence that the store has confirmed last. It rejects the checkpoint if it has lost that one. */
+  /**
+   * The last sequence that the store has confirmed. If the store has since lost that checkpoint, it
+   * rejects this one.
+   */
   readonly buildsOn?: number;
   readonly floor: number;
-  /** Leader epoch of the newest batch that was passed, at or beyond the floor; -1: unknown. */
+  /**
+   * The leader epoch of the newest record batch that the reader has passed, at or beyond the floor.
+   * It is -1 if unknown.
+   */
   readonly leaderEpoch: number;
   /**
    * Applied first. The log has lost the records of `topicId` from this offset on, and their offsets
@@ -304,7 +349,7 @@ export interface PartitionCheckpoint extends PartitionName {
    */
   readonly retire: { readonly fromOffset: number; readonly as: string } | null;
   readonly lanes: readonly LaneRow[];
-  /** These proofs replace the rows of their lanes. None of them is among `lanes`. */
+  /** These markers replace the rows of their lanes. None of these lanes is also in `lanes`. */
   readonly covered?: readonly CoveredLane[];
   readonly writes: readonly PendingWrite[];
   readonly ends: readonly PendingEnd[];
@@ -326,7 +371,10 @@ export interface PartitionCheckpoint extends PartitionName {
 export interface PendingRecord extends PartitionName, PendingFields {
   /** Whether `unpackLeases` created this record. Such a record has no summary yet. */
   readonly wasPacked?: boolean;
-  /** Only `DelayedRows` sets these: whether the row has its event, and who has requested a retry. */
+  /**
+   * Whether the row contains the Kafka record, and which operation has requested a retry. Only
+   * `DelayedRows` sets these two fields.
+   */
   readonly hasRecord?: boolean;
   readonly requestedBy?: string | null | undefined;
 }
@@ -340,7 +388,7 @@ export interface StoredRetry extends PartitionName, PendingName {
 export interface StoredSeek extends PartitionName, PendingName {
   /** The number of the subscription's newest filter when the user requested the seek. */
   readonly filterRevision: number;
-  /** The leader epoch of its offset; undefined or null: unknown. */
+  /** The leader epoch of the target offset. Undefined or null if it is unknown. */
   readonly leaderEpoch?: number | null;
   /** Identifies the seek. A newer one has a higher number. */
   readonly number: number;
@@ -352,15 +400,15 @@ export interface LaneMove {
   readonly passed: PassedOffsets;
   readonly seek: StoredSeek;
   readonly ownerEpoch: number;
-  /** Whether the move stores an outcome. */
+  /** Whether the seek also stores an event for the queue's `outcomeTopic`. */
   readonly isAnnounced?: boolean;
   /** The lane at its new position. */
   readonly row: LaneRow;
 }
 
 /**
- * The position of a requested retry for a whole lane instead of one event: the lane sends now, even
- * if the breaker or the receiver's pause would delay it.
+ * The position that marks a requested retry as meant for a whole lane instead of one event. The
+ * lane then sends at once, even if the breaker or the receiver's `Retry-After` would delay it.
  */
 export const OF_LANE = { topicId: '', offset: -1 } as const;
 
@@ -369,9 +417,12 @@ export interface LanePage {
   readonly lanes: readonly LaneRow[];
   /** None of them is among `lanes`. */
   readonly covered: readonly CoveredLanes[];
-  /** Leaves out `dead`, `delayed` and untaken redriven rows, unless their offsets are read again. */
+  /**
+   * Leaves out `dead` and `delayed` rows, and `redrive` rows that no owner has taken yet, unless
+   * their offsets will be read again.
+   */
   readonly pending: readonly PendingRecord[];
-  /** Where the next page begins; undefined: this is the last one. */
+  /** Where the next page begins. Undefined on the last page. */
   readonly nextCursor?: string | undefined;
 }
 
@@ -379,13 +430,16 @@ export interface LanePage {
 export interface AcquiredPartition extends PartitionName, LanePage {
   /** Higher than that of every earlier owner. The store now rejects their writes. */
   readonly ownerEpoch: number;
-  /** Undefined: the partition never had an owner. */
+  /** What the last owner stored. Undefined if the partition never had an owner. */
   readonly stored:
     | { readonly topicId: string; readonly floor: number; readonly leaderEpoch: number }
     | undefined;
 }
 
-/** How many redriven rows a subscription takes now, for each of the partitions that have some. */
+/**
+ * Returns how many manual retries a subscription can take into memory now, for each of the
+ * partitions in which some are waiting.
+ */
 export type ManualRetryRoom = (
   uid: string,
   partitions: readonly PartitionName[],
@@ -395,19 +449,23 @@ export type ManualRetryRoom = (
 export interface CheckpointStore {
   /**
    * Durably raises the owner epochs, and returns the first page of each partition.
-   * @param rows a page ends with the subscription at which it has so many lanes or pending records
+   * @param rows the page size. A page ends with the subscription at which it reaches this many
+   *   lanes or pending records.
    */
   acquire(
     partitions: readonly PartitionName[],
     rows?: number,
   ): Promise<readonly AcquiredPartition[]>;
-  /** Frees its memory of the acquisitions in a topic. It changes nothing that is stored. */
+  /** Frees what the store keeps in memory about a topic's acquisitions. No stored data changes. */
   forget(topic: string): void;
-  /** The page at `nextCursor`; undefined: a newer owner has come. Repeating it is safe. */
+  /**
+   * Loads the page at `nextCursor`. Returns undefined if the partition has a newer owner. The call
+   * is safe to repeat.
+   */
   nextPage(acquired: AcquiredPartition, rows: number): Promise<LanePage | undefined>;
   /**
-   * Writes all partitions in one transaction, except those whose owner epoch is outdated. @returns
-   * the partitions that were not written
+   * Writes all partitions in one transaction, except those whose owner epoch is outdated.
+   * @returns the partitions that were not written
    */
   write(checkpoints: readonly PartitionCheckpoint[]): Promise<readonly PartitionName[]>;
   /**
@@ -415,14 +473,23 @@ export interface CheckpointStore {
    * content. Never rejects.
    */
   isOutage(error: unknown): Promise<boolean>;
-  /** The Kafka records that these rows store, in the order of `names`; undefined: none. */
+  /**
+   * The Kafka records that these rows store, in the order of `names`. An entry is undefined if no
+   * record is stored for it.
+   */
   records(
     partition: PartitionName,
     names: readonly PendingName[],
   ): Promise<readonly (KeptRecord | undefined)[]>;
-  /** Whether users may have requested a redrive, retries or a seek, in any partition. Cheap. */
+  /**
+   * A cheap check of whether any partition may have open requests from users: manual retries of
+   * dead letters, retries outside the schedule, or seeks.
+   */
   hasRequests(): Promise<boolean>;
-  /** Takes these partitions' resent rows, and as many redriven ones as have room, by offset. */
+  /**
+   * Takes all resent rows of these partitions, and as many manual retries as `roomOf` allows, in
+   * the order of their offsets.
+   */
   takeManualRetries(
     partitions: readonly PartitionName[],
     roomOf: ManualRetryRoom,
@@ -438,9 +505,10 @@ export interface CheckpointStore {
   seeks(partitions: readonly PartitionName[]): Promise<readonly StoredSeek[]>;
   /**
    * Moves a lane and ends its waiting pending records, in one transaction. Dead letters stay, but
-   * no longer stand for an event that is read again.
-   * @returns what is still to be sent on request, and the `done` rows of cancelled events;
-   *   undefined: a newer seek or owner has come, or the lane had too many rows for one call
+   * no longer make the lane skip their events when it reads them again.
+   * @returns the manual retries and resends that are still to be sent, and the `done` rows of
+   *   cancelled events. Returns undefined if there is a newer seek or owner, or if the lane had too
+   *   many rows for one call.
    */
   seek(move: LaneMove): Promise<readonly PendingRecord[] | undefined>;
 }

@@ -1,26 +1,30 @@
-/** The states of a delivery. */
+/** The states of a delivery, which is one event on its way to one subscription. */
 export type DeliveryState =
   // It was just created, and is in none of the lane's lists yet.
   | 'new'
-  // It may be sent, and waits for room under the subscription's limits.
+  // It may be sent as soon as the subscription's limits have free capacity.
   | 'ready'
   // It waits for an earlier delivery of its key.
   | 'blocked'
   // It waits until `due`: for its next attempt, or for the end of a delay.
   | 'retrying'
-  // It was taken for an attempt or for a worker, and that has not ended yet.
+  // Its attempt is running, or a worker has leased it.
   | 'in-flight'
-  // It was taken out of its list without an attempt. The caller moves it on in the same turn.
+  // It was removed from its list without an attempt. The caller gives it its next state
+  // synchronously.
   | 'withdrawn'
   // It gets no further attempt, and waits for the checkpoint that stores its dead letter.
   | 'dead-lettering'
-  // Queues only: it was acknowledged or cancelled while unread, and waits for its `done` row.
+  // Queues only: it was acknowledged or cancelled before the lane read the event, and waits for the
+  // checkpoint that stores its `done` row.
   | 'acknowledged'
-  // It must wait long. It waits for the checkpoint that stores it as `delayed`.
+  // It has a long wait ahead, and leaves memory once a checkpoint has stored it as `delayed`.
   | 'deferring'
-  // Its `delayed` row is nearly due, and a checkpoint must store it as `retry` first.
+  // It was loaded from a `delayed` row that is nearly due. It may start only after a checkpoint has
+  // changed that row to `retry`.
   | 'recalling'
-  // The lane has let go of it: it has ended, only its row remains, or it will be read again.
+  // The lane no longer has it: it has ended, only its pending record remains, or its event will be
+  // read again.
   | 'finished';
 
 /**

@@ -25,24 +25,30 @@ export interface DeliveryOrigin {
   readonly offset: number;
   /** The event's tenant and key, from `orderKeyOf`. */
   readonly recordKey: string | null;
-  /** Tenants take turns. All deliveries without a tenant share one turn. */
+  /** The lane serves tenants round-robin. All deliveries without a tenant count as one tenant. */
   readonly tenant?: string | undefined;
-  /** Whether the delivery ignores `tenant` and takes the shared turn; default false. */
+  /** Whether the round-robin treats the delivery as if it had no tenant. Defaults to false. */
   readonly sharesTurn?: boolean;
   /** Whether deliveries of its key are sent one after the other. */
   readonly ordered: boolean;
   /** When the lane read or restored the event, in monotonic milliseconds. */
   readonly readAt: number;
-  /** Whether `topicId` is not the topic's present id, as after a recreation; default false. */
+  /**
+   * Whether `topicId` differs from the topic's current id, for example because the topic was
+   * recreated. Defaults to false.
+   */
   readonly ofFormerTopic?: boolean;
   readonly record?: KeptRecord;
 }
 
 /**
- * One event for one subscription, from reading until it is settled and its row is deleted. Three
- * states change independently: `state` says what happens next, `rowState` whether Postgres knows of
- * the delivery, and `requestedRetry` whether a user hurries it. Queues and webhooks add their own
- * fields in subclasses. test/architecture/engine.test.ts lists which file may write which field.
+ * One event for one subscription, from the moment it is read until it is settled and its pending
+ * record (its "row" in Postgres), if any, is deleted.
+ *
+ * Three states change independently: `state` says what happens next, `rowState` whether Postgres
+ * knows of the delivery, and `requestedRetry` whether a user has asked to retry it now. Queues and
+ * webhooks add their own fields in subclasses. test/architecture/engine.test.ts lists which file
+ * may write which field.
  */
 export class Delivery extends ListLinks<Delivery> {
   /** The simulations set this, to check each transition against the table. */
@@ -52,7 +58,10 @@ export class Delivery extends ListLinks<Delivery> {
   readonly topicId: string;
   readonly offset: number;
   readonly recordKey: string | null;
-  /** The key whose order it keeps; null: it waits for no other delivery. See `LaneOrder.lineUp`. */
+  /**
+   * The key within which the delivery keeps its order, or null if it waits for no other delivery.
+   * `LaneOrder.lineUp` may set it later.
+   */
   orderKey: string | null;
   readonly tenant: string | undefined;
   readonly sharesTurn: boolean;
@@ -60,9 +69,12 @@ export class Delivery extends ListLinks<Delivery> {
   readonly ofFormerTopic: boolean;
 
   // Its record.
-  /** Undefined: the record is only in the row or in the log. */
+  /** Undefined if the record is not in memory, but only in the row or in the log. */
   record: KeptRecord | undefined;
-  /** Responses and metrics need these facts even after the record has left memory. */
+  /**
+   * The size and timestamp of a record that was evicted from memory. Responses and metrics still
+   * need them.
+   */
   unloaded: Readonly<Record<'bytes' | 'bytesInKafka' | 'timestamp', number>> | null = null;
   /** The summary for the delivery's first row, if the record leaves memory before that. */
   summary: EventSummary | null = null;
@@ -73,18 +85,22 @@ export class Delivery extends ListLinks<Delivery> {
   #state: DeliveryState = 'new';
   /** When its last attempt started, in monotonic milliseconds. */
   startedAt = -Infinity;
-  /** Rises with the order in which its lane has taken deliveries; 0: it waits to be taken. */
+  /**
+   * A sequence number that records the order in which the lane handed out its deliveries, so that
+   * returned ones keep that order. It is 0 while the delivery waits to be handed out.
+   */
   sequence = 0;
   /** Failed attempts. */
   attempts = 0;
   #due: number | null = null;
   #timedAt: number | null = null;
   /**
-   * When an early retry may start, in Unix milliseconds; `used`: one has failed in this pause. No
-   * row stores this field. See `LaneOutcomes.retryEarly`.
+   * When an early retry (an attempt before `due`) may start, in Unix milliseconds. It is `used` if
+   * an early retry has already failed during this backoff. No row stores this field. See
+   * `LaneOutcomes.retryEarly`.
    */
   earlyAt: number | 'used' | null = null;
-  /** The pause since the last failed attempt, if known. */
+  /** The backoff since the last failed attempt, if known. */
   backoff: Backoff | null = null;
   /** Why the last attempt failed. */
   error: AttemptFault | null = null;
@@ -95,7 +111,7 @@ export class Delivery extends ListLinks<Delivery> {
   rowHasRecord = false;
 
   // Requests of users.
-  /** The redrive or resend that the delivery belongs to; null: none. */
+  /** The manual retry or resend that the delivery belongs to, or null if there is none. */
   operationId: string | null = null;
   /** The newest requested retry. */
   requestedRetry: RequestedRetry | null = null;
@@ -119,12 +135,12 @@ export class Delivery extends ListLinks<Delivery> {
     return this.#state;
   }
 
-  /** The end of its delay, of its pause before a retry, or of its lease, in Unix milliseconds. */
+  /** The end of its delay, of its backoff, or of its lease, in Unix milliseconds. */
   get due(): number | null {
     return this.#due;
   }
 
-  /** When the wait until `due` began, in Unix milliseconds; null: `due` is a fixed time. */
+  /** When the wait until `due` began, in Unix milliseconds. Null if `due` is a fixed time. */
   get timedAt(): number | null {
     return this.#timedAt;
   }
@@ -133,7 +149,7 @@ export class Delivery extends ListLinks<Delivery> {
     return this.#state === 'ready' || this.#state === 'blocked' || this.#state === 'retrying';
   }
 
-  /** Whether it waits for the checkpoint that defers or recalls it. */
+  /** Whether the delivery waits for a checkpoint that moves it out of memory or back into it. */
   get isMoving(): boolean {
     return this.#state === 'deferring' || this.#state === 'recalling';
   }
@@ -192,7 +208,7 @@ export class Delivery extends ListLinks<Delivery> {
     return this.orderKey !== null && this.operationId === null && !this.ofFormerTopic;
   }
 
-  /** Whether it has come back from an attempt, and so waits like a retry. */
+  /** Whether the delivery has had an attempt before, and so is scheduled as a retry. */
   get isRetry(): boolean {
     return this.attempts > 0;
   }
@@ -247,41 +263,50 @@ export class Delivery extends ListLinks<Delivery> {
     this.#state = state;
   }
 
-  // These change `due` and `timedAt`. A heap sorts the `retrying` deliveries by `due`, so move one of
-  // those with `LaneOrder.wait`.
+  // These methods change `due` and `timedAt`. A heap sorts the `retrying` deliveries by `due`, so
+  // use `LaneOrder.wait` to reschedule a delivery in that state.
 
-  /** Sets the time of its first attempt: the end of a delay or of a debounce. Null: at once. */
+  /**
+   * Sets the time of the first attempt: the end of a delay or of a debounce. Null means at once.
+   */
   delayUntil(due: number | null): void {
     this.#due = due;
   }
 
-  /** Begins the pause before a retry. `LaneOrder.wait` then sets its end. */
+  /** Begins the backoff before a retry. `LaneOrder.wait` then sets its end. */
   beginBackoff(backoff: Backoff, now: number | null): void {
     this.backoff = backoff;
-    // A paused queue dates its retries back, and a message without a handler has `since` at its end.
+    // `since` is not always now: a paused queue backdates its retries, and for a job that waits for
+    // a handler, `since` is the end of the backoff.
     this.#timedAt = Math.min(backoff.since, now ?? Infinity);
     this.earlyAt = null;
   }
 
-  /** Moves its next attempt. @param timedAt when the new wait begins; default: the old one goes on */
+  /**
+   * Changes the time of the next attempt.
+   * @param timedAt when the new wait begins. By default, the current wait continues.
+   */
   reschedule(due: number | null, timedAt = this.#timedAt): void {
     this.#due = due;
     this.#timedAt = timedAt;
   }
 
-  /** Makes it due since a past moment, so that it lines up among those that have waited for a time. */
+  /**
+   * Gives the delivery a due time that has already come, so that it is sorted among the scheduled
+   * deliveries.
+   */
   makeDueSince(time: number): void {
     this.#due = this.#timedAt = time;
   }
 
-  /** Moves the pause before its retry, because the subscription was paused for that long. */
+  /** Postpones the backoff by the time for which the subscription was paused. */
   postponeRetry(byMs: number): void {
     this.backoff &&= postpone(this.backoff, byMs);
     this.#timedAt &&= this.#timedAt + byMs;
     if (this.#state !== 'retrying' && this.#due !== null) this.#due += byMs;
   }
 
-  /** It waits for no time any more. */
+  /** Removes the due time, so that the delivery no longer waits for one. */
   clearDue(): void {
     this.#due = null;
   }
@@ -300,9 +325,9 @@ export class Delivery extends ListLinks<Delivery> {
   }
 
   /**
-   * Starts its wait again if that began before the clock went back. Nobody knows how much of it has
-   * passed, and a lease or a pause must not end early.
-   * @returns whether its times have changed
+   * Restarts the delivery's wait if it began before the clock went back. There is no way to tell
+   * how much of the wait has passed, and a lease or a backoff must not end early.
+   * @returns whether the delivery's times have changed
    */
   restartIfAhead(now: number): boolean {
     if (this.due === null || !isAhead(this.timedAt, now)) return false;
@@ -313,13 +338,16 @@ export class Delivery extends ListLinks<Delivery> {
     return true;
   }
 
-  /** Gives the delivery all its attempts again, for a redrive. */
+  /** Gives the delivery all its attempts again, for a manual retry. */
   resetAttempts(): void {
     this.attempts = 0;
     this.operationId = null;
   }
 
-  /** Sets the record. On a waiting delivery, this would falsify the byte counts of `LaneOrder`. */
+  /**
+   * Sets the record. Do not call this on a waiting delivery: the byte counts of `LaneOrder` would
+   * become wrong.
+   */
   load(record: KeptRecord): void {
     this.record = record;
   }

@@ -14,7 +14,7 @@ export class DueHeap<Item> {
     return this.dues.size;
   }
 
-  /** The earliest due time; undefined: the heap is empty. */
+  /** The earliest due time, or undefined if the heap is empty. */
   get nextDue(): number | undefined {
     this.dropStale();
     return this.heap[0]?.due;

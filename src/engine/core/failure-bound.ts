@@ -5,7 +5,11 @@ import type { LanePosition } from './lane/lane-position.js';
 import type { LaneRule } from './lane/lane-rules.js';
 import { isIn } from './stored-states.js';
 
-/** Keeps a lane behind while its subscription has no room for further failures. Pure. */
+/**
+ * A lane rule for a subscription that has used up its share of the storage for failures. It takes
+ * the lane off the partition's shared reader and stops it from reading, so that new events stay in
+ * the log. Pure.
+ */
 export class FailureBound implements LaneRule {
   private highestRow = -1;
 
@@ -18,7 +22,10 @@ export class FailureBound implements LaneRule {
     return this.options.failureShare?.()?.level === 'full';
   }
 
-  /** An ordered retry may wait until the lane has read up to it, and only its end makes room. */
+  /**
+   * The lane still reads up to its last undelivered pending record. An ordered retry may have to
+   * wait until the lane has read that far, and storage is only freed when retries end.
+   */
   get stopsReading(): boolean {
     return this.overflows && this.position.nextOffset > this.highestRow;
   }
@@ -28,7 +35,10 @@ export class FailureBound implements LaneRule {
     return changes;
   }
 
-  /** Notes a row of the lane. A resend may lie far ahead, and does not wait for the reader. */
+  /**
+   * Tracks the highest offset with an undelivered pending record. Resends and manual retries do not
+   * count: they may lie far ahead, and do not wait for the reader.
+   */
   note({ topicId, offset, state, operationId }: PendingRecord | PendingWrite): void {
     if (topicId === this.options.topicId && operationId === null && isIn('undelivered', state))
       this.highestRow = Math.max(this.highestRow, offset);

@@ -1,7 +1,10 @@
 /** Names the cause of a failure, by which Millrace groups failures (ADR 295). Pure. */
 import type { AttemptFault } from '#model/deliveries/delivery-shapes.js';
 
-/** Failures of one event type are a group if these are equal. Only the operator may see `place`. */
+/**
+ * Failures of one event type form a group if their causes are equal. `place` has the stack frames
+ * where the error was thrown, and only the operator may see it.
+ */
 export type FailureCause = readonly [
   code: string,
   status: number | null,
@@ -15,18 +18,21 @@ const FRAME_LENGTH = 300;
 const CAUSED_BY = /\bcaused by:\s/i;
 const CLASS = /^[\w.$]*(?:Error|Exception)\b/;
 
-/** Statements, their parameters and the like. They quote customers' values, and hide the cause. */
+/**
+ * Replacements that remove SQL statements, their parameters and the like from a message. These
+ * parts quote customers' values, and obscure the cause.
+ */
 const NOISE: readonly (readonly [RegExp, string])[] = [
   // Python's `repr` and traceback.
   [/^([\w.]+)\((['"])(.*)\2\)$/s, '$1: $3'],
   [/\\n/g, '\n'],
   [/^Traceback .*\n +File [^\n]*(?:\n [^\n]*)*/s, ''],
-  // Drizzle. Up to 0.2.0, the client put the cause behind the parameters with a colon.
+  // Drizzle. Up to 0.2.0, our client appended the cause after the parameters, with a colon.
   [/\bFailed query: (?:.*?: (?=\w*[eE]rror: |\w+ E[A-Z]{4}|Connection )|.*)/s, 'Failed query: '],
   // Prisma quotes the call, and ends with the cause.
   [/(\bInvalid `[^`\n]*` invocation)(?:.*\n\n|.*)/s, '$1: '],
-  // Knex puts " - " behind a statement, and others a colon. Without either, the last two words stay.
-  // "Delete from the cart" is no SQL.
+  // Knex puts " - " after a statement, and other libraries a colon. Without either, the last two
+  // words are kept. A sentence such as "Delete from the cart" is not SQL.
   [
     /(?<=^|: |\[)(?:select(?=.* from )|SELECT|insert into|INSERT INTO|(?:update|UPDATE) \S+ (?:set|SET)|delete from|DELETE FROM)\s(?:.* - |(?:'[^']*(?:'|$)|[^'])*?(?:: |(?=\])|(?=\s\w+ \w+\.?$)|$))/gs,
     '',
@@ -36,22 +42,28 @@ const NOISE: readonly (readonly [RegExp, string])[] = [
   [/(?<=[\w/]\?)\w+=\S*/g, '*'],
 ];
 
-/** An apostrophe inside a word is no quote. A text that was cut may lack the last quote. */
+/**
+ * Quoted text. An apostrophe inside a word is not a quote, and a truncated message may lack the
+ * closing quote.
+ */
 const QUOTED = /"(?:\\.?|[^"\\])*"?|(?<!\w)'(?:'\w|[^'])*'?/gs;
-/** After these words comes a name from the program or its schema. */
+/** Quoted text after these words is a name from the program or its schema, so it is kept. */
 const BEFORE_NAME =
   /(?:constraint|column|relation|table|for key|index|field|property|attribute|argument|reading|setting|module|function|named|error|exception|code|type|reason|message|errors|detail|description|expected|path)"?:? ?\[? ?$/i;
-/** A quoted sentence is rather another service's error than a customer's value. */
+/** A quoted sentence is more likely another service's error than a customer's value. */
 const SENTENCE = /\w [a-z]+ [a-z]/;
 const BEFORE_JSON_KEY = /[{,] ?$/;
 
 /**
- * An error's class with its code or status in brackets, as Node prints them, a reply of SMTP, or a
- * short number that is called a code.
+ * Codes that stay in the pattern: an error's class with its code or status in brackets, as Node
+ * prints them, an SMTP reply, or a short number that is labelled as a code.
  */
 const CODE =
   /^\w+ \[[1-5]\d\d\](?=:)|\b\w*(?:Error|Exception)\b(?: \[[\w.-]{1,40}\])?|\b[45]\d\d[ -][45]\.\d\.\d+\b|\b(?:[Ee]rror|[Cc]ode|SQLSTATE)[ :=[]{1,2}\d\w{0,5}\b(?![.:-]\w)/;
-/** An email address, a word with a digit, an id such as `cus_NffrFeUf`, or a hash without digits. */
+/**
+ * Values that the pattern replaces with `*`: an email address, a word with a digit, an id such as
+ * `cus_NffrFeUf`, or a hash without digits.
+ */
 const VARIABLE =
   /(?<![\w.+-])[\w.+-]+@[\w.-]*\w|(?<![\w-])[\w-]*\d(?:[\w.:,-]*\w)?|\b[a-z]+_[a-z]*[A-Z]\w*|\b[a-f]{8,}\b/;
 const CODE_OR_VARIABLE = new RegExp(`(${CODE.source})|${VARIABLE.source}`, 'g');
@@ -99,11 +111,14 @@ const NODE_FRAME = /^ {4}at (?:async )?(?:([^(]+) \()?([^(].*):\d+:\d+\)?$/;
 const PYTHON_FRAME = /^ +File "([^"]+)", line \d+, in (.+)/;
 const LIBRARY = /^node:|[/\\](?:node_modules|generated|(?:site|dist)-packages|python3[.\d]*)[/\\]/;
 
-/** The application's innermost frame. Lines, folders and a bundle's hash change with a release. */
+/**
+ * The innermost stack frame of the application's own code. It leaves out the line number, the
+ * folders and a bundle's hash, because these change with each release.
+ */
 function frameOf(stack: string): string | undefined {
   let found: string | undefined;
   for (const line of stack.split('\n')) {
-    // The patterns need time by the square of a line's length.
+    // Skip long lines, because the patterns take quadratic time.
     if (line.length > FRAME_LENGTH) continue;
     const [node, python] = [NODE_FRAME.exec(line), PYTHON_FRAME.exec(line)];
     const [name, path] = node ? [node[1], node[2]] : [python?.[2], python?.[1]];
@@ -117,8 +132,8 @@ function frameOf(stack: string): string | undefined {
 }
 
 /**
- * Where an error and its causes were thrown, by a stack trace of Node or Python. It begins with the
- * innermost cause if only the trace names that.
+ * Finds where an error and its causes were thrown, from a Node or Python stack trace. If the trace
+ * names a cause that the message does not, the result begins with the innermost cause.
  */
 export function throwSiteOf(stack: string, message: string): string | undefined {
   const chain = stack.split('\nCaused by: ');

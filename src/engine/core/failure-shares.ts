@@ -11,31 +11,39 @@ export interface FailureUse {
   readonly bytes: number;
 }
 
-/** A subscription whose failures take half of a share, or more. */
+/** The state of a subscription whose stored failures use at least half of a share of the space. */
 export interface FailureShare {
   readonly level: StorageLevel;
-  /** With `tenants-full`: the tenants whose new events wait. */
+  /** At the level `tenants-full`, the tenants whose new events stay in the log for now. */
   readonly tenants: ReadonlySet<string>;
 }
 
-/** By the uids of subscriptions. */
+/** The states of these subscriptions, by subscription uid. */
 export type FailureShares = ReadonlyMap<string, FailureShare>;
 
-/** Parts of a share. A stop ends below the share, so that single retries do not make it flap. */
+/**
+ * Thresholds, as fractions of a share. Delivery resumes at a lower level than it stops, so that
+ * single retries do not make it flap.
+ */
 const PARTS = { warns: 0.5, resumes: 0.9, stops: 1 };
-/** While failures take less than this part of the capacity, nobody gets a warning. */
+/** While failures use less than this fraction of the capacity, nobody gets a warning. */
 export const QUIET_PART = 1 / 4;
-/** Each stopped tenant is a flood in the row of each lane. */
+/**
+ * Each stopped tenant adds an overflow range to each lane's row. With more stopped tenants than
+ * this, the whole subscription stops instead.
+ */
 const MOST_TENANTS = 1_000;
 
 const sumOf = (uses: readonly FailureUse[]): number =>
   uses.reduce((sum, { bytes }) => sum + bytes, 0);
 
 /**
- * The holders are tenants with their own subscriptions inside, and subscriptions for all tenants
- * with these tenants inside.
- * @param ownerOf the tenant that owns a subscription; null: the operator
- * @param before the last result
+ * Decides who gets a warning and who is stopped. The capacity is divided on two levels. It first
+ * goes to the holders: each tenant that owns subscriptions, and each of the operator's
+ * subscriptions. A tenant's share is then divided among its subscriptions, and the share of an
+ * operator's subscription among the tenants of its events.
+ * @param ownerOf returns the tenant that owns a subscription, or null for the operator
+ * @param before the previous result
  */
 export function divideFailures(
   uses: readonly FailureUse[],
@@ -53,14 +61,15 @@ export function divideFailures(
     const inner = ownerOf(all[0]!.uid) === null ? all : bySubscription(all);
     const beyond = (part: number): readonly FailureUse[] => {
       const limit = Math.max(few * part, shareOf(capacity, total - held, holders.size, part));
-      // A limit can shrink below what one tenant holds. The others must still have their shares.
+      // The limit can shrink below what one tenant already uses. Cap what counts for that tenant,
+      // so that the others still get their shares.
       const counted = (bytes: number): number => Math.min(bytes, shareOf(limit, 0, inner.length));
       const taken = inner.reduce((sum, { bytes }) => sum + counted(bytes), 0);
       const large = inner.filter(
         ({ bytes }) =>
           bytes >= Math.max(few * part, shareOf(limit, taken - counted(bytes), inner.length)),
       );
-      // Many small ones can fill the share too.
+      // Many small users together can also fill the share. Then it applies to whole subscriptions.
       return held - sumOf(large) < limit ? large : bySubscription(all);
     };
     const wasStopped = ({ uid, tenant }: FailureUse) =>

@@ -93,9 +93,9 @@ export class Floor {
     this.head = 0;
   }
 
-  /** The index in `open` of an offset at or above the floor; -1: it was not read. */
+  /** The index in `open` of an offset at or above the floor, or -1 if the offset was not read. */
   private indexOf(offset: number): number {
-    // Without gaps, the distance from the floor gives the place.
+    // Without gaps, the distance from the floor gives the index.
     const guess = this.head + offset - this.value;
     if (guess < this.open.length && this.open[guess] === offset) return guess;
     let low = this.head;

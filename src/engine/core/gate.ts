@@ -5,9 +5,12 @@ export const AT_ONCE = 0;
 
 /** Why events wait. */
 export interface Why {
-  /** Health shows it, also to the subscription's tenant. */
+  /** Shown in the subscription's health, which its tenant can see too. */
   readonly message: string;
-  /** False: the wait is intended, and raises no alarm however long it lasts. */
+  /**
+   * Whether a long wait counts as a stall. If false, the wait is intended and raises no alarm,
+   * however long it lasts.
+   */
   readonly stalls: boolean;
 }
 
@@ -17,20 +20,28 @@ export interface Why {
  */
 export interface Condition<Subject, Reason extends Why = Why> {
   /**
-   * The monotonic time at which a timer asks again, or `AT_ONCE`. Infinity sets no timer, so
-   * something else must call `pump`. It runs for each attempt, and should allocate nothing.
+   * Returns `AT_ONCE` if the condition is met, or else the monotonic time at which a timer checks
+   * it again. Infinity sets no timer, so something else must call `pump`. This runs for each
+   * attempt, and should allocate nothing.
    */
   notBefore(subject: Subject, mono: number, now: number): number;
-  /** Null: users learn the cause in another way. */
+  /** Explains the wait to users. Null if they learn the cause in another way. */
   readonly why: ((subject: Subject) => Reason) | null;
   /**
-   * Set for a capacity, such as a concurrency or a rate. Such waits are short, so lanes do not idle.
-   * A started attempt has its part of the capacity, and is not checked against it again.
+   * Set if the condition limits capacity, such as a concurrency or a rate. Such waits are short, so
+   * lanes do not become idle during them. An attempt that has started already has its part of the
+   * capacity, and is not checked against the limit again.
    */
   readonly isLimit?: true;
-  /** Whether an attempt that has started, and then waited, may go on. Default: ask `notBefore`. */
+  /**
+   * Whether an attempt that started and then had to wait, for example for its record, may go on. By
+   * default a limit allows it, and any other condition is asked through `notBefore`.
+   */
   stillAllows?(subject: Subject, mono: number, delivery?: Delivery): boolean;
-  /** Whether it relies on state that the subscriber would lose in its sleep. */
+  /**
+   * Whether the condition relies on state that would be lost if the idle subscriber were evicted
+   * from memory.
+   */
   keepsAwake?(subject: Subject, mono: number): boolean;
 }
 

@@ -25,13 +25,17 @@ import { FormerlySettled } from './settled-offsets.js';
 export type LaneSetup = DebounceOptions & DelayOptions;
 
 /**
- * A lane holds the unfinished events of one subscription in one partition. This class joins the
- * lane's parts and rules (docs/design/engine.md). Queues and batched webhooks extend it. The parts
- * that must change together are protected, so the engine cannot change one and forget another.
+ * A lane holds the unfinished events of one subscription in one partition. It either gets them from
+ * the live reader, which all subscriptions of the partition share, or catches up from its own
+ * position. A delivery's "row" is its pending record in Postgres.
+ *
+ * This class joins the lane's parts and rules (docs/design/engine.md). Queues and batched webhooks
+ * extend it. The parts that must change together are protected, so the engine cannot change one and
+ * forget another.
  *
  * A lane is pure: the caller passes the times, and sends and stores what the lane returns. `readAt`
  * and `readBefore` are monotonic milliseconds. `now` and due times are Unix milliseconds.
- * `liveOffset` is the next offset of the partition's live reader.
+ * `liveOffset` is the next offset of the live reader.
  */
 export class Lane {
   readonly subscriptionUid: string;
@@ -111,12 +115,12 @@ export class Lane {
 
   // Reading
 
-  /** Whether catching up may continue. */
+  /** Whether the catch-up reader may give the lane more events. */
   get wantsMore(): boolean {
     return !this.reading.halted && this.reading.hasRoomToCatchUp;
   }
 
-  /** Whether the lane holds too much to follow the live reader. */
+  /** Whether the lane is too full to keep getting events from the live reader. */
   get overflows(): boolean {
     return this.reading.overflows;
   }
@@ -132,7 +136,7 @@ export class Lane {
     else this.admit(offer, readAt);
   }
 
-  /** Takes a pending record from Postgres: one that was stored earlier, or a user's redrive. */
+  /** Adds a pending record from Postgres: one that was stored earlier, or a user's manual retry. */
   restore(stored: PendingRecord, readAt: number): void {
     const { deliveries } = this.contents;
     const present = deliveries.find(stored);
@@ -144,7 +148,10 @@ export class Lane {
     if (delivery !== undefined && stored.lease === undefined) this.delays.admit(delivery);
   }
 
-  /** Takes a row that a user has redriven or resent. It may have to follow deferred ones of its key. */
+  /**
+   * Adds the row of a manual retry or a resend. If its key has `delayed` rows, the delivery may
+   * have to leave memory again and wait behind them.
+   */
   addManualRetry(stored: PendingRecord, readAt: number): void {
     const present = this.contents.deliveries.find(stored);
     const isNew = present === undefined || present.state === 'deferring';
@@ -153,14 +160,21 @@ export class Lane {
     if (isNew && delivery?.isWaiting) this.delays.follow(delivery);
   }
 
-  /** Takes a `delayed` row that is nearly due. @returns false if its event is still in memory */
+  /**
+   * Loads a `delayed` row that is nearly due back into memory.
+   * @returns false if its event is still in memory
+   */
   recall(stored: PendingRecord, readAt: number): boolean {
     const delivery = this.delays.recall(stored, readAt);
     if (delivery && stored.requestedBy) this.retryNow(delivery, stored.requestedBy);
     return delivery !== undefined;
   }
 
-  /** Holds deliveries again that waited for a changed filter. Call it after the last `restore`. */
+  /**
+   * If the former owner was reading again for a changed filter, blocks the later ordered deliveries
+   * again, because the lane may still find earlier events of their keys. Call this after the last
+   * `restore`.
+   */
   restored(liveOffset: number): void {
     const { row } = this.options;
     if (row?.reason === 'filter' && row.fromOffset !== null)
@@ -172,7 +186,9 @@ export class Lane {
     this.journal.gap(gap);
   }
 
-  /** Leaves the live reader. Waiting events without rows are dropped, and read again later. */
+  /**
+   * Switches to catch-up reading. Waiting events without rows are dropped, and read again later.
+   */
   goBehind(reason: BehindReason, liveOffset: number): void {
     this.reading.goBehind(reason, liveOffset);
   }
@@ -217,7 +233,10 @@ export class Lane {
     return this.order.size > 0 || (this.order.nextDue ?? Infinity) <= now;
   }
 
-  /** Releases held and debounced deliveries whose wait is over. `next` calls this too. */
+  /**
+   * Lets deliveries go on whose wait for a changed filter or for a debounce is over. `next` calls
+   * this too.
+   */
   advance(now: number): void {
     this.order.releaseHeld();
     this.debounce.advance(now);
@@ -247,14 +266,15 @@ export class Lane {
     return newest;
   }
 
-  /** Gives a row to a running delivery if the lane is full, so that it can read further. */
+  /** If the lane is full, gives a running delivery a row, so that the lane can read further. */
   setAside(delivery: Delivery): void {
     if (this.overflows) this.rows.setAside(delivery);
   }
 
   /**
-   * Prepares a checkpoint. Deliveries that were read before `readBefore` must stop holding the
-   * floor. They get a pending record, or the lane goes behind and reads them again later.
+   * Prepares a checkpoint. Deliveries that were read before `readBefore` must stop holding back the
+   * floor. They get a pending record, or the lane switches to catch-up reading and reads them again
+   * later.
    */
   review(readBefore: number, liveOffset: number): void {
     const before = readBefore - this.debounce.rowDelayMs;
@@ -264,7 +284,8 @@ export class Lane {
   }
 
   /**
-   * The lane's row, if a new lane built from that row alone would behave like this one.
+   * Returns the lane's row if a new lane built from that row alone would behave like this one, so
+   * that this one can be evicted from memory. Otherwise returns undefined.
    * @param floor the partition's stored floor
    */
   wholeRow(floor: number): LaneRow | undefined {
@@ -276,12 +297,12 @@ export class Lane {
 
   // Requests of users
 
-  /** Whether the lane has taken this requested retry before. */
+  /** Whether the lane has already applied this requested retry. */
   knowsRetry(position: Pick<Delivery, 'topicId' | 'offset'>, operationId: string): boolean {
     return this.contents.deliveries.find(position)?.requestedRetry?.operationId === operationId;
   }
 
-  /** Lets a delivery skip its pause, because a user requested a retry. */
+  /** Lets a delivery skip the rest of its backoff, because a user requested a retry. */
   retryNow(position: Pick<Delivery, 'topicId' | 'offset'>, operationId: string): void {
     this.outcomes.retryNow(position, operationId);
     this.debounce.hurry(this.contents.deliveries.find(position));
@@ -300,7 +321,7 @@ export class Lane {
     this.overflow.trackAll();
   }
 
-  /** Stops sending and the retry clocks, because the subscription is paused or disabled. */
+  /** Stops sending and freezes the backoffs, because the subscription is paused or disabled. */
   halt(now: number, liveOffset: number): void {
     if (this.reading.haltedAt !== null) return;
     this.reading.haltedAt = now;
@@ -316,7 +337,10 @@ export class Lane {
     this.delays.shifted();
   }
 
-  /** Starts the waits again that began before the clock went back (ADR 291). Delays stay. */
+  /**
+   * Restarts the waits that began before the clock went back (ADR 291). A job's delay ends at a
+   * fixed time, so it does not change.
+   */
   followClock(now: number): void {
     this.debounce.followClock(now);
     for (const delivery of this.contents.deliveries) {
@@ -327,7 +351,7 @@ export class Lane {
 
   // Steps that a subclass may replace
 
-  /** The times of a delivery have changed with the clock. */
+  /** Called after a delivery's wait was restarted because the clock went back. */
   protected restarted(delivery: Delivery): void {
     if (delivery.state === 'retrying') this.order.wait(delivery, delivery.due!);
     this.rows.update(delivery);
@@ -348,7 +372,8 @@ export class Lane {
     const mayFollow = delays.keys.mayHave(recordKey) && contents.isOrdered(recordKey);
     const mayLeave =
       (mayFollow || due !== null || fault !== undefined) && !contents.deliveries.at(offset);
-    // A due time keeps the delivery out of the ready list, from which a removal is slow.
+    // The delivery may leave again at once. A due time keeps it out of the ready list, where
+    // removing it would be slow.
     this.add(mayLeave ? { ...offer, due: due ?? 0 } : offer, readAt);
     const delivery = mayLeave ? contents.deliveries.at(offset) : undefined;
     if (delivery?.isWaiting) {

@@ -1,14 +1,21 @@
 /**
- * An order key names the events that are delivered one after the other: those of one tenant with
- * one record key. In memory it is its bytes as latin1. Pure.
+ * An order key identifies the events that are delivered one after the other: those of one tenant
+ * with the same record key. In memory, it is a latin1 string with one character for each byte.
+ * Pure.
  */
 
-/** Begins an order key with a tenant. No UTF-8 text has this byte, so no published key collides. */
+/**
+ * Begins an order key that has a tenant. UTF-8 text never contains this byte, so no published key
+ * can collide with such an order key.
+ */
 const MARK = '\xff';
 /** Ends the tenant in an order key. A tenant's name cannot contain this control character. */
 const END = '\0';
 
-/** The order key of a record; null: it has no key. Without a tenant, it is the record's key. */
+/**
+ * The order key of a record, or null if the record has no key. Without a tenant, it is just the
+ * record's key.
+ */
 export function orderKeyOf(key: Buffer | null, tenant: string | undefined): string | null {
   if (key === null) return null;
   const text = key.toString('latin1');
@@ -26,10 +33,16 @@ export const uniqueOrderKey = (orderKey: string, type: string): string =>
 export const isUnique = (orderKey: string | null): boolean =>
   orderKey !== null && orderKey.endsWith(UNIQUE);
 
-/** Stands for the partition. A record with this key would only wait for more events than it must. */
+/**
+ * A pseudo key that stands for the whole partition. A collision with a real key is harmless: that
+ * record would only wait for more events than necessary.
+ */
 const PARTITION = `${END}partition${MARK}`;
 
-/** The order key of a tenant's events that keep the order of their partition. A lane has only one. */
+/**
+ * The order key for a tenant's events that keep the order of their whole partition. It needs no
+ * partition number, because a lane has only one partition.
+ */
 export const partitionOrderKey = (tenant: string | undefined): string =>
   orderKeyOf(Buffer.from(PARTITION, 'latin1'), tenant)!;
 
@@ -40,7 +53,7 @@ export const isPartition = (orderKey: string): boolean => orderKey.endsWith(PART
 export const storedOrderKey = (orderKey: string | null): Buffer | null =>
   orderKey === null ? null : Buffer.from(orderKey, 'latin1');
 
-/** The tenant in an order key; undefined: it has none. */
+/** The tenant in an order key, or undefined if it has none. */
 export function tenantOf(orderKey: string | null): string | undefined {
   const end = orderKey?.startsWith(MARK) ? orderKey.indexOf(END) : 0;
   return end > 1 ? Buffer.from(orderKey!.slice(1, end), 'latin1').toString() : undefined;
@@ -64,14 +77,17 @@ function hashOf(text: string): number {
 }
 
 /**
- * Maps an order key to one of two billion slots, which are all negative. Rows store their slot, so a
- * change of this function must still find the old ones.
+ * Maps an order key to one of two billion hashes, which are all negative. `delayed` rows store this
+ * hash, so after a change to this function the engine must still find the old values.
  */
 export const keyHashOf = (orderKey: string): number => hashOf(orderKey) | (1 << 31);
 
 const folded = (hash: number): number => (hash ^ (hash >>> 16)) & (HASHES - 1);
 
-/** The slot in a row that 0.1.0 has written: one of 65,536, which a million keys would fill. */
+/**
+ * The key hash in rows that version 0.1.0 wrote. It has only 65,536 values, so a million keys would
+ * use them all.
+ */
 export function formerKeyHashOf(orderKey: string): number {
   const hash = folded(hashOf(orderKey));
   if (!orderKey.startsWith(MARK)) return hash;

@@ -2,8 +2,9 @@
 const MISSING_FOR_MS = 24 * 3_600_000;
 
 /**
- * Remembers how long subscriptions have been missing. It keeps this only in memory: a restarted
- * process may know fewer subscriptions than before, so it waits a day again.
+ * Tracks how long subscriptions have been missing from the definitions, so that their rows are
+ * deleted only after a day. The times are kept only in memory: a restarted process may know fewer
+ * subscriptions than before, so it waits a full day again.
  */
 export class OrphanWatch {
   private sinceMs = new Map<string, number>();

@@ -1,6 +1,7 @@
 /**
- * A queue with limits or debounce stores each lease before it answers. A pending record for each
- * would cost two writes per message, so the lane's row lists the new leases instead. Pure.
+ * A queue with limits or debounce stores each lease before it answers the worker. A pending record
+ * for each lease would cost two writes per job, so the lane's row lists the new leases in a packed
+ * form instead. Pure.
  */
 import { groupBy } from '#lib/collections/group-by.js';
 import type { AcquiredPartition, PendingRecord } from './checkpoint.js';

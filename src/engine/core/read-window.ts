@@ -11,9 +11,9 @@ interface Slice {
 }
 
 /**
- * The live reader's window: records that were read but lie beyond the stored floor. When it is
- * full, reading pauses, so an outage of Postgres causes back-pressure instead of using up memory.
- * Pure.
+ * Counts the records that the partition's shared reader has read beyond the stored floor. When this
+ * window is full, reading pauses, so an outage of Postgres causes back-pressure instead of using up
+ * memory. Pure.
  */
 export class ReadWindow {
   private slices: Slice[] = [];
@@ -36,7 +36,7 @@ export class ReadWindow {
     this.bytes += slice.bytes;
   }
 
-  /** Removes the slices that lie before the floor. */
+  /** Removes the slices (the records of one read) that lie wholly before the floor. */
   passed(floor: number): void {
     const kept = this.slices.findIndex(({ nextOffset }) => nextOffset > floor);
     const gone = this.slices.splice(0, kept === -1 ? this.slices.length : kept);

@@ -15,9 +15,11 @@ export interface LogBounds {
   readonly topicId: string;
   readonly startOffset: number;
   readonly endOffset: number;
-  /** Where the leader epoch of the stored floor ends; undefined: unknown. */
+  /** The offset at which the leader epoch of the stored floor ends, if known. */
   readonly epochEnd: number | undefined;
-  /** The epoch that ends at `epochEnd`, or else the leader's present epoch; undefined: unknown. */
+  /**
+   * The epoch that ends at `epochEnd`, or else the leader's current epoch. Undefined if unknown.
+   */
   readonly leaderEpoch?: number | undefined;
 }
 
@@ -44,7 +46,10 @@ const gapOf = (
   to: number,
 ): LaneGap => ({ subscriptionUid: lane.subscriptionUid, gap: { reason, topicId, from, to } });
 
-/** All lanes with a stored position. Each of them must get its gap. */
+/**
+ * All lanes with a stored position, including the covered ones, which are at the floor and have no
+ * row. A gap must be recorded for each of them.
+ */
 const everyLane = ({ lanes, covered }: Pick<ReconciledState, 'lanes' | 'covered'>): LaneRow[] => [
   ...lanes,
   ...covered.flatMap(({ uids, filterRevision }) =>
@@ -127,7 +132,10 @@ function truncated(
   };
 }
 
-/** Records gaps if the log starts after the floor. Lanes that are behind detect their own gaps. */
+/**
+ * Records gaps if the log starts after the floor. Lanes that read from their own position detect
+ * their gaps themselves.
+ */
 function expired(
   reconciled: ReconciledState,
   { topicId, startOffset }: LogBounds,
@@ -157,7 +165,8 @@ export function reconcileWithLog(acquired: AcquiredPartition, log: LogBounds): R
   }
   const known: Known = { ...acquired, stored };
   if (stored.topicId !== log.topicId) return expired(recreated(known), log);
-  // If the log starts after the end of the epoch, events have expired. That alone is no truncation.
+  // If the log starts after the end of the epoch, events have expired. That alone is not a
+  // truncation.
   const end = Math.max(log.startOffset, Math.min(log.epochEnd ?? log.endOffset, log.endOffset));
   const isBeyond = ({ topicId, offset }: PendingRecord): boolean =>
     topicId === stored.topicId && offset >= end;

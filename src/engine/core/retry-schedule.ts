@@ -2,33 +2,36 @@
 export interface RetrySchedule {
   /** Milliseconds before the second, third, … attempt. No attempt follows after the last one. */
   readonly backoffsMs: readonly number[];
-  /** Share of a pause that is added at random, 0 to 1. */
+  /** The largest fraction of a backoff that is added at random, from 0 to 1. */
   readonly jitter: number;
 }
 
-/** These times determine when the next attempt is due. They are Unix milliseconds. */
+/**
+ * The wait after a failed attempt. Its times, in Unix milliseconds, determine when the next attempt
+ * is due.
+ */
 export interface Backoff {
   /** When the last attempt failed. */
   readonly since: number;
-  /** End of the pause that the receiver asked for; null: it asked for none. */
+  /** The end of the receiver's `Retry-After`, or null if it sent none. */
   readonly notBefore: number | null;
 }
 
-/** A pause and its end. */
+/** A backoff and the time at which it ends. */
 export interface BackoffWithEnd extends Backoff {
   readonly due: number;
 }
 
-/** The longest pause that a receiver may ask for. */
+/** The longest `Retry-After` that is honoured. */
 export const LONGEST_RETRY_AFTER_MS = 86_400_000;
 
-/** End of the pause that a receiver asks for, a day at most; null: it asks for none. */
+/** The end of a receiver's `Retry-After`, at most a day from now. Null if it asks for no wait. */
 export const notBeforeOf = (now: number, retryAfterMs: number): number | null =>
   retryAfterMs > 0 ? now + Math.min(retryAfterMs, LONGEST_RETRY_AFTER_MS) : null;
 
 /**
- * The pause after `attempts` failed ones; undefined: they are used up. A receiver's Retry-After can
- * lengthen it, by a day at most, but never shorten it.
+ * Returns the backoff after `attempts` failed attempts, or undefined if the attempts are used up. A
+ * receiver's `Retry-After` can lengthen the backoff, to a day at most, but never shorten it.
  * @param attempts made so far, at least 1
  * @param random 0 to 1
  */
@@ -46,10 +49,10 @@ export function backoffAfter(
 }
 
 /**
- * The end of a pause under a schedule that may have changed since it began: the former end, or the
- * nearest time that the schedule allows. If the schedule has no further attempt, one is due at
- * once: a changed schedule alone never makes a dead letter.
- * @param attempts that failed, at least 1
+ * The end of a backoff under a schedule that may have changed since the backoff began: the former
+ * end, or the nearest time that the schedule allows. If the schedule allows no further attempt, one
+ * more is due at once, so that a changed schedule alone never makes a dead letter.
+ * @param attempts the number of failed attempts, at least 1
  */
 export function dueUnder(
   { backoffsMs, jitter }: RetrySchedule,
@@ -62,7 +65,7 @@ export function dueUnder(
   return Math.min(Math.max(due, earliest), latest);
 }
 
-/** Moves a pause, because the retry clocks were stopped. */
+/** Shifts a backoff in time, for example by the time for which its subscription was paused. */
 export const postpone = ({ since, notBefore }: Backoff, byMs: number): Backoff => ({
   since: since + byMs,
   notBefore: notBefore === null ? null : notBefore + byMs,

@@ -14,7 +14,7 @@ export const settledOffsets = (until: number, unsettled: readonly number[]): Set
   except: unsettled.filter((offset) => offset < until),
 });
 
-/** Cuts settled offsets off before `end`. */
+/** Returns only the part of the settled offsets that lies before `end`. */
 export const settledBefore = ({ until, except }: SettledOffsets, end: number): SettledOffsets =>
   settledOffsets(Math.min(until, end), except);
 

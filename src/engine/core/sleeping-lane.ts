@@ -1,4 +1,7 @@
-/** When a lane may leave memory, and when it needs no row either (ADRs 262 and 265). Pure. */
+/**
+ * Decides when an idle lane may sleep, which means that it is evicted from memory, and when it
+ * needs no stored row either (ADRs 262 and 265). Pure.
+ */
 import type { LaneRow } from './checkpoint.js';
 
 /** The present definition of a lane's subscription. */
@@ -8,7 +11,7 @@ export interface Definition {
   readonly filterRevision: number;
 }
 
-/** The row that a covered lane stands for. */
+/** The implied row of a covered lane: one whose position is the floor, and that stores no row. */
 export const coveredRow = (
   subscriptionUid: string,
   filterRevision: number,
@@ -25,19 +28,25 @@ export const coveredRow = (
   isImplied: true,
 });
 
-/** Whether the lane has applied the definition. Otherwise it must wake to pause, resume or read again. */
+/**
+ * Whether the lane's row reflects the definition. If not, the lane must wake up to pause, to
+ * resume, or to read again for a new filter.
+ */
 export const obeys = (row: LaneRow, { halted, filterRevision }: Definition): boolean =>
   row.filterRevision === filterRevision && (row.haltedAt !== null) === halted;
 
 /**
- * Whether a lane without deliveries and pending records has nothing to read or to remember.
+ * Whether a lane without deliveries and pending records may sleep, because it has nothing to read
+ * or to remember.
  * @param floor the partition's stored floor
- * @param mayStopReading whether the lane belongs to a queue that nobody asks, and so may stay behind
+ * @param mayStopReading whether the lane belongs to a queue that nobody asks for jobs, and so need
+ *   not catch up
  */
 export function maySleep(row: LaneRow, floor: number, mayStopReading = false): boolean {
   const { fromOffset, haltedAt, settled } = row;
   if (row.overflow !== undefined || row.batches?.length || row.keyHashes) return false;
-  // Nobody asks a webhook for its events, so its subscriber must wait for the rows that become due.
+  // A worker's request wakes a queue, but nobody polls a webhook. So its lane must stay awake until
+  // the `delayed` rows become due.
   if (row.hasDelayed && !mayStopReading) return false;
   if (haltedAt !== null) return fromOffset !== null;
   if (fromOffset !== null) return mayStopReading;
@@ -45,5 +54,8 @@ export function maySleep(row: LaneRow, floor: number, mayStopReading = false): b
   return (settled?.until ?? 0) <= floor;
 }
 
-/** Whether a sleeping lane must keep its row. Receipts and early ends name the number of its seek. */
+/**
+ * Whether a sleeping lane must keep its row: it reads from its own position, or has had a seek.
+ * Receipts and early ends (cancelled or superseded events) refer to the number of that seek.
+ */
 export const needsRow = ({ fromOffset, seek }: LaneRow): boolean => fromOffset !== null || seek > 0;

@@ -14,7 +14,7 @@ export const STATE_SETS = {
   finished: ['dead', 'done'],
   /** A new owner loads all of these, and a seek ends them. */
   loaded: [...waiting, 'done'],
-  /** These rows may lack the record, which only the log has then. */
+  /** These rows may lack the Kafka record, which must then be read from the log. */
   fromLog: ['retry', 'parked'],
   all: [...waiting, 'delayed', 'dead', 'done'],
 } as const satisfies Record<string, readonly PendingState[]>;
@@ -33,22 +33,26 @@ export const stateIn = (name: StateSet, column = 'state'): string =>
   `${column} IN ('${STATE_SETS[name].join("', '")}')`;
 
 /**
- * SQL: the rows that their owner has in memory, or takes at its next poll. They are few, and have an
- * index. The other `redrive` rows have a due time, and wait for room.
+ * SQL: the rows that the partition's owner has in memory, or will take at its next poll. They are
+ * few, and have an index. The other `redrive` rows have a due time, and wait until the owner has
+ * capacity for them.
  */
 export const IS_LOADED = `${stateIn('loaded')} AND (taken OR due IS NULL)`;
 
 /** SQL: the undelivered rows among `IS_LOADED`. */
 export const WAITS_IN_MEMORY = `${IS_LOADED} AND state <> 'done'`;
 
-/** SQL: a webhook's request for the row `e` is in flight. A counted failure ends that at once (ADR 313). */
+/**
+ * SQL: a webhook's request for the row `e` is in flight. This becomes false as soon as a failure
+ * raises the row's `attempts` (ADR 313).
+ */
 export const IS_SENDING = `(${stateIn('retrying', 'e.state')} AND e.sent_attempts = e.attempts AND e.sent_until > now())`;
 
 const SEEK = '#seek';
 
 /**
- * The topic id that a seek gives to dead letters whose events it delivers again. So each event can
- * get a second row.
+ * The topic id that a seek gives to dead letters whose events it delivers again. Rows are unique by
+ * topic id and offset, so this lets such an event get a second row.
  */
 export const setAsideBy = (seek: { readonly topicId: string; readonly number: number }): string =>
   `${seek.topicId}${SEEK}${seek.number}`;

@@ -64,8 +64,9 @@ export class SubscriptionIndex<Item extends Indexed> {
   }
 
   /**
-   * Returns each candidate once. It reads the event only if a filter requires a value.
-   * @param cut gives the event as the filters see it; default: they see all of it
+   * Returns the items whose filters may match, each once. It reads the event only if some filter
+   * requires a value.
+   * @param cut returns the event as the filters see it. By default they see all of it.
    */
   candidates(read: { readonly event: CloudEvent }, cut?: () => CloudEvent): readonly Item[] {
     const always = (this.always ??= [...this.unconditional]);
@@ -87,8 +88,10 @@ export class SubscriptionIndex<Item extends Indexed> {
   }
 
   /**
-   * Chooses the values that the fewest items share: many filters may name the same type, and each
-   * its own customer. A few filters do not justify parsing every payload.
+   * Chooses the values under which to index an item, preferring those that the fewest items share:
+   * many filters may name the same type, but each a different customer. Returns undefined if the
+   * item must be a candidate for every event. That includes filters on the payload while there are
+   * too few items to justify parsing every payload.
    */
   private entriesFor(filters: readonly FilterRevision[]): readonly IndexEntry[] | undefined {
     const of = filters.map(({ filter }) => normaliseFilter(parseFilter(filter ?? [])));

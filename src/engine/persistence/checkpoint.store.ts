@@ -55,7 +55,10 @@ import { requestedRetries, endRequestedRetries, retryOperations } from './reques
 import { resultsWithFloors, storeResults } from './results.js';
 import { moveLane, requestedSeeks } from './seeks.js';
 
-/** A statement's timeout, a lack of memory, and `temp_file_limit`. One large checkpoint can cause these too. */
+/**
+ * The error codes for a statement timeout, a lack of memory, and `temp_file_limit`. They do not
+ * prove an outage, because one large checkpoint can cause them too.
+ */
 const MAY_BE_CONTENT: ReadonlySet<string | undefined> = new Set(['57014', '53200', '53400']);
 const PROBE_MS = 1_000;
 /** Checkpoints and their triggers write to most of the schema's tables. */
@@ -64,14 +67,24 @@ const LOCK_TABLES = `DO $$ BEGIN EXECUTE (
   FROM pg_tables WHERE schemaname = current_schema()); END $$`;
 
 /**
- * Stores checkpoints in the schema of a module. Transactions cannot deadlock: all wait first for a
- * running deletion of a subscription, then for floors in the order of their names, then for rows
- * that only the owner of a partition, or the holder of its floor, locks.
+ * Stores checkpoints in the schema of a module. A checkpoint is the progress that a process has
+ * made in its partitions since the previous one.
+ *
+ * Transactions cannot deadlock, because all take their locks in the same order. They wait first for
+ * a running deletion of a subscription, then for the rows of `partition_floors` by topic and
+ * partition, and last for rows that are locked only by a partition's owner or by whoever has locked
+ * its floor.
  */
 export class PostgresCheckpointStore implements CheckpointStore {
-  /** The epochs of this store's acquisitions, under which it may take `redrive` rows. */
+  /**
+   * The owner epoch with which this store acquired each partition. It may claim a partition's
+   * `redrive` rows only while that epoch is current.
+   */
   private readonly epochs = new Map<string, number>();
-  /** The partitions whose last response with redriven pending records was lost. */
+  /**
+   * The partitions for which the last `takeManualRetries` failed. Postgres may have marked rows as
+   * taken although its response was lost.
+   */
   private readonly unanswered = new Set<string>();
   private readonly readRecords: ReturnType<typeof sharedRecordReads>;
 
@@ -95,15 +108,17 @@ export class PostgresCheckpointStore implements CheckpointStore {
   nextPage(acquired: AcquiredPartition, rows: number): Promise<LanePage | undefined> {
     const { topic, partition, nextCursor: after } = acquired;
     return this.dataSource.transaction(async (manager) => {
-      // A former owner must not take redriven rows, because the present one would never get them.
+      // Reading a page marks manual retries as taken. A former owner must not do that, because the
+      // current owner would then never get them.
       if ((await lockFloor(manager, acquired)) !== acquired.ownerEpoch) return undefined;
       return (await readPages(manager, [{ topic, partition, after }], rows)).get(nameOf(acquired));
     });
   }
 
   /**
-   * Uses one transaction, or one statement for the usual acks and nacks. Shifts apply to rows
-   * that were stored before. Writing the same checkpoint again changes nothing.
+   * Uses one transaction, or just one statement for the usual acks and nacks. A checkpoint's
+   * `shifts` postpone only the retries that were stored before it. Writing the same checkpoint
+   * again changes nothing.
    */
   async write(checkpoints: readonly PartitionCheckpoint[]): Promise<readonly PartitionName[]> {
     const also = allWithFloors(checkpoints);
@@ -115,7 +130,10 @@ export class PostgresCheckpointStore implements CheckpointStore {
       .map(({ topic, partition }) => ({ topic, partition }));
   }
 
-  /** Unless the error decides it, the store asks for the table locks that checkpoints need. */
+  /**
+   * If the error alone does not show an outage, this tests whether the table locks that checkpoints
+   * need can be taken within `PROBE_MS`.
+   */
   async isOutage(failure: unknown): Promise<boolean> {
     if (meansDatabaseUnavailable(failure) && !MAY_BE_CONTENT.has(errorCode(failure))) return true;
     const probe = this.dataSource.transaction(async (manager) => {
@@ -141,8 +159,9 @@ export class PostgresCheckpointStore implements CheckpointStore {
   }
 
   /**
-   * Returns nothing for partitions that another store has acquired since. After a failed call, rows
-   * that were taken but are still `redrive` are returned again.
+   * Returns nothing for partitions that another store has acquired since. After a failed call, it
+   * also returns the `redrive` rows that are already marked as taken, because the caller may never
+   * have received them.
    */
   async takeManualRetries(
     partitions: readonly PartitionName[],
@@ -206,7 +225,10 @@ const onlyUpserts = (checkpoint: PartitionCheckpoint): boolean =>
     checkpoint.failedRetries,
   ].every((list) => list.length === 0);
 
-/** All changes as statements for `storeFloors`; undefined: they need a transaction. */
+/**
+ * Returns all changes as statements that `storeFloors` runs in one round trip, or undefined if they
+ * need a transaction.
+ */
 function allWithFloors(checkpoints: readonly PartitionCheckpoint[]): Statement[] | undefined {
   if (!checkpoints.every(onlyUpserts)) return undefined;
   const pending = pendingWithFloors(checkpoints);
@@ -248,7 +270,10 @@ async function writeAll(
   return stored;
 }
 
-/** Removes changes that the stored checkpoint, or an earlier one, already counted. */
+/**
+ * Removes the shifts and operation steps that a checkpoint up to the sequence number `before` has
+ * already applied. A checkpoint that is repeated after a lost response would add them twice.
+ */
 function onlyUncounted(checkpoint: PartitionCheckpoint, before: number): PartitionCheckpoint {
   const isNew = ({ since }: CountedOnce): boolean => since > before;
   const { shifts, operations } = checkpoint;

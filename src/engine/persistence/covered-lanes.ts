@@ -1,4 +1,8 @@
-/** The stored proofs that a partition's floor covers a lane (ADR 265). A row in `lanes` overrides one. */
+/**
+ * A lane (one subscription in one partition) is covered if its position is simply the partition's
+ * floor. It then needs no row in `lanes`, only an entry in `covered_lanes` as proof that the floor
+ * applies to it (ADR 265). If it has a row in `lanes` anyway, that row wins.
+ */
 import type { EntityManager } from 'typeorm';
 
 import { OF_KNOWN_SUBSCRIPTION } from '#kits/subscriptions/persistence/deleted-subscriptions.js';
@@ -9,7 +13,10 @@ import { stateIn } from '../core/stored-states.js';
 import { COVERED_IN_RANGE, rangeParameters, RANGES, type PageRange } from './lane-pages.js';
 import { filter, lanesAt } from './plans.js';
 
-/** A lane with pending records keeps its row, because a new owner finds some of them through it. */
+/**
+ * A lane with pending records keeps its row in `lanes`, because a new owner finds some of those
+ * records through that row.
+ */
 const COVER = `
   WITH w AS (
     SELECT * FROM unnest($1::uuid[], $2::text[], $3::int[], $4::int[])
@@ -29,8 +36,9 @@ const COVER = `
     updated_at = clock_timestamp()`;
 
 /**
- * Stores the checkpoints' proofs, and deletes the rows that they replace. The owners of a topic's
- * partitions share the rows of proofs, so all lock them last, and in the same order.
+ * Marks the checkpoints' covered lanes in `covered_lanes`, and deletes their rows in `lanes`. The
+ * owners of all partitions of a topic write to the same rows of `covered_lanes`. To avoid
+ * deadlocks, they all lock these rows last, and in the same order.
  */
 export async function coverLanes(
   manager: EntityManager,
@@ -46,7 +54,7 @@ export async function coverLanes(
   }
 }
 
-/** The proofs in these ranges, including those that a row overrides. */
+/** Reads the covered lanes in these ranges, including those that a row in `lanes` overrides. */
 export async function coveredIn(
   manager: EntityManager,
   ranges: readonly PageRange[],

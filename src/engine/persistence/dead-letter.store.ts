@@ -39,7 +39,7 @@ export interface StoredDeadLetter {
   readonly debug?: DebugInfo | undefined;
 }
 
-/** A dead letter that a topic has taken, with the tenant of its event. */
+/** A dead letter that was published to a dead-letter topic, with the tenant of its event. */
 export type MovedLetter = DeadLetterSummary & { readonly tenant?: string };
 
 /** A position in a list of dead letters: after this one. */
@@ -52,8 +52,9 @@ export interface DeadLetterPosition {
 export const FIRST_DEAD: DeadLetterPosition = { deadAt: new Date(0), id: '0' };
 
 /**
- * The dead letters of subscriptions. Their ids here are those of rows, which callers never see. An
- * event gets its row at its first failure, so lists are sorted by `dead_at`.
+ * The dead letters of subscriptions. Their ids here are row ids, which API users never see. An
+ * event gets its row, and so its id, as early as its first failure, so lists are sorted by
+ * `dead_at` instead.
  */
 export class DeadLetterStore {
   constructor(private readonly dataSource: DataSource) {}
@@ -75,7 +76,9 @@ export class DeadLetterStore {
     return rows.map((row) => ({ ...summaryOf(row), ...(namesTopics && { topic: row.topic }) }));
   }
 
-  /** Like `list`, with the events. The page ends with the letter that reaches `bytes`. */
+  /**
+   * Like `list`, with the events. The page ends with the dead letter that reaches `limit.bytes`.
+   */
   async listWithRecords(
     subscriptionUid: string,
     limit: { readonly letters: number; readonly bytes: number },
@@ -98,8 +101,9 @@ export class DeadLetterStore {
   }
 
   /**
-   * Finds the events that are not finished. `dead`: it is a dead letter, or was one until a redrive
-   * just now. `ended`: it waits for another delivery.
+   * Finds the events among `names` that have a pending record other than `done`. `dead` means that
+   * the event is a dead letter, or was one until a manual retry just now. `ended` means that its
+   * last attempt is over, and it waits for another one.
    */
   async unfinishedAmong<Name extends Pick<RecordPosition, 'topicId' | 'partition' | 'offset'>>(
     subscriptionUid: string,
@@ -119,7 +123,10 @@ export class DeadLetterStore {
     );
   }
 
-  /** The rows of the dead letters with these message ids. Of duplicates, the one `at` or the newest counts. */
+  /**
+   * The row ids of the dead letters with these message ids. If several have the same message id, it
+   * picks the one at the position `at`, or without `at` the newest.
+   */
   async rowIds(
     subscriptionUid: string,
     messageIds: readonly string[],
@@ -175,7 +182,8 @@ export class DeadLetterStore {
   }
 
   /**
-   * Like `remove`, for those of these letters that have stayed dead since they were read.
+   * Like `remove`, for dead letters that were moved to a dead-letter topic. It removes only those
+   * that have stayed dead since they were read.
    * @param seconds how long the status of each event still shows its last error
    */
   async removeMoved(uid: string, letters: readonly MovedLetter[], seconds: number): Promise<void> {
@@ -192,7 +200,10 @@ export class DeadLetterStore {
     });
   }
 
-  /** Stores why dead letters were not moved. It skips those that somebody is changing. */
+  /**
+   * Stores why dead letters could not be moved to the dead-letter topic. It skips rows that another
+   * transaction has locked.
+   */
   async setMoveErrors(errorsById: ReadonlyMap<string, AttemptFault>): Promise<void> {
     if (errorsById.size === 0) return;
     await this.dataSource.query(
@@ -206,7 +217,10 @@ export class DeadLetterStore {
 
 type RemovedRow = SubscriptionOffset & { readonly id: string };
 
-/** Removes dead letters, and records that they were no successes. */
+/**
+ * Removes dead letters, and notes that in the offset history, so that their events do not look
+ * delivered.
+ */
 export async function removeDead(
   manager: EntityManager,
   uid: string,
@@ -214,7 +228,7 @@ export async function removeDead(
   values: readonly unknown[],
 ): Promise<readonly RemovedRow[]> {
   await keepSubscriptions(manager);
-  // A seek must see either the letter or the record of its removal.
+  // A seek must see either the dead letter or the note of its removal, so wait for running seeks.
   await shareFloorsOfLanes(manager, uid);
   const removed = await manager.query<RemovedRow[]>(removing(condition), [uid, ...values]);
   await recordOffsets(manager, 'removed', removed);
@@ -223,7 +237,8 @@ export async function removeDead(
 
 /**
  * The statement that removes the dead letters `e` of the subscription $1 that meet a condition on
- * their ids. IS TRUE hides the other indexes: with stale statistics, Postgres would read all letters.
+ * their ids. The IS TRUE keeps Postgres from using the other indexes: with stale statistics, it
+ * would read all the subscription's dead letters.
  */
 const removing = (condition: string): string => `
   WITH target AS (

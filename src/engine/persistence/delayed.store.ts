@@ -46,12 +46,16 @@ import { filter, FOLLOW_INDEXES, pendingAt } from './plans.js';
 import { failRequestedRetries, SAME_EVENT } from './requested-retries.js';
 
 const REMOVED_AT_ONCE = 5_000;
-/** More lost rows of a subscription become one gap: `recordGaps` compares each with all stored ones. */
+/**
+ * If more events of a subscription than this expire at once, they are recorded as a single gap,
+ * because `recordGaps` compares each new gap with all stored ones.
+ */
 const SINGLE_GAPS = 100;
 
 /**
- * SQL: a partition's waiting rows `e` that its owner has in memory, and whose events only the log has.
- * Before Postgres 17, one scan for all these states may pass the rows of the others too.
+ * SQL: the waiting pending records `e` of a partition that its owner has in memory, and that store
+ * no copy of their event. Each state gets its own subquery, because before Postgres 17 a single
+ * scan for several states may also walk through the rows of all other states.
  */
 const relyingOnLog = (topic: string, partition: string): string => {
   const rowsIn = (state: string): string => `(SELECT * FROM pending_records
@@ -61,7 +65,7 @@ const relyingOnLog = (topic: string, partition: string): string => {
 };
 const NAME = `subscription_uid AS "subscriptionUid", topic_id AS "topicId", "offset"::float8`;
 
-/** Rows may have large events, so a statement deletes few. */
+/** Pending records may contain large events, so one statement deletes only a few. */
 const DELETED_AT_ONCE = 1_000;
 
 /** Deletes a part of a subscription's pending records. @returns whether more may remain */
@@ -76,8 +80,10 @@ export async function removePending(manager: EntityManager, uid: string): Promis
 }
 
 /**
- * Applies `FreedKey` to keys that are freed or have new rows. It reads two rows of each key, however
- * many the key has. The caller must have locked the floors.
+ * The `delayed` rows of an ordered key are all `blocked`, except the first one once it may be
+ * loaded. This updates those flags for keys that were freed (see `FreedKey`) or have new rows. It
+ * reads only two rows of each key, however many the key has. The caller must have locked the
+ * partitions' floors.
  */
 export async function unblockFirstRows(
   manager: EntityManager,
@@ -113,7 +119,7 @@ export async function unblockFirstRows(
 /** A count reads at most this many rows. */
 const MOST_COUNTED = 20_000;
 
-/** SQL: whether a row waits for a retry, as the index `pending_records_listed` has it. */
+/** SQL: whether a row waits for a retry. It must match the index `pending_records_listed`. */
 export const FAILED = `(attempts > 0 OR error IS NOT NULL)`;
 
 const countUpTo = (condition: string, counted = 'true'): string => `(
@@ -121,7 +127,11 @@ const countUpTo = (condition: string, counted = 'true'): string => `(
     WHERE subscription_uid = $1 AND state = 'delayed' AND blocked = t.blocked AND ${condition}
       AND partition = ANY ($3::int[]) ORDER BY due LIMIT ${MOST_COUNTED}) AS first WHERE counts)`;
 
-/** It counts the smaller side of the time $2. If both sides are large, `due` is a lower bound. */
+/**
+ * SQL: counts `delayed` rows, and how many are due by the time $2. It counts either the due rows or
+ * the others, whichever stay below `MOST_COUNTED`, and derives the rest from the stored totals. If
+ * both are too many, `due` is a lower bound.
+ */
 const COUNTS = `
   SELECT blocked, total, coalesce(redriven + nullif(${countUpTo('due <= $2')}, ${MOST_COUNTED}),
     total - nullif(${countUpTo('due > $2')}, ${MOST_COUNTED}), ${MOST_COUNTED}) AS due,
@@ -130,7 +140,7 @@ const COUNTS = `
       ${countOf('retry')} AS retries FROM pending_counts
     WHERE subscription_uid = $1 AND class <> 'dead' AND partition = ANY ($3::int[]) GROUP BY 1) AS t`;
 
-/** A partition that has rows without their events. */
+/** A partition with stored rows that refer to events in the log, and must expire with them. */
 export interface DelayedPartition extends PartitionName {
   /** Kafka's id of the topic, as its owner knows it. */
   readonly topicId: string;
@@ -154,32 +164,38 @@ function delayedRowOf({ postponedMs, ...columns }: DelayedColumns): DelayedRow {
   };
 }
 
-/** The rows that a search may return. No index fits the test of partitions, so none misleads a plan. */
+/**
+ * SQL: the rows that a search for due events may return. The partitions are compared as text, which
+ * no index supports, so this condition cannot lead the planner to the wrong index.
+ */
 const IS_SEARCHED = `e.subscription_uid = $1 AND e.state = 'delayed' AND NOT e.blocked
     AND e.topic || '/' || e.partition = ANY ($2::text[])
     AND (e.tenant = ANY ($5::bytea[])) IS NOT TRUE AND (e.order_key = ANY ($6::bytea[])) IS NOT TRUE
     AND (e.attempts = 0 AND e.key_slot IS NULL AND ($8 OR e.tenant = ANY ($9::bytea[]))) IS NOT TRUE`;
 const SEARCHED = `pending_records e WHERE ${IS_SEARCHED}`;
 const SINCE = 'coalesce(e.waits_since, e.due)';
-/** The longest pause of the schedule `$7` after each number of attempts. */
+/** SQL: the longest backoff that the retry schedule `$7` allows after each number of attempts. */
 const BACKOFFS = `(SELECT attempts::int, ms * interval '1 millisecond' AS backoff
   FROM unnest($7::float8[]) WITH ORDINALITY AS s (ms, attempts)) AS s`;
 const NOT_HELD = '(e.not_before > $3) IS NOT TRUE';
 
-/** An untried event does not wait until a million overdue retries are through. */
+/** Events without an attempt get their own query, so they need not wait for a million retries. */
 const UNTRIED = `SELECT id FROM ${SEARCHED} AND e.attempts = 0 AND ${SINCE} <= $3
   ORDER BY ${SINCE}, e."offset"`;
 
-/** The reasons to recall a row by the time `$3`. They take turns, so none starves another. */
+/**
+ * One query for each reason to load a `delayed` row back into memory by the time `$3`. Their
+ * results are interleaved round-robin, so that no reason starves another.
+ */
 const REASONS = [
   `SELECT id FROM ${SEARCHED} AND e.due <= $3::timestamptz ORDER BY e.due, e."offset"`,
   UNTRIED,
   `SELECT id FROM requested_retries r, LATERAL (
      SELECT * FROM pending_records e WHERE ${SAME_EVENT} OFFSET 0) AS e
    WHERE r.subscription_uid = $1 AND ${IS_SEARCHED}`,
-  // Their waits began before the clock went back.
+  // Rows whose wait began before the clock was set back.
   `SELECT id FROM ${SEARCHED} AND e.timed_at > $3 ORDER BY e.timed_at`,
-  // The last two find the retries that `dueUnder` moves forward.
+  // The last two find retries that a changed schedule makes due earlier (see `dueUnder`).
   `SELECT id FROM ${BACKOFFS}, LATERAL (
      SELECT id FROM ${SEARCHED} AND e.attempts = s.attempts AND ${SINCE} <= $3 - s.backoff
        AND ${NOT_HELD} ORDER BY ${SINCE} LIMIT $4) AS shortened`,
@@ -190,7 +206,10 @@ const REASONS = [
 const inTurns = (reason: string): string =>
   `SELECT id, row_number() OVER () AS turn FROM (${reason} LIMIT $4) AS reason`;
 
-/** It returns at least one row, for `next`. */
+/**
+ * SQL: the due rows, and the next due time as `next`. To carry `next`, it returns one row even if
+ * nothing is due.
+ */
 const dueRows = (reasons: readonly string[]): string => `
   SELECT * FROM (SELECT least(
     (SELECT due FROM ${SEARCHED} AND e.due > $3::timestamptz ORDER BY e.due LIMIT 1),
@@ -206,7 +225,11 @@ const dueRows = (reasons: readonly string[]): string => `
 const DUE_ROWS = dueRows(REASONS);
 const UNTRIED_ROWS = dueRows([UNTRIED]);
 
-/** The `delayed` rows, which their owner does not have in memory, and other rows without events. */
+/**
+ * Reads `delayed` pending records: events that the partition's owner has evicted from memory until
+ * they are due. It also cleans up rows whose events have expired from the log, or whose
+ * subscription was deleted.
+ */
 export class DelayedStore implements DelayedRows {
   constructor(private readonly dataSource: DataSource) {}
 
@@ -324,8 +347,10 @@ export class DelayedStore implements DelayedRows {
   }
 
   /**
-   * The gaps that an owner will find when it sends its waiting rows. For 30 s after a row's change,
-   * or after the pause of a failed one, the owner may still send the event from its memory.
+   * Finds events in the owner's memory that have expired from the log and have no stored copy. The
+   * owner will notice these gaps only when it tries to send them. An event is left out until 30 s
+   * after its row last changed or its backoff ended, because the owner may still have its record in
+   * memory and send that.
    */
   async gapsAhead(
     { topic, partition, topicId }: DelayedPartition,
@@ -341,14 +366,17 @@ export class DelayedStore implements DelayedRows {
     return gapsOf(lost, topicId);
   }
 
-  /** Turns the rows of events that the log no longer has into gaps, a part per transaction. */
+  /**
+   * Replaces `delayed` rows whose events have expired from the log with gaps, one chunk per
+   * transaction. Also deletes the early ends and offset history pages of expired events.
+   */
   async expire(partition: DelayedPartition, startOffset: number): Promise<void> {
     while (await this.dataSource.transaction((each) => expirePart(each, partition, startOffset)));
     await expireEarlyEnds(this.dataSource.manager, partition, startOffset);
     await expirePages(this.dataSource.manager, partition, startOffset);
   }
 
-  /** Deletes the rows that the deletion of their subscriptions has left. */
+  /** Deletes the rows that were left over when their subscriptions were deleted. */
   async sweepDeleted(): Promise<void> {
     if (!(await mayHaveRows(this.dataSource, 'deleted_subscriptions'))) return;
     const deleted = await this.dataSource.query<{ uid: string }[]>(
@@ -360,7 +388,8 @@ export class DelayedStore implements DelayedRows {
       while (await removePending(this.dataSource.manager, uid));
       while (await removeEarlyEnds(this.dataSource.manager, uid));
     }
-    // Otherwise, each sweep would read the marks of a mass deletion until the next deletion.
+    // Drop old entries of `deleted_subscriptions`. Otherwise, after a mass deletion, every sweep
+    // would read them all until the next subscription is deleted.
     await expireDeleted(this.dataSource.manager);
   }
 

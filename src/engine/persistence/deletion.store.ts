@@ -10,7 +10,9 @@ import type { SubscriptionState } from '#model/subscriptions/subscription-state.
 import { isRowId, removeDead } from './dead-letter.store.js';
 import { shareFloorsOf } from './floors.js';
 
-/** Dead letters per transaction. The checkpoints of their topic wait for it. */
+/**
+ * Dead letters deleted per transaction. The checkpoints of their topic wait for the transaction.
+ */
 export const DELETED_AT_ONCE = 1_000;
 const BYTES_AT_ONCE = 16 * 1024 * 1024;
 
@@ -29,8 +31,8 @@ export class DeletionStore {
   constructor(private readonly dataSource: DataSource) {}
 
   /**
-   * Counts the chosen letters that have been dead for `seconds`. It waits for running checkpoints,
-   * so no letter can appear later with a time before `deadBefore`.
+   * Counts the chosen dead letters that are at least `seconds` old. It first waits for running
+   * checkpoints, so that no dead letter with a time before `deadBefore` can appear later.
    */
   async count(
     uid: string,
@@ -40,7 +42,7 @@ export class DeletionStore {
   ): Promise<CountedDeletion> {
     const [{ at }] = await this.dataSource.transaction(async (manager) => {
       await shareFloorsOf(manager, topics);
-      // `dead_at` has whole milliseconds, so the present one must end first.
+      // `dead_at` is rounded down to milliseconds, so wait until the current one is over.
       return manager.query<[{ at: Date }]>(`SELECT clock_timestamp() AS at FROM pg_sleep(0.001)`);
     });
     const letters = { ...choice, deadBefore: new Date(+at - seconds * 1000).toISOString() };
@@ -81,9 +83,10 @@ export class DeletionStore {
   }
 
   /**
-   * Finds those without a running deletion whose oldest letter has exceeded the retention by a
-   * tenth, or by an hour. This margin keeps steady failures from flooding the audit log.
-   * @returns with `oldest`, a UUID that is derived from that letter
+   * Finds the subscriptions whose oldest dead letter has exceeded its retention, and that have no
+   * running deletion. It allows a margin of a tenth of the retention, at most an hour. Otherwise
+   * steady failures would fill the audit log with small deletions.
+   * @returns each subscription's uid and `oldest`, a UUID derived from its oldest dead letter
    */
   async overdue(
     subscriptions: readonly Pick<SubscriptionState, 'uid' | 'deadLetterRetentionSeconds'>[],
@@ -108,7 +111,11 @@ interface Deletion {
   readonly letters: CountedDeletion;
 }
 
-/** @returns the operation's total. In the end, it lacks letters that others have redriven or deleted. */
+/**
+ * Deletes the next chunk of dead letters.
+ * @returns the operation's total. After the last chunk, it no longer includes dead letters that
+ *   were manually retried or deleted by someone else in the meantime.
+ */
 async function deleteSome(manager: EntityManager, { id, uid, letters }: Deletion): Promise<number> {
   const found = await manager.query<{ id: string; bytes: number }[]>(
     `SELECT id, coalesce(pg_column_size(record_value), 0) AS bytes FROM ${CHOSEN}

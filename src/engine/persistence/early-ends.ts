@@ -1,8 +1,9 @@
 /**
- * The table `early_ends` lists the events that were superseded or cancelled. Without it, they would
- * look delivered. A row maps the offsets of one block to their causes, and stays as long as the log
- * has these events. It also has the number of the lane's seek, because a replay debounces anew.
- * A seek stores the cancellations again under its own number.
+ * The table `early_ends` lists the events that ended without a success, because they were cancelled
+ * or superseded by a newer event. Without it, they would look delivered. A row maps the offsets in
+ * one block to their causes, and is kept as long as the log has these events. It also has the
+ * number of the lane's latest seek, because events that are read again after a seek are debounced
+ * afresh. Cancellations outlast a seek, which stores them again under its own number.
  */
 import type { EntityManager } from 'typeorm';
 
@@ -18,14 +19,17 @@ import type {
 import { columnWithoutSeek, stateIn } from '../core/stored-states.js';
 import { lanesAt, pendingAt } from './plans.js';
 
-/** Offsets per row. A change needs a migration. */
+/** The number of offsets that one row covers. Changing it needs a migration. */
 export const BLOCK = 64;
 const REMOVED_AT_ONCE = 5_000;
 const BLOCKS_AT_ONCE = 1_000;
 const SUCCESSORS_AT_ONCE = 200;
 const NAME = ['subscriptionUid', 'topicId', 'partition', 'offset'] as const;
 
-/** SQL: the `EarlyCause` of the event `asked`, with its lane `l` and its `history`; null: none. */
+/**
+ * SQL: the `EarlyCause` of the event `asked`, or null if it has none. The query must also provide
+ * the event's lane as `l` and its row of `offset_history` as `history`.
+ */
 export const EARLY_END = `(
   SELECT x.causes -> asked."offset"::text FROM early_ends x
   WHERE x.subscription_uid = asked.uid AND x.topic_id = asked.topic_id
@@ -34,7 +38,7 @@ export const EARLY_END = `(
     AND (x.seek = l.seek OR asked."offset" < history.sought_offset)
   ORDER BY x.seek DESC LIMIT 1)`;
 
-/** SQL: when the event `asked` was last cancelled. A seek's copy of a cancellation has no time. */
+/** SQL: when the event `asked` was last cancelled. The copies that a seek stores have no time. */
 export const CANCELLED_AT = `(
   SELECT max((x.cancelled_ms -> asked."offset"::text)::float8) FROM early_ends x
   WHERE x.subscription_uid = asked.uid AND x.topic_id = asked.topic_id
@@ -48,7 +52,10 @@ const blockOf = (offset: number): number => Math.floor(offset / BLOCK);
 
 type StoredEnd = PendingName & PartitionName & { readonly cause: EarlyCause };
 
-/** See `KindTables.successors`. A long chain takes several calls. */
+/**
+ * See `KindTables.successors`. One call follows at most `SUCCESSORS_AT_ONCE` links of a chain, so a
+ * longer chain takes several calls.
+ */
 export async function successors(
   manager: EntityManager,
   addresses: readonly (PendingName & PartitionName)[],
@@ -69,7 +76,10 @@ export async function successors(
   return rows.map(({ offset }) => offset);
 }
 
-/** Applies checkpoints. Call it after their lanes are stored, and before their rows end. */
+/**
+ * Stores the early ends of these checkpoints. Call it after their lanes are stored, and before
+ * `endPending` removes their pending records.
+ */
 export async function storeEarlyEnds(
   manager: EntityManager,
   checkpoints: readonly PartitionCheckpoint[],
@@ -105,7 +115,10 @@ async function insertEnds(
   );
 }
 
-/** SQL: the early ends in the lane of a seek that count before its move, as in `EARLY_END`. */
+/**
+ * SQL: the early ends at or after a seek's target offset that are valid before the lane moves, by
+ * the same rule as in `EARLY_END`.
+ */
 const ENDS_FROM_TARGET = `early_ends x
   LEFT JOIN offset_history history USING (subscription_uid, topic_id, partition), jsonb_each(causes)
   WHERE (subscription_uid, topic_id, partition) = ($1, $2, $3) AND key::bigint >= $5
@@ -113,8 +126,9 @@ const ENDS_FROM_TARGET = `early_ends x
       (SELECT seek FROM lanes WHERE (subscription_uid, partition, topic) = ($1, $3, $4)), 0))`;
 
 /**
- * The ends that outlast a seek: the cancelled events, also those that are still leased, and the
- * events that they have superseded, which would run in their place. Call it before the lane moves.
+ * Finds the early ends that must outlast a seek: cancelled events, including those that a worker
+ * still has leased, and the events that these have superseded, which would otherwise run instead.
+ * Call it before the lane moves.
  */
 export async function lastingEnds(
   manager: EntityManager,
@@ -165,7 +179,7 @@ export async function restoreEnds(
   }
 }
 
-/** The offsets from the cut of a truncated log on name other events now. */
+/** Forgets the early ends that a log truncation has cut off. Other events now get their offsets. */
 async function forgetTruncated(
   manager: EntityManager,
   { topicId, partition, retire }: PartitionCheckpoint,
@@ -179,7 +193,7 @@ async function forgetTruncated(
   );
 }
 
-/** An event counts as delivered once its resend has succeeded. */
+/** Forgets an event's early end once a resend has succeeded, so that it counts as delivered. */
 async function forgetResent(
   manager: EntityManager,
   { partition, ends, operations }: PartitionCheckpoint,

@@ -34,20 +34,26 @@ interface GroupRow extends Pick<FailureGroup, 'id' | 'deadLetters'> {
   readonly first: Date;
   readonly last: Date;
   readonly cause: FailureCause | null;
-  /** Instead of `cause`, if 0.2.0 has stored the failure. */
+  /** Set instead of `cause` if version 0.2.0 stored the failure. */
   readonly former: [type: string, code: string, status: string | null, pattern: string] | null;
   readonly summary: EventSummary;
   readonly example: Omit<FailureGroup['example'], keyof EventSummary>;
 }
 
-/** A group of 0.2.0 may mix causes, so its pattern comes from what all its rows have in common. */
+/**
+ * Returns a group's cause. A group that version 0.2.0 stored may mix causes, so its pattern comes
+ * from what all its rows have in common.
+ */
 function causeOfRow({ cause, former }: GroupRow): FailureCause {
   if (cause !== null) return cause;
   const [, code, status, pattern] = former!;
   return [code, ...patternOf(pattern, status === null ? undefined : Number(status))];
 }
 
-/** Retries and dead letters by their cause. A trigger gives each row its group (ADR 271, 295). */
+/**
+ * Lists retries and dead letters, grouped by the cause of their failure. A trigger gives each row
+ * its group (ADR 271, 295).
+ */
 export class FailureGroupStore {
   constructor(private readonly dataSource: DataSource) {}
 

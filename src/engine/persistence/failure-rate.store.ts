@@ -19,12 +19,15 @@ async function ratesOf(manager: EntityManager, uids: readonly string[]) {
 export class FailureRateStore {
   constructor(private readonly dataSource: DataSource) {}
 
-  /** By uid. */
+  /** Reads the stored rates of these subscriptions, keyed by uid. */
   find(uids: readonly string[]): Promise<ReadonlyMap<string, FailureRate>> {
     return ratesOf(this.dataSource.manager, uids);
   }
 
-  /** Replaces rates, one process at a time. @param next returns undefined to delete one */
+  /**
+   * Updates the rates of these subscriptions, under a lock that admits one process at a time.
+   * @param next returns a subscription's new rate, or undefined to delete it
+   */
   async change(
     uids: readonly string[],
     next: (uid: string, stored: FailureRate | undefined) => FailureRate | undefined,

@@ -5,7 +5,10 @@ import { stateIn, WAITS_IN_MEMORY, withoutSeek } from '../core/stored-states.js'
 import { RECORD_COLUMNS, recordOf, type RecordColumns } from './kept-records.js';
 import { MESSAGE_ID } from './waiting.store.js';
 
-/** The newest event with this message id or position whose row has its record, as a dead one's has. */
+/**
+ * Finds the newest event with this message id or position whose pending record stores a copy of it,
+ * as a dead letter's does. Returns undefined if there is none.
+ */
 export async function findKeptEvent(manager: EntityManager, uid: string, by: string | ChosenEvent) {
   const isId = typeof by === 'string';
   // Each condition has its own index.

@@ -16,39 +16,46 @@ export const namesOf = (partitions: readonly PartitionName[]): unknown[][] =>
   columnsOf(partitions, 'topic', 'partition');
 
 /**
- * SQL for the rows of array parameters of equal length. `FROM unnest(a, b)` gives the same rows, but
- * sets up a store for each array, which is a quarter of Postgres's work for a small checkpoint.
- * The inner SELECT hides their length. Otherwise a plan for few rows looks so much cheaper than the
- * prepared one that Postgres plans the statement again each time.
+ * SQL that turns array parameters of equal length into rows. `FROM unnest(a, b)` gives the same
+ * rows, but sets up a tuple store for each array, which is a quarter of Postgres's work for a small
+ * checkpoint. The inner SELECT hides the arrays' length from the planner. Otherwise a plan for few
+ * rows looks so much cheaper than the prepared one that Postgres plans the statement again each
+ * time.
  * @param first the number of the first parameter
  */
 export const rowsOfArrays = (types: readonly string[], first = 1): string =>
   `(SELECT ${types.map((type, index) => `unnest((SELECT $${first + index}::${type}[]))`).join()})`;
 
-/** The sequence of each partition's previous checkpoint, by `nameOf`. */
+/** The sequence number of each partition's previous checkpoint, keyed by `nameOf`. */
 export type StoredBefore = ReadonlyMap<string, number>;
 
 /** SQL, and the values of its parameters from $1 on. */
 export interface Statement {
-  /** Belongs to this one text. */
+  /** Identifies the SQL text, which is cached by name. Different texts need different names. */
   readonly name: string;
   readonly sql: string;
   readonly parameters: readonly unknown[];
 }
 
-/** SQL: the condition for the rows of a statement that `storeFloors` runs. */
+/**
+ * SQL: restricts a statement that `storeFloors` runs to the partitions whose checkpoints it
+ * accepts.
+ */
 export const IS_OWNED = '(topic, partition) IN (SELECT topic, partition FROM owned)';
 
-/** The texts of `storeFloors` by their names. There is one for each combination of statements. */
+/** The SQL texts of `storeFloors` by name, one for each combination of extra statements. */
 const texts = new Map<string, string>();
 
 /**
- * Stores the floors of partitions whose owner epoch is current, and locks their rows until the
- * transaction ends. All callers lock them in the same order. A late checkpoint, which arrives after
- * a newer one of its owner, changes nothing. Nor does one that builds on a lost checkpoint.
- * It also does the work of `keepSubscriptions`, if there are further statements.
- * @param also statements for the same round trip, with `IS_OWNED`. None sees the rows of another.
- * @returns by `nameOf` the stored partitions, with the sequence of their previous checkpoint
+ * Stores the floors (the lowest unsettled offsets) of the partitions whose owner epoch is still
+ * current, and locks their rows until the transaction ends. All callers lock them in the same
+ * order. A checkpoint changes nothing if it arrives after a newer one from the same owner, or if it
+ * builds on a checkpoint that the database has lost. If there are extra statements, this also takes
+ * the lock of `keepSubscriptions`.
+ * @param also extra statements for the same round trip, which must restrict themselves as
+ *   `IS_OWNED` does. None of them sees the rows that another one writes.
+ * @returns for each stored partition, keyed by `nameOf`, the sequence number of its previous
+ *   checkpoint
  */
 export async function storeFloors(
   manager: EntityManager,
@@ -104,10 +111,13 @@ function floorsWith(also: readonly Statement[]): string {
      RETURNING f.topic::text, f.partition::int, o.before::bigint`;
 }
 
-/** A partition's epoch row after an acquisition. */
+/** A partition's new owner epoch and its stored floor, as an acquisition returns them. */
 export type RaisedEpoch = Pick<AcquiredPartition, 'topic' | 'partition' | 'ownerEpoch' | 'stored'>;
 
-/** Raises the owner epochs and locks the rows until the transaction ends. */
+/**
+ * Raises the partitions' owner epochs, which fences off the writes of former owners. The rows stay
+ * locked until the transaction ends.
+ */
 export async function raiseEpochs(
   manager: EntityManager,
   partitions: readonly PartitionName[],

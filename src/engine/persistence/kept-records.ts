@@ -34,7 +34,10 @@ const sizeOf = ({ key, value, headers }: KeptRecord): number =>
   (value?.length ?? 0) +
   headers.reduce((sum, header) => sum + header.name.length + header.value.length, 0);
 
-/** The columns of a row's record; all null: it has none. Headers are [name, base64, isNull]. */
+/**
+ * The columns in which a pending record stores a copy of its Kafka record. They are all null if it
+ * has no copy. Each header is [name, base64, isNull].
+ */
 export interface RecordColumns {
   readonly record_key: Buffer | null;
   readonly record_value: Buffer | null;
@@ -44,13 +47,14 @@ export interface RecordColumns {
   readonly summary: EventNames | null;
 }
 
-/** For SELECT; rows of pending records are `e`. */
+/** The SELECT list for `RecordColumns`. The query must call the table `pending_records` `e`. */
 export const RECORD_COLUMNS =
   'e.record_key, e.record_value, e.record_headers, e.record_timestamp, e.summary' as const;
 
 /**
- * Records as parameters of an INSERT. All values share one binary parameter, of which each row
- * takes its part. In an array they would be text of twice the size, processed byte by byte.
+ * Turns Kafka records into parameters of an INSERT. All values are concatenated into one binary
+ * parameter, from which each row cuts its part. In an array they would be text of twice the size,
+ * processed byte by byte.
  */
 export const recordParameters = (
   records: readonly (KeptRecord | null)[],
@@ -74,13 +78,13 @@ export const recordParameters = (
 const LAST_TIME = 2 ** 63 - 1024;
 
 /**
- * A producer may write any time, even in nanoseconds. As numbers, the earliest and latest ones do
- * not fit a bigint. Negative ones mean none.
+ * Clamps a record's timestamp. A producer may write any value, even nanoseconds, and as JavaScript
+ * numbers the most extreme ones do not fit a bigint. A negative timestamp means that there is none.
  */
 const storableTime = ({ timestamp }: KeptRecord): number =>
   Math.min(Math.max(timestamp, -1), LAST_TIME);
 
-/** Where each value starts among all of them, from 1 as SQL counts. */
+/** Where each value starts in the concatenation of all values, counted from 1 as in SQL. */
 function startsOf(records: readonly (KeptRecord | null)[]): number[] {
   let start = 1;
   return records.map((record) => {
@@ -97,7 +101,7 @@ const headersText = ({ headers }: KeptRecord): string =>
     ),
   );
 
-/** The record of a row; undefined: the row has none. */
+/** Returns the Kafka record that a row stores, or undefined if it stores none. */
 export const recordOf = (row: RecordColumns): KeptRecord | undefined =>
   row.record_headers === null
     ? undefined
@@ -115,7 +119,10 @@ export const recordOf = (row: RecordColumns): KeptRecord | undefined =>
 
 type RowName = PendingName & { readonly partition: number };
 
-/** The Kafka records that rows store, in the order of the names; undefined: none. */
+/**
+ * Reads the Kafka records that these pending records store, in the order of `names`. An entry is
+ * undefined if the row is missing or stores no record.
+ */
 export async function keptRecords(
   manager: EntityManager,
   names: readonly RowName[],

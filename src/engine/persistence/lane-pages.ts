@@ -1,4 +1,7 @@
-/** A new owner loads a partition in pages. A page has all rows of a range of subscriptions. */
+/**
+ * A partition's new owner loads its stored state in pages. Each page has all the rows of a range of
+ * subscriptions, ordered by uid.
+ */
 import type { EntityManager } from 'typeorm';
 
 import { LOWEST_UID } from '#lib/database/all-rows.js';
@@ -7,10 +10,13 @@ import type { PartitionName } from '../core/checkpoint.js';
 import { IS_LOADED } from '../core/stored-states.js';
 
 const HIGHEST_UID = 'ffffffff-ffff-ffff-ffff-ffffffffffff';
-/** Loading this many proofs costs about as much as one row. */
+/** Loading this many entries of `covered_lanes` costs about as much as loading one other row. */
 const PROOFS_PER_ROW = 10;
 
-/** The subscriptions of a partition whose uids are above `after`, up to `until`. Both may be open. */
+/**
+ * The subscriptions of a partition whose uids are above `after`, up to and including `until`.
+ * Either bound may be missing.
+ */
 export interface PageRange extends PartitionName {
   readonly after?: string | undefined;
   readonly until?: string | null;
@@ -34,7 +40,10 @@ const inRange = (table: string, condition: string): string => `
 /** SQL for the lanes in the range `p`. */
 export const LANES_IN_RANGE = inRange('lanes', 'partition = p.partition');
 
-/** SQL for the rows of proofs in the range `p`. They may lack its partition. */
+/**
+ * SQL for the rows of `covered_lanes` in the range `p`. Each row is for a whole topic, and may not
+ * list the range's partition.
+ */
 export const COVERED_IN_RANGE = inRange('covered_lanes', 'true');
 
 /** SQL for the pending records in the range `p` that belong in memory. */
@@ -43,7 +52,10 @@ export const PENDING_IN_RANGE = inRange(
   `partition = p.partition AND ${IS_LOADED}`,
 );
 
-/** Ends each range with the subscription at which it reaches `rows` lanes or pending records. */
+/**
+ * Limits each range to one page: it ends with the subscription at which it reaches `rows` lanes or
+ * pending records, or an equivalent number of rows in `covered_lanes`.
+ */
 export function limitRanges(
   manager: EntityManager,
   ranges: readonly PageRange[],

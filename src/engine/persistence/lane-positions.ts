@@ -1,6 +1,13 @@
-/** How SQL reads a lane's position from `lanes`, `covered_lanes`, `partition_floors` and `seeks`. */
+/**
+ * SQL for the position of a lane (one subscription in one partition), which follows from `lanes`,
+ * `covered_lanes`, `partition_floors` and `seeks`. Most lanes are at their partition's floor, the
+ * lowest offset that is not settled.
+ */
 
-/** A relation with the rows of `lanes`, and with the rows that covered lanes stand for. */
+/**
+ * A relation with the rows of `lanes`, plus an equivalent row for each lane that is only listed in
+ * `covered_lanes` because it is at the floor.
+ */
 export const ALL_LANES = `(
   SELECT subscription_uid, topic, partition, filter_revision, seek, from_offset, reason,
     settled_until, unsettled, floods, floods_from FROM lanes
@@ -13,16 +20,17 @@ export const ALL_LANES = `(
       AND topic = c.topic AND partition = f.partition OFFSET 0))`;
 
 /**
- * A relation with a row for each lane that has a stored position: the columns of `ALL_LANES`, the
- * `topic_id` and `leader_epoch` of its floor, and these:
- * - `passed`: each event before it is finished, or has a row, or waits in a flood.
- * - `lowest`: each event before it is finished, or has a row.
- * - `sought`: the offset of a requested seek that the owner has not carried out yet.
+ * A relation with a row for each lane that has a stored position. It has the columns of
+ * `ALL_LANES`, the `topic_id` and `leader_epoch` of the partition's floor, and these:
+ * - `passed`: every earlier event is finished, has a pending record, or waits in an overflow range.
+ * - `lowest`: every earlier event is finished or has a pending record.
+ * - `sought`: the offset of a requested seek that the partition's owner has not carried out yet.
  * - `position`: where the lane continues. A requested seek counts as carried out.
- * - `behind`: why that is not the floor; null: it is.
+ * - `behind`: why the lane does not continue at the floor, or null if it does.
  *
- * A lane without a row or a proof is missing, so it is at its subscription's start. The floor says
- * nothing about a subscription that the owner did not know.
+ * A lane that is in neither `lanes` nor `covered_lanes` is missing here, and is still at its
+ * subscription's start. The floor does not apply to it, because the owner may have advanced the
+ * floor without knowing the subscription.
  */
 export const LANE_POSITIONS = `(
   SELECT l.*, f.topic_id, f.leader_epoch, passed, lowest, s."offset" AS sought,
@@ -36,13 +44,14 @@ export const LANE_POSITIONS = `(
   WHERE f.floor IS NOT NULL)`;
 
 /**
- * Condition of rows `e`, with their floor `f` and lane `l`: the event is not read again, because
- * floor and lane have passed it or it belongs to a former incarnation of the topic.
+ * A condition on the rows of `WITH_POSITIONS`: the event of the pending record `e` will not be read
+ * again. Either both the floor `f` and the lane `l` are past it, or it belongs to an earlier topic
+ * of the same name.
  */
 export const PASSED = `f.topic_id IS NOT NULL AND (e.topic_id <> f.topic_id OR (
   e."offset" < f.floor AND (l.from_offset IS NULL OR e."offset" < l.from_offset)))`;
 
-/** Rows `e` with their floor `f` and lane `l`, if these exist. */
+/** SQL: pending records `e`, joined with their floor `f` and lane `l` where these exist. */
 export const WITH_POSITIONS = `pending_records e
   LEFT JOIN partition_floors f ON f.topic = e.topic AND f.partition = e.partition
   LEFT JOIN lanes l
@@ -53,7 +62,10 @@ export const OFF_THE_FLOOR = `
   SELECT subscription_uid FROM lanes WHERE from_offset IS NOT NULL OR floods_from IS NOT NULL
   UNION ALL SELECT subscription_uid FROM seeks`;
 
-/** Rows (topic, positions): where the lanes of all other subscriptions are, if they have started. */
+/**
+ * Selects the floors as rows (topic, positions). These are the positions of all subscriptions that
+ * `OFF_THE_FLOOR` does not select, provided that they have started.
+ */
 export const FLOOR_POSITIONS = `
   SELECT topic, json_object_agg(partition, json_build_array(topic_id, floor)) AS positions
   FROM partition_floors WHERE floor IS NOT NULL GROUP BY topic`;

@@ -48,7 +48,10 @@ const JOINS = `
   LEFT JOIN seeks s
     ON s.subscription_uid = asked.uid AND s.partition = asked.partition AND s.topic_id = asked.topic_id`;
 
-/** A lane keeps the reason `breaker` while it catches up after its endpoint has recovered. */
+/**
+ * SQL: the lane's part of an event's status. A lane keeps the stored reason `breaker` while it
+ * catches up after its endpoint has recovered, so in that case the reason is reported as `full`.
+ */
 const LANE = `
   s."offset"::float8 AS "requestedSeek",
   CASE WHEN asked."offset" >= l.floods_from THEN l.floods END AS overflow,
@@ -59,10 +62,15 @@ const LANE = `
     'hasSettled', coalesce(asked."offset" < l.settled_until
       AND NOT ${containsOffset('l.unsettled', 'asked."offset"')}, false)) END AS lane`;
 
-/** A `delayed` row that waits only for its key shows as `parked`. */
+/**
+ * A `delayed` row that is due, and only waits for an earlier event of its key, shows as `parked`.
+ */
 const SHOWN_STATE = `CASE WHEN e.blocked AND e.due <= now() THEN 'parked' ELSE e.state END`;
 
-/** All states are named, so that the index by partition leads to the offset. */
+/**
+ * SQL: the pending records of the event `asked`. The condition lists every state, because the index
+ * by partition has the state before the offset.
+ */
 const PENDING = `(
   SELECT coalesce(json_agg(json_build_object(
     'id', e.id::text, 'state', ${SHOWN_STATE}, 'attempts', e.attempts, 'error', e.error,
@@ -90,17 +98,23 @@ const RESULT = `(
   WHERE r.subscription_uid = asked.uid AND r.topic_id = asked.topic_id
     AND r.partition = asked.partition AND r."offset" = asked."offset" AND r.expires_at > now()) AS result`;
 
-/** An index leads to the first of any number of `delayed` rows. A retry is no first delay. */
+/**
+ * SQL: each subscription's earliest due time among its `delayed` rows, not counting retries. An
+ * index finds it however many rows there are.
+ */
 const FIRST_DELAYED = `
   SELECT uid, due AS delayed_due FROM unnest($1::uuid[]) AS asked (uid), LATERAL (
     SELECT due FROM pending_records WHERE subscription_uid = uid AND state = 'delayed'
       AND NOT blocked AND attempts = 0 AND error IS NULL
     ORDER BY coalesce(waits_since, due) LIMIT 1) AS first`;
 
-/** A stall that its owner does not renew has ended. */
+/** SQL: whether a stall still lasts. It has ended once the partition's owner stops renewing it. */
 export const STALL_GOES_ON = isRecent('stalls.seen_at', 120);
 
-/** Unsent outcomes count as a stall after 10 s with an error, or after a minute without. */
+/**
+ * Events that wait to be published to a queue's `outcomeTopic` count as a stall after 10 s if
+ * publishing has failed, and otherwise after a minute.
+ */
 const UNSENT_OUTCOMES = `
   SELECT uid, 'outcomes-unsent', error, stored_at FROM unnest($1::uuid[]) AS asked (uid), LATERAL (
     (SELECT error, stored_at FROM outcomes WHERE subscription_uid = uid AND error IS NOT NULL
@@ -109,7 +123,10 @@ const UNSENT_OUTCOMES = `
     FROM (SELECT stored_at FROM outcomes WHERE subscription_uid = uid ORDER BY refused_at, id LIMIT 1) AS head
     WHERE stored_at < now() - interval '60 s' LIMIT 1) AS oldest`;
 
-/** Rows (uid, stall) of the subscriptions `$1`: the oldest of each. Unsent outcomes rank last. */
+/**
+ * Selects (uid, stall) with the oldest current stall of each subscription in `$1`. Unpublished
+ * outcome events are reported only if there is no other stall.
+ */
 const PRESENT_STALLS = `
   SELECT DISTINCT ON (uid) subscription_uid AS uid,
     json_build_object('reason', reason, 'message', message,
@@ -122,26 +139,35 @@ const UNTRIED = `state = 'retry' AND attempts = 0 AND lease IS NULL`;
 
 const IN_LANE = `e.subscription_uid = uid AND e.topic_id = l.topic_id AND e.partition = l.partition`;
 
-/** The lowest row of a class that lacks its record. With BETWEEN, only one index has this order. */
+/**
+ * SQL: the lane's lowest `delayed` row of a `PendingClass` that stores no copy of its event. The
+ * class is tested with BETWEEN, so that only one index provides this order.
+ */
 const lowestOf = (name: PendingClass): string => `(
   SELECT "offset", due FROM pending_records e
   WHERE ${IN_LANE} AND state = 'delayed' AND record_headers IS NULL
     AND ${CLASS} BETWEEN '${name}' AND '${name}' ORDER BY ${CLASS}, "offset" LIMIT 1)`;
 
-/** The OFFSET keeps Postgres from walking the unique index, past any number of dead letters. */
+/**
+ * SQL: the lane's pending records that meet a condition. The OFFSET keeps Postgres from walking the
+ * unique index, where it would have to skip any number of dead letters.
+ */
 const loadedWhere = (condition: string): string => `(
   SELECT "offset", due FROM (
     SELECT * FROM pending_records WHERE subscription_uid = uid AND ${condition} OFFSET 0) AS e
   WHERE ${IN_LANE})`;
 
-/** The oldest event of each partition that a delay has held back. */
+/** SQL: the oldest event in each partition that is delayed before its first attempt. */
 const LOWEST_DELAYED = `(
   SELECT json_object_agg(l.partition, json_build_array(l.topic_id, "offset", ${milliseconds('due')}))
   FROM ${LANE_POSITIONS} l, LATERAL (
     ${lowestOf('delayed')} UNION ALL ${loadedWhere(UNTRIED)} ORDER BY "offset" LIMIT 1) AS first
   WHERE l.subscription_uid = uid)`;
 
-/** See `BacklogFacts.parked`. The window of a flood is older than its range. */
+/**
+ * See `BacklogFacts.parked`. It includes `parked` rows in memory, because the events that a lane
+ * has loaded for a limited tenant or key are older than those in its overflow range.
+ */
 const LOWEST_PARKED = `(
   SELECT json_object_agg(l.partition, json_build_array(l.topic_id, "offset"))
   FROM partition_floors l, LATERAL (
@@ -155,7 +181,10 @@ const POSITIONS = `
     json_object_agg(partition, behind) FILTER (WHERE behind IS NOT NULL) AS behind
   FROM ${LANE_POSITIONS} l WHERE subscription_uid = ANY ($1::uuid[]) GROUP BY 1, 2`;
 
-/** It counts only the rows that owners have in memory. The totals stand for the others. */
+/**
+ * SQL: counts pending records. It reads only those that owners have in memory, and takes the
+ * numbers of the others from the totals in `pending_counts`.
+ */
 const ROW_COUNTS = `
   SELECT uid, topic, coalesce(loaded, 0) + coalesce(deferred, 0) AS waiting, deferred,
     coalesce(failed, 0) + coalesce(retries, 0) AS failed, coalesce(debounced, 0) AS debounced,
@@ -175,8 +204,9 @@ const FAILING_ENDPOINTS = `
   FROM endpoints WHERE subscription_uid = ANY ($1) AND failing_since IS NOT NULL`;
 
 /**
- * The `BacklogFacts` of the subscriptions `$1`, all of one moment. Any part can lack a subscription
- * that another has, so the joins are full. The last three parts hold for all of its topics.
+ * SQL: the `BacklogFacts` of the subscriptions `$1`, from one snapshot. Any subquery can lack a
+ * subscription that another one has, hence the full joins. The last three apply to all topics of a
+ * subscription.
  */
 const BACKLOGS = `
   SELECT uid, topic, positions, behind, waiting, failed, debounced, deferred, "deadLetters",
@@ -194,7 +224,10 @@ const BACKLOGS = `
   FULL JOIN (${FIRST_DELAYED}) AS delayed USING (uid)
   FULL JOIN (${PRESENT_STALLS}) AS stalled USING (uid)`;
 
-/** SQL: the subscriptions with rows in a table. An index leads from one to the next. */
+/**
+ * SQL: the subscriptions that have rows in a table. It skips through an index from one subscription
+ * to the next, instead of reading all rows.
+ */
 export const subscriptionsIn = (table: string): string => `
   WITH RECURSIVE found (uid) AS (
     (SELECT subscription_uid FROM ${table} ORDER BY 1 LIMIT 1)
@@ -203,7 +236,10 @@ export const subscriptionsIn = (table: string): string => `
     FROM found WHERE uid IS NOT NULL)
   SELECT uid FROM found WHERE uid IS NOT NULL`;
 
-/** It must cover each part of `BACKLOGS` that can show trouble by itself. */
+/**
+ * SQL: the subscriptions about which `BACKLOGS` has more to say than the floors do. It must cover
+ * each subquery of `BACKLOGS` that can reveal a problem by itself.
+ */
 const BUSY = `
   ${OFF_THE_FLOOR}
   UNION ALL (${subscriptionsIn('pending_records')})
@@ -213,7 +249,10 @@ const BUSY = `
     WHERE alarming_at > now() - ${healthLimits.skipFailsForMs} * interval '1 ms'
   UNION ALL SELECT subscription_uid FROM stalls WHERE ${STALL_GOES_ON}`;
 
-/** The floors, pending records and failures of webhooks and queues, for the subscription kit. */
+/**
+ * Lets the subscription kit read and delete what the engine stores for webhooks and queues:
+ * positions, pending records and failures.
+ */
 export const laneTables: KindTables = {
   status: {
     columns: `${LANE}, ${AWAITED_LIMIT}, ${PENDING}, ${RESULT}, ${EARLY_END} AS "earlyEnd",
@@ -232,7 +271,8 @@ export const laneTables: KindTables = {
   pending: pendingFacts,
 
   async deleteRows(manager, uid) {
-    // All checkpoints wait for this transaction, so a sweep deletes any further ones.
+    // All checkpoints wait for this transaction, so it deletes only a few chunks. A later sweep
+    // deletes the rest.
     for (let part = 0; part < REMOVED_PARTS && (await removePending(manager, uid));) part += 1;
     await removeEarlyEnds(manager, uid);
     await removeResults(manager, 'subscription_uid = $1', [uid]);

@@ -42,13 +42,19 @@ const LANE_ROWS = `${rowsOfArrays(Object.values(COLUMNS))} AS w (${Object.keys(C
 const packOverflow = ({ all, except }: StoredOverflow): string =>
   JSON.stringify({ all, except: packOffsets(except) });
 
-/** Reads the column `lanes.floods`. */
+/**
+ * Parses the column `lanes.floods`, which holds a lane's overflow ranges: the offsets of events
+ * that stay in the log because their tenant or key is at a limit.
+ */
 export function unpackOverflow(text: string): StoredOverflow {
   const { all, except } = JSON.parse(text) as StoredOverflow;
   return { all, except: unpackOffsets(except) };
 }
 
-/** Stores the lanes of partitions whose floors the transaction has locked. */
+/**
+ * Stores the rows of lanes (a lane is one subscription in one partition). The transaction must
+ * already have locked these partitions' rows in `partition_floors`.
+ */
 export async function storeLanes(
   manager: EntityManager,
   checkpoints: readonly PartitionLanes[],
@@ -61,7 +67,10 @@ export async function storeLanes(
   }
 }
 
-/** `storeLanes` as statements for `storeFloors`; undefined: there are too many lanes for that. */
+/**
+ * Like `storeLanes`, but returns statements that `storeFloors` runs in the same round trip. Returns
+ * undefined if there are too many lanes for one statement.
+ */
 export function lanesWithFloors(checkpoints: readonly PartitionLanes[]): Statement[] | undefined {
   const count = checkpoints.reduce((sum, { lanes }) => sum + lanes.length, 0);
   if (count > ROWS_PER_STATEMENT) return undefined;
@@ -98,7 +107,7 @@ function upsertOf(
       lanes.map(({ haltedAt }) => (haltedAt === null ? null : new Date(haltedAt))),
       lanes.map(({ filterRevision }) => filterRevision),
       lanes.map(({ settled }) => settled?.until ?? null),
-      // An array of arrays would have to be rectangular.
+      // Each list is sent as text, because a Postgres array of arrays must be rectangular.
       lanes.map(({ settled }) => settled && `{${packOffsets(settled.except).join()}}`),
       lanes.map(({ overflow }) => (overflow ? packOverflow(overflow) : null)),
       lanes.map(({ overflow }) => (overflow ? rangeOf(overflow.all).from : null)),
@@ -116,7 +125,7 @@ export interface StoredLane extends PartitionName {
   readonly lane: LaneRow;
 }
 
-/** The lanes in these ranges. */
+/** Loads the stored lanes of these ranges of subscriptions, for a partition's new owner. */
 export async function lanesOf(
   manager: EntityManager,
   ranges: readonly PageRange[],
@@ -165,8 +174,10 @@ const DELAYED_ROWS = `SELECT ${countOf('retry', 'parked', 'delayed')} FROM pendi
   WHERE c.subscription_uid = lanes.subscription_uid`;
 
 /**
- * The ORDER BY selects the index that has only such rows. After a purge it may have a million
- * deleted ones until the next vacuum, so the totals are asked first.
+ * SQL: whether the lane has `delayed` rows that keep their key's order, and so have a key hash. The
+ * ORDER BY makes Postgres use the index that contains only such rows. After a purge, that index may
+ * hold a million dead entries until the next vacuum, so the totals in `pending_counts` are checked
+ * first.
  */
 const HAS_KEY_HASHES = `SELECT true FROM pending_records e
   WHERE e.subscription_uid = lanes.subscription_uid AND e.partition = lanes.partition
@@ -174,10 +185,13 @@ const HAS_KEY_HASHES = `SELECT true FROM pending_records e
     AND 0 < (${DELAYED_ROWS} AND c.partition = lanes.partition)
   ORDER BY sha256(order_key) LIMIT 1`;
 
-/** A lane's key slots are read in pages of this many rows. */
+/** A lane's key hashes are read in pages of this many rows. */
 export const HASHES_AT_ONCE = 20_000;
 
-/** IS TRUE hides the indexes that would need the rows themselves. */
+/**
+ * Counts the lane's `delayed` rows by the hash of their key. The IS TRUE keeps Postgres from
+ * choosing an index with which it would have to read the table too.
+ */
 async function countKeyHashes(
   manager: EntityManager,
   { topic, partition, lane }: StoredLane,

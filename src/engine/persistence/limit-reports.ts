@@ -13,9 +13,12 @@ import { RENEW_HELD_MS, type LimitReport } from '../runtime/limit-watch.js';
 import { largestGroups } from '../status/limit-waits.js';
 import { containsOffset, packOffsets } from './packed-offsets.js';
 
-/** Waits that their owner does not renew have ended. */
+/** SQL: whether a report's waits are current. They expire unless the owner keeps renewing them. */
 const GOES_ON = isRecent('r.seen_at', 10);
-/** A wait for a condition survives one failed renewal. */
+/**
+ * SQL: whether `held_by`, the reason why a subscription may not send at all, is still current. It
+ * stays valid long enough to survive one failed renewal.
+ */
 const STILL_HELD = isRecent('seen_at', (2 * RENEW_HELD_MS) / 1_000 + 5);
 const TIMES = ['limited_at', 'only_limited_at', 'without_tenant_at', 'without_key_at'];
 
@@ -33,7 +36,11 @@ export const LIMIT_FACTS = `
     min(held_by) FILTER (WHERE ${STILL_HELD}) AS "heldBy"
   FROM limit_reports WHERE subscription_uid = ANY ($1) GROUP BY 1, 2`;
 
-/** A report is not written while this text stays the same. Empty: it is always written. */
+/**
+ * Returns a fingerprint of a report in which no event waits for a tenant's or key's limit. Such a
+ * report is not written again until its fingerprint changes, which one with `heldBy` does
+ * periodically. Returns an empty string for other reports, which are always written.
+ */
 function idleText(report: LimitReport): string {
   if (report.limited > 0) return '';
   const period = Math.floor(performance.now() / RENEW_HELD_MS);
@@ -49,11 +56,14 @@ function rowOf(report: LimitReport) {
   return { ...report, groups: JSON.stringify(report.groups), offsets };
 }
 
-/** Stores who waits for which limit, so that every process can report it. */
+/**
+ * Stores which tenants, keys and events wait for which limit. Only a partition's owner knows that,
+ * and the table lets every other process report it too.
+ */
 export class LimitReportStore {
-  /** The reports without waits that this process has stored. They need no renewal. */
+  /** The `idleText` of the reports that this process has stored and need not write again. */
   private idle = new Set<string>();
-  /** The subscriptions whose last reports had waits. */
+  /** The subscriptions whose last reports had events waiting for a limit. */
   private uids = new Set<string>();
 
   constructor(private readonly dataSource: DataSource) {}
@@ -74,7 +84,9 @@ export class LimitReportStore {
     this.uids = new Set(reports.flatMap(({ uid, limited }) => (limited > 0 ? [uid] : [])));
   }
 
-  /** The stats that belong to these settings. Without any, it reads nothing. */
+  /**
+   * Reads the stats for the limits and debounce that are set. If none is set, it makes no query.
+   */
   async stats(uid: string, { perTenant, perKey, debounce }: FlowSettings): Promise<LimitStats> {
     if (!(perTenant || perKey || debounce)) return {};
     const rows = await this.dataSource.query<(LimitReport & { goesOn: boolean })[]>(
@@ -95,7 +107,7 @@ export class LimitReportStore {
     };
   }
 
-  /** The largest groups that wait in one partition. */
+  /** The tenants and keys with the most events waiting for a limit in one partition. */
   async groups(uid: string, { topic, partition }: PartitionName): Promise<readonly LimitedGroup[]> {
     const [row] = await this.dataSource.query<Pick<LimitReport, 'groups'>[]>(
       `SELECT groups FROM limit_reports r

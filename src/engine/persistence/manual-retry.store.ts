@@ -30,7 +30,7 @@ import {
 } from './operation-parts.js';
 import { storedTenant } from './pending-records.js';
 
-/** A subscription keeps the dead letters of this many dry runs. */
+/** For each subscription, the lists of dead letters from this many dry runs are kept. */
 export const KEPT_COUNTS = 16;
 
 /** Dead letters per query if a filter selects them; each may be as large as an event can be. */
@@ -42,7 +42,9 @@ export type DeadLetterPredicate = (
   position: RecordPosition,
 ) => boolean | Promise<boolean>;
 
-/** Selects a subscription's dead letters; null: all. */
+/**
+ * Selects a subscription's dead letters by row ids, failure group or predicate. Null selects all.
+ */
 export type DeadLetterSelection =
   | readonly string[]
   | { readonly group: string }
@@ -51,7 +53,7 @@ export type DeadLetterSelection =
 
 /** An event of the topic to resend. */
 export interface ChosenRecord extends RecordPosition {
-  /** The record's key; null: the delivery waits for no other event. */
+  /** The record's key, or null if the delivery need not wait for any other event. */
   readonly orderKey: Buffer | null;
   readonly tenant?: string | undefined;
   readonly record: KeptRecord;
@@ -59,16 +61,18 @@ export interface ChosenRecord extends RecordPosition {
 }
 
 /**
- * Starts deliveries again. If the operation's id exists, a start changes nothing and returns the
- * stored operation. If the subscription was deleted, it returns undefined.
+ * Starts manual retries of dead letters, and resends of events. Both become pending records in the
+ * state `redrive`, which the partition's owner picks up. If the operation's id already exists,
+ * starting it changes nothing and returns the stored operation. If the subscription was deleted,
+ * starting returns undefined.
  */
 export class ManualRetryStore {
   constructor(private readonly dataSource: DataSource) {}
 
   /**
-   * Gives dead letters all their attempts again. The owner of their partition takes them. The
-   * operation's total counts the letters that are dead at this moment.
-   * @param deadSince only letters that died at or after this time (RFC 3339)
+   * Gives dead letters all their attempts again. The owner of their partition then picks them up.
+   * The operation's total counts the selected events that are dead letters at this moment.
+   * @param deadSince only events that became dead letters at or after this time (RFC 3339)
    */
   async retryDeadLetters(
     operation: NewOperation,
@@ -81,7 +85,7 @@ export class ManualRetryStore {
     return this.retryCounted(operation);
   }
 
-  /** Counts dead letters, and remembers them for `redriveCounted` with the same operation. */
+  /** Counts dead letters, and remembers them for a `retryCounted` with the same operation. */
   async count(operation: NewOperation, selection: DeadLetterSelection): Promise<number> {
     await this.list(operation, 'counted', selection);
     const counts = `operation_parts WHERE subscription_uid = $1 AND state = 'counted'`;
@@ -95,8 +99,8 @@ export class ManualRetryStore {
   }
 
   /**
-   * Redrives the counted letters that have stayed dead since the count.
-   * @returns undefined also if the count is no longer stored
+   * Retries the dead letters that `count` has listed, if they have stayed dead since.
+   * @returns undefined also if that list is no longer stored
    */
   async retryCounted(operation: NewOperation): Promise<OperationState | undefined> {
     const { manager } = this.dataSource;
@@ -105,12 +109,16 @@ export class ManualRetryStore {
     return runOnce(this.dataSource, operation, (each) => startParts(each, operation, reviveDead));
   }
 
-  /** Continues a large redrive. */
+  /** Applies the next part of a large manual retry. */
   step(): Promise<PartOutcome> {
     return applyNextPart(this.dataSource, 'redrive', reviveDead);
   }
 
-  /** Lets the owner take an event's redriven rows at its next poll, even without room. @returns whether any wait */
+  /**
+   * Makes the partition's owner load an event's manual retries at its next poll, even if it has no
+   * free capacity for them.
+   * @returns whether any were still waiting to be loaded
+   */
   async hurry(
     uid: string,
     { partition, offset }: Pick<RecordPosition, 'partition' | 'offset'>,
@@ -144,7 +152,10 @@ export class ManualRetryStore {
     });
   }
 
-  /** An event keeps its id when it is dead-lettered again, so `dead_at` is a letter's version. */
+  /**
+   * Lists the selected dead letters as parts of the operation. A row keeps its id when its event is
+   * dead-lettered again, so `dead_at` serves as its version.
+   */
   private async list(
     operation: NewOperation,
     state: 'counted' | 'listed',
@@ -215,16 +226,21 @@ function isMeantRow(row: DeadRow, isMeant: DeadLetterPredicate): boolean | Promi
   );
 }
 
-/** The letters of a redrive. All conditions must hold. */
+/** Selects the dead letters of a manual retry. All conditions must hold. */
 interface Revived {
-  /** Null: all. */
+  /** Row ids, or null for all dead letters. */
   readonly ids: readonly string[] | null;
   readonly group?: string;
 }
 
-/** Skips rows that others are changing now: they are no longer dead. A later purge ends a redrive. */
+/**
+ * Turns one part's dead letters into manual retries. It skips rows that another transaction has
+ * locked, because these are about to stop being dead letters. It changes nothing if a purge has
+ * started since the operation did.
+ */
 const reviveDead: ApplyPart = async (manager, part) => {
-  // A seek changes dead letters that stay dead, and holds these floors meanwhile.
+  // Wait for running seeks, which lock these floors. A seek also locks dead letters, but they stay
+  // dead and so must not be skipped.
   await shareFloorsOfLanes(manager, part[0]);
   const [, revived] = await manager.query<[unknown[], number]>(
     `UPDATE pending_records SET state = 'redrive', taken = false, attempts = 0, due = $5,
@@ -237,7 +253,10 @@ const reviveDead: ApplyPart = async (manager, part) => {
   return revived;
 };
 
-/** Redrives some letters within the transaction that starts an operation. @returns how many */
+/**
+ * Manually retries the given dead letters, within the transaction that starts an operation.
+ * @returns how many it retried
+ */
 export async function reviveChosen(
   manager: EntityManager,
   { id, subscriptionUid }: NewOperation,
@@ -253,7 +272,8 @@ export async function reviveChosen(
 }
 
 /**
- * The rows get no due time, so that their owner takes them before it reads their events.
+ * Stores resent events as `redrive` rows. They get no due time, so that the partition's owner loads
+ * them without waiting for free capacity, before it reads their events from the log.
  * @returns how many events were not already going to be sent
  */
 async function insertManualRetries(

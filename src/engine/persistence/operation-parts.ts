@@ -1,7 +1,9 @@
 /**
- * A redrive or a requested retry may concern a million rows, and checkpoints wait while it changes
- * them. So it first lists them in parts, without locks. Any process then applies one part after the
- * other. A part is `counted` by a dry run or else `listed`, and then `started` with its operation.
+ * Splits large operations into parts. A manual retry of dead letters, or a request to retry waiting
+ * events now, may concern a million pending records, and checkpoints have to wait while these are
+ * changed. So the operation first lists the rows in `operation_parts`, without locking them. Any
+ * process can then apply one part after another. A part begins as `counted` if a dry run has listed
+ * it, and otherwise as `listed`. It becomes `started` when its operation starts.
  */
 import type { DataSource, EntityManager } from 'typeorm';
 
@@ -10,29 +12,39 @@ import { stepOperations, type NewOperation } from '#kits/subscriptions/persisten
 import { mayHaveRows } from '#lib/database/row-probe.js';
 import { FOLLOW_INDEXES } from './plans.js';
 
-/** The pending records in one part. */
+/** The number of pending records in one part. */
 const PART_ROWS = 1_000;
 const LISTED_AT_ONCE = 5_000;
-/** Owners read all requested retries at each poll, so a part waits while its operation has so many. */
+/**
+ * An operation's next part waits while it has this many rows in `requested_retries`, because
+ * partition owners read all those rows at each poll.
+ */
 const MOST_REQUESTED = 5_000;
 
 const OWN = `subscription_uid = $1 AND operation_id = $2`;
 
-/** Changes the rows of `LISTED`. @param part the parameters $1 to $4 @returns how many it changed */
+/**
+ * Applies an operation to the pending records of one part, which `LISTED` selects.
+ * @param part the SQL parameters $1 to $4
+ * @returns how many rows it changed
+ */
 export type ApplyPart = (
   manager: EntityManager,
   part: [subscriptionUid: string, operationId: string, ids: string, versions: string],
 ) => Promise<number>;
 
-/** SQL: the rows `e` of a part, with their `version`. The OFFSET keeps each a lookup by its id. */
+/**
+ * SQL: the pending records `e` of a part, each with the `version` that it had when it was listed.
+ * The OFFSET forces a lookup by id for each.
+ */
 export const LISTED = `unnest($3::bigint[], $4::timestamptz[]) AS listed (row_id, version),
   LATERAL (SELECT * FROM pending_records WHERE id = row_id OFFSET 0) AS e`;
 
 /**
- * Stores the parts of an operation, unless it has some or has started.
- * @param sql ends with a WHERE clause, and selects each row's
- *   `id`, `partition` and `offset`, and as `version` a time that a change replaces
- * @param parameters begin with the subscription's uid
+ * Lists and stores the parts of an operation, unless it already has parts or has started.
+ * @param sql must end with a WHERE clause, and select each row's `id`, `partition` and `offset`,
+ *   and as `version` a timestamp that changes when the row changes
+ * @param parameters must begin with the subscription's uid
  */
 export function listParts(
   dataSource: DataSource,
@@ -67,7 +79,9 @@ export function listParts(
   });
 }
 
-/** SQL: stores the parts of one page. The RIGHT JOIN gives an empty list its part too. */
+/**
+ * SQL: stores the parts for one page of rows. The RIGHT JOIN stores a part even if there are none.
+ */
 const listing = (sql: string, parameter: (at: number) => string): string => `
   WITH page AS (
     SELECT *, ${parameter(3)} + (row_number() OVER () - 1) / ${PART_ROWS} AS number FROM (
@@ -80,7 +94,7 @@ const listing = (sql: string, parameter: (at: number) => string): string => `
     FROM page RIGHT JOIN (SELECT) AS one ON true GROUP BY number)
   SELECT count(*)::int AS rows, to_json(max(ARRAY[number + 1, partition, "offset"])) AS next FROM page`;
 
-/** How many rows an operation's parts list; null: it has no parts. */
+/** Counts the rows that an operation's parts list. Returns null if it has no parts. */
 export async function listedRows(
   manager: EntityManager,
   { id, subscriptionUid }: NewOperation,
@@ -92,7 +106,10 @@ export async function listedRows(
   return rows;
 }
 
-/** Applies the first part, and releases the others to `applyNextPart`. @returns the total */
+/**
+ * Applies an operation's first part, and makes the others available to `applyNextPart`.
+ * @returns the operation's total: the listed rows, minus those that the first part left out
+ */
 export async function startParts(
   manager: EntityManager,
   operation: NewOperation,
@@ -104,7 +121,7 @@ export async function startParts(
   return total === null ? 0 : total - (await applyPart(manager, [...name, 0], apply));
 }
 
-/** @returns how many of its rows have changed since they were listed, and are left out */
+/** @returns how many of the part's rows were left out, because they changed after being listed */
 async function applyPart(
   manager: EntityManager,
   name: [subscriptionUid: string, operationId: string, number: number],
@@ -118,10 +135,14 @@ async function applyPart(
   return part.rows - (await apply(manager, [name[0], name[1], part.ids, part.versions]));
 }
 
-/** `waiting`: parts remain, but none can be applied now. */
+/**
+ * The result of `applyNextPart`. `waiting` means that parts remain, but none can be applied now.
+ */
 export type PartOutcome = 'applied' | 'waiting' | 'none';
 
-/** Continues the operation of this type that has applied the fewest parts. */
+/**
+ * Applies one part of an operation of this type, preferring the one that has applied the fewest.
+ */
 export async function applyNextPart(
   dataSource: DataSource,
   type: NewOperation['type'],

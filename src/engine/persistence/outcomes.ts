@@ -1,4 +1,8 @@
-/** Stores the outcomes of queues together with their causes. The module `queues` publishes them. */
+/**
+ * An outcome is an event for a queue's `outcomeTopic` that says how a job has ended. This file
+ * stores outcomes in the same transaction as the change that they report. The module `queues`
+ * publishes them.
+ */
 import type { EntityManager } from 'typeorm';
 
 import type { StatusAddress } from '#kafka/contracts/status-requests.js';
@@ -8,7 +12,10 @@ import type { OutcomeWrite, PartitionCheckpoint, StoredSeek } from '../core/chec
 import { rowsOfArrays, type Statement } from './floors.js';
 
 const ROW_CHARACTERS = 128 * 1024;
-/** A foreign producer's tenant may be too long for the index of `failure_bytes`. */
+/**
+ * A producer that writes directly to Kafka may set a tenant that is too long for the index of
+ * `failure_bytes`.
+ */
 const TENANT_CHARACTERS = 600;
 
 /** All lines share one binary parameter, because an array would escape each quote. */
@@ -41,7 +48,10 @@ function partsOf(outcomes: readonly OutcomeWrite[]): OutcomeWrite[][] {
   return parts;
 }
 
-/** The outcomes as statements for `storeFloors`. A repeated checkpoint stores none twice. */
+/**
+ * Returns statements that store the outcomes in the same round trip as `storeFloors`. A repeated
+ * checkpoint stores no outcome twice.
+ */
 export function outcomesWithFloors(checkpoints: readonly PartitionCheckpoint[]): Statement[] {
   if (!checkpoints.some(({ outcomes }) => outcomes?.length)) return [];
   let end = 1;
@@ -69,7 +79,11 @@ export const addRanges = (ranges: string): string => `
     'id', concat_ws('-', subscription_uid, reason, partition, id), 'at', floor(extract(epoch FROM at) * 1000),
     'reason', reason, 'fromOffset', from_offset, 'toOffset', to_offset) FROM ${ranges}`;
 
-/** A seek ends the leases of cancelled messages. The new lane ends those of a redrive itself. */
+/**
+ * SQL: stores outcomes for cancelled jobs that are still leased, because a seek ends their leases.
+ * It leaves out manual retries and resends, which survive the seek and are ended by the rebuilt
+ * lane.
+ */
 const ADD_CANCELLED = `
   INSERT INTO outcomes (subscription_uid, partition, tenant, lines)
   SELECT subscription_uid, partition,
@@ -81,8 +95,8 @@ const ADD_CANCELLED = `
     AND state = 'retry' AND taken AND operation_id IS NULL AND lease ->> 'cancelled' = 'true'`;
 
 /**
- * Announces a seek or a purge, before its rows end. Its range begins at 0, because it also ends
- * delays of any age.
+ * Stores the outcomes for a seek or a purge. Call it before the lane's pending records are deleted.
+ * The reported range begins at offset 0, because a seek also ends delayed jobs of any age.
  */
 export async function announceSeek(
   manager: EntityManager,
@@ -97,7 +111,10 @@ export async function announceSeek(
   await manager.query(addRanges(range), [subscriptionUid, partition, number, offset, operationIds]);
 }
 
-/** It searches only the start of a long backlog. The rest, `*`, may have any message's outcome. */
+/**
+ * SQL: the jobs whose outcomes are not published yet, as "uid partition offset". It searches only
+ * the start of a long backlog. "uid *" stands for the rest, which may contain any job's outcome.
+ */
 const UNSENT = `
   SELECT DISTINCT concat_ws(' ', uid, CASE WHEN searched THEN partition || ' ' || found[1] ELSE '*' END) AS key
   FROM unnest($1::uuid[]) AS uid, LATERAL (

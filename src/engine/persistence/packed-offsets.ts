@@ -1,10 +1,11 @@
 /**
- * The format of `lanes.unsettled`. When tenants take turns, it lists thousands of offsets, and each
- * ack writes it. So a negative entry is a bitmap of the offsets after the entry before it: bit 0
- * is the next offset. `{7,-5,90}` means 7, 8, 10 and 90.
+ * The compact format of `lanes.unsettled`. When a lane serves its tenants round-robin, events
+ * finish far out of order. The column then lists thousands of offsets, and each ack rewrites it. To
+ * save space, a negative entry is a bitmap of the offsets that follow the previous entry, where bit
+ * 0 is the next offset. `{7,-5,90}` means 7, 8, 10 and 90.
  */
 
-/** A number holds this many bits exactly. */
+/** The bits in one bitmap, few enough for a JavaScript number to hold exactly. */
 const BITS = 52;
 const VALUE_OF_BIT = Array.from({ length: BITS }, (_, bit) => 2 ** bit);
 

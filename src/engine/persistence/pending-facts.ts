@@ -7,7 +7,9 @@ import { unpackOverflow } from './lanes.js';
 import { unpackOffsets } from './packed-offsets.js';
 import { countOf } from './pending-totals.js';
 
-/** It is one statement, so that no event counts both in the log and as a row. */
+/**
+ * A single statement, so that no event counts both as unread in the log and as a pending record.
+ */
 const PENDING_FACTS = `
   SELECT (SELECT count(*) FILTER (WHERE topic = asked.topic)::int FROM pending_records
       WHERE subscription_uid = asked.uid AND ${WAITS_IN_MEMORY}) AS waiting,
@@ -26,7 +28,10 @@ const PENDING_FACTS = `
 
 interface PackedLane extends Omit<LaneFacts, 'leftInLog'> {
   readonly partition: number;
-  /** A requested seek will discard what the lane has read, and end most of its rows. */
+  /**
+   * Whether a seek is requested. It will discard what the lane has read, and end most of its
+   * pending records.
+   */
   readonly isSought: boolean;
   readonly overflow: string | null;
 }
@@ -46,7 +51,9 @@ const unpacked = ({
   leftInLog: overflow === null || isSought ? [] : unpackOverflow(overflow).all,
 });
 
-/** Reads the rows and lanes from which the kit counts undelivered events. */
+/**
+ * Reads the pending records and lanes from which the subscription kit counts undelivered events.
+ */
 export const pendingFacts: NonNullable<KindTables['pending']> = async (manager, subscriptions) => {
   const found = await manager.query<{ waiting: number; delayed: number; lanes: PackedLane[] }[]>(
     PENDING_FACTS,

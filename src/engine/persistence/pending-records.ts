@@ -1,4 +1,8 @@
-/** Reads, takes and ends pending records. `pending-writes.ts` stores them. */
+/**
+ * Reads, claims and ends pending records: the rows for events that fail or take long.
+ * `pending-writes.ts` stores them. A manual retry or resend has the state `redrive`, and is "taken"
+ * once the partition's owner has claimed it to load it into memory.
+ */
 import type { DataSource, EntityManager } from 'typeorm';
 
 import {
@@ -32,8 +36,9 @@ import {
 import { filter, lanesAt, pendingAt, topicIdOf } from './plans.js';
 
 /**
- * Condition of every change that an owner makes to rows `e`. The owner does not know a `redrive`
- * row that it has not taken, so its change is about the row's former state.
+ * The condition for every change that an owner makes to pending records `e`. It excludes `redrive`
+ * rows that are not taken yet. The owner does not know about those, so its change refers to the
+ * row's former state and would overwrite the manual retry.
  */
 export const NOT_TO_BE_TAKEN = `(e.state <> 'redrive' OR e.taken)`;
 
@@ -50,9 +55,10 @@ const fromFloor = (state: string): string => `(
 
 /**
  * Returns the pending records that a new owner needs: those that belong in memory, and those whose
- * events it will read again, from the floor or from their lane's offset on. A redriven row that
- * waits for room still shows as `dead`, or it would overtake lower offsets. The others count as taken.
- * The caller's lock on the floors keeps redrives out meanwhile.
+ * events it will read again, from the floor or from their lane's offset on. A manual retry that
+ * waits for free capacity is returned as `dead`, because it would otherwise overtake manual retries
+ * with lower offsets. The other `redrive` rows are marked as taken. The caller's lock on the floors
+ * keeps new manual retries out meanwhile.
  */
 export async function takePending(
   manager: EntityManager,
@@ -90,7 +96,10 @@ export async function takePending(
   return found.sort((one, other) => one.offset - other.offset);
 }
 
-/** SQL: marks rows `e` as taken. It skips those that a deletion has locked. @param ids an array */
+/**
+ * SQL: marks pending records `e` as taken. It skips those that a deletion has locked.
+ * @param ids an SQL expression for an array of row ids
+ */
 export const taking = (ids: string): string => `
   UPDATE pending_records e SET taken = true WHERE id = ANY (ARRAY(
     SELECT id FROM pending_records WHERE id = ANY (${ids}) FOR UPDATE SKIP LOCKED))`;
@@ -101,7 +110,7 @@ const REQUESTS = [
   'seeks',
 ];
 
-/** Whether any redriven pending record waits to be taken, or any retry or seek is requested. */
+/** Whether any manual retry waits to be taken, or a user has requested any retry or seek. */
 export async function hasRequests(source: DataSource): Promise<boolean> {
   const possible = await Promise.all(REQUESTS.map((rows) => mayHaveRows(source, rows)));
   if (!possible.includes(true)) return false;
@@ -134,15 +143,16 @@ export interface OwnedPartition extends PartitionName {
 const UNTAKEN = `pending_records WHERE topic = p.topic AND partition = p.partition
   AND state = 'redrive' AND NOT taken`;
 
-/** How many `redrive` rows a lane takes now, besides those without a due time. */
+/** How many `redrive` rows a lane may take now. Those without a due time are always taken too. */
 interface Portion extends OwnedPartition {
   readonly subscriptionUid: string;
   readonly rows: number;
 }
 
 /**
- * Divides each subscription's room among its lanes that have rows to take. The index leads from one
- * lane to the next. A lane that is about to seek gets no portion, because the seek changes those rows.
+ * Divides each subscription's free capacity for manual retries among its lanes that have some
+ * waiting. The query skips through the index from one lane to the next. A lane that is about to
+ * seek gets no portion, because the seek changes those rows.
  */
 export async function portionsOf(
   dataSource: DataSource,
@@ -168,9 +178,9 @@ export async function portionsOf(
 const OF_PORTION = `SELECT id FROM ${UNTAKEN} AND subscription_uid = p.uid`;
 
 /**
- * Takes rows that became `redrive`, in the order of offsets. A former owner gets none: the epoch row
- * is locked against acquisitions.
- * @param again the partitions whose rows are returned although they were taken before
+ * Marks `redrive` rows as taken and returns them, in the order of their offsets. A former owner
+ * gets none: the statement checks the owner epoch, and locks it against new acquisitions.
+ * @param again the partitions whose `redrive` rows are returned even if they were taken before
  */
 export async function takeManualRetries(
   manager: EntityManager,
@@ -197,7 +207,7 @@ export async function takeManualRetries(
   return rows.map(pendingRecordOf);
 }
 
-/** The columns of a row that describe its retry pause. */
+/** The columns of a pending record that describe its backoff. */
 export interface BackoffColumns {
   readonly waits_since: Date | null;
   readonly not_before: Date | null;
@@ -212,7 +222,7 @@ export type PendingRow = Omit<PendingRecord, 'due' | 'backoff' | 'tenant'> &
     readonly tenant: Buffer | null;
   };
 
-/** The retry pause of a row; null: the row contains none. */
+/** Returns the backoff that a row stores, or null if it has none. */
 export const storedBackoffOf = ({ waits_since, not_before }: BackoffColumns): Backoff | null =>
   waits_since && { since: waits_since.getTime(), notBefore: not_before?.getTime() ?? null };
 
@@ -243,15 +253,20 @@ export const pendingRecordOf = ({
 export const storedTenant = ({ tenant }: Pick<PendingWrite, 'tenant'>): Buffer | null =>
   tenant === undefined ? null : Buffer.from(tenant);
 
-/** SQL: the sum of the pauses of a row's lane. */
+/**
+ * SQL: the total milliseconds by which subscription pauses have postponed retries in a row's lane.
+ */
 export const pausedMsOfLane = (row: string): string =>
   `(SELECT paused_ms FROM ${lanesAt(row)} AS l WHERE l.topic = ${row}.topic)`;
 
-/** SQL: the milliseconds by which pauses have postponed the `delayed` row `e` since it was written. */
+/**
+ * SQL: the milliseconds by which pauses of the subscription have postponed the `delayed` row `e`
+ * since it was written. That is the lane's total now, minus the total that the row stored then.
+ */
 export const POSTPONED_MS = `CASE WHEN e.state = 'delayed' AND e.paused_ms IS NOT NULL
   THEN greatest(${pausedMsOfLane('e')} - e.paused_ms, 0) ELSE 0 END`;
 
-/** SQL: a time of the row `e`, after `POSTPONED_MS`. */
+/** SQL: a time column of the row `e`, with `POSTPONED_MS` added. */
 export const postponed = (column: 'due' | 'waits_since' | 'not_before'): string =>
   `(e.${column} + ${POSTPONED_MS} * interval '1 millisecond')`;
 
@@ -265,13 +280,16 @@ export const firstRowsOfKey = (limit: string): string => `
   (${ROWS_OF_KEY} AND NOT blocked ORDER BY "offset" LIMIT 1)
   UNION ALL (${ROWS_OF_KEY} AND blocked ORDER BY "offset" LIMIT ${limit})`;
 
-/** SQL: the `delayed` row that a blocked row waits for. There is none if an event in memory is first. */
+/**
+ * SQL: the `delayed` row that a blocked row waits for, which is the first of its key. There is none
+ * if the key's first event is in memory.
+ */
 export const firstOfKey = (row: string): string => `
   SELECT first.* FROM (
     SELECT ${row}.subscription_uid AS uid, ${row}.topic, ${row}.partition, ${row}.order_key
     WHERE ${row}.blocked) AS k, LATERAL (${ROWS_OF_KEY} AND NOT blocked LIMIT 1) AS first`;
 
-/** Reduces a row to the information that its event is settled. */
+/** A SET clause that strips a pending record down to a marker that its event is settled. */
 export const SETTLED = `state = 'done', order_key = NULL, due = NULL, waits_since = NULL,
   lease = NULL, not_before = NULL, record_key = NULL, record_value = NULL, record_headers = NULL,
   record_timestamp = NULL, summary = NULL, error = NULL, move_error = NULL,
@@ -285,7 +303,11 @@ const NAMED = `WHERE id = ANY (ARRAY(
     AS n (subscription_uid, topic_id, partition, "offset"), LATERAL ${pendingAt('n')} AS e))
   AND ${NOT_TO_BE_TAKEN}`;
 
-/** Deletes covered pending records and marks the others as settled. Missing ones are ignored. */
+/**
+ * Ends the pending records of finished events. It deletes those that the checkpoint calls
+ * `covered`, and keeps the others as `done`, so that a new owner skips their events. Missing rows
+ * are ignored.
+ */
 export async function endPending(
   manager: EntityManager,
   checkpoints: readonly PartitionCheckpoint[],
@@ -302,8 +324,10 @@ export async function endPending(
 }
 
 /**
- * A success cancels its event's exception in the offset history, for example after a resend. The
- * SELECT sees the rows from before the change. A `done` one may stand for a removed dead letter.
+ * Runs `change`, and records a success for each ended event that the offset history lists as
+ * something else, such as a skipped event that has now been resent. The SELECT sees the rows as
+ * they were before the change. It ignores those that were already `done`, because such a row may
+ * stand for a removed dead letter.
  */
 async function endRows(
   manager: EntityManager,
@@ -327,7 +351,10 @@ async function endRows(
 const parametersOf = (ends: readonly PartitionEnd[]): unknown[] =>
   columnsOf(ends, 'subscriptionUid', 'topicId', 'partition', 'offset');
 
-/** Postpones retries after a pause. `delayed` ones may be millions: see `POSTPONED_MS`. */
+/**
+ * Postpones retries by the time for which their subscription was paused. There may be millions of
+ * `delayed` rows, so these are not updated. Only their lane's total is: see `POSTPONED_MS`.
+ */
 export async function shiftRetries(
   manager: EntityManager,
   checkpoints: readonly PartitionCheckpoint[],
@@ -356,7 +383,7 @@ export async function shiftRetries(
   );
 }
 
-/** Records from an offset on that the log has lost, and their new topic id. */
+/** The records from an offset on that the log has lost. `as` is the new topic id for their rows. */
 interface LostRecords extends PartitionName {
   readonly topicId: string;
   readonly fromOffset: number;
@@ -364,8 +391,8 @@ interface LostRecords extends PartitionName {
 }
 
 /**
- * Moves the pending records and requested retries of lost records to another topic id, in all
- * partitions.
+ * After a log has lost records, moves their pending records and requested retries to another topic
+ * id, so that they do not collide with the new events that get the same offsets.
  */
 export async function retireLost(
   manager: EntityManager,

@@ -1,4 +1,8 @@
-/** Reads and folds the totals that the triggers of `pending_records` append (ADR 270). */
+/**
+ * Running totals of pending records (ADR 270). Triggers on `pending_records` append each change to
+ * `pending_counts` and `failure_bytes`. This file reads the totals, and folds the appended changes
+ * into sums.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import type { DataSource, EntityManager } from 'typeorm';
 
@@ -8,16 +12,17 @@ import { mayHaveRows } from '#lib/database/row-probe.js';
 import type { FailureShare, FailureShares, FailureUse } from '../core/failure-shares.js';
 
 /**
- * The classes of rows that no owner has in memory. A `redriven` one waits for room. Three have the
- * state `delayed`: a `retry` has failed, a `parked` row waits for its key, and a `delayed` one for
- * its first due time.
+ * The classes of pending records that no owner has in memory. A `redriven` row is a manual retry
+ * that waits for free capacity. The last three classes all have the state `delayed`: a `retry` has
+ * failed, a `parked` row waits for an earlier event of its key, and a `delayed` row waits for its
+ * first due time.
  */
 export type PendingClass = 'dead' | 'redriven' | 'retry' | 'parked' | 'delayed';
 
-/** SQL: the class of a pending record, as the index `pending_records_only_in_log` has it. */
+/** SQL: the class of a pending record. It must match the index `pending_records_only_in_log`. */
 export const CLASS = `pending_class(state, attempts > 0 OR error IS NOT NULL, blocked, due - updated_at)`;
 
-/** SQL: an aggregate over `pending_counts`. */
+/** SQL: an aggregate over `pending_counts` that gives the number of rows in these classes. */
 export const countOf = (...classes: PendingClass[]): string =>
   `coalesce(sum(amount) FILTER (WHERE class IN ('${classes.join("', '")}')), 0)::int`;
 
@@ -26,7 +31,10 @@ const KEYS = {
   failure_bytes: 'subscription_uid, tenant',
 };
 
-/** A sum of 0 becomes a change again, so the next fold deletes it. */
+/**
+ * SQL: folds a table's appended changes into their sums. A sum that reaches 0 is marked as a change
+ * again, so that the next fold deletes it.
+ */
 const folding = (table: string, key: string): string => `
   WITH changes AS (DELETE FROM ${table} WHERE is_sum IS NULL RETURNING *)
   INSERT INTO ${table} AS t SELECT ${key}, sum(amount), true FROM changes
@@ -34,7 +42,10 @@ const folding = (table: string, key: string): string => `
   ON CONFLICT (${key}, is_sum) DO UPDATE
   SET amount = t.amount + excluded.amount, is_sum = nullif(t.amount + excluded.amount <> 0, false)`;
 
-/** The totals of pending records, and the shares that follow from them. */
+/**
+ * The totals of pending records. Also stores the `FailureShares` that follow from them, which say
+ * whose failures are filling their share of the storage.
+ */
 export class PendingTotals {
   constructor(private readonly dataSource: DataSource) {}
 
@@ -51,7 +62,10 @@ export class PendingTotals {
     return mayHave ? bytesOf(this.dataSource.manager) : 0;
   }
 
-  /** The shares that stop events. */
+  /**
+   * The subscriptions that get no new events, for all or some tenants, because their failures have
+   * filled their share of the storage.
+   */
   async fullShares(): Promise<FailureShares> {
     const rows = `failure_shares WHERE level <> 'low'`;
     const mayHave = await mayHaveRows(this.dataSource, rows);
@@ -59,9 +73,10 @@ export class PendingTotals {
   }
 
   /**
-   * Adds the changes to their sums, and stores the shares anew. No other code locks these rows.
-   * @param quietBytes below this total, there are no shares
-   * @returns the new and changed shares; undefined: another process is folding
+   * Adds the appended changes to their sums, and recomputes the failure shares. No other code locks
+   * these rows.
+   * @param quietBytes while all failures together take fewer bytes, nobody counts as using a share
+   * @returns the new and changed shares, or undefined if another process is folding right now
    */
   fold(
     quietBytes: number,

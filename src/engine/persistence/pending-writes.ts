@@ -1,4 +1,4 @@
-/** Stores the pending records of checkpoints. */
+/** Writes the pending records of checkpoints: the rows for events that fail or take long. */
 import type { EntityManager } from 'typeorm';
 
 import { OF_KNOWN_SUBSCRIPTION } from '#kits/subscriptions/persistence/deleted-subscriptions.js';
@@ -22,7 +22,7 @@ interface Column {
   readonly parameterOf: (writes: readonly PartitionWrite[]) => unknown;
   /** SQL that converts an item, if Postgres does not do that by itself. */
   readonly convert?: (item: string) => string;
-  /** A write replaces the value in an existing row, unless this field limits that. */
+  /** When a write replaces the value in an existing row. By default, it always does. */
   readonly change?: 'never' | 'if given';
 }
 
@@ -59,7 +59,7 @@ const cast = (type: string, sent: Column): Column => ({
 const fixed = (of: Column): Column => ({ ...of, change: 'never' });
 const ifGiven = (of: Column): Column => ({ ...of, change: 'if given' });
 
-/** The columns that a write gives, except those of its record. */
+/** The columns whose values come from a `PendingWrite`, except those for the Kafka record. */
 const GIVEN: Readonly<Record<string, Column>> = {
   topic: fixed(text((write) => write.topic)),
   partition: fixed(
@@ -99,7 +99,10 @@ const GIVEN: Readonly<Record<string, Column>> = {
 };
 const given = Object.entries(GIVEN);
 
-/** The columns of the record, from the first six parameters. A write without one keeps the stored one. */
+/**
+ * The columns for the Kafka record, filled from the first six parameters. A write without a record
+ * keeps the stored one.
+ */
 const RECORD = {
   record_key: 'record_key',
   record_headers: 'record_headers',
@@ -108,15 +111,19 @@ const RECORD = {
 };
 
 /**
- * A new row that comes with its failure group skips the trigger `group_new_failure`, which would take
- * a fifth of the insert. The rule must match that of the trigger, which regroups changed rows.
+ * SQL: a row's failure group. A new row that already has its group skips the trigger
+ * `group_new_failure`, which would take a fifth of the insert's time. This expression must match
+ * the trigger's, which still regroups rows that change.
  */
 const FAILURE_GROUP = `left(encode(sha256(convert_to(
   concat(cause, readable(summary) ->> 'type'), 'UTF8')), 'hex'), 16)`;
 const ifFailed = (value: string): string =>
   `CASE WHEN cause IS NOT NULL AND summary IS NOT NULL THEN ${value} END`;
 
-/** The columns that follow from others. A lane that gets its row in the same statement had no pause. */
+/**
+ * The columns that are computed from others. `paused_ms` falls back to 0 for a lane whose own row
+ * is created by the same statement, because no pause has been added to that lane yet.
+ */
 const DERIVED = {
   blocked: 'key_slot IS NOT NULL',
   paused_ms: `CASE WHEN state = 'delayed' AND waits_since IS NOT NULL
@@ -183,9 +190,9 @@ function writesOf(checkpoints: readonly PartitionCheckpoint[]): readonly Partiti
 }
 
 /**
- * Stores the pending records of all partitions together. A missing record, summary or error leaves
- * the stored one unchanged. So does a `redrive` row that its owner has not taken: the owner does
- * not know of the redrive yet.
+ * Stores the pending records of all partitions together. If a write has no record, summary or
+ * error, the stored one is kept. A `redrive` row that the partition's owner has not loaded yet is
+ * not changed at all, because the owner made its write without knowing of the manual retry.
  */
 export async function storePending(
   manager: EntityManager,
@@ -198,13 +205,17 @@ export async function storePending(
   }
 }
 
-/** `storePending` as statements for `storeFloors`; undefined: the rows need statements of their own. */
+/**
+ * Like `storePending`, but returns statements that `storeFloors` runs in the same round trip.
+ * Returns undefined if the rows need separate statements.
+ */
 export function pendingWithFloors(
   checkpoints: readonly PartitionCheckpoint[],
 ): Statement[] | undefined {
   if (checkpoints.every(({ writes }) => writes.length === 0)) return [];
   const [writes = [], more] = statementParts(writesOf(checkpoints));
-  // Such rows also need `notingDeadLetters`, `endRequestedRetries` or `unblockFirstRows`.
+  // Dead letters also need `notingDeadLetters` and `endRequestedRetries`, and rows with a key hash
+  // need `unblockFirstRows`.
   if (more || writes.some(({ state, keyHash }) => state === 'dead' || keyHash !== undefined))
     return undefined;
   return [{ name: 'pending', sql: STORE_IF_OWNED, parameters: parametersOf(writes) }];

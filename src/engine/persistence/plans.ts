@@ -1,11 +1,13 @@
 /**
- * Keeps the plans of statements independent of statistics (ADR 288). The engine's tables grow from
- * empty to large in seconds. Postgres then expects one row from almost every index, and takes any.
+ * Helpers that keep query plans independent of statistics (ADR 288). The engine's tables grow from
+ * empty to large in seconds. Until they are analyzed, Postgres expects one row from almost every
+ * index, and may choose any of them.
  */
 
 /**
- * Settings for the engine's sessions. A prepared statement would keep the table scan that was best
- * for an empty table. Before Postgres 18, a scan that cannot be avoided would now start the JIT.
+ * Settings for the engine's database sessions. Sequential scans are off, because a prepared
+ * statement would keep the scan that was best while the table was empty. JIT is off too, because
+ * before Postgres 18 the inflated cost of an unavoidable scan would trigger it.
  */
 export const AVOID_TABLE_SCANS = { enable_seqscan: 'off', jit: 'off' };
 
@@ -15,14 +17,14 @@ export const AVOID_TABLE_SCANS = { enable_seqscan: 'off', jit: 'off' };
  */
 export const FOLLOW_INDEXES = `SET LOCAL enable_bitmapscan = off; SET LOCAL enable_sort = off`;
 
-/** SQL: a condition that Postgres tests on the rows it has found, so that it suggests no index. */
+/** SQL: wraps a condition so that Postgres only filters by it, and never picks an index for it. */
 export const filter = (condition: string): string => `(${condition}) IS TRUE`;
 
 /**
- * SQL: a subquery for the rows of a table that have the same key as the row `of`. The OFFSET keeps
- * it one lookup for each such row, and hides all other conditions from it. The last column is a range
- * with an order, so that any other index would need a sort.
- * @param key the first columns of an index
+ * SQL: a subquery for the rows of a table that have the same key as the outer row `of`. The OFFSET
+ * forces one lookup per outer row, and keeps Postgres from pushing other conditions into it. The
+ * last column is written as a range with an ORDER BY, so that any other index would need a sort.
+ * @param key the first columns of the index to use
  */
 function lookUp(table: string, key: readonly string[], of: string): string {
   const equal = key.slice(0, -1).map((column) => `found.${column} = ${of}.${column}`);
@@ -37,10 +39,10 @@ const EVENT = ['subscription_uid', 'topic_id', 'partition', '"offset"'];
 /** `lookUp` of an event's pending record. */
 export const pendingAt = (of: string): string => lookUp('pending_records', EVENT, of);
 
-/** `lookUp` of a subscription's lanes in the partitions with one number. Test their topic outside. */
+/** `lookUp` of a subscription's lanes by partition number. The caller must check the topic. */
 export const lanesAt = (of: string): string =>
   lookUp('lanes', ['subscription_uid', 'partition'], of);
 
-/** SQL: the topic id of the floor in the partition of the row `of`. */
+/** SQL: the topic id that `partition_floors` has for the partition of the row `of`. */
 export const topicIdOf = (of: string): string =>
   `(SELECT topic_id FROM ${lookUp('partition_floors', ['topic', 'partition'], of)} AS f)`;

@@ -5,11 +5,14 @@ import type { DeliveryStats } from '#model/deliveries/delivery-stats.js';
 import { IS_SENDING, stateIn, WAITS_IN_MEMORY } from '../core/stored-states.js';
 import { countOf } from './pending-totals.js';
 
-/** Counts the pending records of subscriptions. */
+/** Counts subscriptions' pending records: the rows stored for events that fail or take long. */
 export class ProgressQueries {
   constructor(private readonly dataSource: DataSource) {}
 
-  /** The numbers of a queue's running leases with rows, one for each partition, descending. */
+  /**
+   * Counts a queue's running leases that have a pending record. Returns one count for each
+   * partition that has any, the largest first.
+   */
   async leases(subscriptionUid: string, now: Date): Promise<readonly number[]> {
     const rows = await this.dataSource.query<{ count: number }[]>(
       `SELECT count(*)::int FROM pending_records
@@ -21,9 +24,9 @@ export class ProgressQueries {
   }
 
   /**
-   * By partition: the lowest offset that has a row and has not ended. And whether a seek waits.
-   * Events that somebody has asked for again do not count, because they may be of any age.
-   * `requested` is their number.
+   * Returns the lowest offset of an unfinished pending record in each partition, and whether a seek
+   * is waiting to be carried out. Resent and manually retried events are left out of these offsets,
+   * because they may be of any age. `requested` is the number of those events.
    */
   async lowestPending(subscriptionUid: string, topicId: string) {
     const [found] = await this.dataSource.query<
@@ -42,7 +45,10 @@ export class ProgressQueries {
     return found;
   }
 
-  /** The rows of a webhook that are in three public states. The others are `waiting` or `dead`. */
+  /**
+   * Counts a webhook's pending records that users see as `running`, `retrying` or `delayed`. Users
+   * see the remaining ones as `waiting` or `dead`.
+   */
   async states(subscriptionUid: string) {
     const [counts] = await this.dataSource.query<
       [Pick<DeliveryStats, 'running' | 'retrying' | 'delayed'>]
@@ -60,7 +66,7 @@ export class ProgressQueries {
     return counts;
   }
 
-  /** The number of the subscription's rows by state. Redriven ones count as retrying. */
+  /** Counts the subscription's pending records by state. Manual retries count as retrying. */
   async pending(subscriptionUid: string): Promise<PendingCounts> {
     const [counts] = await this.dataSource.query<[PendingCounts]>(
       `SELECT loaded.retrying + stored.retrying AS retrying, loaded.parked + stored.parked AS parked,

@@ -8,7 +8,10 @@ import { GroupCommit } from '#lib/async/group-commit.js';
 import { columnsOf } from '#lib/database/columns-of.js';
 import type { RateBuckets, TokenGrant, TokenRequest } from '../runtime/shared-rate.js';
 
-/** All processes lock the rows in the same order. Only the clock of Postgres fills a bucket. */
+/**
+ * SQL: refills token buckets and takes tokens from them. All processes lock the rows in the same
+ * order. Refills use only the clock of Postgres, so the processes' clocks do not matter.
+ */
 const TAKE = `
   WITH w AS (
     SELECT * FROM unnest($1::uuid[], $2::float8[], $3::float8[], $4::int[])
@@ -25,7 +28,10 @@ const TAKE = `
     WHERE w.subscription_uid = b.subscription_uid)
   RETURNING subscription_uid AS uid, granted, tokens AS "left"`;
 
-/** The token buckets of subscriptions with several owners. Concurrent calls share a statement. */
+/**
+ * The rate limit's token buckets for subscriptions whose partitions are owned by several processes.
+ * Concurrent calls share one statement.
+ */
 export class RateBucketStore implements RateBuckets {
   private readonly statements = new GroupCommit((requests: readonly TokenRequest[]) =>
     this.dataSource.query<(TokenGrant & { uid: string })[]>(

@@ -51,7 +51,10 @@ export async function retryOperations(
   return rows.map(({ id }) => id);
 }
 
-/** The retries that these operations request in these partitions. A search finds the `delayed` ones. */
+/**
+ * The retries that these operations request in these partitions. It leaves out those of `delayed`
+ * rows, which `DelayedStore.dueUntil` finds.
+ */
 export async function requestedRetries(
   manager: EntityManager,
   operationIds: readonly string[],
@@ -71,13 +74,13 @@ export async function requestedRetries(
 
 /** The end of a requested retry. */
 interface RetryEnd extends PendingName {
-  /** The request of a lane needs it, because that has no topic id. */
+  /** Needed to match a request for a whole lane (`OF_LANE`), because that has no topic id. */
   readonly topic?: string;
   readonly partition: number;
   readonly delivered: boolean;
-  /** Null: any operation. */
+  /** The operation whose request ends, or null for any operation. */
   readonly operationId: string | null;
-  /** The offset of the event that has superseded it, if the owner did not know of the request. */
+  /** The offset of the event that superseded this one, if the owner did not know of the request. */
   readonly successor?: number | undefined;
 }
 
@@ -109,10 +112,10 @@ function endsOf({
 }
 
 /**
- * Ends the requested retries of events that are settled or that a retry did not deliver. A retry
- * that is requested while its event's end is being stored ends too, or passes to the successor of
- * a unique job.
- * @returns the progress that their operations made
+ * Ends the requested retries of events that are settled, or whose requested attempt has failed. A
+ * retry that was requested while the event's end was being stored ends too. If the event was a
+ * unique job that a duplicate has superseded, the request moves to that duplicate instead.
+ * @returns the progress that the requests' operations made
  */
 export function endRequestedRetries(
   manager: EntityManager,
@@ -178,7 +181,10 @@ type MovingRetry = Omit<PendingName, 'offset'> & {
   readonly successor: string | null;
 };
 
-/** @returns false if the successor is no waiting unique job, or has a request of its own */
+/**
+ * Moves a requested retry to the job that has superseded its event.
+ * @returns false if that successor is not a waiting unique job, or already has its own request
+ */
 async function passToSuccessor(manager: EntityManager, retry: MovingRetry): Promise<boolean> {
   const successor = `(SELECT e.* FROM (VALUES ($1::uuid, $3, $4::int, $5::bigint))
     AS n (subscription_uid, topic_id, partition, "offset"), LATERAL ${pendingAt('n')} AS e
@@ -204,20 +210,26 @@ export function stepsOf(rows: readonly EndedRetry[]): readonly OperationStep[] {
   });
 }
 
-/** A message that has found no handler has a pause, but no attempt. */
+/** SQL: whether a row is a retry. A job that found no handler has a backoff, but no attempt. */
 const IS_RETRY = '(attempts > 0 OR waits_since IS NOT NULL)';
 
-/** Stores requests for retries outside the schedule. The partitions' owners carry them out. */
+/**
+ * Stores users' requests to retry waiting events now, ahead of their schedule. The partitions'
+ * owners carry them out.
+ */
 export class RequestedRetryStore {
   constructor(private readonly dataSource: DataSource) {}
 
   /**
-   * Requests retries of the events that wait now. Events that an earlier operation requested stay
-   * with it. If there are no others, that operation is returned.
-   * @param rowIds the chosen events; those that they wait for are added; null: all
-   * @param onlyFailed whether an event that has never failed needs to be chosen: it has a delay
+   * Requests retries of the events that are waiting now. An event that an earlier operation has
+   * already requested stays with that operation. If that leaves no events for this one, the earlier
+   * operation is returned.
+   * @param rowIds the chosen events, or null for all. Earlier events of the same key that they wait
+   *   for are added.
+   * @param onlyFailed if true, an event that has never failed is included only if `rowIds` names
+   *   it, because it may be waiting for an intended delay
    * @param group only the retries of this failure group
-   * @param deadRowIds dead letters that the same operation redrives
+   * @param deadRowIds dead letters that the same operation retries too
    * @returns undefined if the subscription was deleted
    */
   async ask(
@@ -249,8 +261,9 @@ export class RequestedRetryStore {
   }
 
   /**
-   * Fails the requests of rows that wait for their key outside memory. A webhook has them if a line
-   * was deferred before its owner knew of the request. They would last until the line's retries end.
+   * Fails the requested retries of `delayed` rows that are blocked by an earlier event of their
+   * key. A webhook has such requests if its owner evicted a key's events from memory before it knew
+   * of the request. They would otherwise stay open until the retries of the earlier events end.
    */
   async failBlocked(): Promise<void> {
     if (!(await mayHaveRows(this.dataSource, 'requested_retries'))) return;
@@ -266,7 +279,11 @@ export class RequestedRetryStore {
     });
   }
 
-  /** @returns the retries in memory, because they may become `delayed` too late for the list */
+  /**
+   * Lists the matching `delayed` rows as parts of the operation.
+   * @returns the row ids of the retries that are in memory now. The caller must request these by
+   *   id, because they may become `delayed` too late to be in the list.
+   */
   private async listDelayed(
     operation: NewOperation,
     onlyFailed: boolean,
@@ -304,7 +321,10 @@ const requesting = (rows: string): string => `
   SELECT $1::uuid, topic, topic_id, partition, "offset", $2 FROM ${rows}
   ORDER BY topic_id, partition, "offset" ON CONFLICT DO NOTHING RETURNING 1`;
 
-/** A row that has changed since the request has returned to memory for an attempt anyway. */
+/**
+ * Requests the retries of one part. It skips rows that have changed since they were listed, because
+ * these have been loaded into memory for an attempt anyway.
+ */
 const askForPart: ApplyPart = async (manager, part) => {
   await shareFloorsOfLanes(manager, part[0]);
   const sql = requesting(`${LISTED} WHERE updated_at = version AND NOT blocked`);
@@ -314,7 +334,10 @@ const askForPart: ApplyPart = async (manager, part) => {
 const IS_UNIQUE = `substr(order_key, length(order_key) - ${UNIQUE.length - 1})
   = '\\x${Buffer.from(UNIQUE, 'latin1').toString('hex')}'`;
 
-/** The oldest untried job of a unique key sets the time of its duplicates. It may follow one retry. */
+/**
+ * SQL: for each blocked unique job in `named`, the oldest untried job of its key, whose due time
+ * applies to all its duplicates. One retry may come before that job, so two rows are examined.
+ */
 const OLDEST_DUPLICATES = `
   SELECT oldest.id FROM (
     SELECT subscription_uid AS uid, topic, partition, order_key FROM named
@@ -322,8 +345,9 @@ const OLDEST_DUPLICATES = `
     LATERAL (${firstRowsOfKey('1')}) AS oldest WHERE NOT ${IS_RETRY}`;
 
 /**
- * Requests the rows in memory, and the `delayed` ones among $7. A blocked row passes the request to
- * the first row of its key. Only a queue's chosen message keeps it too, because that ends its delay.
+ * SQL: requests retries of the pending records in memory, and of the `delayed` ones among the ids
+ * $7. For a blocked row, the request goes to the first row of its key. Only in a queue does the
+ * blocked job get a request too, because that ends its delay.
  */
 const ASK_FOR_EVENTS = `
   WITH named AS (
@@ -349,7 +373,10 @@ const ASK_FOR_EVENTS = `
       AND c.order_key = w.order_key AND c.topic = w.topic AND c.partition = w.partition
       AND (c."offset" > w."offset" OR c.topic_id <> w.topic_id))))`)}`;
 
-/** Lanes that are behind have no rows for the events that they have not read. */
+/**
+ * Adds a request for each lane as a whole (`OF_LANE`). A lane in catch-up reading has no pending
+ * records for the events that it has not read yet, so these cannot be requested one by one.
+ */
 async function askForLanes(
   manager: EntityManager,
   { id, subscriptionUid }: NewOperation,

@@ -19,7 +19,10 @@ const FIELDS = `${KEY}, tenant, ${VALUES}, seconds`;
 const ARRAYS = `$1::uuid[], $2::text[], $3::int[], $4::bigint[], $5::text[], $6::text[], $7::text[],
   $8::int[], $9::bigint[], $10::bigint[], $11::text[], $12::int[]`;
 
-/** $13: whether the values are last errors. Such a value never replaces the result of a success. */
+/**
+ * SQL that stores job results. $13 is true if the values are the last errors of failed jobs. Such
+ * an error never replaces the result of a success.
+ */
 const upsert = (rows: string, condition = 'true'): string => `
   INSERT INTO results (${KEY}, tenant, ${VALUES}, failed, expires_at)
   SELECT ${KEY}, ${TENANT}, ${VALUES}, $13::boolean, now() + make_interval(secs => seconds)
@@ -56,7 +59,7 @@ const resultsOf = (checkpoints: readonly PartitionCheckpoint[]) =>
     results.map((each) => ({ topic, partition, ...each, topicId: withoutSeek(each.topicId) })),
   );
 
-/** The results of acks as statements for `storeFloors`. */
+/** Returns statements that store the results of acks in the same round trip as `storeFloors`. */
 export function resultsWithFloors(checkpoints: readonly PartitionCheckpoint[]): Statement[] {
   const rows = lastOfEach(resultsOf(checkpoints), keyOf);
   if (rows.length === 0) return [];
@@ -64,7 +67,10 @@ export function resultsWithFloors(checkpoints: readonly PartitionCheckpoint[]): 
   return [{ name: 'results', sql: ADD_OWNED, parameters }];
 }
 
-/** Stores the results of acks. Deletes those of offsets that a truncated log gives to new events. */
+/**
+ * Stores the results of acks. First deletes the results that a log truncation has cut off, because
+ * new events get their offsets.
+ */
 export async function storeResults(
   manager: EntityManager,
   checkpoints: readonly PartitionCheckpoint[],
@@ -79,7 +85,10 @@ export async function storeResults(
   await writeResults(manager, resultsOf(checkpoints), { failed: false });
 }
 
-/** Stores the results of acks, or with `failed` the last errors of moved dead letters. */
+/**
+ * Stores the results of acks. With `failed`, it stores the last errors of dead letters that were
+ * moved to a dead-letter topic.
+ */
 export async function writeResults(
   manager: EntityManager,
   all: readonly PartitionResult[],

@@ -17,7 +17,7 @@ import { failedStep } from './seeks.js';
 
 const REMOVED_AT_ONCE = 5_000;
 
-/** How many rows a missing subscription has. */
+/** The numbers of rows that are left of a subscription that no longer exists. */
 export interface OrphanedRows {
   readonly uid: string;
   readonly deadLetters: number;
@@ -32,8 +32,8 @@ export class RowSweep {
   constructor(private readonly dataSource: DataSource) {}
 
   /**
-   * Deletes rows that only mark an event as settled, once it is not read again. Each transaction
-   * deletes a limited number.
+   * Deletes `done` rows, which only mark an event as settled, once that event will not be read
+   * again. Each transaction deletes a limited number.
    */
   async sweepDone(): Promise<void> {
     let removed = REMOVED_AT_ONCE;
@@ -42,8 +42,8 @@ export class RowSweep {
 
   /**
    * Deletes the floors of partitions that no subscription has used for a day, such as those of
-   * deleted topics. The next owner of such a partition starts like its first one. No former owner
-   * writes under its epoch for as long as a day.
+   * deleted topics. The next owner of such a partition starts as if it were the first, so the owner
+   * epoch starts over. That is safe, because no former owner still writes after a whole day.
    */
   async sweepFloors(): Promise<void> {
     await this.dataSource.query(
@@ -57,7 +57,9 @@ export class RowSweep {
     );
   }
 
-  /** Ends seeks in former incarnations of topics as failed: their offsets mean nothing any more. */
+  /**
+   * Fails seeks whose topic has since been recreated, because their offsets mean nothing any more.
+   */
   async sweepSeeks(): Promise<void> {
     await this.dataSource.transaction(async (manager) => {
       await keepSubscriptions(manager);
@@ -70,7 +72,10 @@ export class RowSweep {
     });
   }
 
-  /** Deletes the parts of operations that never started, long after their confirmations expired. */
+  /**
+   * Deletes the listed parts of operations that never started, such as dry runs that nobody
+   * confirmed. By then, the confirmation has long expired.
+   */
   async sweepCounts(): Promise<void> {
     await this.dataSource.query(
       `DELETE FROM operation_parts WHERE state <> 'started' AND counted_at < now() - interval '1 hour'`,
@@ -78,8 +83,8 @@ export class RowSweep {
   }
 
   /**
-   * Finds rows of subscriptions that do not exist, for example after a backup was restored. The
-   * caller may not know all subscriptions yet.
+   * Finds rows of subscriptions that do not exist, for example after a backup was restored. It
+   * deletes nothing, because the caller may not know all subscriptions yet.
    * @param knownUids all subscriptions that exist
    */
   async findOrphans(knownUids: readonly string[]): Promise<readonly OrphanedRows[]> {
@@ -91,7 +96,10 @@ export class RowSweep {
     return orphans;
   }
 
-  /** The next subscriptions that have rows. The indexes lead from one to the next, past their rows. */
+  /**
+   * The next page of subscriptions that have rows. The query skips through the indexes from one
+   * subscription to the next, instead of reading all their rows.
+   */
   private async uidsAfter(uid: string): Promise<readonly string[]> {
     const next = ['lanes', 'covered_lanes', 'pending_records', 'gaps', 'operations'].map(
       (table) => `(SELECT subscription_uid FROM ${table} WHERE subscription_uid > found.uid

@@ -26,14 +26,20 @@ import { FOLLOW_INDEXES } from './plans.js';
 import { SAME_EVENT, stepsOf, type EndedRetry } from './requested-retries.js';
 
 const ENDED_AT_ONCE = 1_000;
-/** A transaction changes this many parts outside memory, because all checkpoints wait for it. */
+/**
+ * One transaction changes at most this many full chunks of the pending records that are not in
+ * memory, because all checkpoints have to wait for it.
+ */
 const PARTS = 5;
-/** The new lane begins with this many more redriven rows. */
+/** After a seek, the rebuilt lane loads this many manual retries besides those already loaded. */
 const FIRST_MANUAL_RETRIES = 250;
-/** A seek reads this many of a lane's last rows. The fates of the events before them become unknown. */
+/**
+ * To record which events have succeeded, a seek reads this many of the lane's pending records, from
+ * the highest offset down. The delivery state of events before those becomes unknown.
+ */
 const LISTED_ROWS = 25_000;
 
-/** An operation's progress by one failure. */
+/** Returns a step that counts one failure in an operation's progress. */
 export const failedStep = (operationId: string): OperationStep => ({
   operationId,
   delivered: 0,
@@ -56,8 +62,10 @@ export async function requestedSeeks(
 }
 
 /**
- * Carries out a seek.
- * @returns false if a newer seek or a newer owner has replaced it, or if rows remain for a further call
+ * Carries out a seek: moves the lane (one subscription in one partition) to the new offset, and
+ * ends its waiting pending records.
+ * @returns false if a newer seek has replaced this one, if the partition has a newer owner, or if
+ *   the lane has so many pending records that another call is needed
  */
 export async function moveLane(manager: EntityManager, move: LaneMove): Promise<boolean> {
   await keepSubscriptions(manager);
@@ -79,7 +87,11 @@ export async function moveLane(manager: EntityManager, move: LaneMove): Promise<
   return true;
 }
 
-/** A settled event has succeeded, unless it still has a row that waits or is dead. */
+/**
+ * Records in the offset history which events succeeded before the seek, because the lane's new
+ * position no longer shows that. An event that the lane has settled counts as a success, unless it
+ * still has a pending record that is waiting or dead.
+ */
 async function keepSuccesses(manager: EntityManager, { seek, passed }: LaneMove): Promise<void> {
   const rows = await manager.query<{ offset: number; state: string }[]>(
     `SELECT "offset"::float8, state FROM pending_records e
@@ -95,7 +107,7 @@ async function keepSuccesses(manager: EntityManager, { seek, passed }: LaneMove)
   await recordSeek(manager, seek, { ...passed, except, mixed }, done);
 }
 
-/** Locks the floor, like a checkpoint does. */
+/** Checks the caller's owner epoch, and locks the partition's floor as a checkpoint does. */
 async function isOwner(
   manager: EntityManager,
   { seek: { topic, partition }, ownerEpoch }: LaneMove,
@@ -111,7 +123,7 @@ async function isOwner(
 const THE_SEEK = `subscription_uid = $1 AND partition = $2 AND number = $3`;
 const keyOf = (seek: StoredSeek) => [seek.subscriptionUid, seek.partition, seek.number];
 
-/** @returns the operations that wait for the seek; undefined: a newer one has replaced it */
+/** @returns the operations that wait for the seek, or undefined if a newer seek replaced it */
 async function lockSeek(manager: EntityManager, seek: StoredSeek): Promise<string[] | undefined> {
   const [found] = await manager.query<{ ids: string[] }[]>(
     `SELECT operation_ids AS ids FROM seeks WHERE ${THE_SEEK} FOR UPDATE`,
@@ -120,7 +132,10 @@ async function lockSeek(manager: EntityManager, seek: StoredSeek): Promise<strin
   return found?.ids;
 }
 
-/** The operations that started before a purge among the given ones, and still run. */
+/**
+ * If one of the given operations is a purge, finds all unfinished operations of its subscription
+ * that started before it.
+ */
 async function purgedBy(
   manager: EntityManager,
   operationIds: readonly string[],
@@ -135,10 +150,11 @@ async function purgedBy(
 }
 
 /**
- * Ends waiting events and their requested retries. It deletes in parts, so no statement reaches its
- * time limit, even with large events.
- * @param purged redriven and resent events stay, except those of these operations
- * @returns the progress of the events' operations
+ * Deletes the lane's pending records that were in memory, and the retries requested for them. It
+ * works in chunks, so that no statement reaches its time limit even if the events are large.
+ * @param purged manually retried and resent events survive a seek, unless they belong to one of
+ *   these operations
+ * @returns the progress of the operations that the deleted events belonged to
  */
 async function endWaiting(
   manager: EntityManager,
@@ -155,9 +171,10 @@ async function endWaiting(
 }
 
 /**
- * Ends or sets aside the rows of which a lane may have millions. That may be stored before the move,
- * because the requested seek stays until it, or a newer one, is carried out.
- * @returns whether none remain
+ * Ends or sets aside (see `SET_ASIDE`) the pending records that are not kept in memory, of which a
+ * lane may have millions. It is safe to commit part of this work before the lane moves, because the
+ * seek stays requested until it, or a newer one, is carried out.
+ * @returns true if no such rows remain
  */
 async function clearOutsideMemory(
   manager: EntityManager,
@@ -186,7 +203,7 @@ async function clearOutsideMemory(
 }
 
 interface ChangedPart {
-  /** One for each event that was sent on request, and has ended. */
+  /** The operation of each deleted event that was a manual retry or a resend. */
   readonly operationIds: readonly string[];
   readonly retries: readonly EndedRetry[];
   readonly offsets: readonly SubscriptionOffset[];
@@ -197,7 +214,10 @@ const stepsOfPart = ({ operationIds, retries }: ChangedPart): readonly Operation
   ...stepsOf(retries),
 ];
 
-/** SQL: a `ChangedPart`. It deletes the rows for which `ends` holds, and changes the others. */
+/**
+ * SQL that handles one chunk of the pending records that `ids` selects, and returns a
+ * `ChangedPart`. It deletes the rows for which `ends` holds, and applies `change` to the others.
+ */
 const changePart = (ids: string, ends = 'true', change = 'taken = true'): string => `
   WITH part AS (
     SELECT id, subscription_uid, topic_id, partition, "offset", operation_id, ${ends} AS ends
@@ -220,7 +240,11 @@ const ENDS = `(operation_id IS NULL OR operation_id = ANY ($4))`;
 const END_WAITING = changePart(`${IN_LANE} AND ${IS_LOADED} AND ${ENDS}`);
 const END_MANUAL_RETRIES = changePart(`${IN_LANE} AND state = 'redrive' AND NOT taken AND ${ENDS}`);
 
-/** The new lane knows no deferred keys, so it must take the rows that stay like a redrive. */
+/**
+ * Deletes the lane's `delayed` rows, except manual retries and resends that survive the seek. These
+ * go back to the state `redrive` and are loaded like new manual retries, because the rebuilt lane
+ * does not know which keys have events waiting in Postgres.
+ */
 const END_DELAYED = changePart(
   `${IN_LANE} AND state = 'delayed' ORDER BY "offset"`,
   ENDS,
@@ -236,9 +260,11 @@ const FIRST_UNTAKEN = `${IN_LANE} AND state = 'redrive' AND NOT taken
 const TAKE_FIRST = taking(`ARRAY(${FIRST_UNTAKEN})`);
 
 /**
- * Dead letters stay, but their events are delivered again and may become dead letters again. So the
- * present ones get another topic id, like those of a former incarnation. So do the redriven ones that
- * the new lane does not load. The OFFSET selects the only index that lacks those set aside before.
+ * Dead letters survive a seek, but their events are delivered again and may become dead letters a
+ * second time. To make way for those, the existing rows get a different topic id, as if they
+ * belonged to an earlier topic of the same name. So do the manual retries that the rebuilt lane
+ * does not load at once. The OFFSET makes Postgres use the only index that skips the rows that were
+ * set aside earlier.
  */
 const SET_ASIDE = changePart(
   `SELECT id FROM (
@@ -263,8 +289,8 @@ export class SeekStore {
   constructor(private readonly dataSource: DataSource) {}
 
   /**
-   * Replaces earlier seeks that are not carried out yet. Their operations end with this one. If the
-   * operation's id exists, nothing changes.
+   * Requests a seek. It replaces earlier seeks that have not been carried out yet, whose operations
+   * then finish together with this one. If the operation's id already exists, nothing changes.
    * @returns undefined if the subscription was deleted
    */
   async ask(operation: NewOperation, seek: WantedSeek): Promise<OperationState | undefined> {

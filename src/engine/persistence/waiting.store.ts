@@ -18,7 +18,7 @@ export interface StoredWaiting extends RecordPosition, PendingName {
   /** Failed attempts. */
   readonly attempts: number;
   readonly summary: EventSummary;
-  /** Error of the last failed attempt; null: none has failed. */
+  /** The error of the last failed attempt, or null if none has failed. */
   readonly error: AttemptFault | null;
 }
 
@@ -32,12 +32,19 @@ export interface WaitingPosition {
 /** Before all waiting events. */
 const FIRST_WAITING: WaitingPosition = { partition: 0, offset: 0, rowId: 0 };
 
-/** SQL: `RetryPlan.heldUntil`. A success ends the hold. @param uid an SQL expression */
+/**
+ * SQL: `RetryPlan.heldUntil`, the time before which a failing endpoint gets no request. It is null
+ * again after a success.
+ * @param uid an SQL expression
+ */
 export const heldUntilOf = (uid: string): string => `(
   SELECT round(extract(epoch FROM held_until) * 1000)::float8 FROM endpoints
   WHERE subscription_uid = ${uid} AND failing_since IS NOT NULL)`;
 
-/** SQL: the rows in memory that later events of their keys wait for, in the lane of a row. */
+/**
+ * SQL: the retries that the owner has in memory in the same lane as `row`. Later events of their
+ * keys wait for them.
+ */
 export const retryingBeside = (row: string): string => `
   SELECT * FROM pending_records WHERE topic = ${row}.topic AND partition = ${row}.partition
     AND subscription_uid = ${row}.subscription_uid AND ${stateIn('retrying')} AND taken OFFSET 0`;
@@ -45,7 +52,11 @@ export const retryingBeside = (row: string): string => `
 const BACKOFF = `${postponed('waits_since')} AS waits_since, ${postponed('not_before')} AS not_before`;
 const UNBLOCKED = `pending_records WHERE subscription_uid = $1 AND state = 'delayed' AND NOT blocked`;
 
-/** It has an index. The operators of `json` would reject a summary that contains a NUL character. */
+/**
+ * SQL: a pending record's message id, written as the indexes on it are. It is cut from the
+ * summary's text, because the `json` operators would reject a summary that contains a NUL
+ * character.
+ */
 export const MESSAGE_ID = `split_part(split_part(summary::text, '"messageId":"', 2), '"', 1) COLLATE "C"`;
 
 /** The events of subscriptions that wait for delivery. */
@@ -80,7 +91,11 @@ export class WaitingStore {
     }));
   }
 
-  /** The schedule may have changed, so this returns the first record for each number of attempts. */
+  /**
+   * Reads what decides the time of the subscription's next retry. The retry schedule may have
+   * changed since the due times were stored, so this returns the earliest pending record for each
+   * number of attempts.
+   */
   async retryPlan(subscriptionUid: string): Promise<RetryPlan> {
     const [{ heldUntil }] = await this.dataSource.query<[Pick<RetryPlan, 'heldUntil'>]>(
       `SELECT ${heldUntilOf('$1')} AS "heldUntil"`,
@@ -135,7 +150,10 @@ export const IS_NAMED = `${MESSAGE_ID} = ANY ($2)
 
 type Candidates = readonly [states: readonly StoredWaiting['state'][], condition: string];
 
-/** The rows that may be in each public state. Only `laneStatus` knows which of them are. */
+/**
+ * For each state that users see, the pending records that may be in it. Only `laneStatus` can tell
+ * which of them really are.
+ */
 const CANDIDATES: Record<NonNullable<RowChoice['state']>, Candidates> = {
   waiting: [STATE_SETS.undelivered, `(attempts = 0 OR blocked OR state IN ('parked', 'redrive'))`],
   delayed: [['retry', 'delayed'], 'attempts = 0'],

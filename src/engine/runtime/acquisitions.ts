@@ -19,7 +19,7 @@ import { coveredRow } from '../core/sleeping-lane.js';
 import { logBoundsOf } from './log-bounds.js';
 import { FIRST_SEQUENCE, type Ownership } from './partition-owner.js';
 
-/** Dependencies of acquisitions. */
+/** Dependencies of `Acquisitions`. */
 export interface AcquireServices {
   readonly eventLog: EventLog;
   readonly store: Pick<CheckpointStore, 'acquire' | 'nextPage' | 'write'>;
@@ -31,15 +31,20 @@ export interface AcquireServices {
   readonly own: (ownership: Ownership) => Promise<void>;
 }
 
-/** Limits of acquisitions. */
+/** The page size and the backoff of `Acquisitions`. */
 export interface AcquireLimits {
-  /** Lanes or pending records that one step loads. A subscription's rows are never divided. */
+  /**
+   * How many lanes or pending records one page loads. The rows of one subscription are never split
+   * across pages.
+   */
   readonly rows: number;
-  /** The pause before a partition is tried again. */
+  /** The backoff before a failed acquisition is tried again. */
   readonly retryMs: number;
 }
 
-/** Small partitions share their steps, so that thousands of them need few round trips. */
+/**
+ * This many partitions are acquired together, so that thousands of small ones need few round trips.
+ */
 const ACQUIRED_AT_ONCE = 16;
 const PAGE_GROWTH = 1.1;
 
@@ -48,7 +53,9 @@ interface Acquisition {
   readonly name: PartitionName;
   /** How many rows to request for the next page. */
   rows: number;
-  /** The stored state with the first page; undefined: the owner epoch is not raised yet. */
+  /**
+   * The partition's stored state, with its first page. Undefined until the owner epoch is raised.
+   */
   acquired?: AcquiredPartition | undefined;
   pages: LanePage[];
   error?: string | undefined;
@@ -62,12 +69,14 @@ const isSmall = (each: Acquisition): boolean => each.pages.length === 1 && isLoa
 /**
  * Makes this process the owner of partitions, in steps of bounded size (ADR 256):
  *
- * 1. It raises the owner epoch, so former owners can write nothing more.
- * 2. It loads the stored state in pages. After a failure, it keeps them and asks for smaller ones.
- * 3. It checks that state against the log, proves by a commit that this process is still in the
- *    group, and stores what the check has changed.
+ * 1. It raises the partition's owner epoch, so the store rejects further writes of former owners.
+ * 2. It loads the stored state in pages. After a failure, it keeps the pages that it has, and asks
+ *    for smaller ones.
+ * 3. It checks that state against the log, proves with a commit to Kafka that this process is still
+ *    in the consumer group, and stores what the check has changed.
  *
- * Each partition starts when it is ready. One that fails is tried again after the others.
+ * Each partition starts as soon as it is ready. A partition that fails is tried again after the
+ * others.
  */
 export class Acquisitions {
   private readonly wanted = new Map<string, Acquisition>();
@@ -90,7 +99,7 @@ export class Acquisitions {
 
   /**
    * Resolves when each of these partitions has started or is cancelled. Never rejects.
-   * @param afterMs a pause before the first step
+   * @param afterMs how long to wait before the first step
    */
   async acquire(partitions: readonly PartitionName[], afterMs = 0): Promise<void> {
     const { rows, retryMs } = this.limits;
@@ -115,7 +124,7 @@ export class Acquisitions {
     }
   }
 
-  /** Gives a partition up, because it is no longer assigned to this process. */
+  /** Stops acquiring a partition, for example because it is no longer assigned to this process. */
   cancel(name: PartitionName): void {
     this.wanted.delete(nameOf(name));
   }
@@ -129,7 +138,10 @@ export class Acquisitions {
   private readonly isWanted = (each: Acquisition): boolean =>
     !this.stopped && this.wanted.get(nameOf(each.name)) === each;
 
-  /** Runs a step for the wanted acquisitions. A failure is noted, and halves their page size. */
+  /**
+   * Runs a step for those acquisitions that are not cancelled. If it fails, they record the error
+   * and halve their page size.
+   */
   private async attempt(
     group: readonly Acquisition[],
     step: (wanted: readonly Acquisition[]) => Promise<void>,
@@ -211,7 +223,9 @@ export class Acquisitions {
   };
 }
 
-/** The stored state may have changed, so the acquisition begins again. */
+/**
+ * Restarts an acquisition that the store has refused, because the stored state may have changed.
+ */
 function fenced(each: Acquisition): void {
   each.acquired = undefined;
   each.pages = [];
@@ -226,8 +240,9 @@ const joinPages = ({ acquired, pages }: Acquisition): AcquiredPartition => ({
 });
 
 /**
- * Gives an offset of their own to the lanes of subscriptions that this process does not know yet.
- * The floor moves on without these lanes, so they would otherwise lose events after a crash.
+ * Switches the lanes of subscriptions that this process does not know yet to catch-up reading,
+ * which gives each a stored offset of its own. The floor, the offset that all other lanes share,
+ * moves on without these lanes, so they would otherwise lose events after a crash.
  */
 function leaveBehind(
   reconciled: ReconciledState,
@@ -257,7 +272,10 @@ function leaveBehind(
 const differs = (lane: LaneRow, loaded: LaneRow | undefined): boolean =>
   (Object.keys(lane) as (keyof LaneRow)[]).some((field) => lane[field] !== loaded?.[field]);
 
-/** An owner's first checkpoint. It writes only the lanes that differ from `loaded`, by index. */
+/**
+ * Builds an owner's first checkpoint. It includes only the lanes that differ from the lane at the
+ * same index of `loaded`.
+ */
 const firstCheckpoint = (
   {
     name,

@@ -6,7 +6,7 @@ const NONE: readonly number[] = [];
 export class Assignment {
   private readonly topics = new Map<string, readonly number[]>();
 
-  /** The assigned partitions of a topic, ascending. Each change makes a new array. */
+  /** The assigned partitions of a topic, in ascending order. Each change creates a new array. */
   of(topic: string): readonly number[] {
     return this.topics.get(topic) ?? NONE;
   }

@@ -1,4 +1,7 @@
-/** Turns the ends of requests and leases into entries of the attempt log, and into metrics. */
+/**
+ * Turns finished webhook requests and queue leases into entries of the attempt log, and into
+ * metrics.
+ */
 import type { DeliveryCounts } from '#kits/subscriptions/domain/delivery-counts.js';
 import { namesOf, type EventNames } from '#kits/telemetry/attempt-log/event-names.js';
 import type { AttemptRecorder, ReportedSubscription } from '#kits/telemetry/attempt-log/ports.js';
@@ -14,10 +17,12 @@ export interface AttemptEnd extends DebugInfo {
   readonly owned: SubscriberLane;
   /** When the attempt ended, in Unix milliseconds. */
   readonly at: number;
-  /** Infinity: unknown. */
+  /** How long the attempt took, or Infinity if that is unknown. */
   readonly tookMs: number;
   readonly isProbe: boolean;
-  /** Whether successes log their events' ids and types too. That costs too much for a lease. */
+  /**
+   * Whether the event's id and type are logged for successes too. For leases, that costs too much.
+   */
   readonly namesSuccesses?: boolean;
 }
 
@@ -36,7 +41,10 @@ function namesOfDelivery(owned: SubscriberLane, delivery: Delivery): EventNames 
   return namesOf(event, messageId);
 }
 
-/** The attempt of one event. Create it before the result changes the delivery. */
+/**
+ * The attempt log's entry for one attempt of one event. Create it before the attempt's result
+ * changes the delivery.
+ */
 export class AttemptEntry {
   private readonly trigger: AttemptTrigger;
   private readonly number: number;
@@ -55,7 +63,10 @@ export class AttemptEntry {
       this.names = namesOfDelivery(end.owned, delivery);
   }
 
-  /** Logs the attempt. Apply the outcome first, or a dead letter is logged as `failed`. */
+  /**
+   * Logs the attempt. Apply its result to the delivery first, or a dead letter is logged as
+   * `failed`.
+   */
   record(status = this.status): void {
     const { delivery, trigger, number, responseStatus, error, names } = this;
     const { recorder, subscription, owned, at, tookMs, worker, stack } = this.end;
@@ -89,8 +100,8 @@ export class AttemptEntry {
 }
 
 /**
- * Counts an event that has reached its receiver or was acknowledged. The size and the time of a
- * former owner's lease may be unknown.
+ * Counts an event that has reached its receiver or was acknowledged. If a former owner of the
+ * partition leased the event, its size and timestamp may be unknown.
  * @param now Unix milliseconds
  */
 export function countDelivered(counts: DeliveryCounts, delivery: Delivery, now: number): void {

@@ -1,14 +1,20 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Clock } from '#lib/time/clock.js';
 
-/** How long steps may run in one turn of the event loop. The last one may take longer. */
+/**
+ * How long bulk steps may run in one turn of the event loop. The last step may exceed this time.
+ */
 const TURN_MS = 0.5;
 /**
- * In a busy process, bulk steps get this part of the time since they last ran. The part is small,
- * because that time includes work that the steps have caused, such as handling responses.
+ * In a busy process, bulk steps may run for this fraction of the time since they last ran. The
+ * fraction is small, because that time includes work that the steps have caused, such as handling
+ * responses.
  */
 const BUSY_SHARE = 1 / 4;
-/** Turns without bulk work. A live event needs this many from Kafka's response to its request. */
+/**
+ * How many turns of the event loop stay free of bulk work after it has used up its time. A live
+ * event needs this many turns to get from Kafka's response to its outgoing request.
+ */
 const FREE_TURNS = 3;
 /** The free turns end after this time. Otherwise they would starve bulk work in a busy process. */
 const FREE_MS = 3;
@@ -17,10 +23,11 @@ const FREE_MS = 3;
 const afterMicrotasks = (): Promise<void> => new Promise((resolve) => process.nextTick(resolve));
 
 /**
- * Lets bulk work run for only a moment in each turn of the event loop: slices and attempts of lanes
- * that are behind, and large responses to workers. A live event needs several turns from its
- * publisher to its receiver, and would wait for all that work in each of them. This sets no rate:
- * turns follow each other at once.
+ * Keeps backlogs from delaying live (newly published) events, by letting bulk work run for only a
+ * moment in each turn of the event loop. Bulk work is the reading and sending of lanes in catch-up
+ * reading, and large responses to workers. A live event needs several turns to get from its
+ * publisher to its receiver, and would otherwise wait for all that work in each of them. This is
+ * not a rate limit: the turns follow each other without a delay.
  */
 export class BulkPace {
   private readonly waiting: (() => void)[] = [];

@@ -17,12 +17,14 @@ const SLICE_RECORDS = 256;
 const SLICE_BYTES = 256 * 1024;
 /** A slice with at least this many records waits for `BulkPace`. */
 export const BULK_RECORDS = 32;
-/** The longest wait of a read. It is short, because the log has these offsets already. */
+/**
+ * How long a read may wait for records. This is short, because the log has these offsets already.
+ */
 const EMPTY_AFTER_MS = 50;
-/** Moving a lane costs about as much as offering it this many events. */
+/** Advancing a lane's position costs about as much time as offering it this many events. */
 const LANE_COST = 8;
 
-/** How to read one slice of events that the live reader has passed. */
+/** Describes the read of one slice (a batch of records) that the live reader has already passed. */
 export const sliceAt = ({ name, topicId }: LaneOwner, offset: number): ReadFrom => ({
   topic: name.topic,
   partition: name.partition,
@@ -33,31 +35,41 @@ export const sliceAt = ({ name, topicId }: LaneOwner, offset: number): ReadFrom 
   maxWaitMs: EMPTY_AFTER_MS,
 });
 
-/** A lane that is behind, as the reader sees it. */
+/** A lane in catch-up reading, as the reader sees it. */
 export interface BehindLane {
-  /** Null: it may want the events of all tenants. */
+  /** The subscription's tenant, or null if the lane may want the events of all tenants. */
   readonly tenant: string | null;
-  /** The next offset that it needs. */
+  /** The next offset that the lane needs. */
   readonly offset: number;
-  /** Its tenant has no event before `until`. @returns false if it must `take` that instead */
+  /**
+   * Tells the lane that its tenant has no event before `until`.
+   * @returns false if the lane needs a call of `take` instead, to move its position
+   */
   skip(until: number): boolean;
-  /** @param events all of its tenant before `until`; they may begin before its offset */
+  /**
+   * @param events all events of the lane's tenant in the slice, up to `until`. They may begin
+   *   before the lane's offset.
+   */
   take(events: readonly ReadEvent[], until: number): void;
   lose(gap: Gap): void;
-  /** The live reader may have passed events of its tenant from this offset on. */
+  /**
+   * Tells the lane that the live reader may have passed events of its tenant from this offset on.
+   */
   overtaken(offset: number): void;
-  /** Decides again whether it reads. */
+  /** Makes the lane decide again whether it wants to read. */
   begin(): void;
 }
 
 /**
- * Reads for all lanes of a partition that are behind, and never past the live reader. A slice serves
- * each lane whose offset lies in it, and a tenant's lane sees only that tenant's events (ADR 267).
+ * Reads for all lanes of a partition that are in catch-up reading, which means that they read from
+ * their own positions. (A lane is one subscription in one partition.) It never reads past the live
+ * reader, which serves all other lanes. A slice serves each lane whose offset lies in it, and a
+ * tenant's lane sees only that tenant's events (ADR 267).
  */
 export class CatchUpReader implements LoopOwner {
   /** The lanes that want events. The first one has waited longest. */
   private readonly reading = new Set<BehindLane>();
-  /** The lanes that wait at the live offset, by tenant. */
+  /** The lanes that have reached the live reader's offset and wait for a new event, by tenant. */
   private readonly atLive = new Map<string | null, Set<BehindLane>>();
   private readonly epochEnds = new GroupCommits<number, EpochEnd | undefined>(([epoch]) => {
     const { name, services } = this.owner;
@@ -71,11 +83,11 @@ export class CatchUpReader implements LoopOwner {
     this.loop = new PartitionLoop(owner.services.eventLog, this);
   }
 
-  /** Gives a lane slices until it leaves. */
+  /** Gives a lane slices until `leave` is called for it. */
   read(lane: BehindLane): void {
     if (this.reading.has(lane)) return;
     this.reading.add(lane);
-    // Lanes that come in the same step share the first slice too.
+    // Start in a microtask, so that lanes which join in the same tick share the first slice too.
     if (this.reading.size === 1) queueMicrotask(() => this.run());
   }
 
@@ -98,7 +110,10 @@ export class CatchUpReader implements LoopOwner {
     if (lanes?.delete(lane) && lanes.size === 0) this.atLive.delete(lane.tenant);
   }
 
-  /** Call this as soon as the live offset has moved on. @param events undefined: it passed a gap */
+  /**
+   * Notifies the watching lanes. Call this as soon as the live reader's offset has advanced.
+   * @param events the events that it has read, or undefined if it has skipped a gap
+   */
   liveMoved(from: number, events?: readonly ReadEvent[]): void {
     const { atLive } = this;
     const hasTenants = atLive.size > (atLive.has(null) ? 1 : 0);
@@ -113,8 +128,9 @@ export class CatchUpReader implements LoopOwner {
   }
 
   /**
-   * Asks Kafka where a leader epoch ends. Callers share the next request: the answer to an earlier
-   * one could lie before their offset only because the log has grown since.
+   * Asks Kafka where a leader epoch ends. Concurrent callers share the next request, never one that
+   * is already running. That one's answer could lie before their offset merely because the log has
+   * grown since, which would look like a truncation.
    * @throws LogUnavailable, LogTopicGone
    */
   epochEnd(epoch: number): Promise<EpochEnd | undefined> {
@@ -127,13 +143,15 @@ export class CatchUpReader implements LoopOwner {
 
   get next(): ReadFrom {
     const { owner, offset } = this;
-    // The loop forgets its epoch when it jumps ahead, and would then miss a truncation.
+    // Pass the leader epoch: the loop forgets its own when it jumps ahead, and would miss a
+    // truncation.
     return { ...sliceAt(owner, offset), leaderEpoch: owner.leaderEpochOf(offset) };
   }
 
   /**
-   * Every second slice is for the lowest offset, so that lanes meet and then read together. The
-   * others are for the lane that has waited longest, so that a long replay stops nobody.
+   * Chooses the offset of the next slice. Every second slice is for the lowest offset, so that
+   * lanes meet and then read together. The other slices are for the lane that has waited longest,
+   * so that one long replay does not hold up the other lanes.
    */
   async ready(): Promise<boolean> {
     let [chosen] = this.reading;
@@ -143,7 +161,7 @@ export class CatchUpReader implements LoopOwner {
       for (const lane of this.reading) if (lane.offset < chosen.offset) chosen = lane;
     chosen.begin();
     if (!this.reading.has(chosen)) {
-      // Its reason to stop, such as a lost membership, may hold for all.
+      // This lane's reason to stop, such as a lost group membership, may apply to all lanes.
       for (const lane of this.reading) lane.begin();
       return this.ready();
     }
@@ -152,7 +170,7 @@ export class CatchUpReader implements LoopOwner {
     return true;
   }
 
-  /** Hands the slice out in steps, between which live events go first. */
+  /** Hands the slice to the lanes in steps, and lets live events go first between the steps. */
   async beforeTake({ records, nextOffset }: LogSlice): Promise<void> {
     if (records.length >= BULK_RECORDS) await this.owner.services.bulk.turn();
     const { liveOffset, recentEvents, services } = this.owner;
@@ -163,7 +181,7 @@ export class CatchUpReader implements LoopOwner {
       .map((record) => recentEvents?.of(record, now) ?? ReadEvent.of(record));
     let byTenant: ReadonlyMap<string | undefined, readonly ReadEvent[]> | undefined;
     let cost = 0;
-    // A copy, because each turn moves a lane to the end.
+    // Iterate over a copy, because `hadTurn` moves each served lane to the end of the set.
     const lanes = [...this.reading];
     for (const lane of lanes) {
       if (cost >= SLICE_RECORDS && this.isIn(lane, until)) {

@@ -10,7 +10,10 @@ import { detachIfFew, type ReadEvent } from './read-event.js';
 
 /** A delivery that waits longer than this shows that the receiver does not keep up. */
 const KEEPS_UP_MS = 500;
-/** Each move of a lane writes its row. So it passes other tenants' events only this often. */
+/**
+ * Each move of a lane's position costs a write of its row. So a lane that only skips other tenants'
+ * events moves its position only this often.
+ */
 const MOVE_EVERY_MS = 30_000;
 
 /** A lane, as `CatchUp` uses it. */
@@ -27,23 +30,31 @@ export interface CatchUpLane extends DecodingLane {
     readonly sendsNothing: boolean;
     pump(): void;
   };
-  /** Whether its position may lag while its tenant has no events. */
+  /** Whether the lane's position may lag behind while its tenant has no events. */
   readonly mayIdle: boolean;
   offer(read: ReadEvent, readAt: number): boolean;
   countLookAhead(): void;
 }
 
 /**
- * Decides when a lane that is behind gets events from its partition's `CatchUpReader`, and when it
- * rejoins the live reader. The change between the two happens at one exact offset.
+ * Controls the catch-up reading of one lane (one subscription in one partition), in which the lane
+ * reads from its own position. It decides when the lane gets events from the partition's
+ * `CatchUpReader`, and when it rejoins the live reader that all subscriptions share. The switch
+ * happens at one exact offset, so that no event is lost or read twice.
  */
 export class CatchUp implements BehindLane {
   readonly tenant: string | null;
   private closed = false;
   private isPutChecked = false;
-  /** Set while the lane waits for an answer that the reader's other lanes do not need. */
+  /**
+   * Set while the lane waits for an answer from Kafka or the schema registry. It leaves the
+   * catch-up reader meanwhile, so that the other lanes need not wait.
+   */
   private asking: AbortController | undefined;
-  /** The tenant has no event in this range. Infinity: it ends at the live offset. */
+  /**
+   * A range of offsets in which the lane's tenant has no event. If `until` is Infinity, the range
+   * ends at the live reader's offset.
+   */
   private empty: { readonly from: number; until: number } | undefined;
   private movedAt: number;
   private readonly decoding: LaneDecoding;
@@ -69,7 +80,10 @@ export class CatchUp implements BehindLane {
     return this.reader.isReading(this);
   }
 
-  /** Lets a lane that is behind read, wait or rejoin. Call it whenever that choice may change. */
+  /**
+   * Decides whether a lane in catch-up reading should read, wait, or rejoin the live reader. Call
+   * it whenever that decision may have changed.
+   */
   begin(): void {
     const { lane, owner, subscriber } = this.owned;
     const { position } = lane;
@@ -77,7 +91,8 @@ export class CatchUp implements BehindLane {
       return this.leave();
     const { putEpoch } = position;
     if (putEpoch !== undefined && !this.isPutChecked) {
-      // The live reader has passed the offset in that epoch, so it notices a truncation itself.
+      // If the live reader has read up to the lane's start or seek offset in the same leader epoch,
+      // it notices a truncation itself, and we need not ask Kafka.
       const isCovered =
         position.putAt === 0 || owner.leaderEpochOf(position.putAt - 1) === putEpoch;
       if (!isCovered) return this.ask(() => this.checkPut(putEpoch));
@@ -92,7 +107,8 @@ export class CatchUp implements BehindLane {
     this.leave();
     if (offset > position.nextOffset && !(subscriber.sendsNothing && this.mayLag)) {
       this.passTo(offset);
-      // The caller may be in the middle of an outcome or a checkpoint.
+      // Pump later: the caller may be in the middle of applying an attempt's result or of a
+      // checkpoint.
       queueMicrotask(() => subscriber.pump());
     }
     if (this.mayRejoin()) {
@@ -147,7 +163,10 @@ export class CatchUp implements BehindLane {
     this.moveTo(gap.to);
   }
 
-  /** Checkpoints may have skipped the lane while it was reading. Now they must look after it again. */
+  /**
+   * Stops getting slices. Checkpoints may have skipped the lane while it was waiting for slices, so
+   * they must now include it again.
+   */
   private leave(): void {
     if (this.reader.leave(this)) this.owned.owner.laneChanged(this.owned.lane.subscriptionUid);
   }
@@ -162,12 +181,16 @@ export class CatchUp implements BehindLane {
 
   private moveTo(offset: number): void {
     this.passTo(offset);
-    // Even without new events, held deliveries may have waited for these offsets.
+    // Pump even without new events: after a filter change, deliveries may be waiting for the lane
+    // to read these offsets again.
     this.owned.subscriber.pump();
     this.begin();
   }
 
-  /** Leaves the reader until a request to Kafka or to the schema registry has succeeded. */
+  /**
+   * Takes the lane out of the catch-up reader until a request to Kafka or to the schema registry
+   * has succeeded.
+   */
   private ask(request: (signal: AbortSignal) => Promise<void>): void {
     const { lane, owner } = this.owned;
     const id = lane.subscriptionUid;
@@ -185,8 +208,10 @@ export class CatchUp implements BehindLane {
   }
 
   /**
-   * A start or a seek may lie beyond everything that an owner has read, so the floor's epoch does
-   * not cover it. If the log was truncated below it, the lane goes back to the cut.
+   * Checks that the log was not truncated below the offset where a start or a seek has put the
+   * lane. That offset may lie beyond everything that an owner has read, so the check of the floor's
+   * leader epoch does not cover it. After a truncation, the lane records a gap and goes back to the
+   * offset where the log was cut.
    * @throws LogUnavailable, LogTopicGone
    */
   private async checkPut(leaderEpoch: number): Promise<void> {
@@ -217,8 +242,9 @@ export class CatchUp implements BehindLane {
   private mayRejoin(): boolean {
     const { lane, owner, subscriber } = this.owned;
     const keepsUpSince = owner.services.clock.monotonicMs() - KEEPS_UP_MS;
-    // Under a rate limit or a pause, even newly read events will wait, and the lane would go behind
-    // again. So any ready delivery without a row then prevents the rejoin.
+    // While attempts have to wait, as under a rate limit, even newly read events will wait, and the
+    // lane would soon return to catch-up reading. So any ready delivery without a pending record
+    // then prevents the rejoin.
     const readBefore = subscriber.waitsUntil > keepsUpSince ? Infinity : keepsUpSince;
     return subscriber.mayRead && lane.canRejoin(owner.liveOffset, readBefore);
   }

@@ -13,7 +13,10 @@ const LONGEST_BACKOFF_MS = 1_000;
  */
 const FEW_DELIVERIES = 16;
 const WAIT_FOR_MORE_MS = 250;
-/** A checkpoint with more changes takes so long that no other partition should wait for it. */
+/**
+ * A checkpoint with more changes than this takes so long that no other partition should wait for
+ * it.
+ */
 export const LARGE = 2_000;
 
 /** Dependencies and callbacks of a `Checkpointer`. */
@@ -22,9 +25,15 @@ export interface CheckpointerOptions {
   readonly awaited?: AwaitedEvents | undefined;
   /** Called when the store rejects a checkpoint, because another process owns the partition. */
   readonly onFenced: (owner: PartitionOwner) => void;
-  /** Called when a write fails although the store works. It must remove these partitions. */
+  /**
+   * Called when a write fails although the store is available. The callback must remove these
+   * partitions from the `Checkpointer`.
+   */
   readonly onFailed: (error: unknown, smallestFirst: readonly PartitionOwner[]) => void;
-  /** Gets a partition whose checkpoint is `LARGE`, in place of writing it. It must remove it. */
+  /**
+   * Called instead of writing a partition's checkpoint that exceeds `LARGE`. The callback must
+   * remove the partition from the `Checkpointer`.
+   */
   readonly onLarge?: (owner: PartitionOwner) => void;
   /** Called after each write that has succeeded, or has found nothing to store. */
   readonly onWritten?: (wasLarge: boolean) => void;
@@ -37,8 +46,9 @@ const sizeOf = (checkpoint: PartitionCheckpoint | undefined): number =>
   );
 
 /**
- * Saves changed floors, lanes and pending records every 50 ms, in one transaction. It only looks at
- * partitions that reported a change, so idle ones cost nothing.
+ * Writes checkpoints: every 50 ms, it saves the progress of its partitions (their changed floors,
+ * lanes and pending records) in one transaction. It only looks at partitions that reported a
+ * change, so idle ones cost nothing.
  */
 export class Checkpointer {
   private readonly changed = new Set<PartitionOwner>();
@@ -112,8 +122,8 @@ export class Checkpointer {
   }
 
   /**
-   * Runs `work` while no checkpoint is under way. Otherwise a checkpoint that was collected earlier
-   * could end a row that `work` revives.
+   * Runs `work` while no checkpoint is running. Otherwise a checkpoint that was collected earlier
+   * could finish a pending record that `work` has just made active again.
    */
   async between(work: () => Promise<void>): Promise<void> {
     while (this.running !== undefined) await this.running;
@@ -139,12 +149,12 @@ export class Checkpointer {
     return this.running;
   }
 
-  /** For how long the running write has lasted; 0: there is none. */
+  /** How long the running write has lasted, or 0 if there is none. */
   get runningMs(): number {
     return this.running === undefined ? 0 : performance.now() - this.writtenAt;
   }
 
-  /** False if the last write has met an outage. */
+  /** False if the last write failed because the store is unavailable. */
   get healthy(): boolean {
     return this.backoffMs === EVERY_MS;
   }
@@ -184,7 +194,11 @@ export class Checkpointer {
     }
   }
 
-  /** In an outage, all partitions stay together. @returns whether any checkpoint is large */
+  /**
+   * Removes large checkpoints from this write, and passes their partitions to `onLarge`. During an
+   * outage of the store, all partitions stay together.
+   * @returns whether any checkpoint is large
+   */
   private passOnLarge(taken: Map<PartitionOwner, OwnedCheckpoint>): boolean {
     const { onLarge } = this.options;
     const large = [...taken].filter(([, { checkpoint }]) => sizeOf(checkpoint) > LARGE);
@@ -201,7 +215,10 @@ export class Checkpointer {
     this.backoffMs = Math.min(2 * this.backoffMs, LONGEST_BACKOFF_MS);
   }
 
-  /** It names all changed partitions, because one may have failed to collect its checkpoint. */
+  /**
+   * Reports a failed write to `onFailed`. It names all changed partitions, not only those in the
+   * write, because the error may have come from collecting a partition's checkpoint.
+   */
   private blame(error: unknown, taken: ReadonlyMap<PartitionOwner, OwnedCheckpoint>): void {
     this.backoffMs = EVERY_MS;
     const sized = [...this.changed].map((owner) => ({
@@ -212,7 +229,10 @@ export class Checkpointer {
     this.options.onFailed(error, owners);
   }
 
-  /** Makes the next checkpoint store the awaited ends, even behind a slow event, and lists them. */
+  /**
+   * Finds the finished events whose results somebody is waiting for, and returns them. It makes the
+   * next checkpoint store those results, even if a slower, earlier event holds back the floor.
+   */
   private includeAwaitedEnds() {
     if (this.awaited.isEmpty) return [];
     return [...this.changed].flatMap(({ name: { partition }, lanes }) =>

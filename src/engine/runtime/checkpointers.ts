@@ -11,26 +11,47 @@ import { Checkpointer } from './checkpointer.js';
 import type { PartitionOwner } from './partition-owner.js';
 import type { DeliveryLog } from './ports.js';
 
-/** After this time without a failure, a partition's last failure no longer counts. */
+/**
+ * Each time a partition runs this long without a failed checkpoint, one of its failures stops
+ * counting.
+ */
 export const FORGIVE_MS = 30_000;
 const MOST_FAILURES = 6;
 const BACKOFF = { firstMs: 1_000, longestMs: 30_000 };
-/** Each failure divides the live reader's window by this. */
+/**
+ * Each failure divides the live reader's window (how far it may read beyond the stored floor) by
+ * this factor.
+ */
 const SHRINK = 4;
-/** Seeks and redrives wait so long for a lone write, and then go on without its partition. */
+/**
+ * Seeks and manual retries wait this long for a partition that writes alone, and then proceed
+ * without that partition.
+ */
 const HANGS_MS = 1_000;
 
-/** The failed checkpoints of one partition. It outlasts the partition's owners. */
+/**
+ * The history of one partition's failed checkpoints. It is kept when the partition is acquired
+ * again.
+ */
 interface Trouble {
   readonly failures: number;
   readonly error: string;
-  /** When the partition was acquired again, monotonic; undefined: not yet. */
+  /**
+   * The monotonic time at which the partition was acquired again, or undefined if it has not been
+   * yet.
+   */
   ownedAt?: number;
-  /** Since when a write has not succeeded, monotonic. Waiting proves nothing, so it forgives nothing. */
+  /**
+   * The monotonic start time of a write that has not succeeded yet. Time spent waiting for it does
+   * not show that the partition works, so it does not count towards `FORGIVE_MS`.
+   */
   writingSince?: number | undefined;
 }
 
-/** Why a partition writes alone: its shared write has failed, is large, or has failed alone. */
+/**
+ * Why a partition writes alone. `suspect`: a shared write that included it has failed. `large`: its
+ * checkpoint is too large to share a write. `troubled`: it has also failed when writing alone.
+ */
 type Reason = 'suspect' | 'large' | 'troubled';
 
 /** Dependencies of `Checkpointers`. */
@@ -41,23 +62,25 @@ export interface CheckpointServices {
   readonly awaited?: AwaitedEvents | undefined;
   /** Called when the store rejects a checkpoint, because another process owns the partition. */
   readonly onFenced: (owner: PartitionOwner) => void;
-  /** Must drop the owner at once, and acquire its partition again after the pause. */
+  /** Must drop the owner at once, and acquire its partition again after the backoff. */
   readonly giveUp: (owner: PartitionOwner, backoffMs: number) => void;
 }
 
 /**
- * Keeps a partition whose checkpoints fail from holding up the others (ADR 289). All partitions share
- * one `Checkpointer`. If its write fails although the store works, each of them writes alone once. A
- * partition that fails again is given up. Its next owner writes alone for a while, and in smaller steps.
- * A partition also writes alone while its checkpoints are large.
+ * Keeps a partition whose checkpoints fail from holding up the others (ADR 289). Normally all
+ * partitions share one `Checkpointer`, and so one transaction. If that write fails although the
+ * store is available, each of its partitions tries once alone, with a `Checkpointer` of its own. A
+ * partition that fails again is dropped, and acquired again from its stored state. It then writes
+ * alone for a while, with smaller checkpoints. A partition also writes alone while its checkpoints
+ * are large.
  */
 export class Checkpointers {
   private readonly shared: Checkpointer;
   private readonly alone = new Map<PartitionOwner, Checkpointer>();
   private readonly troubles = new Map<string, Trouble>();
   /**
-   * Lone writes take turns, to spare connections. Each reason has its own turns, so that a small
-   * checkpoint waits for none that is likely to reach the timeout.
+   * Partitions that write alone do so one at a time, to save database connections. Each reason has
+   * its own queue, so that a small checkpoint does not wait for one that is likely to time out.
    */
   private readonly turns = { suspect: pLimit(1), large: pLimit(1), troubled: pLimit(1) };
   private stopped = false;
@@ -81,14 +104,21 @@ export class Checkpointers {
     return this.writerOf(owner).underWay;
   }
 
-  /** Describes a partition's recent failure for operators; undefined: it has had none. */
+  /**
+   * Describes a partition's recent checkpoint failure for operators. Returns undefined if there is
+   * none.
+   */
   troubleOf(name: PartitionName): string | undefined {
     const trouble = this.troubles.get(nameOf(name));
     if (trouble === undefined || this.failuresOf(name) < trouble.failures) return undefined;
     return `its checkpoint has failed: ${trouble.error}`;
   }
 
-  /** The window of a partition's live reader, which bounds its checkpoints. It follows the failures. */
+  /**
+   * Returns how far a partition's live reader may read beyond the stored floor, which bounds the
+   * size of its checkpoints. The window shrinks with each failure, and grows back as failures stop
+   * counting.
+   */
   windowOf(name: PartitionName, full: WindowLimits): WindowLimits {
     if (!this.troubles.has(nameOf(name))) return full;
     const part = (limit: number) => Math.ceil(limit / SHRINK ** Math.max(0, this.failuresOf(name)));
@@ -102,7 +132,10 @@ export class Checkpointers {
     };
   }
 
-  /** Call it for a new owner, before `add`. */
+  /**
+   * Call this for each new owner, before `add`. If its partition has failed before, it writes
+   * alone.
+   */
   acquired(owner: PartitionOwner): void {
     const trouble = this.troubles.get(nameOf(owner.name));
     if (trouble === undefined) return;
@@ -121,7 +154,9 @@ export class Checkpointers {
     this.alone.delete(owner);
   }
 
-  /** The partition is no longer assigned to this process. */
+  /**
+   * Forgets a partition's failures, for example because it is no longer assigned to this process.
+   */
   forget(name: PartitionName): void {
     this.troubles.delete(nameOf(name));
   }
@@ -134,14 +169,16 @@ export class Checkpointers {
     for (;;) {
       const writer = this.writerOf(owner);
       const isSaved = await writer.save();
-      // The write may have left out a partition that has moved meanwhile.
+      // If the partition has moved to another `Checkpointer` meanwhile, the write may have left it
+      // out.
       if (this.writerOf(owner) === writer) return isSaved;
     }
   }
 
   /**
-   * See `Checkpointer.between`. It does not wait for a lone write that hangs.
-   * @param work must leave out the partitions that are not free
+   * Like `Checkpointer.between`, for all partitions. It does not wait for a partition that writes
+   * alone and whose write hangs.
+   * @param work must skip the partitions for which `isFree` is false, because they may be writing
    */
   async between(work: (isFree: (name: PartitionName) => boolean) => Promise<void>): Promise<void> {
     let release!: () => void;
@@ -156,7 +193,7 @@ export class Checkpointers {
         });
       });
     try {
-      // A busy partition's writes follow each other without a break, so we must ask for one.
+      // A busy partition's writes follow each other without a break, so we must ask it to hold off.
       const quick = [...this.alone.values()].filter(({ runningMs }) => runningMs < HANGS_MS);
       if (quick.length > 0) await waitAtMost(HANGS_MS, Promise.all(quick.map(hold)));
       await this.shared.between(() => {
@@ -178,7 +215,10 @@ export class Checkpointers {
     return (owner && this.alone.get(owner)) ?? this.shared;
   }
 
-  /** The failures that still count. Below 0, the partition has also proved itself with full steps. */
+  /**
+   * How many of the partition's failures still count. The result is negative if it never failed, or
+   * has since run for `FORGIVE_MS` with its full window.
+   */
   private failuresOf(name: PartitionName): number {
     const trouble = this.troubles.get(nameOf(name));
     if (trouble === undefined) return -1;
@@ -186,7 +226,10 @@ export class Checkpointers {
     return trouble.failures - Math.floor((now - (trouble.ownedAt ?? now)) / FORGIVE_MS);
   }
 
-  /** The smallest checkpoints go first, because the cause is probably a large one. */
+  /**
+   * Makes each partition of a failed write try alone. The smallest checkpoints go first, because
+   * the cause is probably a large one.
+   */
   private readonly separate = (error: unknown, smallestFirst: readonly PartitionOwner[]): void => {
     this.services.log.warn(
       `A checkpoint has failed, so each of its partitions tries alone: ${messageOf(error)}`,

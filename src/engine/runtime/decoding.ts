@@ -1,4 +1,7 @@
-/** Gives the events of a subscription their form: JSON from the schema registry, or bytes. */
+/**
+ * Turns records into the form that a subscription gets: JSON, decoded with the schema registry, or
+ * raw bytes.
+ */
 import { decodesFor } from '#kits/schema-registry/read-once.js';
 import { RegistryUnavailable } from '#kits/schema-registry/registry.errors.js';
 import type { Clock } from '#lib/time/clock.js';
@@ -9,9 +12,13 @@ import type { Delivery } from '../core/delivery.js';
 import type { Decoder, DecodingListener } from './ports.js';
 import type { ReadEvent } from './read-event.js';
 
-/** How long a reader holds back a slice for a schema. After that it takes what it can. */
+/**
+ * How long a reader holds back a slice for a schema. It then goes on with the schemas that it has.
+ */
 export const BRIEFLY_MS = 200;
-/** How long an attempt or a request waits for a schema. The registry's answer is cached anyway. */
+/**
+ * How long an attempt or a request waits for a schema. An answer that comes later is still cached.
+ */
 export const PATIENTLY_MS = 3_000;
 /** A wait for the registry counts as over if no request has failed for this long. */
 const WAITS_FOR_MS = 2 * PATIENTLY_MS;
@@ -46,7 +53,10 @@ export async function succeeds(work: Promise<unknown>): Promise<boolean> {
 export const tryToResolve = (...args: Parameters<typeof resolve>): Promise<boolean> =>
   succeeds(resolve(...args));
 
-/** An event as a subscription gets it now. @throws RegistryUnavailable */
+/**
+ * Returns an event decoded or raw, as the subscription currently wants it.
+ * @throws RegistryUnavailable
+ */
 export async function asDelivered(
   decoder: Decoder,
   { raw }: Pick<SubscriptionState, 'raw'>,
@@ -121,7 +131,9 @@ export class SubscriptionDecoding {
     this.services.decodingListener.goesOn(this.subscriber.state.uid);
   }
 
-  /** Reports an undecodable record when a receiver or a worker gets it. */
+  /**
+   * Call this when a receiver or a worker gets a record. Reports the record if it is undecodable.
+   */
   handedOut(record: KeptRecord | undefined): void {
     if (record?.isUndecodable)
       this.services.decodingListener.undecodable(this.subscriber.state.uid);

@@ -21,27 +21,44 @@ import type {
   SkippedGroups,
 } from './ports.js';
 
-/** The earliest row is recalled this long before it is due, together with all that are near. */
+/**
+ * The earliest row is loaded this long before it is due, together with all others that are nearly
+ * due.
+ */
 const RECALL_AHEAD_MS = 3_000;
 const TRY_AGAIN_MS = 1_000;
-/** The pause before another search for rows that their lanes could not take yet. */
+/** The wait before another search for rows that their lanes could not take yet. */
 const SEARCH_AGAIN_MS = 250;
 /**
- * The longest pause between searches if a row can become due unannounced: any process may remove a
- * key's expired first row or request further retries, and
- * under a shortened schedule a Retry-After may end.
+ * The longest wait between two searches while a row can become due without this process being told.
+ * Any process may remove a key's expired first row or request further retries, and after a retry
+ * schedule was shortened, a Retry-After may end.
  */
 const SEARCH_EVERY_MS = 15_000;
-/** The pause between two searches of one kind while the room is full. See `extraSearch`. */
+/**
+ * The wait between two extra searches of the same kind, which run while the capacity for loaded
+ * rows is used up. See `extraSearch`.
+ */
 const EXTRA_SEARCH_MS = 1_000;
-/** A search without some tenants passes all their due rows. It pauses this many times its duration. */
+/**
+ * A search that leaves out some tenants still has to scan all their due rows, so it can be slow.
+ * The next such search is postponed by this multiple of its duration.
+ */
 const PAUSE_PER_SEARCH = 20;
-/** With limits, a search reads few rows, because most may exceed their group's share. */
+/**
+ * With `perTenant` or `perKey`, a search reads only this many rows, because most of them may exceed
+ * the share of their tenant or key, and be read in vain.
+ */
 const ROWS_WITH_LIMITS = 250;
-/** How often to check whether a group that the last search skipped has room again. */
+/**
+ * How often to check whether a tenant or key that the last search skipped has free capacity again.
+ */
 const CHECK_SHARES_MS = 50;
 
-/** A key's line returns in stretches of this length. Each costs a search and two checkpoints. */
+/**
+ * At most this many rows that wait behind a key's first row are loaded together with it. Each such
+ * stretch costs a search and two checkpoints.
+ */
 export const STRETCH = 250;
 
 const namesOf = ({ tenants, keys }: SkippedGroups): string[] => [
@@ -53,21 +70,21 @@ const namesOf = ({ tenants, keys }: SkippedGroups): string[] => [
 const merges = ({ orderKey, burst, operationId }: PendingRecord): boolean =>
   !burst && operationId === null && isUnique(orderKey?.toString('latin1') ?? null);
 
-/** How many rows a search may recall, and which. */
+/** How many rows a search may load (`room`), and which ones. */
 interface Search {
   readonly room: number;
   readonly onlyUntried?: true;
   readonly withoutTenants?: readonly string[];
 }
 
-/** A lane that takes recalled rows. */
+/** A lane that takes the rows which are loaded back into memory. */
 interface RecallingLane {
   readonly lane: Lane;
   readonly owner: Pick<LaneOwner, 'name' | 'topicId' | 'liveOffset'>;
   progressed(): void;
 }
 
-/** The members of `Subscriber` that recalling needs. */
+/** The members of `Subscriber` that `DelayedEvents` needs. */
 interface RecallingSubscriber extends Pick<DelayKeeper, 'isDown' | 'keeps'> {
   readonly state: { readonly uid: string; readonly id: string };
   readonly budget: PendingBudget;
@@ -76,11 +93,11 @@ interface RecallingSubscriber extends Pick<DelayKeeper, 'isDown' | 'keeps'> {
   readonly scheduleOfWaiting: RetrySchedule | undefined;
   readonly failureShare: FailureShare | undefined;
   laneIn(name: PartitionName): RecallingLane | undefined;
-  /** It also plans the next call of `recall`. */
+  /** Starts the deliveries that may start, and also schedules the next call of `recall`. */
   pump(): void;
 }
 
-/** The services that recalling needs. */
+/** The services that `DelayedEvents` needs. */
 export interface RecallServices {
   readonly clock: LaneOwner['services']['clock'];
   readonly log: DeliveryLog;
@@ -88,22 +105,48 @@ export interface RecallServices {
   readonly maxPending: number;
   /** Whether progress can be saved at present. */
   readonly saves: () => boolean;
-  /** Saves the present state of these partitions with the next write. @returns whether that succeeded */
+  /**
+   * Saves the present state of these partitions with the next checkpoint.
+   * @returns whether that succeeded
+   */
   readonly save: (partitions: readonly PartitionName[]) => Promise<boolean>;
-  /** Call it when an event in memory may have a requested retry that its lane does not know. */
+  /**
+   * Makes the engine read users' retry requests again. Call it when an event has entered memory,
+   * because its lane may not know that a retry was requested for it.
+   */
   readonly readRetriesAgain: () => void;
 }
 
-/** Recalls a subscription's `delayed` rows into memory when they are nearly due, some at a time. */
+/**
+ * Brings a subscription's delayed events back into memory when they are nearly due. An event with a
+ * long delay or backoff, and the events that wait behind it in its key, are evicted from memory
+ * ("deferred") and exist only as `delayed` rows in `pending_records`. Otherwise a large number of
+ * events for next week would fill the subscription's limits. This class tracks when the earliest
+ * row is due, searches the store shortly before that, and hands the rows to their lanes. The code
+ * calls this "recalling" them.
+ *
+ * No row may be recalled twice, or after its event has finished. So searches run one at a time, and
+ * each waits until a checkpoint has stored the rows that the previous one recalled. A search
+ * discards its result if a lane was closed meanwhile.
+ *
+ * Recalled events have their own memory limit, half of `maxPending`, so that they and new events
+ * cannot starve each other. With `perTenant` or `perKey`, each tenant or key gets only a share of
+ * that limit.
+ */
 export class DelayedEvents implements DelayKeeper {
-  /** No row is due earlier; Infinity: all rows, if any, wait for their keys. */
+  /**
+   * No row is due before this time. Infinity means that all rows, if there are any, wait for an
+   * earlier event of their key. -Infinity forces a search.
+   */
   private earliest = Infinity;
   /** Whether a seek or another owner may have deleted rows that the running search has read. */
   private isOutdated = false;
   private failedAt = -Infinity;
-  /** When a poll last found redriven rows that wait for room. */
+  /** When a poll last found manual retries that were waiting to be loaded. */
   private manualRetryAt = -Infinity;
-  /** When a requested retry was last recalled. Further parts of its operation may follow soon. */
+  /**
+   * When a retry that a user requested was last recalled. The same operation may request more soon.
+   */
   private requestedAt = -Infinity;
   private searchedAt = -Infinity;
   private untriedAt = -Infinity;
@@ -112,7 +155,7 @@ export class DelayedEvents implements DelayKeeper {
   private running: Promise<void> | undefined;
   /** Whether the store may still show recalled rows as `delayed`. */
   private isUnsaved = false;
-  /** The groups whose rows the last search left out, and when to check them again. */
+  /** The tenants and keys whose rows the last search left out, and when to check them again. */
   private skipped: SkippedGroups | undefined;
   private checkSharesAt = Infinity;
 
@@ -139,7 +182,7 @@ export class DelayedEvents implements DelayKeeper {
     return this.earliest > -Infinity && this.earliest <= this.now;
   }
 
-  /** When `recall` has work, Unix milliseconds. */
+  /** When `recall` next has something to do, in Unix milliseconds. */
   get recallAt(): number {
     return Math.min(this.searchAt, this.checkSharesAt);
   }
@@ -159,7 +202,9 @@ export class DelayedEvents implements DelayKeeper {
     return this.subscriber.keeps(delivery);
   }
 
-  /** A lane has closed, or a partition is lost. */
+  /**
+   * Makes a running search discard its result, because a lane has closed or a partition is lost.
+   */
   outdate(): void {
     this.isOutdated = true;
   }
@@ -168,24 +213,31 @@ export class DelayedEvents implements DelayKeeper {
     this.earliest = Math.min(this.earliest, due);
   }
 
-  /** Forces a new search for due rows, because a partition is new or a user has ended delays. */
+  /**
+   * Forces a new search for due rows, for example because a partition was acquired or a user has
+   * ended delays early.
+   */
   lookAgain(): void {
     this.earliest = -Infinity;
   }
 
-  /** Forgets the times from before the clock went back, and searches for the rows from then. */
+  /**
+   * Called when the wall clock has gone back. Forgets the times that were noted before, and
+   * searches again for the rows that were stored before.
+   */
   followClock(): void {
     if (this.hasRows) this.lookAgain();
     this.failedAt = this.requestedAt = this.searchedAt = -Infinity;
     this.untriedAt = this.otherTenantsAt = -Infinity;
   }
 
-  /** Starts to recall rows if some are nearly due, and there is room for them. */
+  /** Starts a search if some rows are nearly due and there is free capacity for them. */
   recall(now: number): void {
     if (this.isRecalling) return;
     if (now >= this.checkSharesAt) this.checkShares(now);
     if (now < this.searchAt) return;
-    // Even a full queue must learn whether rows are due, to say why they wait.
+    // Even a full queue searches for one row, to learn whether rows are due and report why they
+    // wait.
     const usual = Math.max(this.room, this.earliest === -Infinity ? 1 : 0);
     const search = usual > 0 ? { room: usual } : this.extraSearch(now);
     if (search === undefined || search.room <= 0 || this.subscriber.partitions.length === 0) return;
@@ -193,9 +245,9 @@ export class DelayedEvents implements DelayKeeper {
   }
 
   /**
-   * Lets `end` finish messages that may be only rows, while no search runs. The caller saves that.
-   * `end` is not called if the present state cannot be saved first.
-   * @param end gets each message with its `delayed` row, if it has one
+   * Lets `end` finish jobs that may exist only as `delayed` rows. No search runs meanwhile. The
+   * caller must save the result. `end` is not called if the present state cannot be saved first.
+   * @param end gets each job with its `delayed` row, if it has one
    * @throws an error of the store
    */
   withRows<Message extends EventPosition>(
@@ -213,11 +265,12 @@ export class DelayedEvents implements DelayKeeper {
   }
 
   /**
-   * Recalls the first rows of unique keys, whatever their times, so that their lanes can merge them.
-   * @param limit the rows of each key
-   * @param isWanted chooses among the keys that have rows
-   * @returns the keys that have returned `limit` rows, and so may have more; undefined: the
-   *   present state cannot be saved, or a lane has closed
+   * Recalls the first rows of these unique jobs' keys, whether or not they are due, so that their
+   * lanes can merge the duplicates.
+   * @param limit the most rows to recall for each key
+   * @param isWanted decides from a key's rows whether to recall them
+   * @returns the keys for which `limit` rows were recalled, and which may therefore have more; or
+   *   undefined if the present state cannot be saved or a lane has closed
    * @throws an error of the store
    */
   recallUnique<Key extends KeyLine>(
@@ -242,11 +295,16 @@ export class DelayedEvents implements DelayKeeper {
     });
   }
 
-  /** @returns how many more redriven rows may enter memory. They get a quarter of `maxPending`. */
+  /**
+   * Manual retries may use a quarter of `maxPending`. If over half of that is used, this evicts the
+   * ones that wait for a limited tenant or key, so that others can be loaded.
+   * @returns how many more manual retries may be loaded into memory
+   */
   makeRoomForManualRetries(): number {
     const { budget, groups, isDown } = this.subscriber;
     this.manualRetryAt = this.now;
-    // Otherwise, a few failing keys could stop the redrive until their retries have ended.
+    // Manual retries that have failed again, or wait behind a failed one, normally do not count.
+    // Otherwise a few failing keys could hold up the operation until their retries have ended.
     const countsFailed = isDown || budget.isCrowded;
     const most = Math.ceil(this.services.maxPending / 4);
     let held = 0;
@@ -261,7 +319,10 @@ export class DelayedEvents implements DelayKeeper {
     return Math.max(0, most - Math.max(0, held));
   }
 
-  /** Counts the rows of the partitions in this process. @throws an error of the store */
+  /**
+   * Counts the `delayed` rows in the partitions of this process.
+   * @throws an error of the store
+   */
   async count(): Promise<DelayedCounts> {
     const hasManualRetry = this.now < this.manualRetryAt + SEARCH_EVERY_MS;
     if (!this.hasRows && !hasManualRetry) return { due: 0, notDue: 0, retrying: 0, blocked: 0 };
@@ -278,14 +339,18 @@ export class DelayedEvents implements DelayKeeper {
     return this.services.clock.now().getTime();
   }
 
-  /** Recalled events have room of their own, so neither they nor new events can starve the others. */
+  /**
+   * How many recalled events may be in memory. They have their own limit, so that they and new
+   * events cannot starve each other.
+   */
   private get mostRecalled(): number {
     return Math.ceil(this.services.maxPending / 2);
   }
 
   /**
-   * How many rows to recall now; 0 until half of `mostRecalled` is free. With limits, a tenth is
-   * enough, because messages that wait for a limit stay in memory for long.
+   * How many rows to recall now. This is 0 until half of `mostRecalled` is free. With `perTenant`
+   * or `perKey`, a tenth is enough, because events that wait for such a limit stay in memory for
+   * long.
    */
   private get room(): number {
     const { groups } = this.subscriber;
@@ -297,8 +362,10 @@ export class DelayedEvents implements DelayKeeper {
   }
 
   /**
-   * Failing retries may fill the room for hours, because they get few turns. Untried events then get
-   * a tenth in addition, and so do the retries of the other tenants. Asking plans the next such search.
+   * Chooses a search to run although the capacity for recalled events is used up. Retries that keep
+   * failing get few attempts, so they can occupy that capacity for hours. Events without any
+   * attempt yet then get an extra tenth of it, and so do the retries of the other tenants. Each
+   * call also sets the time of the next search of its kind.
    */
   private extraSearch(now: number): Search | undefined {
     if (now < Math.min(this.untriedAt, this.otherTenantsAt)) return undefined;
@@ -315,7 +382,7 @@ export class DelayedEvents implements DelayKeeper {
     for (const [tenant, { length }] of groupBy(retries, (each) => each.tenant))
       if (tenant !== undefined && length > tenth / 10) withoutTenants.push(tenant);
       else room -= length;
-    // One tenant after the other could otherwise grow into the extra room.
+    // Without the overall cap, one tenant after another could fill the extra capacity, without end.
     const mayGrow = withoutTenants.length > 0 && recalled.length < 2 * this.mostRecalled;
     return mayGrow ? { room, withoutTenants } : undefined;
   }
@@ -328,14 +395,17 @@ export class DelayedEvents implements DelayKeeper {
     return shares;
   }
 
-  /** Plans a search if a skipped group has room again. */
+  /** Schedules a search if a tenant or key that was skipped has free capacity again. */
   private checkShares(now: number): void {
     const crowded = new Set(namesOf(this.shares.crowded));
     if (namesOf(this.skipped!).some((name) => !crowded.has(name))) this.deferred(now);
     this.checkSharesAt = now + CHECK_SHARES_MS;
   }
 
-  /** Runs searches and `withRows` one at a time, or each would outdate the other's rows. */
+  /**
+   * Runs searches and `withRows` calls one at a time. Otherwise each could make the rows that the
+   * other has read stale.
+   */
   private async runAlone<Result>(work: () => Promise<Result>): Promise<Result> {
     while (this.running !== undefined) await this.running;
     let end!: () => void;
@@ -352,8 +422,7 @@ export class DelayedEvents implements DelayKeeper {
 
   private async recallRows(search: Search): Promise<void> {
     try {
-      // The checkpoint comes first. Otherwise the row of a finished message could be recalled
-      // again.
+      // The checkpoint comes first. Otherwise the row of a finished event could be recalled again.
       await this.save();
       await this.learnOffsets();
       await this.takeRows(search);
@@ -373,7 +442,10 @@ export class DelayedEvents implements DelayKeeper {
     }
   }
 
-  /** Tells the lanes that are about to read again which events they must leave to their rows. */
+  /**
+   * Tells each lane that is about to read a part of the log again which offsets have `delayed`
+   * rows, so that it skips those events.
+   */
   private async learnOffsets(): Promise<void> {
     for (const owned of Array.from(this.lanes)) {
       const { delays, subscriptionUid } = owned.lane;
@@ -395,7 +467,7 @@ export class DelayedEvents implements DelayKeeper {
     this.skipped = namesOf(crowded).length > 0 ? crowded : undefined;
     this.checkSharesAt = this.skipped ? this.now + CHECK_SHARES_MS : Infinity;
     // Reset before the await, so that rows deferred during the search can lower `earliest` again.
-    // An extra search leaves due retries behind, so their time must stay.
+    // An extra search skips some due retries, so it must not reset their time.
     if (!onlyUntried && !withoutTenants) this.earliest = Infinity;
     this.isOutdated = false;
     for (const { lane } of this.lanes) {
@@ -412,7 +484,7 @@ export class DelayedEvents implements DelayKeeper {
     if (this.isOutdated) return this.lookAgain();
     this.searchedAt = this.now;
     const atOnce = this.now + RECALL_AHEAD_MS;
-    // Room for failures comes unannounced.
+    // Nothing notifies us when storage for failures becomes free, so search again regularly.
     if (failureShare !== undefined) this.deferred(this.now + SEARCH_EVERY_MS);
     let isAnyLeft = false;
     for (const record of records) {
@@ -434,7 +506,10 @@ export class DelayedEvents implements DelayKeeper {
     this.deferred(isCut ? Math.min(records.at(-1)!.due!, atOnce) : (nextDue ?? Infinity));
   }
 
-  /** The rows behind untried ones. Those behind a retry stay, because it will probably fail again. */
+  /**
+   * Loads the rows that wait behind these rows in their keys, but only behind events without a
+   * failed attempt. The rows behind a retry stay in the store, because it will probably fail again.
+   */
   private async followersOf(
     records: readonly PendingRecord[],
   ): Promise<ReadonlyMap<PendingRecord, readonly PendingRecord[]>> {
@@ -442,13 +517,17 @@ export class DelayedEvents implements DelayKeeper {
     const firsts = records.filter((each) => each.keyHash !== undefined && each.attempts === 0);
     const [unique, others] = [firsts.filter(merges), firsts.filter((each) => !merges(each))];
     return new Map([
-      // Duplicates end as soon as they have returned, so they need no room in the budget.
+      // Duplicates of a unique job end as soon as they are recalled, so the budget does not limit
+      // them.
       ...(await this.stretchesBehind(unique, this.mostRecalled)),
       ...(await this.stretchesBehind(others, (room - reserved) / 2)),
     ]);
   }
 
-  /** @param rows how many may return behind all of them together */
+  /**
+   * Loads the next rows of the key of each row in `firsts`.
+   * @param rows how many rows may be loaded for all these keys together
+   */
   private async stretchesBehind(
     firsts: readonly PendingRecord[],
     rows: number,
@@ -459,7 +538,10 @@ export class DelayedEvents implements DelayKeeper {
     return new Map(lines.map((line, at) => [firsts[at]!, line]));
   }
 
-  /** @returns false if the row's lane cannot take it yet */
+  /**
+   * Hands a row to its lane.
+   * @returns false if the lane cannot take it yet
+   */
   private take(record: PendingRecord): boolean {
     const owned = this.subscriber.laneIn(record);
     if (!owned?.lane.delays.mayRecall(record, owned.owner.liveOffset)) return false;

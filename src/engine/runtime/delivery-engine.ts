@@ -34,7 +34,7 @@ import { RecordLoader } from './record-loader.js';
 import type { DeliveryKind, Subscriber, SubscriberServices } from './subscriber.js';
 import { TopicSubscribers } from './topic-subscribers.js';
 
-/** Limits of one engine. */
+/** Tuning limits of one `DeliveryEngine`. */
 export interface DeliveryLimits {
   readonly maxPending: number;
   readonly lane: LaneLimits;
@@ -43,7 +43,10 @@ export interface DeliveryLimits {
   /** How long the handover of a partition waits for running attempts. */
   readonly handOverMs: number;
   readonly acquire: AcquireLimits;
-  /** How many lanes new and changed definitions may build. A lane with a live event never waits. */
+  /**
+   * How many lanes may be built per second because subscriptions were added or changed. A lane that
+   * is needed for a newly read event is built at once, regardless of this limit.
+   */
   readonly wakesPerSecond: number;
 }
 
@@ -76,21 +79,41 @@ export interface DeliveryEngineOptions {
 
 const COMMIT_EVERY_MS = 5_000;
 const POLL_EVERY_MS = 1_000;
-/** How often a seek checks whether the lane's attempts have ended, and a redrive for room. */
+/**
+ * The shorter poll interval while a seek waits for a lane's attempts to end, or while more manual
+ * retries may be waiting to be loaded.
+ */
 const POLL_AGAIN_MS = 100;
 const CLOCK_EVERY_MS = 1_000;
 const LANES_SLEEP_EVERY_MS = 1_000;
-/** A subscriber outlasts its lanes, so that a short pause does not cost its concurrency limit. */
+/**
+ * How often idle subscribers are evicted from memory. They stay longer than their lanes, so that a
+ * short lull in events does not reset the concurrency limit that they have learned.
+ */
 const SUBSCRIBERS_SLEEP_EVERY_MS = 15_000;
 const FORGET_TOPICS_EVERY_MS = 60_000;
-/** Above this number, it sleeps with its last lane. Each takes about 10 kB. */
+/**
+ * While more subscribers than this are in memory, idle ones are evicted as soon as their last lane
+ * is. Each takes about 10 kB.
+ */
 const MOST_SUBSCRIBERS = 2_000;
 
 /**
- * Delivers events to subscriptions: at least once, in the order of their keys if requested, and to
- * each subscription at its own pace. A consumer group distributes the partitions among processes.
- * The store has everything that is not settled. The delivery kind defines how subscribers get their
- * events.
+ * Delivers events to the subscriptions of one delivery kind (webhooks or queues) in one process: at
+ * least once, in the order of their keys if requested, and to each subscription at its own pace. A
+ * Kafka consumer group distributes the partitions among processes. The engine acquires each
+ * assigned partition and runs a `PartitionOwner` for it. That owner reads the partition once and
+ * feeds its lanes (a lane is one subscription in one partition). The delivery kind supplies the
+ * `Subscriber`s, which get the events to their receivers.
+ *
+ * The engine must never lose an event: every undelivered event lies at or after a stored offset, or
+ * has a pending record (a row in `pending_records`). So it can always recover from a doubt by
+ * dropping a partition's state in memory and acquiring the partition again, which at worst repeats
+ * deliveries. It delivers only while it is sure to be a member of the group.
+ *
+ * Progress is stored in Postgres, in periodic checkpoints, because a committed Kafka offset cannot
+ * say that one event has failed while later ones have succeeded. Each acquisition raises the
+ * partition's owner epoch, which makes Postgres reject the checkpoints of former owners.
  */
 export class DeliveryEngine implements PartitionGroupListener {
   private readonly limits: DeliveryLimits;
@@ -117,14 +140,23 @@ export class DeliveryEngine implements PartitionGroupListener {
   private stopped = false;
   private polling = false;
   private nextPoll: NodeJS.Timeout | undefined;
-  /** Counts against `wakesPerSecond`. */
+  /** How many lanes have asked to be built in this second. Compared with `wakesPerSecond`. */
   private woken = 0;
   private clockWas = -Infinity;
-  /** `wanted` visits all topics, so changes that arrive together share one call. */
+  /**
+   * Updates the group's topics. `wanted` visits all topics, so changes that arrive together share
+   * one call.
+   */
   private readonly resubscribe = coalesced(() => this.group?.subscribe(...this.wanted()));
-  /** Whether the last poll succeeded. This shows an outage while there is nothing to write. */
+  /**
+   * Whether the last poll of the store succeeded. This reveals an outage even while there are no
+   * checkpoints to write.
+   */
   private storeResponds = true;
-  /** Operations whose retries all lanes of this process know. */
+  /**
+   * The ids of the retry operations whose requested retries have been passed to this process's
+   * lanes. Clearing the set makes the next poll read them all again.
+   */
   private retried: ReadonlySet<string> = new Set();
   /** The floors that were last committed to Kafka. See `mirrorFloors`. */
   private readonly mirrored = new WeakMap<PartitionOwner, number>();
@@ -172,21 +204,24 @@ export class DeliveryEngine implements PartitionGroupListener {
     };
   }
 
-  /** Running attempts. */
+  /** The number of running attempts. */
   get inFlight(): number {
     let count = 0;
     for (const { busy } of this.known.subscribers) count += busy;
     return count;
   }
 
-  /** Owned partitions, and the events read in them beyond the stored floors. */
+  /**
+   * How many partitions this process owns, and how many events it has read beyond their stored
+   * floors. A floor is the lowest offset of a partition that is not settled.
+   */
   get owned(): { readonly partitions: number; readonly beyondFloor: number } {
     let beyondFloor = 0;
     for (const owner of this.owners.values()) beyondFloor += owner.beyondFloor;
     return { partitions: this.owners.size, beyondFloor };
   }
 
-  /** The engine's present problem; undefined: none. */
+  /** Describes the engine's current problem, or is undefined if there is none. */
   get error(): string | undefined {
     if (!this.checkpointers.healthy) return 'Delivery progress cannot be saved.';
     return this.group?.error?.message;
@@ -209,7 +244,7 @@ export class DeliveryEngine implements PartitionGroupListener {
     return this.known.get(uid)?.subscriber;
   }
 
-  /** The subscribers that are awake. */
+  /** The subscribers that are in memory. Idle ones are evicted, and are not included. */
   get allSubscribers(): Iterable<Subscriber> {
     return this.known.subscribers;
   }
@@ -232,7 +267,9 @@ export class DeliveryEngine implements PartitionGroupListener {
     for (const task of this.tasks) task.start();
   }
 
-  /** Hands all partitions back: waits for running attempts, saves the floors, leaves the group. */
+  /**
+   * Hands all partitions back: waits for running attempts, saves progress, and leaves the group.
+   */
   async stop(): Promise<void> {
     if (this.stopped) return;
     this.stopped = true;
@@ -244,7 +281,11 @@ export class DeliveryEngine implements PartitionGroupListener {
     for (const subscriber of this.known.subscribers) subscriber.end();
   }
 
-  /** Keeps the new events of these subscriptions or tenants in the log, and lets all others go on. */
+  /**
+   * Tells the engine which subscriptions or tenants are using up their share of the storage for
+   * failed events. Where a share is full, new events stay in the log. All others are delivered as
+   * usual.
+   */
   useFailureShares(shares: FailureShares): void {
     const before = this.failureShares;
     this.failureShares = shares;
@@ -253,32 +294,41 @@ export class DeliveryEngine implements PartitionGroupListener {
         for (const { lanes } of this.ownersOf(topic)) lanes.ifAwake(uid)?.progressed();
   }
 
-  /** Lets leases and retries go on if the clock has gone back since the last call. */
+  /**
+   * Adjusts leases and retries if the wall clock has gone back since the last call, so that they do
+   * not wait too long.
+   */
   followClock(): void {
     const now = this.options.clock.now().getTime();
     if (now < this.clockWas) for (const each of this.known.subscribers) each.followClock(now);
     this.clockWas = now;
   }
 
-  /** Polls for requested redrives, retries and seeks now, instead of at the next interval. */
+  /** Polls for manual retries, requested retries and seeks now, instead of at the next interval. */
   wake(): void {
     void this.pollRequests();
   }
 
-  /** Writes a checkpoint now if it would store the end of one of these events. Never rejects. */
+  /**
+   * Writes a checkpoint now if one of these events has finished and its result is not stored yet.
+   * Never rejects.
+   */
   async saveResults(events: readonly StatusAddress[]): Promise<void> {
     const { checkpointers } = this;
     const writes = events.map((event) => {
       const owner = this.owners.get(nameOf(event));
       const isDue = owner?.lanes.ifAwake(event.subscriptionUid)?.savesEnd(event.offset);
       if (!checkpointers.healthy) return undefined;
-      // A running checkpoint may have collected an end before anybody waited for it.
+      // A running checkpoint may already contain the event's result, so wait for that one.
       return isDue ? checkpointers.save(owner) : checkpointers.underWay(owner);
     });
     await Promise.all(writes);
   }
 
-  /** Drops all that the owners remember, and loads it again: the store has lost commits. */
+  /**
+   * Drops the in-memory state of all owned partitions, and loads it again. Call this when the store
+   * has lost commits, as in a database failover.
+   */
   startOver(): void {
     const names = this.ownedNames().filter((name) => this.assigned.has(name));
     for (const owner of this.owners.values()) this.disown(owner);
@@ -302,10 +352,12 @@ export class DeliveryEngine implements PartitionGroupListener {
     });
     for (const owner of owners) owner.separateLanes();
     const reports = this.known.subscribers.flatMap((each) => each.beforeHandOver?.() ?? []);
-    // Two checkpoints are needed, because the floor passes a row only after the row is stored.
+    // Two checkpoints are needed: the floor moves past an event with a pending record only after
+    // the checkpoint that stores this record is confirmed.
     const saveTwice = async (owner: PartitionOwner) =>
       (await this.checkpointers.save(owner)) && this.checkpointers.save(owner);
-    // `beforeHandOver` also changes the partitions that stay.
+    // `beforeHandOver` also changes the partitions that stay in this process, so save those too,
+    // unless their checkpoints have been failing.
     const saved = [...this.owners.values()].filter(
       ({ name }) => !this.assigned.has(name) || this.checkpointers.troubleOf(name) === undefined,
     );
@@ -386,7 +438,7 @@ export class DeliveryEngine implements PartitionGroupListener {
       await forEachYielding(lanes.toWake(), (uid) => lanes.wake(uid));
   }
 
-  /** Frees what is left of the topics without a subscription, an assigned partition or an owner. */
+  /** Frees the memory of topics that have no subscription, assigned partition or owner left. */
   private forgetTopics(): void {
     const unused = [...new Set([...this.topics.keys(), ...this.ownersByTopic.keys()])].filter(
       (topic) =>
@@ -474,7 +526,7 @@ export class DeliveryEngine implements PartitionGroupListener {
     this.acquireAgain(owner);
   }
 
-  /** Releases the partition. If it is still assigned to this process, it is acquired again. */
+  /** Drops the owner. If its partition is still assigned to this process, it is acquired again. */
   private acquireAgain(owner: PartitionOwner, afterMs = this.limits.acquire.retryMs): void {
     const { name } = owner;
     const isPresent = this.owners.get(nameOf(name)) === owner;
@@ -482,7 +534,10 @@ export class DeliveryEngine implements PartitionGroupListener {
     if (isPresent && this.assigned.has(name)) void this.acquisitions.acquire([name], afterMs);
   }
 
-  /** Commits the stored floors for tools that show lag. Millrace does not read them back. */
+  /**
+   * Commits the stored floors to Kafka, for tools that show consumer lag. Millrace does not read
+   * them back.
+   */
   private async mirrorFloors(): Promise<void> {
     const moved = [...this.owners.values()].flatMap((owner) => {
       const { name, floor: offset } = owner;
@@ -499,7 +554,10 @@ export class DeliveryEngine implements PartitionGroupListener {
     }
   }
 
-  /** Polls for what users requested. */
+  /**
+   * Polls the store for what users have requested: manual retries of dead letters, seeks, and
+   * immediate retries of waiting events.
+   */
   private async pollRequests(): Promise<void> {
     if (this.owners.size === 0 || this.polling) return;
     this.polling = true;
@@ -551,7 +609,7 @@ export class DeliveryEngine implements PartitionGroupListener {
     this.nextPoll = setTimeout(() => this.wake(), POLL_AGAIN_MS).unref();
   }
 
-  /** Moves lanes one by one, so that checkpoints need not wait for all of them. */
+  /** Applies the requested seeks one lane at a time, so that checkpoints can run between them. */
   private async takeSeeks(): Promise<void> {
     const seeks = await this.options.store.seeks(this.ownedNames());
     const again: StoredSeek[] = [];
@@ -566,7 +624,10 @@ export class DeliveryEngine implements PartitionGroupListener {
     this.pollSoon();
   }
 
-  /** @returns whether to try again soon */
+  /**
+   * Applies a seek to its lane.
+   * @returns whether the seek is unfinished and should be tried again soon
+   */
   private async seek(seek: StoredSeek): Promise<boolean> {
     const owner = this.owners.get(nameOf(seek));
     if (owner === undefined) return false;

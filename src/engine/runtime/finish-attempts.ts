@@ -22,9 +22,10 @@ const POLL_MS = 20;
 const isBusy = ({ inFlight }: HeldLane): boolean => inFlight > 0;
 
 /**
- * Stops partitions, and waits for their running attempts, which the next owner would repeat. Slow
- * subscribers finish first while the others go on, so a slow endpoint pauses no other webhook.
- * @param withinMs the time that each attempt gets. The call takes at most about twice as long.
+ * Stops partitions before a handover, and waits for their running attempts, which the next owner
+ * would otherwise repeat. It first waits for the slow subscribers while the others keep delivering,
+ * so that a slow endpoint does not hold up other webhooks.
+ * @param withinMs how long to wait for each attempt. The call takes at most about twice as long.
  */
 export async function finishAttempts(
   partitions: readonly MovingPartition[],
@@ -46,7 +47,8 @@ export async function finishAttempts(
   const slow = new Set(held.filter(isBusy).map(({ subscriber }) => subscriber));
   const others = () => allLanes().filter(({ subscriber }) => !slow.has(subscriber));
   if (slow.size > 0) {
-    // Nobody would wait for the attempts of a slow subscriber's lane that wakes from now on.
+    // A slow subscriber's lane that is built from now on must not start attempts either, because
+    // nobody would wait for them.
     for (const { lanes } of partitions) lanes.holds = (subscriber) => slow.has(subscriber);
     await forEachYielding(others(), (lane) => {
       lane.isHeld = false;

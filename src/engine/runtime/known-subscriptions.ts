@@ -8,18 +8,24 @@ import type { Definition } from '../core/sleeping-lane.js';
 import type { LaneOwner } from './lane-owner.js';
 import type { DeliveryKind, Subscriber } from './subscriber.js';
 
-/** Wakes the subscribers of one `DeliveryKind`. */
+/** Builds the subscribers of one `DeliveryKind` when they are needed. */
 export interface SubscriberSource extends Pick<DeliveryKind, 'isPulled'> {
   wake(known: KnownSubscription): Subscriber;
 }
 
-/** A subscription's definition. It has a subscriber only while it needs one (ADR 262). */
+/**
+ * A subscription's definition. Its `Subscriber` is in memory ("awake") only while it is needed
+ * (ADR 262).
+ */
 export class KnownSubscription {
-  /** Its subscriber; undefined: that sleeps. */
+  /** Its subscriber, or undefined while none is in memory. */
   awake: Subscriber | undefined = undefined;
   /** Whether anybody has needed the subscriber since `KnownSubscriptions.sleep` last looked. */
   isUsed = false;
-  /** Marks it while a new `PartitionLanes` looks for the subscriptions without a proof. */
+  /**
+   * A temporary mark that a new `PartitionLanes` sets on the subscriptions that have an entry in
+   * `covered_lanes`, to find those that have none.
+   */
   provenIn: symbol | undefined = undefined;
 
   constructor(
@@ -27,7 +33,7 @@ export class KnownSubscription {
     readonly kind: SubscriberSource,
   ) {}
 
-  /** Wakes the subscriber if it sleeps. */
+  /** Returns the subscriber, and builds it if it is not in memory. */
   get subscriber(): Subscriber {
     this.isUsed = true;
     return (this.awake ??= this.kind.wake(this));
@@ -37,14 +43,18 @@ export class KnownSubscription {
     return this.state.filters;
   }
 
-  /** Whether workers ask for its events at present. Only then does a pulled subscription catch up. */
+  /**
+   * Whether workers are polling for its events at present. A queue does catch-up reading only then.
+   */
   get isAsked(): boolean {
     return this.kind.isPulled && this.awake?.mayRead === true;
   }
 
-  /** Whether it needs new events at once. */
+  /**
+   * Whether it needs new events without delay. If no subscription does, the reader may slow down.
+   */
   get awaitsEvents(): boolean {
-    // A debounce ends a burst when it has read to the log's end, so it must know the true one.
+    // Debounce ends a burst only after reading to the log's end, so it must know the current end.
     return !this.kind.isPulled || this.isAsked || flowSettingsOf(this.state).debounce != null;
   }
 
@@ -53,7 +63,10 @@ export class KnownSubscription {
   }
 }
 
-/** The definition that a subscription's lanes in a topic must obey. It builds no `topicViews`. */
+/**
+ * The pause state and the filter revision that a subscription's lanes in a topic must apply. This
+ * avoids the cost of building `topicViews`.
+ */
 export function definitionIn(state: SubscriptionState, topic: string): Definition {
   const revision = state.topics?.find((each) => each.topic === topic)?.revisions.at(-1);
   const filterRevision = revision?.number ?? newestRevision(state);
@@ -70,11 +83,14 @@ export function startIn(
   return { startOffset, startEpoch: entry.startEpochs?.[name.partition] };
 }
 
-/** The subscriptions of one delivery kind that a process knows. No method visits the sleeping ones. */
+/**
+ * The subscriptions of one delivery kind that a process knows. No method iterates over the
+ * subscriptions without a subscriber in memory, so very many idle ones cost no time.
+ */
 export class KnownSubscriptions implements SubscriberSource {
   private readonly all = new Map<string, KnownSubscription>();
   private readonly awake = new Set<KnownSubscription>();
-  /** How many subscriptions need one owner for each list of topics. */
+  /** For each list of topics, how many subscriptions need one process to own all its partitions. */
   private readonly together = new Map<string, number>();
 
   constructor(
@@ -82,12 +98,15 @@ export class KnownSubscriptions implements SubscriberSource {
     private readonly create: (state: SubscriptionState) => Subscriber,
   ) {}
 
-  /** The subscribers that are awake. */
+  /** The subscribers that are in memory. */
   get subscribers(): readonly Subscriber[] {
     return Array.from(this.awake, ({ awake }) => awake!);
   }
 
-  /** Lists of topics that need one owner. Sorted and distinct, as any change causes a rebalance. */
+  /**
+   * The lists of topics whose partitions must all be assigned to one process. They are sorted and
+   * distinct, because any change of this value causes a rebalance.
+   */
   get topicsTogether(): TopicLists {
     return [...this.together.keys()].sort().map((list) => list.split(' '));
   }
@@ -104,7 +123,8 @@ export class KnownSubscriptions implements SubscriberSource {
     known.state = state;
     this.countTogether(known, 1);
     known.awake?.update(state);
-    // A queue's new subscriber has no tokens, so under a rate its first poll would get nothing.
+    // Build the subscriber of a rate-limited queue now. A new subscriber starts without tokens, so
+    // if the first poll built it, that poll would get nothing.
     const settings = flowSettingsOf(state);
     const hasRate = this.isPulled && 'maxPerSecond' in settings && settings.maxPerSecond !== null;
     if (hasRate && known.awake === undefined) known.subscriber.pump();
@@ -117,7 +137,10 @@ export class KnownSubscriptions implements SubscriberSource {
     this.end(known);
   }
 
-  /** Ends the subscribers that have had nothing to do or to remember since the last call. */
+  /**
+   * Evicts from memory the subscribers that have had nothing to do or to remember since the last
+   * call.
+   */
   sleep(): void {
     for (const known of this.awake) {
       const { maySleep } = known.awake!;
@@ -126,9 +149,9 @@ export class KnownSubscriptions implements SubscriberSource {
     }
   }
 
-  /** Ends idle subscribers early while more than `most` are awake, the oldest first. */
+  /** Evicts idle subscribers early, the oldest first, while more than `most` are in memory. */
   trim(most: number): void {
-    // A worker's request may hold a subscriber that it has not used yet.
+    // Never trim queues: a worker's request may refer to a subscriber that it has not used yet.
     if (this.isPulled) return;
     for (const known of this.awake) {
       if (this.awake.size <= most) return;

@@ -11,8 +11,9 @@ import type { LoadingLane } from './record-loader.js';
 export type DecodingLane = Pick<LoadingLane, 'tenant' | 'decoding'>;
 
 /**
- * Decodes for a reader that serves one lane. The reader stops before the first record without a
- * schema, and keeps only that record while it waits for the registry.
+ * Decodes records for a single lane (one subscription in one partition) that reads from its own
+ * position. Reading stops before the first record whose schema is not cached, and only that record
+ * stays in memory while the lane waits for the schema registry.
  */
 export class LaneDecoding {
   private lacking: ReadEvent | undefined;
@@ -29,7 +30,7 @@ export class LaneDecoding {
     return this.lacking?.offset === offset;
   }
 
-  /** Asks for the lacking schema once, and pauses if the registry fails. */
+  /** Asks the registry once for the missing schema, and backs off if that fails. */
   async ask(signal: AbortSignal): Promise<void> {
     this.isPatient = await succeeds(this.owned.decoding.of(this.lacking!, this));
     if (this.isPatient) this.lacking = undefined;
@@ -46,7 +47,10 @@ export class LaneDecoding {
     await tryToResolve(decoder, own, withinMs);
   }
 
-  /** The events of the first records: as many as have their schemas and fit into `catchUpBytes`. */
+  /**
+   * Returns the events of the leading records. It stops before a record whose schema is missing, or
+   * once the decoded events exceed `catchUpBytes`.
+   */
   eventsOf(
     records: readonly LogRecord[],
     read: (record: LogRecord, decoder?: Decoder) => ReadEvent = ReadEvent.of,

@@ -7,14 +7,17 @@ import type { BulkPace } from './bulk-pace.js';
 import type { DeliveryLog } from './ports.js';
 import type { RecentEvents } from './recent-events.js';
 
-/** Services of the process that lanes use. */
+/** The services of the process that lanes use. A lane is one subscription in one partition. */
 export interface LaneServices {
   readonly eventLog: EventLog;
   readonly clock: Clock;
   readonly bulk: BulkPace;
   readonly log: DeliveryLog;
   readonly laneLimits: LaneLimits;
-  /** Bytes that lanes use to read ahead, so that tenants can take turns. */
+  /**
+   * The memory quota for reading ahead. A lane reads ahead to find the events of other tenants, so
+   * that it can serve tenants round-robin.
+   */
   readonly lookAhead: Quota;
 }
 
@@ -23,18 +26,23 @@ export interface LaneOwner {
   readonly name: PartitionName;
   /** Kafka's id of the topic. */
   readonly topicId: string;
-  /** Rises with each owner of the partition. */
+  /**
+   * Rises each time a process acquires the partition. The store rejects writes with an older one.
+   */
   readonly ownerEpoch: number;
-  /** The next offset of the live reader, which serves all lanes that are not behind. */
+  /**
+   * The next offset of the live reader: the partition's shared reader, which serves all lanes that
+   * are not in catch-up reading.
+   */
   readonly liveOffset: number;
   /** The end of the log, as the live reader last saw it. */
   readonly endOffset: number;
   /** Whether this process is certain to own the partition. */
   readonly mayDeliver: boolean;
   readonly services: LaneServices;
-  /** Set while several lanes catch up. */
+  /** A cache of parsed events. It exists only while several lanes are in catch-up reading. */
   readonly recentEvents: RecentEvents | undefined;
-  /** The highest leader epoch that the record read at this offset can have; -1: unknown. */
+  /** The highest leader epoch that the record read at this offset can have, or -1 if unknown. */
   leaderEpochOf(offset: number): number;
   /** Reports that a lane may have changed. Without this call, checkpoints skip an idle lane. */
   laneChanged(subscriptionUid: string): void;

@@ -7,16 +7,22 @@ import { limitWaitsOf, type LimitWaits } from '../status/limit-waits.js';
 import type { DeliveryLog } from './ports.js';
 import type { ReadEvent } from './read-event.js';
 
-/** Shorter waits for a condition are common, and cause no write. */
+/**
+ * A wait for a condition is reported only after this time. Shorter waits are common, and should not
+ * cause a write.
+ */
 const HELD_AFTER_MS = 5_000;
 /** Thousands of subscriptions may wait for hours, so their reports are renewed only this often. */
 export const RENEW_HELD_MS = 20_000;
 const ORDER_NEWS_EVERY_MS = 60_000;
 
-/** How conditions, limits and debounce affect a lane. Times are Unix ms; null keeps the stored time. */
+/**
+ * Says how conditions (which stop all attempts of a subscription), limits and debounce affect one
+ * lane. Times are Unix milliseconds. A time that is null leaves the stored time unchanged.
+ */
 export interface LimitReport extends LimitWaits, PartitionName {
   readonly uid: string;
-  /** See `BacklogFacts`. */
+  /** `BacklogFacts` describes this field and the following ones. */
   readonly limitedAt: number | null;
   readonly onlyLimitedAt: number | null;
   readonly heldBy: string | null;
@@ -35,14 +41,17 @@ interface WatchedSubscriber {
   readonly gate: Pick<Gate<never>, 'why' | 'since'>;
 }
 
-/** Observes a subscription's limits for stats, fate and health. It never affects a delivery. */
+/**
+ * Observes what a subscription's events wait for, and reports it for stats, health and the delivery
+ * state of single events. It never affects a delivery.
+ */
 export class LimitWatch {
   /** The timestamps of the newest events without the tenant or the key that a setting needs. */
   private readonly lacked: Record<'tenant' | 'key', number | null> = { tenant: null, key: null };
   private hasLogged = false;
-  /** The newest of `lacked.key` that a report has had. */
+  /** The value of `lacked.key` in the last report. */
   private reportedKey: number | null = null;
-  /** Monotonic. */
+  /** The monotonic time from which `heldReports` may report again. */
   private renewAt = 0;
 
   constructor(
@@ -54,7 +63,7 @@ export class LimitWatch {
     },
   ) {}
 
-  /** Whether it has logged a warning, which a new watch would repeat. */
+  /** Whether it has logged a warning. A new `LimitWatch` would log that warning again. */
   get hasWarned(): boolean {
     return this.hasLogged;
   }
@@ -66,7 +75,7 @@ export class LimitWatch {
 
   /** Notes an event that `ordering: key` cannot apply to, for the subscription's health. */
   lacksOrder({ timestamp }: ReadEvent): void {
-    // Without the step, each second of such events would cost a write.
+    // Update the time only once a minute. Otherwise such events would cost a write every second.
     if (timestamp > (this.lacked.key ?? -Infinity) + ORDER_NEWS_EVERY_MS)
       this.lacked.key = timestamp;
   }
@@ -79,7 +88,10 @@ export class LimitWatch {
       this.lacks(read, 'key', debounce ? 'debounce' : 'perKey');
   }
 
-  /** Returns only the reports of lanes whose events wait for a condition, and only when they are due. */
+  /**
+   * Returns reports only for the lanes whose events wait for a condition, and at most once in
+   * `RENEW_HELD_MS`.
+   */
   heldReports(now: number): readonly LimitReport[] {
     const mono = this.services.clock.monotonicMs();
     if (mono < this.renewAt || this.lanes.size === 0 || !this.longWait) return [];

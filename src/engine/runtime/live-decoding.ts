@@ -17,8 +17,10 @@ interface LiveServices extends LaneServices {
 const IMPATIENT_MS = 10_000;
 
 /**
- * Decodes for the live reader, once for all subscriptions. That reader also serves those that want
- * bytes, so it never stops: a lane that needs a missing schema goes behind at that record.
+ * Decodes records for a partition's live reader, once for all subscriptions. That reader also
+ * serves the subscriptions that want raw bytes, so it never stops for a missing schema. Instead,
+ * each lane that needs the schema switches to catch-up reading, from its own position at that
+ * record.
  */
 export class LiveDecoding {
   private impatientUntil = -Infinity;
@@ -28,7 +30,10 @@ export class LiveDecoding {
     private readonly lanes: PartitionLanes,
   ) {}
 
-  /** Waits briefly for new schemas. Otherwise each new schema would send decoding lanes behind. */
+  /**
+   * Waits briefly for new schemas. Otherwise every new schema would switch the lanes that decode to
+   * catch-up reading.
+   */
   async prepare(records: readonly LogRecord[]): Promise<void> {
     const { clock, decoder, subscribers } = this.services;
     if (clock.monotonicMs() < this.impatientUntil || !this.hasLive(subscribers.decoding)) return;
@@ -37,8 +42,8 @@ export class LiveDecoding {
   }
 
   /**
-   * Begins a slice. Decoding lanes go behind at a missing schema, or after `maxWaitingBytes` of
-   * JSON.
+   * Begins to decode a slice. The lanes that decode switch to catch-up reading at a missing schema,
+   * or once the slice has produced more than `maxWaitingBytes` of JSON.
    * @returns a function to call with each event, in order. It passes the decoded event to `offer`.
    */
   slice(

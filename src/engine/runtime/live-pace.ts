@@ -2,17 +2,27 @@ import type { LogSlice } from '#kafka/client/event-log.js';
 import { untilNextTick } from '#lib/async/wait.js';
 import { WakeUp } from '#lib/async/wake-up.js';
 
-/** A live reader that nobody waits for reads this often. All partitions then share a checkpoint. */
+/**
+ * How often a live reader reads while nobody waits for its events. All such partitions read at the
+ * same moment, so they share a checkpoint.
+ */
 export const PACE_MS = 250;
-/** With fewer slices within `PACE_MS`, it costs more to leave the tail than to follow it. */
+/**
+ * The reader slows down only after this many slices within `PACE_MS`. With fewer, following the
+ * log's end costs less than leaving it.
+ */
 export const BUSY_SLICES = 8;
 
 /**
- * Lets a live reader read in steps while events come quickly and nobody waits for them. At the tail,
- * each append costs a fetch, which competes with the publisher's next call.
+ * Slows a partition's live reader (the one that all subscriptions share) down to one read every
+ * `PACE_MS` while events come quickly and nobody waits for them. When the reader long-polls at the
+ * log's end instead, each append costs a fetch, which competes with the publisher's next call.
  */
 export class LivePace {
-  /** Whether the reader has left the tail, so that the log may have events that it does not know. */
+  /**
+   * Whether the reader has stopped following the log's end, so that there may be events that it
+   * does not know of.
+   */
   isAway = false;
   /** Whether the reader should `pause` before its next read. */
   shouldPause = false;
@@ -20,10 +30,13 @@ export class LivePace {
   private countsSince = -Infinity;
   private readonly resumed = new WakeUp();
 
-  /** @param isAwaited whether a subscription needs new events at once; rarely called */
+  /** @param isAwaited returns whether any subscription needs new events at once; rarely called */
   constructor(private readonly isAwaited: () => boolean) {}
 
-  /** Notes a slice of the reader. @param now monotonic milliseconds */
+  /**
+   * Counts a slice that the reader has taken, and decides whether to pause.
+   * @param now monotonic milliseconds
+   */
   took({ records, nextOffset, endOffset }: LogSlice, now: number): void {
     if (nextOffset < endOffset) return;
     if (now - this.countsSince > PACE_MS) [this.slices, this.countsSince] = [0, now];
@@ -33,13 +46,16 @@ export class LivePace {
     this.resumed.reset();
   }
 
-  /** Waits for the next step, or for `resume`. */
+  /** Waits until the next paced read is due, or until `resume` is called. */
   pause(signal: AbortSignal): Promise<void> {
     this.shouldPause = false;
     return this.resumed.wait(untilNextTick(PACE_MS), signal);
   }
 
-  /** Reading has failed or ended, so nobody should wait until the reader is back at the tail. */
+  /**
+   * Called when reading has failed or ended, so that nobody waits for the reader to return to the
+   * log's end.
+   */
   interrupted(): void {
     this.isAway = this.shouldPause = false;
   }

@@ -1,4 +1,4 @@
-/** Asks Kafka what the logs of acquired partitions contain. */
+/** Asks Kafka for the offset ranges and leader epochs of partitions that are being acquired. */
 import type { EventLog, TopicDescription } from '#kafka/client/event-log.js';
 import { LogTopicGone, LogUnavailable } from '#kafka/client/log.errors.js';
 import { leaderEpochsOf } from '#kits/subscriptions/positions/topic-ends.js';
@@ -9,7 +9,10 @@ import type { LogBounds } from '../core/reconcile.js';
 
 type Topics = ReadonlyMap<string, TopicDescription>;
 
-/** Returns undefined if Kafka cannot answer now: one missing leader must not stop the others. */
+/**
+ * Returns undefined if Kafka cannot answer now, so that one partition without a leader does not
+ * stop the others.
+ */
 async function ifAvailable<Answer>(answer: Promise<Answer>): Promise<Answer | undefined> {
   try {
     return await answer;
@@ -20,8 +23,8 @@ async function ifAvailable<Answer>(answer: Promise<Answer>): Promise<Answer | un
 }
 
 /**
- * The topics of partitions, without those that are gone.
- * @throws LogUnavailable if Kafka describes none
+ * Describes the topics of these partitions. Leaves out topics that are gone or cannot be described.
+ * @throws LogUnavailable if a request has failed and no topic was described
  */
 async function describeTopics(
   log: EventLog,
@@ -42,7 +45,8 @@ async function describeTopics(
 }
 
 /**
- * The log bounds of acquired partitions, by `nameOf`, without those that Kafka cannot return now.
+ * Returns the log bounds of acquired partitions, keyed by `nameOf`. Leaves out the partitions for
+ * which Kafka cannot answer now.
  * @throws LogUnavailable if Kafka describes none of their topics
  */
 export async function logBoundsOf(

@@ -15,16 +15,24 @@ import type { CatchUpLane } from './catch-up.js';
 import { LaneDecoding } from './lane-decoding.js';
 import type { ReadEvent } from './read-event.js';
 
-/** After this many slices in a row, the flood that has waited longest has its turn. */
+/**
+ * After this many consecutive slices, the reader switches to the overflow range that has waited
+ * longest.
+ */
 const SLICES_IN_A_TURN = 16;
 
-/** A lane, as the reader of its floods uses it. */
+/** A lane, as the reader of its overflow ranges uses it. */
 export interface OverflowingLane extends CatchUpLane {
   readonly mayDeliver: boolean;
   offerOf(read: ReadEvent): Offer | undefined;
 }
 
-/** Reads the floods of one lane from the log, whenever one of their windows is half empty. */
+/**
+ * Reads one lane's overflow ranges. Such a range holds the events of a rate- or concurrency-limited
+ * tenant or key that did not fit into the lane, and were left in the log. The lane keeps a window
+ * of each tenant's or key's events in memory, and this reader refills a window when it is half
+ * empty.
+ */
 export class OverflowReader implements LoopOwner {
   private readonly loop: PartitionLoop;
   private readonly decoding: LaneDecoding;
@@ -37,7 +45,10 @@ export class OverflowReader implements LoopOwner {
     this.decoding = new LaneDecoding(owned, laneLimits);
   }
 
-  /** Starts reading if a flood needs events. A running reader continues. */
+  /**
+   * Starts reading if a window needs events from its overflow range. A running reader just
+   * continues.
+   */
   begin(): void {
     if (this.loop.isRunning || this.wanted() === undefined) return;
     void this.loop.run().then(() => this.begin());

@@ -20,22 +20,28 @@ import { hasStaleRecord } from './record-loader.js';
 import type { SubscriberTopic } from './subscriber-topic.js';
 import type { Subscriber, SubscriberLane } from './subscriber.js';
 
-/** A partition, with the reader that its lanes share while they are behind. */
+/** A partition, with the reader that its lanes share while they are in catch-up reading. */
 export type ReadingOwner = LaneOwner & { readonly behind: CatchUpReader };
 
-/** One subscription in one partition that this process owns. */
+/**
+ * A lane: one subscription in one partition that this process owns. This class connects the pure
+ * rules in `Lane` to the partition's readers and checkpoints, and to the subscriber.
+ */
 export class OwnedLane implements SubscriberLane, CatchUpLane {
   readonly lane: Lane;
-  /** Running attempts. */
+  /** The number of running attempts. */
   inFlight = 0;
   /** Set during a handover, so that the lane starts no further attempt. Unrelated to `HeldKeys`. */
   isHeld = false;
-  /** When a checkpoint last found it idle, in monotonic milliseconds. */
+  /** When a checkpoint last found the lane idle, in monotonic milliseconds. */
   idleSince = Infinity;
   private readonly topic: SubscriberTopic;
   private readonly budget: PendingShare;
   private readonly catchUp: CatchUp;
-  /** Created on demand, because most lanes never have a flood. */
+  /**
+   * Reads the lane's overflow ranges: the events of limited tenants or keys that were left in the
+   * log. Created on demand, because most lanes never have such a range.
+   */
   private overflowReader: OverflowReader | undefined;
   private missedEvents: { close(): void } | undefined;
   private closed = false;
@@ -43,8 +49,9 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
   private lookAheadBytes = 0;
   private holder: Holder | undefined;
   /**
-   * The quota's answer at the last `countLookAhead`. If it changed unnoticed by the catch-up
-   * reader, requests would wait for a reader that sleeps.
+   * Whether the quota allowed more look-ahead at the last `countLookAhead`. The answer is cached:
+   * if it could change without the catch-up reader noticing, requests would wait for a reader that
+   * has stopped.
    */
   private mayLookAhead = true;
 
@@ -88,7 +95,9 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
     subscriber.attach(this);
   }
 
-  /** Starts catching up. Call it once all rows are restored. */
+  /**
+   * Starts the lane, including any catch-up reading. Call it once all pending records are restored.
+   */
   start(): void {
     this.lane.followClock(this.owner.services.clock.now().getTime());
     this.subscriber.restored?.(this);
@@ -116,12 +125,18 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
     return this.lane.position.followsLive;
   }
 
-  /** Whether no rule needs to see each checkpoint, or each move of the position. */
+  /**
+   * Whether the lane may count as idle although it has unfinished events. That requires that none
+   * of its rules needs to see every checkpoint, or every move of its position.
+   */
   get mayIdle(): boolean {
     return this.subscriber.wakesLanes && this.lane.overflow.isEmpty;
   }
 
-  /** Whether the lane only waits for something that reports a change, such as a retry or a slice. */
+  /**
+   * Whether the lane is only waiting for something that will call `laneChanged` when it happens,
+   * such as a retry becoming due or a slice arriving.
+   */
   private get onlyWaits(): boolean {
     const { checkpoints, position } = this.lane;
     if (!this.mayIdle || this.inFlight > 0 || !this.mayDeliver) return false;
@@ -130,7 +145,9 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
     return this.subscriber.mayStopReading || this.subscriber.sendsNothing || this.catchUp.isReading;
   }
 
-  /** Whether checkpoints and slices may skip the lane until it reports a change. */
+  /**
+   * Whether checkpoints and the live reader's slices may skip the lane until it reports a change.
+   */
   get isIdle(): boolean {
     const { checkpoints, position } = this.lane;
     if (this.onlyWaits) return true;
@@ -139,7 +156,10 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
     return position.followsLive ? position.liveBound === undefined : this.subscriber.mayStopReading;
   }
 
-  /** The offsets that the lane settled before a seek, up to where it used an outdated filter. */
+  /**
+   * The offsets that the lane has settled, which a seek stores as history. They end where the lane
+   * began to use an outdated filter.
+   */
   get passed(): PassedOffsets {
     const { state } = this;
     const { topicId, name } = this.owner;
@@ -152,20 +172,30 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
     return { start, until: rematchOffset(state, name.partition, matched), except, mixed };
   }
 
-  /** The lane's row, if that is all there is to know of the lane. @param floor the stored one */
+  /**
+   * Returns the lane's row for the `lanes` table if the lane could be built again from that row
+   * alone, and otherwise undefined.
+   * @param floor the partition's stored floor
+   */
   wholeRow(floor: number): LaneRow | undefined {
     const isEmpty = !this.closed && this.inFlight === 0;
     return isEmpty && !this.subscriber.keepsLanesAwake ? this.lane.wholeRow(floor) : undefined;
   }
 
-  /** Makes the next checkpoint store an event's end. @returns false if there is none to store */
+  /**
+   * Makes the next checkpoint store that the event at this offset has finished.
+   * @returns false if the event has no unsaved result
+   */
   savesEnd(offset: number): boolean {
     if (!this.lane.checkpoints.savesEnd(offset)) return false;
     this.owner.laneChanged(this.lane.subscriptionUid);
     return true;
   }
 
-  /** Prepares a checkpoint, and lets the readers go on. @param readBefore see `Lane.review` */
+  /**
+   * Prepares the lane for a checkpoint, and lets its readers continue.
+   * @param readBefore see `Lane.review`
+   */
   review(readBefore: number): void {
     this.lane.review(readBefore, this.owner.liveOffset);
     this.lane.checkpoints.detachOld(readBefore);
@@ -174,14 +204,18 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
     else this.feedOverflow();
   }
 
-  /** Counts the lane's look-ahead against its share, and decides whether it may grow. */
+  /**
+   * Charges the bytes that the lane has read ahead to the look-ahead quota, and decides whether it
+   * may read further ahead.
+   */
   countLookAhead(): void {
     const held = this.closed ? 0 : this.lane.lookAheadBytes;
     if (held === 0 && this.lookAheadBytes === 0) return;
     const { name, services } = this.owner;
     const { state, isDown } = this.subscriber;
     const own = [`subscription ${state.id}`, `partition ${nameOf(name)}`];
-    // They have one share together, so that any number of them leaves room for the healthy ones.
+    // All receivers that are down share one part of the quota, so that any number of them leaves
+    // capacity for the healthy ones.
     const holder = isDown ? ['receivers that are down', ...ownedBy(state.tenant, ...own)] : own;
     services.lookAhead.add(this.holder ?? holder, -this.lookAheadBytes);
     services.lookAhead.add(holder, held);
@@ -215,13 +249,17 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
     return offer !== undefined;
   }
 
-  /** An event as the lane takes it; undefined: the subscription does not want it. */
+  /**
+   * Converts an event to the form that the lane takes. Returns undefined if the event does not
+   * match the subscription.
+   */
   offerOf(read: ReadEvent): Offer | undefined {
     if (!this.topic.matcher.matches(this.owner.topicId, read)) return undefined;
     const { offset } = read;
     const { ordering, hasFlowControl, limitWatch } = this.subscriber;
     const recordKey = read.orderKeyUnder(ordering);
-    // A tenant's flood must still find its events after a webhook has changed to batches.
+    // A tenant's overflow range must still find its events after a webhook has switched to batches,
+    // which do not serve tenants round-robin.
     const needsTenant = this.subscriber.takesTurns || this.lane.overflow.hasTenants;
     const tenant = needsTenant ? read.event.tenant : undefined;
     if (hasFlowControl) limitWatch.check(read);
@@ -232,7 +270,9 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
     return { offset, recordKey, tenant, record: read, due, fault };
   }
 
-  /** Reads further events of the floods that have room. */
+  /**
+   * Reads more events from the overflow ranges whose tenant or key has free capacity in the lane.
+   */
   feedOverflow(): void {
     if (!this.lane.overflow.isEmpty) (this.overflowReader ??= new OverflowReader(this)).begin();
   }
@@ -247,7 +287,7 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
     this.deliveryEnded();
   }
 
-  /** A delivery has changes to store, and there may be room for others. */
+  /** Called when a delivery has changes to store, and may have freed capacity for other events. */
   deliveryEnded(): void {
     this.owner.attemptEnded();
     this.owner.laneChanged(this.lane.subscriptionUid);
@@ -280,8 +320,9 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
 
   /**
    * Stops the lane, so that a seek can replace it.
-   * @returns whether all attempts have ended, all changes are stored, and this process knows the
-   *   filters from before the seek. A filter that arrived later would move the new lane back.
+   * @returns whether the seek can proceed: all attempts have ended, all changes are stored, and
+   *   this process knows every filter that was set before the seek. If such a filter arrived later,
+   *   it would move the new lane back.
    */
   stopForSeek({ filterRevision }: StoredSeek): boolean {
     if (!this.closed) {

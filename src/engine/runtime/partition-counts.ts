@@ -6,8 +6,8 @@ const ASK_AGAIN_MS = 10_000;
 
 /**
  * Creates a function that returns the number of a topic's partitions, even if this process reads
- * none of them. It returns undefined until Kafka has answered. A topic that Kafka does not describe
- * has 0, so that it stops no other topic of a webhook.
+ * none of them. That function returns undefined until Kafka has answered. It returns 0 for a topic
+ * that Kafka does not describe, so that this topic does not hold up a webhook's other topics.
  */
 export function partitionCounts(eventLog: EventLog, clock: Clock, log: DeliveryLog) {
   const askedAt = new Map<string, number>();

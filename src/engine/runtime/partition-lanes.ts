@@ -10,10 +10,13 @@ import type { ReadEvent } from './read-event.js';
 import type { Subscriber } from './subscriber.js';
 import type { TopicSubscribers } from './topic-subscribers.js';
 
-/** Only a lane that is awake reports its limits, so such a lane waits for several reports. */
+/**
+ * A lane with `perTenant`, `perKey` or `debounce` stays in memory this many times longer. Only a
+ * lane in memory reports on its limits, so it has to stay for several reports.
+ */
 const LONGER_WITH_LIMITS = 10;
 
-/** One checkpoint of a partition stores at most this many proofs. */
+/** One checkpoint of a partition stores at most this many proofs (entries of `covered_lanes`). */
 const COVERED_AT_ONCE = 200;
 
 /** The lanes' partition. */
@@ -21,7 +24,10 @@ interface Partition extends ReadingOwner {
   /** The stored floor. */
   readonly floor: number;
   readonly services: LaneOwner['services'] & {
-    /** Whether one more lane may be built now although no event needs it. Each call counts. */
+    /**
+     * Whether the rate limit allows building one more lane that no event needs yet. Each call
+     * counts against that limit.
+     */
     readonly mayWake: () => boolean;
   };
   /** Requests a checkpoint. */
@@ -35,25 +41,45 @@ interface StoredLane {
 }
 
 /**
- * The lanes of an owned partition. A lane without unfinished events sleeps, and whatever concerns it
- * builds it again (ADR 262). Most sleeping lanes are covered: they are at the floor, with their
- * subscription's present filter. Those are in none of the collections here, and have no row (ADR 265).
+ * The lanes of an owned partition, one for each subscription. A lane without unfinished events is
+ * evicted from memory: it "sleeps". It "wakes", which means that it is built again, when an event
+ * or a request concerns it (ADR 262).
+ *
+ * Most sleeping lanes are "covered": their position is the partition's floor (its lowest unsettled
+ * offset), and they have applied their subscription's present filter. A covered lane is in none of
+ * the collections here, and has no row in `lanes`. The store keeps only a "proof" for it: an entry
+ * in `covered_lanes` which says that the floor applies to this lane, and with which filter
+ * (ADR 265).
  */
 export class PartitionLanes {
   /** The lanes that may have events or changes. Checkpoints skip all other lanes. */
   readonly active = new Set<OwnedLane>();
-  /** During a handover: whether a lane that appears must start no attempt. */
+  /**
+   * Set during a handover. Says whether a newly built lane of this subscriber must not start
+   * attempts.
+   */
   holds: ((subscriber: Subscriber) => boolean) | undefined;
-  /** Subscriptions that have left the topic. One that returns must replace its outdated proof at once. */
+  /**
+   * Subscriptions that have left the topic. If one returns, its lane is built at once, to replace
+   * its outdated proof in the store.
+   */
   readonly left = new Set<string>();
   private readonly awake = new Map<string, OwnedLane>();
-  /** The rows of sleeping lanes that are not covered; undefined: the lane is at its start. */
+  /**
+   * The rows of sleeping lanes that are not covered. Undefined means that the lane has no stored
+   * state, and is at its subscription's start.
+   */
   private readonly sleeping = new Map<string, LaneRow | undefined>();
-  /** Sleeping lanes that must read or apply a change, in the order of their turns. */
+  /**
+   * Sleeping lanes that must wake to read or to apply a change, in the order in which they will.
+   */
   private readonly due = new Set<string>();
   /** The proofs that are not stored yet. */
   private readonly unsaved = new Map<string, CoveredLane>();
-  /** The subscriptions of the acquisition that `add` has not got yet, with their proofs' filters. */
+  /**
+   * The subscriptions that have not been passed to `add` yet, each with the filter revision of its
+   * proof, if it has one.
+   */
   private readonly unstarted = new Map<string, number | undefined>();
   private isCleared = false;
   /** Stored state of subscriptions that this process does not know yet. */
@@ -75,7 +101,7 @@ export class PartitionLanes {
         const known = subscribers.get(uid);
         if (known === undefined) continue;
         known.provenIn = mark;
-        // Nearly all lanes need nothing from `add`.
+        // Nearly all covered lanes can simply stay asleep. Only the exceptions need `add`.
         if (
           known.awake ||
           unattached.has(uid) ||
@@ -101,7 +127,9 @@ export class PartitionLanes {
     return this.unsaved.size > 0;
   }
 
-  /** The proofs for the next checkpoint. Report them to `proofsStored`. */
+  /**
+   * Returns the proofs for the next checkpoint. Pass them to `proofsStored` once they are stored.
+   */
   nextProofs(): readonly CoveredLane[] {
     const proofs: CoveredLane[] = [];
     for (const proof of this.unsaved.values()) if (proofs.push(proof) === COVERED_AT_ONCE) break;
@@ -122,7 +150,9 @@ export class PartitionLanes {
     return [...this.awake.values()];
   }
 
-  /** The subscriptions whose lanes sleep and follow the live reader. */
+  /**
+   * The subscriptions whose lanes sleep, and get their events from the partition's shared reader.
+   */
   *liveSleepers(): Iterable<string> {
     for (const { state } of this.subscribers)
       if (!this.awake.has(state.uid) && this.followsLive(state.uid)) yield state.uid;
@@ -137,7 +167,10 @@ export class PartitionLanes {
     return this.awake.get(uid)?.followsLive ?? this.sleeping.get(uid)?.fromOffset === null;
   }
 
-  /** The first offset that a sleeping lane has not seen; undefined: it is awake, or not here yet. */
+  /**
+   * Returns the first offset that a sleeping lane has not seen, or undefined if the lane is awake
+   * or has not been added yet.
+   */
   sleepsAt(uid: string): number | undefined {
     const { owner } = this;
     if (!this.sleeping.has(uid)) return this.isCovered(uid) ? owner.liveOffset : undefined;
@@ -146,12 +179,15 @@ export class PartitionLanes {
     return row.fromOffset ?? owner.liveOffset;
   }
 
-  /** Wakes a lane that has events to read or a change to apply, without waiting for its turn. */
+  /** Wakes a lane that is in catch-up reading or has a change to apply, regardless of `mayWake`. */
   wakeIfBehind(uid: string): void {
     if (this.due.has(uid) || !this.followsLive(uid)) this.wake(uid);
   }
 
-  /** A subscription's lane, which wakes if it sleeps; undefined: it has none here yet. */
+  /**
+   * Returns a subscription's lane, and wakes it if it sleeps. Returns undefined if the subscription
+   * has no lane here yet.
+   */
   wake(uid: string): OwnedLane | undefined {
     const isCovered = this.isCovered(uid);
     if (!isCovered && !this.sleeping.has(uid)) return this.awake.get(uid);
@@ -174,7 +210,7 @@ export class PartitionLanes {
     this.unstarted.set(uid, undefined);
   }
 
-  /** Adds a subscription of `toStart` or `expect`. */
+  /** Adds the lane of a subscription that `toStart` has listed or `expect` has announced. */
   add(known: KnownSubscription): void {
     const { state } = known;
     const { uid } = state;
@@ -193,8 +229,9 @@ export class PartitionLanes {
   }
 
   /**
-   * Notes a sleeping lane that must apply a pause, its end, or a new filter. Call it before anybody
-   * knows the new state: a covered lane that woke meanwhile would claim to have applied it.
+   * Marks a sleeping lane as due if it must apply a pause, a resume or a new filter. Call this
+   * before the new state becomes visible anywhere. Otherwise a covered lane that woke in between
+   * would claim to have applied the change already.
    */
   willChange(state: SubscriptionState, former: SubscriptionState): void {
     const row = this.isCovered(state.uid)
@@ -205,8 +242,9 @@ export class PartitionLanes {
   }
 
   /**
-   * Wakes a lane that is due, or leaves it to `toWake`. An import, a new partition or a new topic of
-   * the portal would otherwise build all lanes at once.
+   * Wakes a due lane if `mayWake` allows it or workers are polling, and otherwise leaves it to
+   * `toWake`. Without that limit, an import, a new partition or a new topic of the portal would
+   * build all lanes at once.
    */
   wakeInTurn({ state: { uid }, isAsked }: KnownSubscription): void {
     if (this.due.has(uid) && (isAsked || this.owner.services.mayWake())) this.wake(uid);
@@ -222,14 +260,16 @@ export class PartitionLanes {
     const owned = new OwnedLane(this.owner, subscriber, row);
     owned.isHeld = this.holds?.(subscriber) === true;
     const now = this.owner.services.clock.monotonicMs();
-    // A leased event keeps its key, even before a redriven one with a lower offset.
+    // Restore leased events first, so that each stays first in its key, even ahead of a manual
+    // retry with a lower offset.
     const rank = ({ lease }: PendingRecord): number => (lease === undefined ? 1 : 0);
     const inOrder = pending.toSorted(
       (one, other) => rank(one) - rank(other) || one.offset - other.offset,
     );
     for (const one of inOrder)
       owned.lane[one.state === 'redrive' ? 'addManualRetry' : 'restore'](one, now);
-    // The proof must not follow a newer row of the lane, so the lane stores its position itself.
+    // An unsaved proof must not be stored after a newer row of the lane. So drop the proof, and let
+    // the lane store its position in a row.
     if (this.unsaved.delete(uid)) owned.lane.checkpoints.saveRow();
     this.sleeping.delete(uid);
     this.due.delete(uid);
@@ -240,7 +280,7 @@ export class PartitionLanes {
     return owned;
   }
 
-  /** Keeps a redriven row until this process knows its subscription. */
+  /** Keeps the pending record of a manual retry until this process knows its subscription. */
   keepUnattached(one: PendingRecord): void {
     const stored: StoredLane = this.unattached.get(one.subscriptionUid) ?? { pending: [] };
     stored.pending.push(one);
@@ -248,8 +288,9 @@ export class PartitionLanes {
   }
 
   /**
-   * Lets the lanes sleep that have been idle for long enough. A lane is `active` until its last
-   * checkpoint is confirmed, so this may run at any moment. @param now monotonic milliseconds
+   * Evicts the lanes that have been idle for long enough. A lane is `active` until its last
+   * checkpoint is confirmed, so this may run at any moment.
+   * @param now monotonic milliseconds
    */
   sleep(now: number): void {
     const { sleepAfterMs } = this.owner.services.laneLimits;
@@ -266,7 +307,7 @@ export class PartitionLanes {
     }
   }
 
-  /** The lanes that have waited for their turn, and may `wake` now. */
+  /** Yields the due lanes that the caller should `wake` now, for as long as `mayWake` allows. */
   *toWake(): Iterable<string> {
     for (const uid of this.due) {
       if (this.holds !== undefined || !this.owner.services.mayWake()) return;
@@ -301,12 +342,16 @@ export class PartitionLanes {
     return coveredRow(state.uid, filterRevision, startIn(state, this.owner).startOffset);
   }
 
-  /** Whether a new subscription has missed nothing, and a new owner would give it nothing older. */
+  /**
+   * Whether a new subscription's lane can count as covered right away: it has missed no event, and
+   * a new owner that reads from the floor would give it no event from before its start.
+   */
   private startsAtFloor(state: SubscriptionState): boolean {
     const { floor, liveOffset } = this.owner;
     const { startOffset, startEpoch = -1 } = startIn(state, this.owner);
     if (state.status !== 'active' || startOffset !== floor || floor !== liveOffset) return false;
-    // A newer leader may have cut the log and written other events up to the same offset.
+    // A newer leader may have truncated the log, and then written other events up to the same
+    // offset.
     const epoch = this.owner.leaderEpochOf(floor - 1);
     return floor === 0 || startEpoch < 0 || (epoch >= 0 && epoch <= startEpoch);
   }
@@ -314,12 +359,13 @@ export class PartitionLanes {
   private maySleep(row: LaneRow | undefined): boolean {
     if (row === undefined) return true;
     const { kind, isAsked } = this.subscribers.get(row.subscriptionUid)!;
-    // Even a paused queue reads, so that users can count its messages.
+    // A queue that workers poll reads its backlog even while paused, so that users can count its
+    // jobs.
     if (isAsked && row.fromOffset !== null) return false;
     return maySleep(row, this.owner.floor, kind.isPulled);
   }
 
-  /** @param isProven whether the store has the lane's proof, and no row */
+  /** @param isProven whether the store already has a proof for the lane, and no row in `lanes` */
   private putToSleep(state: SubscriptionState, row: LaneRow | undefined, isProven: boolean): void {
     const { uid } = state;
     if (row === undefined || !obeys(row, definitionIn(state, this.owner.name.topic)))

@@ -39,18 +39,19 @@ import { RecentEvents } from './recent-events.js';
 import type { Subscriber } from './subscriber.js';
 import type { TopicSubscribers } from './topic-subscribers.js';
 
-/** Sequence of the checkpoint that the acquisition writes. */
+/** The sequence number of an owner's first checkpoint, which `Acquisitions` writes. */
 export const FIRST_SEQUENCE = 1;
 
 const SLICE_RECORDS = 500;
 const SLICE_BYTES = 1024 * 1024;
 /**
- * The live reader lets the event loop run after it has woken this many lanes. In a burst for many
- * customers, the first lanes then finish and leave memory before the last ones are built.
+ * The live reader yields to the event loop after it has had to build this many lanes that were not
+ * in memory. In a burst of events for many customers, the first lanes can then finish and be
+ * evicted before the last ones are built.
  */
 export const WAKES_PER_TURN = 5;
 
-/** The result of an acquisition. */
+/** The result of acquiring a partition: what a new `PartitionOwner` starts from. */
 export interface Ownership {
   readonly name: PartitionName;
   readonly topicId: string;
@@ -67,21 +68,38 @@ export interface PartitionServices extends LaneServices {
   readonly mayWake: () => boolean;
   readonly subscribers: TopicSubscribers;
   readonly decoder: Decoder;
-  /** The partition must be acquired again, because its log has changed. */
+  /**
+   * Called when the partition must be acquired again, because its log has changed, for example by a
+   * truncation.
+   */
   readonly onLogLost: (owner: PartitionOwner) => void;
-  /** The partition has changes to store, or unsettled events. Called often. */
+  /** Called when the partition has changes to store, or unsettled events. This happens often. */
   readonly onChange: (owner: PartitionOwner) => void;
 }
 
-/** A checkpoint and the lanes' parts of it. */
+/** A partition's checkpoint, together with the changes that each lane has contributed to it. */
 export interface OwnedCheckpoint {
   readonly checkpoint: PartitionCheckpoint;
   readonly parts: readonly (readonly [OwnedLane, LaneChanges])[];
-  /** How many of its gaps belong to sleeping lanes. */
+  /** How many of the checkpoint's gaps belong to lanes that are not in memory. */
   readonly sleeperGaps: number;
 }
 
-/** A partition that this process owns. It reads the partition once for all subscriptions. */
+/**
+ * A partition that this process owns. Its live reader reads each record once for all subscriptions,
+ * and offers it to the matching lanes (a lane is one subscription in one partition). A lane that
+ * cannot keep up switches to catch-up reading from its own position, so that it does not slow down
+ * the others. The owner also collects the changes of all its lanes into one checkpoint.
+ *
+ * The owner maintains the floor: the lowest offset that is not settled, and where the next owner
+ * would start reading. The floor may pass an event only if each lane that uses the live reader has
+ * finished the event, or has a stored record of it. The live reader stops when it is too far beyond
+ * the stored floor, which bounds both memory and the deliveries that a crash repeats.
+ *
+ * With one reader and one floor for all subscriptions, a successful delivery needs no database row,
+ * and checkpoints can skip idle lanes. Each checkpoint carries the owner epoch, so the store
+ * rejects it once another process has acquired the partition.
+ */
 export class PartitionOwner implements LaneOwner, LoopOwner {
   readonly name: PartitionName;
   readonly topicId: string;
@@ -95,10 +113,13 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
   private readonly window: ReadWindow;
   private readonly decoding: LiveDecoding;
   private readonly roomMade = new WakeUp();
-  /** The gaps of sleeping lanes. Each checkpoint has them until one is confirmed. */
+  /**
+   * Gaps (ranges of lost events) of lanes that are not in memory. Every checkpoint includes them
+   * until the store has confirmed them.
+   */
   private readonly sleeperGaps: LaneGap[] = [];
   private nextOffset: number;
-  /** The part of the last slice that waits for a later turn. */
+  /** The unprocessed part of the last slice, which waits for a later turn of the event loop. */
   private rest: LogSlice | undefined;
   private sequence = FIRST_SEQUENCE;
   private storedSequence = FIRST_SEQUENCE;
@@ -141,15 +162,18 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
   get mayDeliver(): boolean {
     return !this.ending && this.services.mayDeliver();
   }
-  /** A new owner's live reader would start here. Lanes that are behind store their own offsets. */
+  /**
+   * The stored floor, where a new owner's live reader would start. Lanes in catch-up reading store
+   * their own offsets.
+   */
   get floor(): number {
     return this.storedFloor;
   }
-  /** The lanes that are awake. */
+  /** The lanes that are in memory. Idle lanes are evicted, and are not included. */
   get allLanes(): readonly OwnedLane[] {
     return this.lanes.allAwake;
   }
-  /** Events read beyond the stored floor. */
+  /** How many events have been read beyond the stored floor. */
   get beyondFloor(): number {
     return this.window.size;
   }
@@ -163,13 +187,15 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     for (const { lane } of this.lanes.active) if (lane.checkpoints.hasChanges) return true;
     return this.lanes.hasProofs;
   }
-  /** Whether nothing changes until the next call of `onChange`. */
+  /** Whether checkpoints can skip this partition until it next calls `onChange`. */
   get isIdle(): boolean {
     const { active, hasProofs } = this.lanes;
     return this.storedFloor === this.nextOffset && active.size === 0 && !hasProofs;
   }
 
-  /** Why the partition's new events are not delivered; undefined: there is no problem. */
+  /**
+   * Why the partition's new events are not being delivered, or undefined if there is no problem.
+   */
   get unservedReason(): string | undefined {
     if (this.hasAllLanes) return this.readError;
     return `${this.lanes.size} of ${this.services.subscribers.size} subscriptions started`;
@@ -191,8 +217,8 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
   }
 
   /**
-   * Creates the lanes of all subscriptions, and then starts reading. The floor stands still until
-   * then, so it covers the lanes that do not exist yet.
+   * Adds the lanes of all subscriptions, and then starts reading. The floor does not move until
+   * then, so it cannot pass the events of a lane that has not been added yet.
    */
   async start(): Promise<void> {
     await forEachYielding(
@@ -209,7 +235,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     this.changed();
   }
 
-  /** Takes pending records that users redrove or resent. */
+  /** Passes manual retries and resends, which users have requested, to their lanes. */
   addManualRetry(stored: readonly PendingRecord[]): void {
     const now = this.services.clock.monotonicMs();
     for (const one of stored) {
@@ -222,7 +248,10 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
       this.lanes.ifAwake(subscriptionUid)?.subscriber.pump();
   }
 
-  /** Takes requested retries, except those of subscriptions that this process does not know yet. */
+  /**
+   * Passes users' requests to retry waiting events now to their lanes. Skips those of subscriptions
+   * that this process does not know yet.
+   */
   retryNow(retries: readonly StoredRetry[]): void {
     const touched = new Set<Subscriber>();
     for (const one of retries) {
@@ -237,10 +266,11 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
   }
 
   /**
-   * Replaces a lane by one at a seek's position. No checkpoint may be under way. The lane stops at
-   * once, but moves only after its attempts have ended: a late one could break its key's order.
-   * @returns whether to try again soon
-   * @throws if the store may or may not have moved the lane: then acquire the partition again
+   * Replaces a lane with a new one at the seek's position. No checkpoint may be running. The old
+   * lane stops at once, but is replaced only after its attempts have ended, because a late attempt
+   * could break the order of its key.
+   * @returns whether the seek is unfinished and should be tried again soon
+   * @throws if it is unknown whether the store has moved the lane; acquire the partition again then
    */
   async seek(seek: StoredSeek, store: Pick<CheckpointStore, 'seek'>): Promise<boolean> {
     const { subscriptionUid, offset } = seek;
@@ -290,7 +320,8 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
       this.take(this.rest);
     }
     if (this.pace.shouldPause) {
-      // An open reader would keep the partition in the tail's long poll.
+      // Close the reader first, or the long poll at the log's end would keep fetching this
+      // partition.
       await this.live.release();
       await this.pace.pause(signal);
     }
@@ -376,7 +407,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     this.services.log.warn(`Reading ${nameOf(this.name)} failed, will retry: ${String(error)}`);
   }
 
-  /** The next checkpoint; undefined: nothing has changed. */
+  /** Collects the next checkpoint. Returns undefined if nothing has changed. */
   nextCheckpoint(): OwnedCheckpoint | undefined {
     if (this.dropped) return undefined;
     const { laneLimits, clock } = this.services;
@@ -386,7 +417,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     const floor = this.presentFloor();
     for (const lane of this.lanes.active) {
       lane.lane.checkpoints.reviewSettled(floor);
-      // A lane with a part in this checkpoint is not idle, so it stays until the next one.
+      // A lane that contributes to this checkpoint is not idle, so it stays active until the next.
       if (!lane.isIdle) continue;
       this.lanes.active.delete(lane);
       lane.idleSince = now;
@@ -433,8 +464,9 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
   }
 
   /**
-   * Prepares a handover. Lanes with unsettled events go behind and store their own offsets. The
-   * floor can then advance, so the next owner does not repeat the events of the other lanes.
+   * Prepares a handover to another process. Lanes with unsettled events switch to catch-up reading,
+   * so that they store their own offsets. The floor can then advance, and the next owner does not
+   * repeat the events of the other lanes.
    */
   separateLanes(): void {
     for (const { lane } of this.lanes.active) {
@@ -458,7 +490,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     if (!this.dropped) this.services.onChange(this);
   }
 
-  /** Keeps a cache of parsed events only while several lanes catch up and can share it. */
+  /** Keeps a cache of parsed events only while several lanes in catch-up reading can share it. */
   private reviewRecentEvents(): void {
     let readers = 0;
     for (const { lane, subscriber } of this.lanes.active)

@@ -12,18 +12,24 @@ import type { PartitionName, PendingRecord } from '../core/checkpoint.js';
 import type { FailureShare } from '../core/failure-shares.js';
 import type { RetrySchedule } from '../core/retry-schedule.js';
 
-/** When a subscription's events are delivered. */
+/** The settings that decide when, and in which order, a subscription's events are delivered. */
 export interface DeliveryPolicy extends ConcurrencySettings {
   /** Whether events of one key are delivered one after the other. */
   readonly ordered: boolean;
-  /** Whether a partition counts as one key, for all events or for those without one. Default: no. */
+  /**
+   * Whether a whole partition is ordered like one key, either for all events or only for those
+   * without a key. By default it is not.
+   */
   readonly ordering?: Ordering;
-  /** Attempts that start per second, over all processes; null: no limit. */
+  /** How many attempts may start per second, over all processes. Null means no limit. */
   readonly maxPerSecond: number | null;
   readonly schedule: RetrySchedule;
   /** Whether a stored due time is final, whatever the schedule. See `LaneKind.keepsDueTimes`. */
   readonly keepsDueTimes?: boolean;
-  /** Whether any event may be a unique job, which waits for the one before it even without `ordered`. */
+  /**
+   * Whether events may be unique jobs. Such a job waits for its earlier duplicate even without
+   * `ordered`.
+   */
   readonly allowsUniqueJobs?: boolean;
   /** Whether the subscription has an `outcomeTopic`. */
   readonly hasOutcomes?: boolean;
@@ -38,20 +44,23 @@ export interface DeliveryPolicies<Policy extends DeliveryPolicy = DeliveryPolicy
 export interface DeliverableEvent {
   readonly event: CloudEvent;
   readonly messageId: string;
-  /** The event's topic. A test event has one only if it is an example. */
+  /** The event's topic. A test event has a topic only if it is an example event. */
   readonly topic?: string;
   /** Timestamp of its Kafka record, Unix milliseconds. */
   readonly timestamp: number;
   /** Headers of its Kafka record, decoded at each access. */
   readonly headers: readonly RecordHeader[];
-  /** A target's cached form of the event. Subscriptions share it, so it must not depend on one. */
+  /**
+   * A cache for the form in which a delivery target sends the event. All subscriptions share it, so
+   * it must not depend on any one subscription.
+   */
   prepared?: unknown;
 }
 
 /** An event that was read from a partition. */
 export interface LoggedEvent extends DeliverableEvent {
   readonly offset: number;
-  /** The bytes of its record. An event that a transform has shaped has none. */
+  /** The raw bytes of its record. They are missing if a transform has changed the event. */
   readonly key?: Buffer | null;
   readonly value?: Buffer | null;
 }
@@ -65,7 +74,10 @@ export interface SubscriptionSource {
 /** Where an event is in the log. */
 export type EventPosition = Pick<PendingRecord, 'topicId' | 'partition' | 'offset'>;
 
-/** A `delayed` row, and whether it waits for its key. */
+/**
+ * A `delayed` row of `pending_records`: an event that waits outside of memory. `blocked` says
+ * whether it waits for an earlier event of its key.
+ */
 export type DelayedRow = PendingRecord & { readonly blocked?: boolean | undefined };
 
 /** A search for the `delayed` rows that are due by `until`, or whose retries a user has requested. */
@@ -76,17 +88,25 @@ export interface DueSearch {
   readonly skipped?: SkippedGroups | undefined;
   /** Whether it returns only events without a failed attempt. */
   readonly onlyUntried?: boolean;
-  /** Leaves out the delayed messages whose failures would find no room. Retries and their keys go on. */
+  /**
+   * Leaves out delayed jobs whose subscription or tenant has no storage left for failures. Retries,
+   * and the events behind them in their keys, are still returned.
+   */
   readonly failureShare?: FailureShare | undefined;
-  /** With it, the search also finds retries that are due only because the schedule has changed. */
+  /** If set, the search also finds retries that are due only because the schedule has changed. */
   readonly schedule?: RetrySchedule | undefined;
 }
 
-/** The `delayed` rows that are due first, without those that wait for their key. */
+/**
+ * The `delayed` rows that are due first, except those that wait for an earlier event of their key.
+ */
 export interface DueRows {
-  /** Mostly by due time. Untried and requested ones take turns with the others. */
+  /**
+   * Mostly sorted by due time. Events without an attempt yet, and retries that a user has
+   * requested, are interleaved with the others.
+   */
   readonly records: readonly PendingRecord[];
-  /** The earliest due time after `until`, Unix milliseconds; null: there is none. */
+  /** The earliest due time after `until` in Unix milliseconds, or null if there is none. */
   readonly nextDue: number | null;
 }
 
@@ -94,28 +114,30 @@ export interface DueRows {
 export interface DelayedCounts {
   readonly due: number;
   readonly notDue: number;
-  /** The part of `notDue` that has failed. It can be too high while very many rows are due. */
+  /** How many of `notDue` have failed before. This can be too high while very many rows are due. */
   readonly retrying: number;
-  /** Rows whose time has come, but which wait for their key. They are no part of `due`. */
+  /**
+   * Rows that are due, but wait for an earlier event of their key. They are not counted in `due`.
+   */
   readonly blocked: number;
 }
 
-/** An order key in a partition. */
+/** Names the events of one order key (a tenant and a record key together) in one partition. */
 export interface KeyLine extends PartitionName {
   readonly orderKey: string;
 }
 
 /** Reads `delayed` rows. Only checkpoints change them. Times are Unix milliseconds. */
 export interface DelayedRows {
-  /** The `delayed` row of an event, also if it waits for its key. */
+  /** Returns the `delayed` row of an event, even if it waits for an earlier event of its key. */
   find(subscriptionUid: string, position: EventPosition): Promise<DelayedRow | undefined>;
   dueUntil(subscriptionUid: string, search: DueSearch): Promise<DueRows>;
-  /** For each of these rows, the next rows of its key by offset, `limit` at most. */
+  /** For each of these rows, returns up to `limit` following rows of its key, ordered by offset. */
   followers(
     firsts: readonly PendingRecord[],
     limit: number,
   ): Promise<readonly (readonly PendingRecord[])[]>;
-  /** For each of these keys, its first rows by offset, `limit` at most. */
+  /** For each of these keys, returns its first `limit` rows at most, ordered by offset. */
   linesOf(
     subscriptionUid: string,
     keys: readonly KeyLine[],
@@ -154,6 +176,9 @@ export interface AttemptCounter {
 /** The engine's log messages for operators. */
 export interface DeliveryLog {
   log(message: string): void;
-  /** @param subject set it if many can have this trouble at once, so that the log sums them up */
+  /**
+   * @param subject set this if many subscriptions or partitions can have the same problem at once,
+   *   so that the log can summarize their warnings
+   */
   warn(message: string, subject?: LogSubject): void;
 }

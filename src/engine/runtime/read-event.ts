@@ -41,7 +41,8 @@ export class ReadEvent implements DeliverableEvent, EventToMatch, KeptRecord {
 
   /**
    * The event of a delivery's record. If the record comes from the log, it may be parsed already.
-   * If it comes from a row, the event keeps the ids that it had at its first failure.
+   * If it comes from a row in `pending_records`, the event keeps the ids that it had at its first
+   * failure.
    */
   static at(record: KeptRecord, position: Position): ReadEvent {
     if (record instanceof ReadEvent) return record;
@@ -73,7 +74,9 @@ export class ReadEvent implements DeliverableEvent, EventToMatch, KeptRecord {
     return this.known !== undefined;
   }
 
-  /** The size of the decoded JSON; 0 without a decoder. Reading this decodes the record. */
+  /**
+   * The size of the decoded JSON, or 0 without a decoder. Reading this property decodes the record.
+   */
   get decodedBytes(): number {
     if (this.decoder === undefined) return 0;
     const { event } = this;
@@ -95,7 +98,10 @@ export class ReadEvent implements DeliverableEvent, EventToMatch, KeptRecord {
     return { messageId: id, eventId, source, type, ...keyFieldsOf(event) };
   }
 
-  /** The event's tenant and key; null: the record has no key. */
+  /**
+   * The key that orders the event, made of its tenant and its record's key. Null if the record has
+   * no key.
+   */
   get orderKey(): string | null {
     const { key } = this.record;
     if (key === null) return null;
@@ -104,7 +110,10 @@ export class ReadEvent implements DeliverableEvent, EventToMatch, KeptRecord {
     return hasUniqueKey(event) ? uniqueOrderKey(orderKey, event.type) : orderKey;
   }
 
-  /** Its order key in a subscription. A unique job always waits only for its duplicates. */
+  /**
+   * The event's order key under a subscription's `ordering`. A unique job always keeps its own key,
+   * so that it waits only for its duplicates.
+   */
   orderKeyUnder(ordering: Ordering | undefined): string | null {
     const { orderKey } = this;
     const isByPartition =
@@ -114,7 +123,7 @@ export class ReadEvent implements DeliverableEvent, EventToMatch, KeptRecord {
     return isByPartition ? partitionOrderKey(this.event.tenant) : orderKey;
   }
 
-  /** The fields that decide whether the event belongs to a flood. */
+  /** The fields that decide whether the event belongs to the overflow range of a tenant or key. */
   get grouped(): GroupedEvent {
     return { offset: this.offset, tenant: this.event.tenant, recordKey: this.orderKey };
   }
@@ -168,8 +177,9 @@ export class ReadEvent implements DeliverableEvent, EventToMatch, KeptRecord {
 const MANY_BYTES = 32 * 1024;
 
 /**
- * Copies the events that lanes took from a slice out of Kafka's response, if they are few. Many are
- * usually delivered together, so `LaneCheckpoints.detachOld` copies only those that wait long.
+ * Copies the events that lanes took from a slice out of Kafka's response if they are few, so that
+ * they do not keep the whole response in memory. A large number of events is usually delivered
+ * together, so `LaneCheckpoints.detachOld` later copies only those that wait long.
  */
 export function detachIfFew(taken: readonly ReadEvent[]): void {
   let bytes = 0;

@@ -8,20 +8,25 @@ const ENTRIES = 1_024;
 const MOST_BYTES = 4_096;
 
 /**
- * The events that the catch-up readers of one partition have read last. Lanes that catch up side by
- * side get the same objects, as live ones do, so ids and payloads are made once.
+ * A cache of the events that were last read from one partition in catch-up reading. Lanes that
+ * catch up side by side get the same event objects, as they would from the shared live reader. So
+ * each event's id and payloads are computed only once.
  */
 export class RecentEvents {
-  /** Decoded events are in the second half. */
+  /** Indexed by offset. Raw events are in the first half, and decoded ones in the second. */
   private readonly entries: (ReadEvent | undefined)[] = Array.from({ length: 2 * ENTRIES });
   private usedAt = Infinity;
 
-  /** @param readAt monotonic milliseconds */
+  /**
+   * Returns the record's event, from the cache if possible.
+   * @param readAt monotonic milliseconds
+   */
   of(record: LogRecord, readAt: number, decoder?: Decoder): ReadEvent {
     this.usedAt = readAt;
     const index = (record.offset % ENTRIES) + (decoder === undefined ? 0 : ENTRIES);
     const known = this.entries[index];
-    // Only the same object proves the same event: after a truncation, an offset names another one.
+    // Compare the record objects, because after a truncation the same offset can hold another
+    // event.
     if (known?.record === record) return known;
     const read = ReadEvent.of(record, decoder);
     this.entries[index] = read.bytes <= MOST_BYTES ? read : undefined;

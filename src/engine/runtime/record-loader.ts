@@ -15,7 +15,7 @@ import { succeeds, type SubscriptionDecoding } from './decoding.js';
 import type { LaneOwner } from './lane-owner.js';
 import { ReadEvent } from './read-event.js';
 
-/** Neither a row nor the log has the event of a delivery any more. */
+/** A delivery's event is no longer available, neither in its pending record nor in the log. */
 export class RecordMissing extends Error {
   override readonly name = 'RecordMissing';
 
@@ -29,9 +29,10 @@ type Position = Pick<Delivery, 'offset' | 'topicId'>;
 const READ_TIMEOUT_MS = 5_000;
 
 /**
- * Whether a delivery has kept its record so long that Kafka may have erased it since.
+ * Whether a delivery has kept its Kafka record in memory so long that Kafka may have erased it
+ * since.
  * @param now monotonic milliseconds
- * @param alsoFailed whether that matters after a failed attempt too
+ * @param alsoFailed whether to check this even for a delivery that has had a failed attempt
  */
 export const hasStaleRecord = (delivery: Delivery, now: number, alsoFailed = false): boolean =>
   now - delivery.loadedAt > FRESH_MS &&
@@ -41,12 +42,15 @@ export const hasStaleRecord = (delivery: Delivery, now: number, alsoFailed = fal
 export interface LoadingLane {
   readonly lane: Pick<Lane, 'subscriptionUid'>;
   readonly owner: Pick<LaneOwner, 'name' | 'topicId' | 'leaderEpochOf'>;
-  /** The subscription's tenant; null: it gets the events of all tenants. */
+  /** The subscription's tenant, or null if it gets the events of all tenants. */
   readonly tenant: string | null;
   readonly decoding: SubscriptionDecoding;
 }
 
-/** Loads the record of a delivery from its row or from the log. */
+/**
+ * Loads a delivery's Kafka record, either from the copy in its `pending_records` row or from the
+ * log.
+ */
 export class RecordLoader {
   constructor(
     private readonly store: CheckpointStore,
@@ -54,22 +58,26 @@ export class RecordLoader {
   ) {}
 
   /**
-   * Sets the record of a delivery, in the form that its subscription gets now.
-   * @throws RecordMissing if neither row nor log has it
+   * Gives a delivery its record, decoded or raw as its subscription currently wants it.
+   * @throws RecordMissing if neither the row nor the log has it
    * @throws LogUnavailable, RegistryUnavailable, or an error of the store: try again later
    */
   async load(lane: LoadingLane, delivery: Delivery): Promise<void> {
     await this.set(lane, delivery, delivery.record ?? (await this.read(lane, delivery)));
   }
 
-  /** Like `load`, but keeps the raw record if the registry fails. A row stores raw bytes anyway. */
+  /**
+   * Like `load`, but keeps the raw record if the registry fails. That is enough for storing the
+   * record in a row, which holds raw bytes anyway.
+   */
   async loadToStore(lane: LoadingLane, delivery: Delivery): Promise<void> {
     const record = await this.read(lane, delivery);
     if (!(await succeeds(this.set(lane, delivery, record)))) delivery.load(record);
   }
 
   /**
-   * Sets the missing records that rows have, with one query.
+   * Loads the records that are not in memory but are stored in the deliveries' rows, with one
+   * query.
    * @throws RegistryUnavailable, or an error of the store
    */
   async loadFromRows(loading: LoadingLane, deliveries: readonly Delivery[]): Promise<void> {
@@ -93,7 +101,10 @@ export class RecordLoader {
     return delivery.rowHasRecord ? this.fromRow(lane, delivery) : this.fromLog(lane, delivery);
   }
 
-  /** The record that a row has, not decoded. @throws like `load` */
+  /**
+   * Returns the record that is stored in a delivery's row, without decoding it.
+   * @throws like `load`
+   */
   async fromRow({ lane, owner }: LoadingLane, { topicId, offset }: Position): Promise<KeptRecord> {
     const name = { subscriptionUid: lane.subscriptionUid, topicId, offset };
     const [record] = await this.store.records(owner.name, [name]);

@@ -3,7 +3,7 @@ import type { Clock } from '#lib/time/clock.js';
 import { BURST_MS } from '../core/limits/rate-limit.js';
 import type { DeliveryLog } from './ports.js';
 
-/** Asks the bucket of a subscription for tokens. */
+/** A request for tokens from a subscription's bucket. */
 export interface TokenRequest {
   readonly uid: string;
   readonly perSecond: number;
@@ -11,7 +11,7 @@ export interface TokenRequest {
   readonly wanted: number;
 }
 
-/** The whole tokens that a request got, and the rest in the bucket. */
+/** How many whole tokens a request got, and how many are left in the bucket. */
 export interface TokenGrant {
   readonly granted: number;
   readonly left: number;
@@ -29,18 +29,22 @@ interface Call {
   granted: number;
 }
 
-/** Spare tokens expire after this time. Older ones would make a burst. */
+/**
+ * Spare tokens, which this process has taken in advance, expire after this time. Using older ones
+ * would cause a burst.
+ */
 const SPARE_MS = 100;
 /**
- * The longest random delay before a process asks again, so that each has a chance of a token. The
- * bucket has extra room for the tokens of this time.
+ * The longest random delay before a process asks again, so that every process has a chance to get a
+ * token. The bucket's capacity is raised by the tokens that accrue in this time.
  */
 const JITTER_MS = BURST_MS / 2;
 const TRY_AGAIN_MS = 1_000;
 
 /**
- * The `maxPerSecond` of a subscription with several owners. Each takes tokens from one bucket when
- * it has something to deliver, so the rate goes where the demand is. Times are monotonic.
+ * Enforces `maxPerSecond` for a subscription whose partitions are owned by several processes. Each
+ * process takes tokens from one shared bucket when it has something to deliver, so the rate goes
+ * where the demand is. Times are monotonic.
  */
 export class SharedRate {
   private readonly calls = new GroupCommit((calls: readonly Call[]) => this.serve(calls));
@@ -108,7 +112,7 @@ export class SharedRate {
       const now = clock.monotonicMs();
       this.spare += granted;
       this.answeredAt = now;
-      // Cap the pause. Otherwise a low rate would still delay attempts after a user has raised it.
+      // Cap the wait. Otherwise a low rate would still delay attempts after a user has raised it.
       const waitMs = Math.min(((1 - left) / perSecond) * 1_000, TRY_AGAIN_MS);
       if (left < 1) this.askAt = now + waitMs + Math.random() * JITTER_MS;
       this.isFailing = false;

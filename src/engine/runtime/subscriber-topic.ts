@@ -6,7 +6,7 @@ import { SubscriptionDecoding, type DecodingServices } from './decoding.js';
 export class SubscriberTopic {
   readonly decoding: SubscriptionDecoding;
   matcher: SubscriptionMatcher;
-  /** The partitions of the topic, including those of other processes; Infinity: not known yet. */
+  /** The topic's number of partitions, including those of other processes. Infinity until known. */
   partitionCount = Infinity;
 
   /** @param state one of the subscription's `topicViews` */

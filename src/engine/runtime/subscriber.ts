@@ -23,7 +23,10 @@ import type { LoadingLane, RecordLoader } from './record-loader.js';
 import { SharedRate, type RateBuckets } from './shared-rate.js';
 import { SubscriberTopic } from './subscriber-topic.js';
 
-/** A partition that this process owns, as a subscriber uses it to reach its sleeping lane. */
+/**
+ * A partition that this process owns. A subscriber uses it to reach its lane there, even if that
+ * lane has been evicted from memory.
+ */
 export interface OwnedPartition extends Pick<LaneOwner, 'name' | 'topicId' | 'liveOffset'> {
   /** See `LivePace`. */
   readonly pace: { readonly isAway: boolean; resume(): void };
@@ -40,36 +43,43 @@ export interface SubscriberServices extends DecodingServices, Omit<RecallService
   readonly bulk: BulkPace;
   readonly buckets: RateBuckets;
   readonly records: RecordLoader;
-  /** Undefined: the attempt log is switched off. */
+  /** Writes the attempt log. Undefined if that log is switched off. */
   readonly recorder?: AttemptRecorder | undefined;
   readonly attemptCounter?: AttemptCounter;
-  /** How many partitions a topic has; undefined: not known at present. */
+  /** Returns how many partitions a topic has, or undefined if that is not known at present. */
   readonly partitionCount: (topic: string) => number | undefined;
   /** See `Assignment.of`. */
   readonly assignedOf: (topic: string) => readonly number[];
   /** The acquired partitions of a topic, by their numbers. */
   readonly ownedOf: (topic: string) => ReadonlyMap<number, OwnedPartition>;
-  /** When this process last acquired a partition of a topic, monotonic; undefined: never. */
+  /**
+   * The monotonic time at which this process last acquired a partition of the topic, or undefined
+   * if it never has.
+   */
   readonly acquiredAt?: (topic: string) => number | undefined;
   readonly failureShareOf?: (uid: string) => FailureShare | undefined;
-  /** The delivery kind adds its counters for metrics. */
+  /** A topic's counters for metrics, which the delivery kind supplies. */
   readonly countsOf?: (topic: string) => { superseded: number };
 }
 
-/** A lane, as its subscription uses it. */
+/** A lane (one subscription in one partition), as its `Subscriber` uses it. */
 export interface SubscriberLane extends LoadingLane {
   readonly lane: Lane;
-  /** The subscription in the lane's topic. */
+  /** The subscription's definition as it applies to the lane's topic. */
   readonly state: SubscriptionState;
   readonly owner: Pick<
     LaneOwner,
     'leaderEpochOf' | 'name' | 'topicId' | 'ownerEpoch' | 'liveOffset'
   >;
-  /** Whether attempts may start: the lane is open, no handover stops it, and ownership is sure. */
+  /**
+   * Whether attempts may start: the lane is open, no handover stops it, and this process is certain
+   * to own the partition.
+   */
   readonly mayDeliver: boolean;
   eventOf(delivery: Delivery): LoggedEvent;
   /**
-   * Makes a delivery that starts now load its record again, if Kafka may have erased it.
+   * Call this when a delivery starts. If its record has been in memory so long that Kafka may have
+   * erased it, the record is dropped and must be loaded again.
    * @param now monotonic milliseconds
    */
   dropStaleRecord(delivery: Delivery, now: number, alsoFailed?: boolean): void;
@@ -82,27 +92,54 @@ export interface SubscriberLane extends LoadingLane {
   subscriptionChanged(): void;
 }
 
-/** Queues or webhooks, as the engine knows them. It never asks for a kind's name. */
+/**
+ * What the engine knows about a delivery kind, queues or webhooks. It never depends on a kind's
+ * name.
+ */
 export interface DeliveryKind {
-  /** Whether workers ask for the events. Then lanes catch up, and stay awake, only while they do. */
+  /**
+   * Whether workers poll for the events. If so, lanes in catch-up reading read, and stay in memory,
+   * only while workers are polling.
+   */
   readonly isPulled: boolean;
   createSubscriber(state: SubscriptionState, services: SubscriberServices): Subscriber;
 }
 
-/** How soon to check again for a change that wakes no subscriber, such as regained ownership. */
+/**
+ * How soon to check again for a change that subscribers are not notified of, such as this process
+ * becoming sure of its ownership again.
+ */
 export const RECHECK_MS = 100;
 const LONGEST_SLEEP_MS = 60_000;
 
-/** One subscription in this process: its lanes, and the state that they share for delivering. */
+/**
+ * One subscription in this process. It holds the subscription's lanes (one for each owned
+ * partition), and the state that they share: the filters, the rate and concurrency limits, the
+ * budget for pending records, and the loading of delayed events. Each delivery kind extends it, and
+ * implements `pump` to send events or hand them to workers.
+ *
+ * Limits apply to the whole subscription, but order and progress belong to a partition. So the
+ * subscriber decides only how many attempts may start and which lane goes next, and the lane
+ * decides which of its deliveries that is. If other processes own some of the partitions, they all
+ * take `maxPerSecond` from one token bucket. Limits that cannot be shared in that way make the
+ * subscriber wait until this process has all partitions.
+ *
+ * A process may know very many subscriptions, so an idle subscriber is evicted from memory (it
+ * "sleeps"), and is built again from its definition when needed. `maySleep` must therefore be false
+ * while the subscriber has any state that must not be lost.
+ */
 export abstract class Subscriber {
-  /** The conditions that stand before each attempt. */
+  /** The conditions that must be met before any attempt may start. */
   abstract readonly gate: Pick<Gate<never>, 'why' | 'since' | 'keepsAwake'>;
   readonly budget: PendingBudget;
   readonly topics = new Map<string, SubscriberTopic>();
   readonly groups: GroupLimits;
   readonly limitWatch: LimitWatch;
   readonly delayed: DelayedEvents;
-  /** `PartitionLanes` counts them. Unlike `lanes`, this includes those that have stopped for a seek. */
+  /**
+   * How many of its lanes are in memory. `PartitionLanes` maintains the count. Unlike `lanes`, it
+   * includes lanes that have stopped for a seek.
+   */
   awakeLanes = 0;
   protected readonly lanes = new Set<SubscriberLane>();
   readonly rate: RateLimit;
@@ -134,7 +171,7 @@ export abstract class Subscriber {
   /** The longest time that one attempt can take. */
   abstract get attemptTimeoutMs(): number;
 
-  /** Running attempts. */
+  /** The number of running attempts. */
   abstract get busy(): number;
 
   /** Whether its lanes should continue reading, because an event may be delivered soon. */
@@ -146,19 +183,20 @@ export abstract class Subscriber {
   /** Starts all deliveries that may start now. @returns whether it started any */
   abstract pump(): boolean;
 
-  /** A user requested retries. */
+  /** Called after its lanes have received retries that a user wants to run now. */
   abstract retryNow(): void;
 
   /**
-   * Starts a search for the events from an offset on that only a newer filter matches. Without this
-   * method, the lane reads again from that offset, and may repeat events.
+   * Starts a search, from an offset on, for the events that the former filter skipped and a newer
+   * filter matches. If a kind lacks this method, the lane reads everything again from that offset,
+   * and may repeat events.
    */
   findMissed?(
     owned: SubscriberLane & { readonly owner: LaneOwner },
     from: number,
   ): { close(): void };
 
-  /** A new lane has all its stored rows, and has not sent anything yet. */
+  /** Called when a new lane has loaded its pending records, before it sends anything. */
   restored?(owned: SubscriberLane): void;
 
   /** Called before partitions move to another process. The handover stores changes made here. */
@@ -168,18 +206,23 @@ export abstract class Subscriber {
     return this.current;
   }
 
-  /** Whether a new subscriber would do as well as this one, so that this one may leave memory. */
+  /**
+   * Whether this subscriber may be evicted from memory, because a new one would behave the same.
+   */
   get maySleep(): boolean {
     if (this.awakeLanes > 0 || this.busy > 0) return false;
     return !this.gate.keepsAwake(this.services.clock.monotonicMs());
   }
 
-  /** Whether none of its lanes may fall asleep at present, not even an idle one. */
+  /** Whether all of its lanes must stay in memory at present, even the idle ones. */
   get keepsLanesAwake(): boolean {
     return this.delayed.hasRows;
   }
 
-  /** Whether its sleeping lanes must wake before a handover, to tell the next owner something. */
+  /**
+   * Whether its evicted lanes must be built again before a handover, so that they can store
+   * something for the next owner, such as an open breaker.
+   */
   get wakesForHandOver(): boolean {
     return false;
   }
@@ -206,12 +249,17 @@ export abstract class Subscriber {
     return oneOwnerSetting(this.policy, this.topics.size) !== undefined;
   }
 
-  /** Set while its stored failures, or those of some of its tenants, fill their share. */
+  /**
+   * Set while the stored failures of the subscription, or of some of its tenants, use half or more
+   * of their share of the storage. Its `level` says whether new events must wait.
+   */
   get failureShare(): FailureShare | undefined {
     return this.services.failureShareOf?.(this.current.uid);
   }
 
-  /** Whether the tenants of its events take turns. */
+  /**
+   * Whether tenants are served round-robin. They are if the subscription has no tenant of its own.
+   */
   get takesTurns(): boolean {
     return this.current.tenant === null;
   }
@@ -220,12 +268,12 @@ export abstract class Subscriber {
     return this.policy.schedule;
   }
 
-  /** The schedule, if a change of it also applies to the retries that wait already. */
+  /** The retry schedule, if changing it also affects the retries that are already waiting. */
   get scheduleOfWaiting(): RetrySchedule | undefined {
     return this.schedule;
   }
 
-  /** The partitions in which it has a lane, awake or asleep. */
+  /** The partitions in which it has a lane, whether or not that lane is in memory. */
   get partitions(): readonly PartitionName[] {
     const owners = [...this.topics.keys()].flatMap((each) => [
       ...this.services.ownedOf(each).values(),
@@ -234,12 +282,12 @@ export abstract class Subscriber {
     return [...sleepers, ...Array.from(this.lanes, ({ owner }) => owner)].map(({ name }) => name);
   }
 
-  /** Its lane in a partition, which wakes if it sleeps. */
+  /** Returns its lane in a partition, and builds that lane again if it was evicted from memory. */
   laneIn({ topic, partition }: PartitionName): SubscriberLane | undefined {
     return this.services.ownedOf(topic).get(partition)?.lanes.wake(this.current.uid);
   }
 
-  /** See `DelayKeeper`. */
+  /** Whether a retry should stay in memory because it may be needed early. See `DelayKeeper`. */
   keeps(_delivery: Delivery): boolean {
     return false;
   }
@@ -254,35 +302,44 @@ export abstract class Subscriber {
     return this.halted;
   }
 
-  /** Whether it reports each change of a waiting delivery, so that checkpoints may skip its lane. */
+  /**
+   * Whether this subscriber reports every change of a waiting delivery to its lane's owner. Only
+   * then may checkpoints skip a lane whose deliveries are all waiting.
+   */
   get wakesLanes(): boolean {
     return false;
   }
 
-  /** Whether its receiver takes no events at present. */
+  /** Whether its receiver accepts no events at present, for example because the breaker is open. */
   get isDown(): boolean {
     return false;
   }
 
-  /** Whether it can send nothing for now. Its lanes may idle: they get `progressed` when that ends. */
+  /**
+   * Whether it cannot send anything for now. Its lanes may then become idle, because they get a
+   * call of `progressed` when sending can resume.
+   */
   get sendsNothing(): boolean {
     return this.isDown;
   }
 
   /**
-   * When an event may be delivered for the first time, Unix milliseconds; null: at once. A fault
-   * says why its delay cannot be obeyed.
+   * Returns the earliest time for an event's first attempt in Unix milliseconds, or null for no
+   * delay. Returns a fault if the event asks for a delay that cannot be honored.
    */
   firstDue(_event: DeliverableEvent): number | AttemptFault | null {
     return null;
   }
 
-  /** Whether the ends of its events are published. */
+  /** Whether an event is published to the queue's `outcomeTopic` whenever one of its jobs ends. */
   get hasOutcomes(): boolean {
     return this.policy.hasOutcomes === true;
   }
 
-  /** Describes the ends in a lane that is being built. Only a queue has outcomes. */
+  /**
+   * For a lane that is being built, returns the function that describes how a job ended, for the
+   * `outcomeTopic`. Only queues implement this.
+   */
   outcomesOf?(owned: SubscriberLane): OutcomeOf;
 
   countSuperseded(topic: string): void {
@@ -297,13 +354,18 @@ export abstract class Subscriber {
     this.lanes.add(lane);
   }
 
-  /** This process has acquired a partition of the subscription. Its lane there may sleep. */
+  /**
+   * Called when this process has acquired a partition of the subscription. The lane there may not
+   * be in memory.
+   */
   partitionGained(): void {
     // The partition's former owner may have used the rate until now. Saved tokens would exceed it.
     this.rate.empty(this.services.clock.monotonicMs());
   }
 
-  /** This process has let go of a partition of the topic, and has closed the lane there. */
+  /**
+   * Called when this process has dropped a partition of the topic, and has closed the lane there.
+   */
   partitionLost(_topic: string): void {
     this.delayed.outdate();
     this.isGathered = false;
@@ -325,7 +387,7 @@ export abstract class Subscriber {
     this.pump();
   }
 
-  /** The clock has gone back. See `Lane.followClock`. */
+  /** Called when the wall clock has gone back. See `Lane.followClock`. */
   followClock(now: number): void {
     this.delayed.followClock();
     for (const { lane } of this.lanes) lane.followClock(now);
@@ -337,7 +399,7 @@ export abstract class Subscriber {
     clearTimeout(this.wakeTimer);
   }
 
-  /** Unix milliseconds. */
+  /** The current time in Unix milliseconds. */
   protected get now(): number {
     return this.services.clock.now().getTime();
   }
@@ -363,7 +425,7 @@ export abstract class Subscriber {
     }
   }
 
-  /** The partitions of all its topics; Infinity: their number is not known yet. */
+  /** The number of partitions in all its topics, or Infinity if that is not known yet. */
   protected get totalPartitions(): number {
     let partitions = 0;
     for (const topic of this.topics.values()) {
@@ -383,15 +445,19 @@ export abstract class Subscriber {
   }
 
   /**
-   * Whether delivery must wait until this process has all partitions. Partitions that are added to
-   * a topic later cause no new wait, because the same process gets them.
+   * Whether delivery must wait until this process has all partitions (see `needsOneOwner`).
+   * Partitions that are added to a topic later cause no new wait, because the same process gets
+   * them.
    */
   get awaitsPartitions(): boolean {
     this.isGathered ||= !this.needsOneOwner || !this.isShared;
     return !this.isGathered;
   }
 
-  /** When the rate limit allows the next attempt. The attempt must then pass `takeShared`. */
+  /**
+   * The monotonic time at which the rate limit allows the next attempt. The attempt must then also
+   * pass `takeShared`.
+   */
   nextOfRate(now: number): number {
     const { maxPerSecond } = this.policy;
     this.rate.setRate(maxPerSecond, now);
@@ -400,8 +466,10 @@ export abstract class Subscriber {
   }
 
   /**
-   * Counts attempts that have just started against the rate of all processes. Never rejects.
-   * @returns how many of them may go on; undefined: all, at once
+   * Counts attempts that have just started against the rate limit that all processes share. Never
+   * rejects.
+   * @returns how many of the attempts may continue, or undefined if all may continue without
+   *   waiting
    */
   protected takeShared(count: number): Promise<number> | undefined {
     const { maxPerSecond } = this.policy;
@@ -431,7 +499,7 @@ export abstract class Subscriber {
     }, inMs).unref();
   }
 
-  /** Starts what may start, and lets the lanes read on. */
+  /** Starts the deliveries that may start now, and lets the lanes continue reading. */
   proceed(): void {
     this.pump();
     for (const owned of this.lanes) owned.progressed();

@@ -14,7 +14,9 @@ type Group = KnownSubscription | SubscriptionIndex<KnownSubscription>;
 
 /** Subscribers that see the same form of an event, indexed by tenant and by their filters. */
 class TenantIndex {
-  /** null: the subscriptions without a tenant. A subscription's tenant never changes. */
+  /**
+   * The key null holds the subscriptions without a tenant. A subscription's tenant never changes.
+   */
   private readonly byTenant = new Map<string | null, Group>();
 
   get isEmpty(): boolean {
@@ -53,13 +55,16 @@ class TenantIndex {
     if (isIndex ? group.size === 0 : group === subscriber) this.byTenant.delete(tenant);
   }
 
-  /** The event's tenant; null: it has none, or no subscriber has one. */
+  /** Returns the event's tenant, or null if the event has none or no subscriber has a tenant. */
   tenantOf(read: Read): string | null {
     const hasTenants = this.byTenant.size > (this.byTenant.has(null) ? 1 : 0);
     return (hasTenants ? read.event.tenant : undefined) ?? null;
   }
 
-  /** The subscribers that may want the event. It reads the event only for a tenant or a filter. */
+  /**
+   * Returns the subscribers that may want the event. The event is parsed only if a subscriber's
+   * tenant or filter requires it.
+   */
   candidates(read: Read): readonly KnownSubscription[] {
     const ofAll = this.byTenant.get(null);
     const common = ofAll instanceof SubscriptionIndex ? ofAll.candidates(read) : [];
@@ -79,7 +84,7 @@ class TenantIndex {
 
 /** The subscriptions of one topic. */
 export class TopicSubscribers {
-  /** These subscribers get decoded events if the topic decodes. */
+  /** These subscribers get decoded events if decoding is enabled for the topic. */
   readonly decoding = new TenantIndex();
   /** These subscribers always get the raw bytes. */
   readonly raw = new TenantIndex();
@@ -89,7 +94,7 @@ export class TopicSubscribers {
     return this.members.size;
   }
 
-  /** Whether any of them needs new events at once. It may visit all. */
+  /** Whether any subscription needs new events at once. This may iterate over all of them. */
   get awaitsEvents(): boolean {
     for (const known of this) if (known.awaitsEvents) return true;
     return false;
@@ -121,7 +126,7 @@ export class TopicSubscribers {
     this.raw.delete(subscriber);
   }
 
-  /** The subscribers that may want an event of a topic that does not decode. */
+  /** Returns the subscribers that may want an event, for a topic without decoding. */
   candidates(read: Read): readonly KnownSubscription[] {
     const usual = this.decoding.candidates(read);
     return this.raw.isEmpty ? usual : [...usual, ...this.raw.candidates(read)];

@@ -21,11 +21,11 @@ import { nextAttemptOf, type ScheduledRecord, type SchedulingPolicy } from './ne
 export interface EventPendingRecord extends ScheduledRecord, Omit<StoredRun, 'attempts'> {
   readonly id: string;
   readonly error: AttemptFault | null;
-  /** Whether it is from before a seek that delivers the event again. */
+  /** Whether the record is from before a seek that delivers the event again. */
   readonly isSetAside: boolean;
   readonly isLeased: boolean;
   readonly lease?: LeaseId | null;
-  /** When a webhook's request began that is still in flight, in Unix milliseconds. */
+  /** If a webhook's request is still in flight: when it began, in Unix milliseconds. */
   readonly sentAt?: number | null;
   readonly progress?: string | null;
   readonly waitsForOffset: number | null;
@@ -35,11 +35,17 @@ export interface EventPendingRecord extends ScheduledRecord, Omit<StoredRun, 'at
 export interface LaneStatusRow extends StatusRow {
   /** The offset of a seek that the partition's owner has not carried out yet. */
   readonly requestedSeek: number | null;
-  /** The lane's packed floods, if they begin at or before the event. */
+  /**
+   * The lane's overflow ranges in packed form, if they begin at or before the event. They hold the
+   * events of a limited tenant or key that still wait in the log.
+   */
   readonly overflow?: string | null;
-  /** Null: no owner has read the partition for the subscription yet. */
+  /**
+   * The subscription's progress in the event's partition. Null if no owner has read the partition
+   * for the subscription yet.
+   */
   readonly lane: {
-    /** Its own position if it is behind, otherwise the partition's floor. */
+    /** The lane's own position during catch-up reading, otherwise the partition's floor. */
     readonly offset: number;
     readonly reason: BehindReason | null;
     readonly filterRevision: number;
@@ -50,7 +56,10 @@ export interface LaneStatusRow extends StatusRow {
   readonly earlyEnd?: EarlyCause | null;
   /** Unix milliseconds. Version 0.2.0 did not store it. */
   readonly cancelledAt?: number | null;
-  /** The result of the event's newest ack, or with `failed` its last error, until it expires. */
+  /**
+   * The result of the event's newest ack or, if `failed` is set, its last error. It is missing once
+   * it has expired.
+   */
   readonly result?: Readonly<
     {
       json: string | null;
@@ -59,7 +68,7 @@ export interface LaneStatusRow extends StatusRow {
       progress?: string | null;
     } & StoredRun
   > | null;
-  /** The limit that the event waited for at the owner's last report. */
+  /** The limit that the event was waiting for when the partition's owner last reported. */
   readonly awaitedLimit?: LimitSetting | null;
   /** Newest first. */
   readonly pending: readonly EventPendingRecord[];
@@ -72,21 +81,22 @@ export interface LaneQuestion {
     FlowSettings &
     Partial<Pick<DeliveryPolicy, 'ordered' | 'allowsUniqueJobs'>>;
   readonly position: EventPosition;
-  /** Whether the event waits in a flood; default: no. */
+  /** Whether the event waits in an overflow range. Default: no. */
   readonly isInOverflow?: boolean;
   /** Unix milliseconds. */
   readonly now: number;
 }
 
 /**
- * An event's delivery status in a webhook or a queue. A success leaves no row, so it follows from
- * the position and the lack of an exception. Pure.
+ * An event's delivery status in a webhook or a queue. A success leaves no row in Postgres, so it is
+ * inferred: the lane's position is past the event, and nothing stored says that the event ended in
+ * another way. Pure.
  */
 export function laneStatus(question: LaneQuestion, row: LaneStatusRow): DeliveryStatus {
   const status = storedStatus(question, row);
   const { state, heldBy } = status;
   if (!row.awaitedLimit || !MAY_BE_LIMITED.has(state) || heldBy === 'breaker') return status;
-  // It has its key's turn, and its time has come.
+  // An event that waits for a limit is already first in its key and due, whatever its row says.
   const turn = {
     state: state === 'parked' ? 'due' : state,
     waitsForOffset: undefined,
@@ -139,7 +149,10 @@ const runOf = ({ attempts, startedAt, finishedAt }: StoredRun) => ({
   finishedAt: recordTime(finishedAt ?? -1),
 });
 
-/** The attempts and times of a pending record, which stores only the start of the first attempt. */
+/**
+ * The attempts and times of a pending record. It stores only the start of the first attempt, so
+ * `startedAt` is left out unless there was exactly one.
+ */
 export const runOfRow = (row: StoredRun) =>
   runOf(row.attempts === 1 ? row : { ...row, startedAt: null });
 
@@ -150,7 +163,8 @@ function waitingStatus({ policy, now }: LaneQuestion, waiting: EventPendingRecor
   const { sentAt, attempts } = waiting;
   if (sentAt)
     return { state: 'leased', attempts: attempts + 1, startedAt: new Date(sentAt).toISOString() };
-  // Beside a flood, an event is parked although its key is free. So is a unique job's successor.
+  // A `parked` row does not always wait for its key. Ready events are also stored that way while
+  // their lane has an overflow range, and so is a job that has superseded a unique job.
   const isUnordered = policy.allowsUniqueJobs && !policy.ordered;
   const isFree =
     waiting.waitsForOffset === null && (policy.perTenant ?? policy.perKey ?? isUnordered);
@@ -175,7 +189,8 @@ function offsetStatus(question: LaneQuestion, row: LaneStatusRow): DeliveryStatu
   const { subscription, position } = question;
   const { lane, requestedSeek } = row;
   const heldBy = lane?.reason ? holdsByReason[lane.reason] : undefined;
-  // A requested seek skips nothing yet, because a running attempt may still succeed.
+  // A seek that is only requested so far counts for the events from its offset on. It does not mark
+  // earlier ones as skipped yet, because a running attempt may still succeed.
   if (position.offset >= (requestedSeek ?? Infinity)) return { state: 'pending', heldBy };
   if (row.earlyEnd === 'cancelled')
     return { state: 'cancelled', finishedAt: recordTime(row.cancelledAt ?? -1) };
@@ -186,7 +201,8 @@ function offsetStatus(question: LaneQuestion, row: LaneStatusRow): DeliveryStatu
   const { filterRevision, leaderEpoch } = lane;
   const success = { state: 'delivered', seen: { filterRevision, leaderEpoch } } as const;
   const status = passedStatus(row, success);
-  // Only an ack stores a result.
+  // The state `passed` means that it is unknown how the event ended. But only an ack stores a
+  // result without `failed`, so such a result proves a success.
   return status.state === 'passed' && row.result?.failed === false ? success : status;
 }
 

@@ -1,11 +1,14 @@
-/** Finds out who waits for which limit. Pure. */
+/** Finds out which tenants and keys wait for a `perTenant` or `perKey` limit. Pure. */
 import type { LimitedGroup, LimitSetting } from '#model/deliveries/limit-stats.js';
 import type { Lane } from '../core/lane.js';
 import type { Group } from '../core/limits/limit-group.js';
 import { type GroupedEvent, keyOf, tenantOf } from '../core/order-key.js';
 import { groupOf } from '../core/overflow/overflow-range.js';
 
-/** A tenant's events are in many partitions, so each of them names more groups than stats show. */
+/**
+ * Each lane reports more groups (tenants or keys) than the stats show, because a tenant's events
+ * are spread over many partitions and are added up later.
+ */
 const GROUPS_OF_A_LANE = 50;
 const SHOWN_GROUPS = 20;
 const SHOWN_KEY_BYTES = 200;
@@ -13,9 +16,9 @@ const SHOWN_KEY_BYTES = 200;
 /** The events of one lane that wait for `perTenant` or `perKey`. */
 export interface LimitWaits {
   readonly limited: number;
-  /** Those with the most events. */
+  /** The tenants and keys with the most waiting events. */
   readonly groups: readonly LimitedGroup[];
-  /** Of the events in memory, in any order. */
+  /** For each limit, the offsets of the waiting events that are in memory, in any order. */
   readonly offsets: Partial<Record<LimitSetting, number[]>>;
 }
 
@@ -29,7 +32,10 @@ function shownGroupOf([{ scope, name, limit }, waiting]: [Group, number]): Limit
   return { limit: `${scope}.${limit}`, tenant: tenantOf(name) ?? null, key, waiting };
 }
 
-/** Takes one step for each delivery of the lane, unless none waits for a limit. */
+/**
+ * Counts the events of a lane that wait for a limit. It visits every delivery of the lane, unless
+ * none of them waits for a limit.
+ */
 export function limitWaitsOf(lane: Lane): LimitWaits {
   const lines = new Map<Group, number>();
   const offsets: LimitWaits['offsets'] = {};
@@ -40,7 +46,8 @@ export function limitWaitsOf(lane: Lane): LimitWaits {
     const waitsFor = lane.limits.waitsFor(delivery);
     if (waitsFor === undefined) continue;
     let count = 1;
-    // A flood waits for the same limit as the first waiting delivery of its group.
+    // The events that a tenant or key still has in the log (its overflow range) count as waiting
+    // for the same limit as its first waiting delivery.
     for (const scope of ['perKey', waitsFor.scope] as const) {
       const name = groupOf(scope, delivery);
       count += overflowing[scope].get(name) ?? 0;

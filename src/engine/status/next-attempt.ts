@@ -8,20 +8,22 @@ export interface ScheduledRecord extends Pick<
   PendingRecord,
   'state' | 'attempts' | 'due' | 'backoff'
 > {
-  /** Its endpoint gets no request before this time, Unix milliseconds. */
+  /** The webhook's endpoint gets no request before this time, in Unix milliseconds. */
   readonly heldUntil?: number | null;
   readonly burst?: Burst | null;
 }
 
-/** The part of a subscription's policy that determines it. */
+/** The part of a subscription's policy that determines the time of the next attempt. */
 export interface SchedulingPolicy extends Pick<FlowSettings, 'debounce'> {
   readonly schedule: RetrySchedule;
   readonly keepsDueTimes?: boolean;
 }
 
 /**
- * The time of a pending record's next attempt, RFC 3339; null: none is scheduled. An event that never
- * failed is being sent, unless it is debounced. Its due time is for another owner.
+ * The time of a pending record's next attempt, in RFC 3339. Returns null if none is scheduled.
+ *
+ * That includes a webhook's event that has never failed and is not debounced. Such an event is
+ * being sent right now, and its `due` only says when a new owner may repeat the attempt.
  */
 export function nextAttemptOf(
   policy: SchedulingPolicy,
@@ -29,10 +31,11 @@ export function nextAttemptOf(
 ): string | null {
   if ((state !== 'retry' && state !== 'delayed') || due === null) return null;
   if (policy.keepsDueTimes) return new Date(due).toISOString();
-  // The failure of a batch starts a pause, but uses up no attempt.
+  // Check `backoff` too: the failure of a batch starts a backoff, but uses up no attempt.
   if (attempts === 0 && backoff === null) {
     if (!burst) return null;
-    // A requested retry moves the burst's start to 0, so the event's own time is the lower bound.
+    // A requested retry ends the debounce by setting the burst's start to 0. That would give a time
+    // long past, so the event's own timestamp is the lower bound.
     return new Date(Math.max(quietAt(burst, policy.debounce), burst.lastAt)).toISOString();
   }
   const at =
@@ -44,18 +47,21 @@ export function nextAttemptOf(
 
 /** The facts that decide when a failing endpoint gets its next request. */
 export interface RetryPlan {
-  /** The next probe, or the end of a `Retry-After`, in Unix milliseconds; null: there is neither. */
+  /**
+   * The time of the breaker's next probe or the end of a `Retry-After`, in Unix milliseconds. Null
+   * if there is neither.
+   */
   readonly heldUntil: number | null;
-  /** They include the one that is due first. */
+  /** Some of the webhook's pending records, including the one that is due first. */
   readonly records: readonly ScheduledRecord[];
-  /** Whether probes take retries before their time; default: no. */
+  /** Whether a probe may use a retry that is not due yet. Default: no. */
   readonly retriesEarly?: boolean;
 }
 
 /**
- * The time of a webhook's next retry or probe, RFC 3339; null: none is planned. A probe needs an
- * event that is due, or an early retry.
- * @param hasUntried whether events without a pending record wait
+ * The time of a webhook's next retry or probe, in RFC 3339. Returns null if none is planned. A
+ * probe needs an event to send: one that is due, or with `retriesEarly` any retry.
+ * @param hasUntried whether events without a pending record are waiting
  * @param now Unix milliseconds; the result is never earlier
  */
 export function nextRequestOf(

@@ -15,7 +15,10 @@ import { FailureRateStore } from '../persistence/failure-rate.store.js';
 
 const LAST_SAVE_MS = 500;
 
-/** Counts the attempts of this process, and adds them to the stored rates that health reads. */
+/**
+ * Counts this process's attempts, and adds them to the stored failure rates that the health check
+ * reads.
+ */
 @Injectable()
 export class CountAttempts {
   private unsaved = new Map<string, Attempts>();
@@ -51,8 +54,9 @@ export class CountAttempts {
   }
 
   /**
-   * A subscription without failures costs no write. A failed save loses its counts, which hardly
-   * changes a rate. @throws DatabaseUnavailable
+   * Adds the counts to the stored rates. A subscription with neither new failures nor a stored rate
+   * costs no write. A failed save loses its counts, which hardly changes a rate.
+   * @throws DatabaseUnavailable
    */
   async save(): Promise<void> {
     const news = this.unsaved;

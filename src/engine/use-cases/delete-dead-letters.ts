@@ -27,7 +27,7 @@ import { DeadLetterStore } from '../persistence/dead-letter.store.js';
 import { DeletionStore } from '../persistence/deletion.store.js';
 
 const LOOK_EVERY_MS = 15_000;
-/** Checkpoints wait for each step, and get their turn in this pause. */
+/** Each step of a deletion blocks checkpoints, so this pause between steps lets them run. */
 const BETWEEN_STEPS_MS = 50;
 
 /** Deletes many dead letters: on request, and when their retention has ended. */
@@ -67,13 +67,19 @@ export class DeleteDeadLetters {
     });
   }
 
-  /** Counts letters for `start`. @throws DeadLetterAmbiguous, SubscriptionNotFound, TransportUnavailable, DatabaseUnavailable */
+  /**
+   * Counts the chosen dead letters. Pass the result to `start`.
+   * @throws DeadLetterAmbiguous, SubscriptionNotFound, TransportUnavailable, DatabaseUnavailable
+   */
   async count(uid: string, { at, ...choice }: LetterChoice): Promise<CountedDeletion> {
     const ids = choice.ids && (await this.deadLetters.exactRowIds(uid, choice.ids, at));
     return this.store.count(uid, topicsOf(await this.directory.require(uid)), { ...choice, ids });
   }
 
-  /** Deletes the counted letters that have stayed dead. @throws SubscriptionNotFound, DatabaseUnavailable */
+  /**
+   * Starts deleting the dead letters that `count` found, except those that were retried since.
+   * @throws SubscriptionNotFound, DatabaseUnavailable
+   */
   async start(request: DeletionRequest): Promise<OperationState> {
     const operation = requestedOperation('delete', request, this.unitOfWork);
     const state = await this.store.start(operation, request.letters);
@@ -83,7 +89,7 @@ export class DeleteDeadLetters {
   }
 
   private async expire(uid: string, oldest: string): Promise<void> {
-    // An outdated setting must delete nothing.
+    // Make sure that the subscription is up to date, so that an outdated retention deletes nothing.
     const subscription = (await this.directory.caughtUp()) ? this.directory.find(uid) : undefined;
     if (subscription === undefined) return;
     const seconds = this.secondsOf(subscription);
@@ -100,7 +106,8 @@ export class DeleteDeadLetters {
     const onStart: InTransaction = (manager) =>
       this.unitOfWork.join(manager, (transaction) => {
         recordAction(transaction, audit);
-        // A subscription's own retention needs no notification, because its owner chose it.
+        // Notify only if the server's retention applies. The subscription's own retention needs no
+        // notification, because the user chose it.
         if (seconds !== subscription.deadLetterRetentionSeconds)
           transaction.publishEvent(incidentReported, uid, {
             type: 'dead-letters.expired',

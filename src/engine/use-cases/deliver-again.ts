@@ -53,15 +53,24 @@ import { ReadEvent } from '../runtime/read-event.js';
 
 const READ_WITHIN_MS = 2_000;
 const READ_AT_ONCE = 16;
-/** All events are in memory before the first is stored, so either all are sent or none. */
+/**
+ * The most bytes in one resend. All its events are read into memory before the first is stored, so
+ * that either all are sent or none.
+ */
 const MAX_BYTES = 32 * 1024 * 1024;
 
-/** Checkpoints wait for each part of a large operation, and get their turn in the shortest pause. */
+/**
+ * The pause after a step of a large operation, by the step's result. Applying a part blocks
+ * checkpoints, so even the shortest pause must let them run.
+ */
 const PAUSES_MS = { applied: 50, waiting: 500, none: 15_000 };
 
 type TopicLog = TopicDescription & { readonly ends: ReadonlyMap<number, number> };
 
-/** Starts redrives, resends and retries. Repeating an operation id starts nothing. */
+/**
+ * Starts manual retries of dead letters, resends, and immediate retries of waiting events.
+ * Repeating an operation id starts nothing.
+ */
 @Injectable()
 export class DeliverAgain {
   private readonly steps: PeriodicTask;
@@ -108,13 +117,16 @@ export class DeliverAgain {
     return this.delivery.carryOut(request.subscriptionUid, state);
   }
 
-  /** Counts the dead letters for a later `confirm`. @throws the errors of `redrive` */
+  /** Counts the dead letters for a later `confirm`. @throws the errors of `retryDeadLetters` */
   async count(request: RedriveRequest): Promise<RedriveCount> {
     const selection = await this.selectionOf(request);
     return { total: await this.manualRetries.count(await this.operationOf(request), selection) };
   }
 
-  /** Redrives the letters that were counted for the operation. @throws the errors of `redrive` */
+  /**
+   * Retries the dead letters that `count` found for the same operation.
+   * @throws the errors of `retryDeadLetters`
+   */
   async confirm(request: OperationRequest): Promise<ConfirmedRedrive> {
     const state = await this.manualRetries.retryCounted(await this.operationOf(request));
     this.steps.wakeSoon();
@@ -136,8 +148,9 @@ export class DeliverAgain {
   }
 
   /**
-   * Retries waiting events now, and with `withDead` also dead letters. A delay ends only for a
-   * chosen message. A single one that was merged stands for its successor.
+   * Retries waiting events now, and with `withDead` also dead letters. A delayed job starts early
+   * only if the request names it. If the request names a single job that was merged into a newer
+   * one, the newer job is retried instead.
    * @throws SubscriptionNotFound, LogUnavailable, DatabaseUnavailable
    */
   async retry(request: RetryRequest): Promise<OperationState> {
@@ -146,13 +159,15 @@ export class DeliverAgain {
     const topics = topicViews(subscription).map(({ topic }) => topic);
     const rowIds =
       messageIds && (await this.waiting.rowIds(subscriptionUid, new Set(messageIds), at));
-    // Second, so that an event that dies meanwhile is in one of the two lists.
+    // Look up dead letters second, so that an event that becomes one meanwhile is in at least one
+    // of the two lists.
     const dead =
       withDead && messageIds ? await this.deadLetters.rowIds(subscriptionUid, messageIds, at) : [];
     const hasRows = (rowIds?.length ?? 0) + dead.length > 0;
     const instead = hasRows ? undefined : await this.forSuccessor(subscription, request);
     if (instead) return this.retry(instead);
-    // A redrive can last for days, so later retries must not join it.
+    // A repeated request may join a running operation of the same type. Retrying dead letters can
+    // last for days, so it gets the type `redrive`, which later plain retries do not join.
     const operation = requestedOperation(
       dead.length > 0 ? 'redrive' : 'retry',
       request,
@@ -166,7 +181,8 @@ export class DeliverAgain {
       group,
       dead,
     );
-    // The event may have been merged since its row was found. This operation's id is used up then.
+    // The job may have been merged into a newer one since its row was found. The retry of that
+    // newer job then needs a new operation id, because this one is used up.
     const isEmpty = hasRows && (state?.total === 0 || state?.id !== operation.id);
     const late = isEmpty ? await this.forSuccessor(subscription, request) : undefined;
     if (late) return this.retry({ ...late, operationId: newOperationId(this.options.kind) });
@@ -174,7 +190,11 @@ export class DeliverAgain {
     return this.delivery.carryOut(subscriptionUid, state);
   }
 
-  /** Only for a single id, because without a position each one costs a search of the log. */
+  /**
+   * Returns the same request for the job that the named job was merged into, or undefined if there
+   * is none. It handles only requests with a single id, because each id without a position costs a
+   * search of the log.
+   */
   private async forSuccessor(
     subscription: SubscriptionState,
     request: RetryRequest,
@@ -190,7 +210,10 @@ export class DeliverAgain {
     return requestedOperation('redrive', request, this.unitOfWork);
   }
 
-  /** The filter sees what the subscription's own filter sees. */
+  /**
+   * Which dead letters a request selects. The request's filter sees each event in the same form as
+   * the subscription's own filter does.
+   */
   private async selectionOf({
     subscriptionUid,
     ids,
@@ -205,7 +228,8 @@ export class DeliverAgain {
     let found: Promise<SubscriptionState> | undefined;
     return async (record, position) => {
       const subscription = await (found ??= this.directory.require(subscriptionUid));
-      // Such a letter cannot be sent, and the fields that its topic has hidden are unknown.
+      // A dead letter of a deleted topic cannot be sent, and it is no longer known which fields
+      // that topic hid from the tenant.
       if (subscription.tenant !== null && subscription.deletedTopics?.includes(position.topic))
         return false;
       const read = await asDelivered(this.decoder, subscription, ReadEvent.at(record, position));
@@ -213,7 +237,7 @@ export class DeliverAgain {
     };
   }
 
-  /** Rejects the whole list if one event is missing. */
+  /** Reads the events to resend from the log. Rejects the whole list if one event is missing. */
   private async read(
     subscription: SubscriptionState,
     { events, subscribedOnly, matchingOnly }: ResendRequest,

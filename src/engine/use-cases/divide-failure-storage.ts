@@ -14,15 +14,24 @@ import { PendingTotals } from '../persistence/pending-totals.js';
 
 const DEFAULT_BYTES = declared.MILLRACE_FAILURES_BYTES.default;
 const EVERY_MS = 2_000;
-/** The pause grows with the work, because 100,000 tenants may have failures. */
+/**
+ * The pause between runs grows with the number of subscriptions and tenants that have stored
+ * failures, because there may be 100,000 of them.
+ */
 const PAUSE_PER_USE_MS = 0.2;
-/** Another process may have folded the changes, and with another value of the setting. */
+/**
+ * How often to measure although no change is waiting. Another process may have added the changes to
+ * the totals already, perhaps with a different `MILLRACE_FAILURES_BYTES`.
+ */
 const RENEW_EVERY_MS = 60_000;
 
 const used = defineGauge('millrace_failures_bytes', 'The size of all stored failures.');
 const limit = defineGauge('millrace_failures_limit_bytes', 'The bound of stored failures.');
 
-/** Regularly decides whose stored failures approach or fill a share of `MILLRACE_FAILURES_BYTES`. */
+/**
+ * Regularly decides which subscriptions and tenants approach or fill their share of
+ * `MILLRACE_FAILURES_BYTES`, the storage for failed events.
+ */
 @Injectable()
 export class DivideFailureStorage {
   private readonly logger = new Logger('Failures');

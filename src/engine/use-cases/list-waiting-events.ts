@@ -34,7 +34,8 @@ export class ListWaitingEvents {
       subscription,
       'highWatermark',
     );
-    // The rows are read after the floors. Otherwise a row that a floor has passed could be missing.
+    // Read the pending records after the partitions' progress. In the other order, an event could
+    // get its pending record and be passed by the floor in between, and show up in neither.
     const { data, nextCursor } = await readPage({ limit, cursor }, ORDER, (count, after) =>
       this.store.list(subscriptionUid, count, after, only),
     );

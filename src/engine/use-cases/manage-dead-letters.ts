@@ -38,7 +38,7 @@ function fitsReply(value: object): boolean {
   }
 }
 
-/** Callers know a dead letter by its message id, not by its row. */
+/** Callers identify a dead letter by its message id, not by the id of its row. */
 const shown = (letter: DeadLetterSummary) => ({ ...letter, id: letter.messageId });
 
 /** Lists, shows and deletes a subscription's dead letters. */
@@ -63,9 +63,9 @@ export class ManageDeadLetters {
   }
 
   /**
-   * Returns a dead letter with its event, as a redrive would deliver it.
-   * @throws DeliveryDeadLetterNotFound, DeadLetterTooLarge, SubscriptionNotFound, RegistryUnavailable,
-   *   DatabaseUnavailable
+   * Returns a dead letter with its event, as a manual retry would deliver it.
+   * @throws DeliveryDeadLetterNotFound, DeadLetterTooLarge, SubscriptionNotFound,
+   *   RegistryUnavailable, DatabaseUnavailable
    */
   async find({ subscriptionUid, id, at }: DeadLetterRequest): Promise<DeadLetterWithEvent> {
     const [rowId] = await this.deadLetters.rowIds(subscriptionUid, [id], at);
@@ -86,7 +86,8 @@ export class ManageDeadLetters {
 
   /** An event in the form that its subscription gets. @throws SubscriptionNotFound, RegistryUnavailable */
   async asDelivered(subscriptionUid: string, read: ReadEvent): Promise<CloudEvent> {
-    // A dead letter can be read while Kafka is away, so this waits only for an unknown subscription.
+    // Dead letters must stay readable while Kafka is down. `require` may wait for Kafka, so it is
+    // called only if the subscription is not known yet.
     const { directory, decoder } = this;
     const subscription =
       directory.find(subscriptionUid) ?? (await directory.require(subscriptionUid));

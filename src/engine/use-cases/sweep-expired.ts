@@ -9,9 +9,12 @@ import { DelayedStore, type DelayedPartition } from '../persistence/delayed.stor
 const EVERY_MS = 15_000;
 
 /**
- * Records the gaps of waiting rows whose events the log no longer has: now, not when their turn
- * comes. It removes the `delayed` ones among them, and all rows of deleted subscriptions. It removes
- * early ends and the pages of offset histories in the same way.
+ * Finds pending records that rely on the log for their events, where the log no longer has these
+ * events. It records the gaps right away, instead of when the events would be delivered, and
+ * deletes the `delayed` rows among them.
+ *
+ * For expired events, it also deletes the marks of cancelled and superseded events and the pages of
+ * offset histories. It also deletes the rows that deleted subscriptions have left.
  */
 @Injectable()
 export class SweepExpired {
@@ -28,7 +31,10 @@ export class SweepExpired {
     });
   }
 
-  /** One topic's failure stops no other. @throws LogUnavailable, DatabaseUnavailable */
+  /**
+   * A failure in one topic does not stop the others. The first error is thrown at the end.
+   * @throws LogUnavailable, DatabaseUnavailable
+   */
   async execute(): Promise<void> {
     await this.rows.sweepDeleted();
     const failures: unknown[] = [];

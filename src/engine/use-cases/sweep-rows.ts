@@ -40,8 +40,9 @@ export class SweepRows {
   }
 
   /**
-   * A subscription that this process does not know may still exist: a lost state topic contains
-   * none, and one that is being rewritten does not contain all of them yet.
+   * Deletes the rows of subscriptions that have been missing for a day. It waits that long because
+   * a subscription that this process does not know may still exist: a state topic that was lost
+   * contains no subscriptions, and one that is being rewritten does not contain all of them yet.
    */
   private async dropOrphans(): Promise<void> {
     const known: string[] = [];

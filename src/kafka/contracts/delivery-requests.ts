@@ -94,7 +94,7 @@ const group = s.optional(groupIdSchema);
 const letterChoice = s.closed({ ids: s.optional(s.array(s.string())), at, group });
 export type LetterChoice = s.Infer<typeof letterChoice>;
 
-/** The chosen letters as a count saw them. Here, `ids` are those of rows, not of messages. */
+/** The chosen letters as a count saw them. Here, `ids` are row ids, not message ids. */
 const countedDeletion = s.closed({
   ...letterChoice.properties,
   deadBefore: s.time(),

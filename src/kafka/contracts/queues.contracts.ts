@@ -71,7 +71,7 @@ export const countMessages = defineQuery({
   example: { request: { id: 'payments' }, reply: queueStatsExample },
 });
 
-/** The fields of a worker's request for messages. */
+/** The fields of a worker's request for jobs. */
 export const receiveFields = {
   max: optionalInteger(
     { ...queueLimits.messages, minimum: 0 },
@@ -165,7 +165,7 @@ const messageSchema = s.object({
   ...envelopeFields,
 });
 
-/** The leased messages. If there are none although some wait, the other fields say why. */
+/** The leased jobs. If there are none although some wait, the other fields say why. */
 export const receivedSchema = s.object({
   messages: s.array(messageSchema),
   ackDelayMs: s.optional(
@@ -217,7 +217,7 @@ export const receiveExample = {
   },
 };
 
-/** Leases messages: POST /v1/queues/{id}/receive as a command. */
+/** Leases jobs: POST /v1/queues/{id}/receive as a command. */
 export const receiveMessages = defineCommand<ReceiveRequest & { readonly id: string }, Received>({
   name: 'queues.messages.receive.v1',
   owner: 'queues',
@@ -343,5 +343,5 @@ export const findUnfinishedJobs = defineRequest<AboutSubscription, UnfinishedJob
   replySchema: unfinishedSchema,
 });
 
-/** Wakes the requests that follow a message. */
+/** Wakes the requests that follow a job. */
 export const noteMessageStatuses = statusNoteRequest('queues');

@@ -33,7 +33,10 @@ const requestSchema = s.closed({
 });
 export type DeliveryStatusRequest = s.Infer<typeof requestSchema>;
 
-/** The request for an event's delivery statuses. A fate can do without it, so its timeout is short. */
+/**
+ * The request for an event's delivery statuses. The event's deliveries can be shown without the
+ * answer, so its timeout is short.
+ */
 export const deliveryStatusRequest = (owner: ModuleName, kind: string) =>
   defineRequest<DeliveryStatusRequest, DeliveryStatuses>({
     name: `${owner}.delivery-statuses.get.v1`,

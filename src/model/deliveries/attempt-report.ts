@@ -4,7 +4,7 @@ import { attemptFaultSchema, debugInfoSchema } from './delivery-shapes.js';
 
 /**
  * How an attempt ended. `dead-lettered`: it failed, and the event became a dead letter. `released`:
- * the lease of a queue's message ended without using up a delivery.
+ * the lease of a queue's job ended without using up a delivery.
  */
 export const attemptStatuses = ['delivered', 'failed', 'dead-lettered', 'released'] as const;
 export type AttemptStatus = (typeof attemptStatuses)[number];

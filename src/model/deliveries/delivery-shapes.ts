@@ -249,12 +249,12 @@ export const operationSchema = s.named('OperationView', {
 });
 export type OperationState = s.Infer<typeof operationSchema>;
 
-/** The number of dead letters that a redrive would deliver. */
+/** The number of dead letters that a manual retry would deliver. */
 export interface RedriveCount {
   readonly total: number;
 }
 
-/** The redrive of counted dead letters. */
+/** The manual retry of counted dead letters. */
 export interface ConfirmedRedrive {
   /** Null: the count is no longer stored, so nothing has started. */
   readonly operation: OperationState | null;

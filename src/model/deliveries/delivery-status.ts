@@ -49,7 +49,7 @@ export interface DeliveryStatus {
   readonly seen?: { readonly filterRevision?: number; readonly leaderEpoch?: number };
   /** The error of the last failed attempt, or that of the destination. */
   readonly error?: Omit<AttemptFault, 'answer'>;
-  /** For a message with a pending record: the newest progress that a worker has reported. */
+  /** For a job with a pending record: the newest progress that a worker has reported. */
   readonly progress?: unknown;
   /** For `delivered`: the result of its ack, if the queue keeps results. */
   readonly result?: unknown;
@@ -63,7 +63,7 @@ export interface DeliveryStatus {
   readonly deadLetterId?: string;
   /** For `parked`: the earlier event of its key, in the same partition. */
   readonly waitsForOffset?: number;
-  /** For `superseded`: the later event of its key that took its place, in the same partition. */
+  /** For `superseded`: the later event of its key that replaced it, in the same partition. */
   readonly supersededByOffset?: number;
   readonly file?: { readonly url: string; readonly writtenAt: string };
   readonly gapReason?: GapReason;

@@ -42,7 +42,7 @@ export interface LeasedOffsets {
   readonly settlements?: readonly Settlement[];
 }
 
-/** A leased message for another module, which presents it in its own format. */
+/** A leased job for another module, which presents it in its own format. */
 export interface LeasedJob {
   readonly receipt: string;
   readonly deliveryCount: number;
@@ -59,14 +59,14 @@ export interface LeasedJob {
   readonly encoding: 'utf8' | 'base64';
 }
 
-/** The unfinished messages of a queue that its owner has read. */
+/** The unfinished jobs of a queue that its owner has read. */
 export interface JobCounts {
   /** They wait for a worker. */
   readonly ready: number;
   readonly leased: number;
   /** They wait for a time. */
   readonly delayed: number;
-  /** They wait for an earlier message of their key. */
+  /** They wait for an earlier job of their key. */
   readonly blocked: number;
 }
 
@@ -74,15 +74,15 @@ export interface JobCounts {
 export interface QueueCounts extends JobCounts {
   /** The first offset that the filter has not seen yet, by partition. */
   readonly unreadFrom: Readonly<Record<number, number>>;
-  /** Ready and blocked messages that workers can get without waiting for a time or a limit. */
+  /** Ready and blocked jobs that workers can get without waiting for a time or a limit. */
   readonly available: number;
-  /** Ready messages that wait for `perTenant` or `perKey`; missing: the queue has neither. */
+  /** Ready jobs that wait for `perTenant` or `perKey`; missing: the queue has neither. */
   readonly limited?: number;
-  /** The delayed messages that have failed. */
+  /** The delayed jobs that have failed. */
   readonly retrying: number;
-  /** Partitions whose unread messages workers cannot get at present. */
+  /** Partitions whose unread jobs workers cannot get at present. */
   readonly stopped: readonly number[];
-  /** Since when the oldest message has been due, Unix milliseconds; null: none is due. */
+  /** Since when the oldest job has been due, Unix milliseconds; null: none is due. */
   readonly oldestAt: number | null;
   /** Whether a worker has asked this owner in the last seconds. */
   readonly hasWorker?: boolean;
@@ -98,19 +98,19 @@ export interface JobPosition extends Pick<LeaseName, 'topicId' | 'partition'> {
   readonly offset: number;
 }
 
-/** Asks for the next messages of a list. */
+/** Asks for the next jobs of a list. */
 export interface ListQuestion {
   readonly state: ListState;
   /** By partition: the last offset of the earlier pages. */
   readonly after: readonly number[];
-  /** The most messages of one partition. */
+  /** The most jobs of one partition. */
   readonly count: number;
 }
 
-/** Why a queue hands out nothing although messages wait. */
+/** Why a queue hands out nothing although jobs wait. */
 export interface Hold {
   readonly reason: StallReason | 'rate-limit' | 'limited';
-  /** The reason why the messages wait, and its remedy. */
+  /** The reason why the jobs wait, and its remedy. */
   readonly message: string;
   /** RFC 3339; null: it is no stall, or has not lasted long enough to count as one. */
   readonly stalledSince: string | null;
@@ -122,7 +122,7 @@ export interface OwnerStatus {
   readonly partitions: readonly number[];
   /** Of the whole topic. */
   readonly partitionCount: number;
-  /** Whether it has messages for the caller's workers. */
+  /** Whether it has jobs for the caller's workers. */
   readonly isReady: boolean;
   /** See `Turns`. */
   readonly turns: number;
@@ -157,9 +157,9 @@ export interface Demand {
 
 /**
  * A worker's verdict on a leased event. `ack`: it is finished. `nack`: deliver it again, after a
- * pause (null: as the subscription says). `release`: deliver it again, and do not count this
- * delivery. `extend`: the lease lasts `leaseMs` from now on (null: as the
- * subscription says). `reject`: it becomes a dead letter.
+ * backoff (null: as the subscription says). `release`: deliver it again, and do not count this
+ * delivery. `extend`: the lease lasts `leaseMs` from now on (null: as the subscription says).
+ * `reject`: it becomes a dead letter.
  */
 export type Settlement =
   | { readonly verb: 'ack'; readonly progress?: string }
@@ -190,7 +190,7 @@ export type Settlement =
       readonly reason: string;
       readonly stack?: string | undefined;
       readonly progress?: string;
-      /** The error code, if Millrace itself rejects the message. */
+      /** The error code, if Millrace itself rejects the job. */
       readonly ownCode?: string;
     };
 
@@ -199,7 +199,7 @@ export type Settlement =
  * dead letter. `ended`: the lease has ended. `leased-again`: another worker has the event. `outdated`: a
  * seek, or a new topic of the same name, came after the lease. `elsewhere`: this process does not
  * own the partition. `not-saved`: the result cannot be saved now, but may count. `cancelled`: like
- * `done`, for the extension of a cancelled message.
+ * `done`, for the extension of a cancelled job.
  */
 export type SettleResult =
   | 'done'
@@ -220,7 +220,7 @@ export interface Cancellation extends JobPosition {
 }
 
 /**
- * `cancelled`: the message has ended. `cancelling`: it ends with its lease. Both are saved.
+ * `cancelled`: the job has ended. `cancelling`: it ends with its lease. Both are saved.
  * `absent`: it is finished, or the owner cannot reach it at this moment. Others: see `SettleResult`.
  */
 export type CancelResult = 'cancelled' | 'cancelling' | 'absent' | 'elsewhere' | 'not-saved';

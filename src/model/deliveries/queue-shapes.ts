@@ -8,7 +8,7 @@ import { limitStatsFields } from './limit-stats.js';
 export const optionalInteger = (range: object, description: string, usual?: number) =>
   s.optional(s.integer({ ...range, description, default: usual }));
 
-/** How many messages a queue has. */
+/** How many jobs a queue has. */
 export const queueStatsFields = {
   ready: s.integer('Messages that wait for a worker.'),
   unread: s.integer("Offsets of the topic that the filter has not seen yet; 0 for a tenant's key."),
@@ -100,7 +100,7 @@ export const settleFields = {
   ),
 };
 
-/** What a worker says about its messages; null and undefined: the default. */
+/** What a worker says about its jobs; null and undefined: the default. */
 export interface SettleRequest {
   readonly verb: Settlement['verb'];
   readonly receipts: readonly string[];

@@ -3,7 +3,7 @@
 /** The id of the queue. */
 export const DEAD_LETTER_SOURCE = 'deadlettersource';
 
-/** How often the message was delivered, in all queues so far. Kafka's headers return it as text. */
+/** How often the job was delivered, in all queues so far. Kafka's headers return it as text. */
 export const DEAD_LETTER_DELIVERIES = 'deadletterdeliveries';
 
 /** Why a topic cannot take dead letters; undefined: it can. */

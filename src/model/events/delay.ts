@@ -1,13 +1,13 @@
 import { isTimestamp } from '#lib/time/timestamp.js';
 import type { CloudEvent } from './cloud-event.js';
 
-/** The longest time for which a queue holds back a message: 7 days. */
+/** The longest time for which a queue holds back a job: 7 days. */
 const MAX_DELAY_SECONDS = 604_800;
 
 const SECONDS = /^-?\d+(\.\d+)?$/;
 
 /**
- * Why a queue cannot hold back a message for this long; undefined: it can.
+ * Why a queue cannot hold back a job for this long; undefined: it can.
  * @param retentionSeconds of the topic; negative: for ever; undefined: unknown
  * @returns the end of a sentence that begins with the name of the delay
  */

@@ -13,7 +13,7 @@ export const JOB_EXTENSIONS: readonly string[] = [...EXTENSION_OF_OPTION.values(
 
 /** Writes an option's value in the types of CloudEvents, which has no lists and no fractions. */
 export function asExtension(value: unknown): unknown {
-  // As in a queue's settings, an empty list of pauses means no pause.
+  // As in a queue's settings, an empty list of backoffs means no backoff.
   if (Array.isArray(value) && value.length === 0) return 0;
   if (Array.isArray(value)) return value.every(Number.isFinite) ? value.join() : value;
   return typeof value === 'number' && value % 1 !== 0 ? value.toFixed(3) : value;

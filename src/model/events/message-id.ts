@@ -62,9 +62,9 @@ export function messageIdBytes(topic: string, event: Identity): Buffer {
 }
 
 /**
- * The id that every delivery of an event carries, including retries, redrives, replays and events
- * that the publisher repeats. CloudEvents ids alone are unique only per source, and tenants choose
- * their sources and ids independently. No tenant has an empty name.
+ * The id that every delivery of an event carries, including automatic and manual retries, replays
+ * and events that the publisher repeats. CloudEvents ids alone are unique only per source, and
+ * tenants choose their sources and ids independently. No tenant has an empty name.
  * @returns `msg_` and 26 characters a-z2-7: 130 bits of SHA-256 over topic, tenant and source, each
  *   after its length in UTF-16 code units, and the id
  */

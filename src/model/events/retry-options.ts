@@ -15,9 +15,9 @@ const retryLimits = { attempts: 1_000, pauses: 32 } as const;
 /** A job's own options. The queue's settings apply to the missing ones. Rows store this form. */
 export interface RetryOptions {
   readonly maxAttempts?: number | undefined;
-  /** The last pause repeats. */
+  /** The last backoff repeats. */
   readonly backoffSeconds?: readonly number[] | undefined;
-  /** They give no more attempts and no shorter pauses than the queue does. */
+  /** If set, these options allow no more attempts and no shorter backoffs than the queue does. */
   readonly isCapped?: true | undefined;
 }
 
@@ -28,7 +28,7 @@ function attemptsIn({ extensions }: CloudEvent): number | undefined {
   return attempts >= 1 && attempts <= retryLimits.attempts ? attempts : undefined;
 }
 
-/** @returns a text for invalid pauses: the end of a sentence that begins with their name */
+/** @returns a text for invalid backoffs: the end of a sentence that begins with their name */
 function pausesIn({ extensions }: CloudEvent, retentionSeconds?: number): number[] | string {
   const most = retryLimits.pauses;
   const pauses = String(extensions[BACKOFF_SECONDS])

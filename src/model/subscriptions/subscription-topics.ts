@@ -4,7 +4,7 @@ import type { SubscribedTopic, SubscriptionState } from './subscription-state.js
 /** The most entries that `topics` may have. */
 export const MAX_TOPICS = 32;
 
-/** An event's fate shows this text as what the filter expected. */
+/** An event's deliveries show this text as what the filter expected. */
 const REMOVED = { exact: { type: 'none, because the topic was removed' } };
 /** The filter of a removed topic. It contradicts itself. */
 export const NO_EVENT = { all: [REMOVED, { not: REMOVED }] };

@@ -102,7 +102,10 @@ import { GatherChain } from './timelines/use-cases/gather-chain.js';
 import { GetTimeline } from './timelines/use-cases/get-timeline.js';
 import { SurveyChains } from './timelines/use-cases/survey-chains.js';
 
-/** Shows what happened: attempts, an event's fate, counters, consumer groups, the map, notifications and the audit log. */
+/**
+ * Shows what happened: attempts, an event's deliveries, counters, consumer groups, the map,
+ * notifications and the audit log.
+ */
 @Module({
   imports: [
     ConsoleModule,
@@ -191,7 +194,7 @@ import { SurveyChains } from './timelines/use-cases/survey-chains.js';
     SurveyBacklogs,
     TenantActivityStore,
     TopicSizes,
-    // Fate
+    // An event's deliveries
     statusWaiterFor('activity'),
     AwaitEvents,
     OpenWaits,

@@ -1,6 +1,8 @@
 import { after } from '../signals.js';
 
-/** Deadlines that lie closer together than this share a call. */
+/**
+ * The timer's shortest delay, so that deadlines that lie close together share one call of `ring`.
+ */
 const MIN_PAUSE_MS = 10;
 
 /** One timer for many deadlines. Times are those of `performance.now()`. */
@@ -14,7 +16,7 @@ export class Alarm {
     this.#ring = ring;
   }
 
-  /** Makes it ring at this time, unless it rings earlier. */
+  /** Makes the alarm ring at this time, unless it is already set to ring earlier. */
   setBy(at: number): void {
     if (at >= this.#at) return;
     this.clear();
@@ -25,7 +27,7 @@ export class Alarm {
     });
   }
 
-  /** Keeps it from ringing until the next `setBy`. */
+  /** Keeps the alarm from ringing until the next `setBy`. */
   clear(): void {
     this.#cancel?.();
     this.#at = Infinity;

@@ -1,16 +1,19 @@
 import { REJECTED, RETRY_REQUESTED, SNOOZED, type RetryMessage } from './handler.js';
 import type { Settlement } from './settler.js';
 
-/** Millrace allows 1,000 characters. The innermost cause gets two halves, and the other errors less. */
+/**
+ * Millrace allows 1,000 characters for a failure's reason. The innermost cause gets up to twice
+ * `HALF_LENGTH`, and each error around it up to `OUTER_LENGTH`.
+ */
 const HALF_LENGTH = 250;
 const OUTER_LENGTH = 150;
-/** Causes may form a circle. */
+/** A limit is needed because causes may form a cycle. */
 const MAX_CAUSES = 3;
 
-/** Millrace keeps 4,000 characters. An error and its causes share them. */
+/** Millrace keeps 4,000 characters of a stack trace. An error and its causes share them. */
 const STACK_LENGTH = 3_900;
 
-/** Millrace groups failures by the text after the last of these. */
+/** Separates an error from its cause. Millrace groups failures by the text after the last one. */
 const CAUSED_BY = '; caused by: ';
 
 /** What libraries put into their errors. Any of it may be missing, or have another type. */
@@ -50,7 +53,10 @@ function chainOf(thrown: unknown): unknown[] {
   return chain;
 }
 
-/** How libraries mark the error with which they replace a signal's reason. An `OrderCancelledError` is none. */
+/**
+ * The names and codes of the errors that libraries throw instead of an aborted signal's reason. An
+ * application's own error, such as `OrderCancelledError`, must not match.
+ */
 const ABORT_NAME = /(Abort|Aborted|^Cancel|^Canceled|^Cancelled)Error$/;
 const ABORT_CODES: readonly unknown[] = ['ABORT_ERR', 'ERR_CANCELED', 'UND_ERR_ABORTED'];
 
@@ -60,7 +66,7 @@ const ABORT_CODES: readonly unknown[] = ['ABORT_ERR', 'ERR_CANCELED', 'UND_ERR_A
  */
 export function causedByAbort(thrown: unknown, signal: AbortSignal): boolean {
   if (!signal.aborted) return false;
-  // The loop also visits what it adds, and a circle of causes adds nothing.
+  // The loop also visits the errors that it adds. A cycle of causes ends, because this is a set.
   const all = new Set([thrown]);
   for (const error of all) {
     if (error === signal.reason) return true;
@@ -73,7 +79,7 @@ export function causedByAbort(thrown: unknown, signal: AbortSignal): boolean {
   return false;
 }
 
-/** The class, with the code and the HTTP status unless the message names them. */
+/** The error's class name, with its code and HTTP status unless its message already has them. */
 function kindOf(error: Thrown): string | undefined {
   const { name, message, code, status = error.$metadata?.httpStatusCode } = error;
   if (!name || name === 'MillraceError') return undefined;
@@ -88,7 +94,7 @@ function kindOf(error: Thrown): string | undefined {
   return kind === 'Error' ? undefined : kind;
 }
 
-/** The kind of one error, a validator's path, and the message. */
+/** Describes one error by its kind, the field's path if a validator gave one, and its message. */
 function describe(thrown: unknown): string {
   const isObject = (typeof thrown === 'object' && thrown !== null) || typeof thrown === 'function';
   if (!isObject) return String(thrown);
@@ -99,7 +105,10 @@ function describe(thrown: unknown): string {
     .join(': ');
 }
 
-/** It cuts the middle, because libraries put the cause behind a long statement. */
+/**
+ * Shortens a text by cutting out its middle, because libraries put the cause at the end, after a
+ * long statement.
+ */
 function shortened(text: string): string {
   if (text.length <= 2 * HALF_LENGTH) return text;
   return `${text.slice(0, HALF_LENGTH)}…${text.slice(-HALF_LENGTH)}`;

@@ -5,26 +5,31 @@ import type { PublishOptions } from '../publish/publisher.js';
 
 /** A job as its handler gets it. */
 export interface QueueMessage<Data = unknown> extends Message<Data> {
-  /** Its message id. */
+  /** The job's message id. */
   readonly id: string;
   readonly type: string;
-  /** A binary payload is in `event.data_base64` instead. */
+  /** The event's payload. A binary payload is in `event.data_base64` instead. */
   readonly data: Data;
-  /** Its attempts so far, including this one. */
+  /** The number of attempts so far, including this one. */
   readonly attempts: number;
-  /** RFC 3339. The first delivery does not have it. */
+  /** When the job was first delivered, in RFC 3339 format. Missing in the first delivery. */
   readonly firstDeliveredAt?: string;
-  /** If this delivery fails, the message is a dead letter. */
+  /** Set on the last attempt: if it fails, the job becomes a dead letter. */
   readonly lastDelivery?: true;
   /** The newest progress that an earlier delivery has saved. */
   readonly progress?: unknown;
   readonly receipt: string;
   readonly leaseSeconds: number;
-  /** Its leases have expired, so it may crash workers. No other handler runs beside it. */
+  /**
+   * Set if the job is suspected of crashing workers, because its lease has expired before. The
+   * worker runs no other handler at the same time.
+   */
   readonly alone?: true;
-  /** It came with the job before it of its key, for the option `followers`. */
+  /**
+   * Set if the job was leased together with the previous job of its key (the option `followers`).
+   */
   readonly follows?: true;
-  /** With the queue's `payload: 'record'`: the Kafka record. Its bytes are base64. */
+  /** The Kafka record, if the queue has `payload: 'record'`. Its bytes are encoded in base64. */
   readonly record?: {
     /** Unix milliseconds. */
     readonly timestamp: number;
@@ -35,8 +40,9 @@ export interface QueueMessage<Data = unknown> extends Message<Data> {
 }
 
 /**
- * Handles one message. The signal aborts when it is cancelled, its lease is lost, or its time is up.
- * A queue with `resultSeconds` or `outcomeTopic` takes the return value: up to 64 KiB of JSON.
+ * Handles one job. The `signal` in the second argument aborts when the job is cancelled, its lease
+ * is lost, or the handler's time is up. If the queue has `resultSeconds` or `outcomeTopic`, the
+ * return value becomes the job's result: up to 64 KiB of JSON.
  */
 export type WorkHandler<Data = unknown> = (
   message: QueueMessage<Data>,
@@ -46,22 +52,24 @@ export type WorkHandler<Data = unknown> = (
 /** The second argument of a handler. */
 export interface WorkContext<Events = AnyEvents> {
   readonly signal: AbortSignal;
-  /** The id of the message's queue. */
+  /** The id of the job's queue. */
   readonly queue: string;
   /**
-   * Aborts when the worker begins to stop. A handler that then throws its reason, or an error that
-   * an abort has caused, gives the job back and uses no attempt.
+   * Aborts when the worker begins to stop. If the handler then throws this signal's reason, or an
+   * error that an abort has caused, the job returns to the queue without using up an attempt.
    */
   readonly stopping: AbortSignal;
   /**
-   * Reports up to 1 KiB of JSON. Call it at any rate: the worker sends only the newest value. If you
-   * await it, it is sent at once, and gives true when it is stored. It never rejects: false means
-   * that the value was refused, or that the lease has ended.
+   * Reports the job's progress, as up to 1 KiB of JSON. Call it as often as you like: the worker
+   * sends only the newest value. If you await the call, the value is sent at once, and the promise
+   * resolves to true when it is stored. It never rejects: false means that the value was refused,
+   * or that the lease has ended.
    */
   readonly progress: (value: unknown) => Promise<boolean>;
   /**
-   * Like the client's `publish`, with this message as the cause and in its trace, wherever you call
-   * it: also in a callback of a rate limiter or an emitter that several jobs share.
+   * Like the client's `publish`, but the new event has this job as its cause and continues its
+   * trace. That holds wherever you call it, even in a callback of a rate limiter or an emitter that
+   * several jobs share.
    */
   publish(
     this: void,
@@ -74,25 +82,31 @@ export interface WorkContext<Events = AnyEvents> {
 /** A running worker. The promise settles when it has stopped. */
 export interface RunningWorker extends Promise<void> {
   /**
-   * Changes `concurrency`. A lower one interrupts no handler.
+   * Changes `concurrency`. Lowering it does not interrupt running handlers.
    * @throws MillraceError CLIENT.ARGUMENT_INVALID
    */
   setConcurrency(concurrency: number): void;
-  /** Takes no further job, and settles like the worker when the running ones have ended. */
+  /**
+   * Stops taking jobs. The promise settles like the worker's own, once the running jobs have ended.
+   */
   close(options?: {
     /**
-     * After this time, the handlers' signals abort. A handler that then throws gives its job back with
-     * its progress, and uses no attempt. One that still runs 2 s later is left behind, and its job
-     * goes back when its lease ends. The worker then waits for no poll either. Default: no limit.
+     * After this many seconds, the signals of running handlers abort. If a handler then throws, its
+     * job returns to the queue with its progress, without using up an attempt. Two seconds later,
+     * the worker stops waiting for the remaining handlers and for any open request for jobs. The
+     * jobs of those handlers return to the queue when their leases end. Default: no limit.
      */
     readonly graceSeconds?: number;
   }): Promise<void>;
 }
 
-/** The code of `RejectMessage`. The class differs between `import` and `require`. */
+/**
+ * The error code of `RejectMessage`. The worker checks the code instead of the class, because
+ * `import` and `require` load different copies of the class.
+ */
 export const REJECTED = 'CLIENT.MESSAGE_REJECTED';
 
-/** A handler throws this to make its message a dead letter at once. */
+/** Throw this from a handler to make its job a dead letter at once, without further attempts. */
 export class RejectMessage extends MillraceError {
   /** @param options `cause`: the dead letter keeps this error's message and stack */
   constructor(reason: string, options?: { readonly cause?: unknown }) {
@@ -104,14 +118,14 @@ export class RejectMessage extends MillraceError {
 export const RETRY_REQUESTED = 'CLIENT.RETRY_REQUESTED';
 
 /**
- * A handler throws this to get its message again after a pause of its own choice, instead of the
- * queue's backoff. The delivery counts towards `retry.maxAttempts`.
+ * Throw this from a handler to retry its job after a delay that you choose, instead of the queue's
+ * backoff. The attempt counts towards `retry.maxAttempts`.
  */
 export class RetryMessage extends MillraceError {
   readonly delaySeconds: number;
 
   /**
-   * @param delaySeconds is rounded up to whole seconds; a negative one means now
+   * @param delaySeconds is rounded up to whole seconds; a negative value means now
    * @throws MillraceError CLIENT.ARGUMENT_INVALID
    */
   constructor(delaySeconds: number, reason?: string) {
@@ -129,8 +143,9 @@ export class RetryMessage extends MillraceError {
 export const SNOOZED = 'CLIENT.MESSAGE_SNOOZED';
 
 /**
- * A handler throws this to get its message again later, without using an attempt. It is no failure.
- * A message whose event would expire first becomes a dead letter.
+ * Throw this from a handler to run its job again later, without using up an attempt. A snooze does
+ * not count as a failure. If the job's event would expire from the topic first, the job becomes a
+ * dead letter.
  */
 export class SnoozeMessage extends RetryMessage {
   override readonly code = SNOOZED;

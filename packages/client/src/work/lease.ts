@@ -4,11 +4,17 @@ import { jsonOf, valueDropped } from './result.js';
 import type { Pending, Settler } from './settler.js';
 import { StoredProgress } from './stored-progress.js';
 
-/** Progress, or the worker's stop, lets the next extension follow this soon. */
+/**
+ * If there is new progress or the worker's stop to report, the next extension is due this soon
+ * after the previous one.
+ */
 const NEWS_EVERY_MS = 250;
 const MAX_PROGRESS_BYTES = 1_024;
 
-/** Only an extension tells of a cancellation, so a handler that uses its signal needs them often. */
+/**
+ * A worker learns of a cancellation only from the response to an extension. So once a handler uses
+ * its signal, the lease is extended at least this often.
+ */
 const WATCH_EVERY_MS = 3_000;
 
 /** The error for a lease that has ended without a result. */
@@ -17,7 +23,10 @@ export const leaseLost = (cause?: unknown): MillraceError =>
     cause,
   });
 
-/** Lets a signal call `check` before it answers. No timer fires while synchronous code runs. */
+/**
+ * Makes a signal call `check` whenever it is asked whether it has aborted. No timer fires while a
+ * synchronous handler runs, so that handler would otherwise never see its lease run out.
+ */
 function checkedBy(signal: AbortSignal, check: () => void): AbortSignal {
   const aborted = (): boolean => {
     check();
@@ -35,15 +44,15 @@ function checkedBy(signal: AbortSignal, check: () => void): AbortSignal {
 /** The services that the leases of a worker share. */
 export interface LeaseHolder {
   readonly settler: Settler;
-  /** The lease was extended, or is lost. */
+  /** Called when the lease's `dueAt` may have changed, such as after an extension or its loss. */
   onChange(lease: Lease): void;
   onError(error: MillraceError, message: QueueMessage): void;
   onRevoked(reason: MillraceError, message: QueueMessage): void;
 }
 
 /**
- * The lease of one message. It has no timer: its holder calls `extendIfDue` at `dueAt`. Times are
- * those of `performance.now()`, because Millrace's clock may differ.
+ * The lease of one job. It has no timer: its holder calls `extendIfDue` at `dueAt`. Times are those
+ * of `performance.now()`, because Millrace's clock may differ.
  */
 export class Lease {
   /** Why the handler should stop. */
@@ -73,18 +82,22 @@ export class Lease {
 
   /**
    * @param since the lease began, or was extended, no earlier than this
-   * @param receivedAt when the message arrived
+   * @param receivedAt when the job arrived
    */
   constructor(holder: LeaseHolder, message: QueueMessage, since: number, receivedAt: number) {
     this.#holder = holder;
     this.#message = message;
     this.#since = since;
     this.#lengthMs = message.leaseSeconds * 1000;
-    // After a long poll the lease may be new or over. Only Millrace knows, so it gets time to answer.
+    // After a long poll, the lease may have just begun or may already have expired. Only Millrace
+    // knows, so count from the job's arrival, which leaves time for an extension to find out.
     this.#endsAt = (receivedAt < this.#extendAt ? since : receivedAt) + this.#lengthMs;
   }
 
-  /** Aborts when the handler should stop. Most handlers never ask, and it is costly. */
+  /**
+   * Aborts when the handler should stop. It is created on first use, because that is costly and
+   * most handlers never use it.
+   */
   get signal(): AbortSignal {
     if (this.#controller) return this.#controller.signal;
     this.#controller = new AbortController();
@@ -93,31 +106,39 @@ export class Lease {
     return checkedBy(this.#controller.signal, () => this.isLost);
   }
 
-  /** Tells the handler of the worker's stop. Node would warn of many listeners on a shared signal. */
+  /**
+   * Tells the handler that the worker is stopping. Each lease has its own controller, because Node
+   * would warn about many listeners on a shared signal.
+   */
   get stopping(): AbortController {
     return (this.#stopping ??= new AbortController());
   }
 
-  /** Whether it has run out, or Millrace has refused to extend it. */
+  /** Whether the lease has run out, or Millrace has refused to extend it. */
   get isLost(): boolean {
     if (performance.now() >= this.#endsAt) this.lose();
     return this.#state === 'lost';
   }
 
-  /** When it must be extended, or runs out. */
+  /** When the lease must be extended or, if an extension is in flight, when it runs out. */
   get dueAt(): number {
     if (this.#state !== 'running') return Infinity;
     return this.#extension?.isOpen ? this.#endsAt : this.#extendAt;
   }
 
-  /** Asks for an extension if a third of the lease may have passed. @returns whether it needs one */
+  /**
+   * Asks for an extension if one is due, at the latest when a third of the lease may have passed.
+   * @returns whether an extension was due, so that one is now in flight
+   */
   extendIfDue(now: number): boolean {
     if (now < this.#extendAt || this.isLost || this.#state === 'ended') return false;
     if (!this.#extension?.isOpen) this.#extend();
     return true;
   }
 
-  /** Lets the next extension come early, and carry this value. */
+  /**
+   * Notes the handler's progress. The next extension is sent early, and carries the newest value.
+   */
   report(progress: unknown): Promise<boolean> {
     const isPlanned = this.#progress !== undefined;
     this.#progress = progress;
@@ -125,7 +146,10 @@ export class Lease {
     return new StoredProgress(() => this.#store());
   }
 
-  /** Tells the handler and Millrace that the worker stops. If the lease then runs out, that is no crash. */
+  /**
+   * Tells the handler and Millrace that the worker is stopping. If the lease then runs out,
+   * Millrace does not count that as a crash.
+   */
   announceStop(reason: MillraceError): void {
     this.#announcesStop = true;
     this.#holder.onChange(this);
@@ -140,13 +164,18 @@ export class Lease {
     return this.#state === 'running' && !this.#isNewestDropped;
   }
 
-  /** The progress to save with the job's end; undefined: the handler has reported none. */
+  /**
+   * Returns the progress to save with the job's result, or undefined if no valid one was reported.
+   */
   finalProgress(): unknown {
     this.#takeProgress();
     return this.#lastProgress;
   }
 
-  /** The same, but undefined if Millrace has it already. Acks without progress share a request. */
+  /**
+   * Like `finalProgress`, but returns undefined if Millrace already has that progress. This saves
+   * requests, because acks without progress can share one.
+   */
   unstoredProgress(): unknown {
     const progress = this.finalProgress();
     return progress === this.#storedProgress ? undefined : progress;
@@ -204,9 +233,10 @@ export class Lease {
       },
       reject: (error) => {
         if ((error as MillraceError).status !== 400) return this.lose(error);
-        // The lease matters more than what its extension carries.
+        // If the refused extension carried progress or the stop, it is sent again without that,
+        // because keeping the lease matters more. If it carried neither, the lease is lost.
         if (!stopping && progress === undefined) return this.lose(error);
-        // A server of 0.3.0 refuses the announcement. The progress then goes again without it.
+        // Millrace 0.3.0 refuses the field `stopping`. Send the progress again without it.
         if (stopping) {
           this.#announcesStop = false;
           if (this.#progress === undefined) this.#progress = progress;
@@ -224,7 +254,10 @@ export class Lease {
     );
   }
 
-  /** Returns a copy, because the handler may change its object while the request waits. */
+  /**
+   * Takes the unsent progress. Returns a copy, because the handler may change its object while the
+   * request waits.
+   */
   #takeProgress(): unknown {
     const progress = this.#progress;
     this.#progress = undefined;
@@ -247,7 +280,7 @@ export class Lease {
     );
   }
 
-  /** Lets it run out, and tells the handler and the holder. */
+  /** Marks the lease as lost and stops extending it. Tells the handler and the holder. */
   lose(cause?: unknown): void {
     if (this.#state !== 'running') return;
     this.#state = 'lost';
@@ -257,8 +290,9 @@ export class Lease {
 }
 
 /**
- * A handler's second argument. The signals are own properties, so that a copy has them. All share
- * their getters: a getter for each message would keep that message in memory until a full garbage collection.
+ * A handler's second argument. The signals are own properties, so that a copy such as `{ ...context
+ * }` has them too. All instances share the same getters: a getter created for each job would keep
+ * that job in memory until a full garbage collection.
  */
 export class HandlerContext {
   static readonly #signals = {

@@ -5,51 +5,68 @@ import { MAX_MESSAGES } from './settler.js';
 
 /** Options of `work`. */
 export interface WorkOptions {
-  /** The number of messages in work at one time. Default: 1. */
+  /** How many jobs the worker runs at the same time. Default: 1. */
   readonly concurrency?: number;
   /**
-   * The most messages that a worker with quick handlers holds beyond `concurrency`, before their
-   * start or until their acks are saved. A kill can repeat these too. Default: 100. 0 turns it off.
+   * The most jobs that a worker with quick handlers leases beyond `concurrency`. This counts jobs
+   * that wait to start, and finished jobs whose acks are not saved yet. If the process is killed,
+   * these jobs can be delivered again too. Default: 100. 0 turns prefetching off.
    */
   readonly prefetch?: number;
   /**
-   * For one ordered queue: whether a worker with quick handlers takes several jobs of a key at once,
-   * and runs them in order. Otherwise each waits until the ack of the last is saved. A kill can then
-   * repeat them from the first, as a Kafka consumer does. Default: false.
+   * For a worker of one ordered queue: whether it leases several jobs of a key at once while its
+   * handlers are quick, and runs them in order. Otherwise each job waits until the ack of the
+   * previous one is saved. With this option, a killed process can cause several jobs of a key to
+   * run again, from the first unsaved one, as with a Kafka consumer. Default: false.
    */
   readonly followers?: boolean;
-  /** How long a dead worker's messages wait. Default: the queue's setting. */
+  /**
+   * The length of each job's lease, which the worker extends while the handler runs. If the worker
+   * dies, its jobs wait up to this long before they are delivered again. Default: the queue's
+   * setting.
+   */
   readonly leaseSeconds?: number;
   /**
-   * How long a handler may take before its delivery fails. Default: 900, or the lease if that is
-   * longer. Infinity: no limit.
+   * How long a handler may run before its attempt fails. Default: 900, or the length of the lease
+   * if that is longer. `Infinity` means no limit.
    */
   readonly timeoutSeconds?: number;
   /**
-   * How long a message whose type has no handler waits for another worker. Then it becomes a dead
-   * letter. Default: 3600.
+   * How long a job whose type has no handler in this worker waits for another worker. After that,
+   * it becomes a dead letter. Default: 3600.
    */
   readonly unhandledSeconds?: number;
-  /** Attempts and dead letters show it to the operator. Default: `host:pid`. */
+  /**
+   * The name that operators see for this worker in attempts and dead letters. Default: `host:pid`.
+   */
   readonly workerName?: string;
   /**
-   * With several queues: each one's share of the jobs that the worker starts, among those that have
-   * jobs. Without it, an earlier queue always goes first.
+   * For a worker of several queues: one weight for each queue, in the same order. The queues that
+   * have jobs share the worker's job starts in proportion to their weights. Without weights, a
+   * queue that is listed earlier always goes first.
    */
   readonly weights?: readonly number[];
-  /** Stops the worker after its running handlers. */
+  /**
+   * When this signal aborts, the worker takes no more jobs, and stops once its handlers have ended.
+   */
   readonly signal?: AbortSignal;
-  /** Gets the errors of handlers, leases and results; throw to stop. Default: the client's `logger`. */
+  /**
+   * Called with each error that a handler throws, and with errors in extending a lease or saving a
+   * result. Throw from it to stop the worker. By default, errors go to the client's `logger`.
+   */
   readonly onError?: (error: unknown, message: QueueMessage) => void;
-  /** Called when the queue has stalled, or its reason changes; throw to stop. Default: a warning. */
+  /**
+   * Called when a queue has stalled, and again when the reason changes. Throw from it to stop the
+   * worker. By default, the worker logs a warning.
+   */
   readonly onStall?: (stall: QueueStall, queue: string) => void;
 }
 
-/** Why a queue hands out nothing although messages wait. */
+/** Why a queue hands out no jobs although some are waiting. */
 export interface QueueStall {
   /** A stable name, such as `too-many-leased`. */
   readonly reason: string;
-  /** What has stopped, and how to end it. */
+  /** A text that says what has stopped, and how to fix it. */
   readonly message: string;
 }
 
@@ -70,7 +87,7 @@ export function checked(options: WorkOptions): WorkOptions {
     'weights',
   );
   requireCount('prefetch', prefetch, MAX_MESSAGES);
-  // Millrace accepts 0, but every worker would then run the same message.
+  // Millrace accepts 0, but every worker would then run the same job.
   requireThat(options.leaseSeconds !== 0, 'Set leaseSeconds to 1 or more.');
   requireThat(timeoutSeconds > 0, 'Set timeoutSeconds above 0.');
   return options;

@@ -1,11 +1,17 @@
 import type { Logger } from '../errors.js';
 import type { QueueMessage } from './handler.js';
 
-/** A message without a key can only meet its own next delivery. */
+/**
+ * Identifies the jobs that should not run side by side: those with the same queue, tenant and key.
+ * A job without a key can only overlap with its own next delivery.
+ */
 const keyOf = (queue: string, { event, key, keyBase64, messageId }: QueueMessage): string =>
   JSON.stringify([queue, event?.tenant, key, keyBase64, key ?? keyBase64 ?? messageId]);
 
-/** The handlers that still run although their lease has ended, so that nothing guards their key. */
+/**
+ * Counts the handlers that still run after their timeout or the end of their lease. Nothing keeps
+ * the next job of their key from starting beside them.
+ */
 export class OverdueHandlers {
   readonly #counts = new Map<string, number>();
 
@@ -16,7 +22,7 @@ export class OverdueHandlers {
     return () => this.#count(key, -1);
   }
 
-  /** Warns if the message starts beside such a handler of its key. */
+  /** Warns if a job starts while an overdue handler of its key is still running. */
   check(queue: string, message: QueueMessage, logger: Logger): void {
     if (this.#counts.size === 0 || !this.#counts.has(keyOf(queue, message))) return;
     const key = message.key ?? message.keyBase64;

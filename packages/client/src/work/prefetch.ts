@@ -1,25 +1,32 @@
 /** The default of the option `prefetch`. */
 const MOST = 100;
-/** A few round trips with a commit. A handler that takes longer gains little from prefetch. */
+/**
+ * A handler is quick if it ends within this time, and it then raises the prefetch count for as
+ * long. This is a few round trips with a commit: a slower handler gains little from prefetch.
+ */
 const LATELY_MS = 50;
-/** A prefetched message that has not started after this time is released. */
+/** A prefetched job that has not started after this time is released. */
 export const START_WITHIN_MS = 250;
-/** Followers for this many times `LATELY_MS` still start in time behind the prefetched messages. */
+/**
+ * How many followers (later jobs of a key, leased with an earlier one) a worker may have for each
+ * job that it may prefetch. At the recent pace they take this many times `LATELY_MS`, so they still
+ * start within `START_WITHIN_MS`, even after the prefetched jobs.
+ */
 export const FOLLOWERS_PER_PREFETCH = 3;
 /** If a release or an ack is this late, a handler has blocked the event loop. */
 const BLOCKED_MS = 1_000;
-/** After that, prefetch pauses for this many times the wait. */
+/** After a blocked event loop, prefetch pauses for this many times the delay that it caused. */
 const PAUSE_FACTOR = 100;
 const LONGEST_PAUSE_MS = 3_600_000;
 
 /**
- * Decides how many messages a worker may hold beyond its concurrency: as many as quick handlers
- * have lately finished (ADR 272). Times are those of `performance.now()`.
+ * Decides how many jobs a worker may lease beyond its concurrency: as many as quick handlers have
+ * finished in the last `LATELY_MS` (ADR 272). Times are those of `performance.now()`.
  */
 export class Prefetch {
   readonly #most: number;
   readonly #onPause: (lateMs: number) => void;
-  /** When quick handlers have finished, ascending. */
+  /** The times at which quick handlers have finished, in ascending order. */
   #ends: number[] = [];
   #pausedUntil = 0;
 
@@ -39,13 +46,16 @@ export class Prefetch {
     if (this.#ends.push(now) > this.#most) this.#ends.shift();
   }
 
-  /** A message has missed its start, so handlers are no longer quick. */
+  /** Notes that a prefetched job did not start in time, so the handlers are no longer quick. */
   missed(deadline: number, now: number): void {
     this.#ends = [];
     this.pauseIfLate(deadline, now);
   }
 
-  /** No release or ack can leave while the event loop is blocked, and it may happen again. */
+  /**
+   * Pauses prefetch if a release or an ack is so late that the event loop must have been blocked.
+   * That delays all prefetched jobs, and it may happen again.
+   */
   pauseIfLate(dueAt: number, now: number): void {
     if (now - dueAt <= BLOCKED_MS) return;
     if (this.#most > 0 && now >= this.#pausedUntil) this.#onPause(now - dueAt);

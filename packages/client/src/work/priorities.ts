@@ -2,43 +2,59 @@ import type { Connection } from '../http/connection.js';
 import { after } from '../signals.js';
 import type { Received, Receiver } from './receiver.js';
 
-/** The other queues wait this long for a response. Millrace may first read for 2 s. */
+/**
+ * How long the other queues wait for one queue's response, plus twice the time of its last request.
+ * Millrace may need 2 s to read the log before it responds.
+ */
 const PATIENCE_MS = 2_500;
-/** A place waits no longer than this for a settlement, so an unreachable queue cannot keep it. */
+/** The longest time that a slot stays reserved, so that an unreachable queue cannot keep it. */
 const RESERVE_MS = 500;
 
 interface QueueState<Data> {
   readonly receiver: Receiver<Data>;
-  /** `failed`: it gets no turn until a watch succeeds. `late`: its response is overdue. */
+  /**
+   * `ready`: the queue may have a job. `failed`: it is not asked for jobs until a watch reports
+   * one. `late`: its response is overdue.
+   */
   status: 'ready' | 'empty' | 'failed' | 'late';
   isWatched: boolean;
-  /** Whether a place was reserved for it since its last turn. */
+  /** Whether a slot was reserved for this queue since it was last asked for jobs. */
   isOwedTurn?: boolean;
   failures: number;
   /** How long its last successful request took. */
   tookMs: number;
-  /** Its messages so far, divided by its weight. The lowest goes next (stride scheduling). */
+  /**
+   * The jobs leased from this queue so far, divided by its weight. The queue with the lowest value
+   * goes next (stride scheduling).
+   */
   pass: number;
 }
 
 /** A worker, as `Priorities` uses it. */
 export interface PrioritiesOwner<Data> {
   readonly stopping: AbortSignal;
-  /** Gets a response that is not for a free place. It must release the messages, if there are any. */
+  /**
+   * Called with the response to a watch, or with one that came too late. No slot is kept for its
+   * jobs, so the worker must release any that it contains.
+   */
   onResponse(receiver: Receiver<Data>, received: Received<Data>): void;
-  /** Gets an error that a retry cannot cure. */
+  /** Called with an error that a retry cannot cure. */
   onError(error: unknown): void;
-  /** A reserved place has become free. */
+  /** Called when a reserved slot has become free. */
   onFree(): void;
 }
 
-/** An ack may free the next message of its key, so it also earns its queue a turn. */
+/**
+ * Whether a queue should be asked for jobs. An empty queue is also asked when one of its jobs has
+ * ended, because that may unblock the next job of the same key.
+ */
 const wantsTurn = ({ status, receiver, isOwedTurn }: QueueState<unknown>): boolean =>
   status === 'ready' || (status === 'empty' && (isOwedTurn || receiver.keptAcks > 0));
 
 /**
- * Chooses the queue for a worker's free places (docs/design/node-client.md). It leases from one queue
- * at a time, without waiting. It watches the empty ones with long polls that lease nothing.
+ * Chooses which of a worker's queues fills its free slots (docs/design/node-client.md). It leases
+ * from one queue at a time, with requests that do not wait for jobs. It watches the empty queues,
+ * with long polls that lease nothing.
  */
 export class Priorities<Data> {
   readonly #connection: Connection;
@@ -52,22 +68,24 @@ export class Priorities<Data> {
     this.#owner = owner;
     const start = { status: 'ready', isWatched: false, failures: 0, tookMs: 0, pass: 0 } as const;
     this.#queues = receivers.map((receiver) => ({ receiver, ...start }));
-    // A misspelt id must fail now, although the queue's turn may be hours away.
+    // Watch every queue at once: a misspelt id must fail now, although a queue of low priority may
+    // not be asked for jobs for hours.
     for (const queue of this.#queues) this.#run(this.#watch(queue));
   }
 
-  /** Whether some queue may have a message. */
+  /** Whether some queue may have a job. */
   get hasNext(): boolean {
     return this.#queues.some(wantsTurn);
   }
 
-  /** The number of places that `reserve` keeps. */
+  /** The number of slots that `reserve` currently keeps. */
   get reserved(): number {
     return this.#reservations.size;
   }
 
   /**
-   * Keeps a place while a settlement takes its own route, because it may free the next message of a key.
+   * Reserves a slot while a settlement is sent in a request of its own. The settlement may unblock
+   * the next job of a key, which should not lose the slot to another queue.
    * @returns a function to call when the settlement is saved
    */
   reserve(receiver: Receiver<Data>): () => void {
@@ -82,7 +100,10 @@ export class Priorities<Data> {
     return free;
   }
 
-  /** Asks the queue whose turn it is. Needs `hasNext`. @returns undefined if it fails or is late */
+  /**
+   * Leases jobs from the queue that is next by priority or weight. Call it only if `hasNext`.
+   * @returns undefined if the request fails or its response is late
+   */
   async next(free: number): Promise<[Receiver<Data>, Received<Data>] | undefined> {
     const wanting = this.#queues.filter(wantsTurn);
     const queue = wanting.reduce((first, each) => (each.pass < first.pass ? each : first));
@@ -92,7 +113,7 @@ export class Priorities<Data> {
     const taking = this.#take(queue, Math.ceil(free * share));
     for (const each of this.#queues) {
       each.receiver.keepNextAcks();
-      // An empty queue saves up no turns.
+      // A queue must not build up credit while it is empty.
       each.pass = Math.max(each.pass, queue.pass);
     }
     let cancel: (() => void) | undefined;
@@ -128,7 +149,8 @@ export class Priorities<Data> {
       queue.tookMs = performance.now() - askedAt;
       queue.failures = 0;
       queue.pass += length / (queue.receiver.queue.weight ?? Infinity);
-      // A short response proves nothing, because Millrace also limits its bytes.
+      // Fewer jobs than requested do not prove that the queue is empty, because Millrace also
+      // limits the bytes of a response.
       queue.status = length > 0 ? 'ready' : 'empty';
       if (length === 0) this.#run(this.#watch(queue));
       return received;
@@ -139,7 +161,7 @@ export class Priorities<Data> {
     }
   }
 
-  /** Ends when the queue may have a message, or the worker stops. */
+  /** Repeats long polls that lease nothing, until the queue may have a job or the worker stops. */
   async #watch(queue: QueueState<Data>): Promise<void> {
     if (queue.isWatched) return;
     const { stopping } = this.#owner;

@@ -6,7 +6,10 @@ import type { WorkContext } from './handler.js';
 /** The part of a client that a handler's own `publish` needs. */
 export type Publishes = Pick<WorkContext, 'publish'>;
 
-/** A `publish` that takes the cause and the trace from the message, and not from its caller. */
+/**
+ * Returns a `publish` that takes the cause and the trace from the job, and not from the
+ * asynchronous context of its caller.
+ */
 export const publishFor =
   (client: Publishes, message: Message, subscription: string): Publishes['publish'] =>
   (topic, event, options) => {

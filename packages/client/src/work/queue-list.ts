@@ -37,7 +37,10 @@ export function listOf(queues: WorkQueues, weights?: readonly number[]): WorkQue
   return list;
 }
 
-/** Warns of an event that the queue's settings cannot apply to, unless `warned` has that warning. */
+/**
+ * Warns if an event lacks the tenant or key that the queue's `perTenant`, `perKey` or `debounce`
+ * needs. `warned` has the warnings given so far, so that each appears only once.
+ */
 export function warnIfUngrouped(
   { id, handle }: WorkQueue,
   { event, key, keyBase64 }: QueueMessage,

@@ -10,17 +10,27 @@ import { Prefetch } from './prefetch.js';
 import type { WorkQueue } from './queue-list.js';
 import { conclude, MAX_MESSAGES, type Pending, type Result, type Settler } from './settler.js';
 
-/** A stopping worker waits for its poll, because a cancelled response may contain leases. */
+/**
+ * How long a poll waits for jobs. It is short because a stopping worker must let its poll finish: a
+ * cancelled response may contain leases.
+ */
 const WAIT_SECONDS = 2;
-/** A watch leases nothing, so a stopping worker can cancel it. Millrace allows no longer wait. */
+/**
+ * How long a watch waits, which is the most that Millrace allows. A watch is a long poll that
+ * leases nothing, so a stopping worker can cancel it.
+ */
 const WATCH_SECONDS = 20;
-/** A watch costs the next message a round trip, so it begins only after this many empty polls. */
+/**
+ * Watching costs the next job an extra round trip, so it begins only after this many empty polls.
+ */
 const IDLE_AFTER_POLLS = 5;
 /** A poll that carries acks is shorter, because their results come with its response. */
 export const WAIT_WITH_ACKS_SECONDS = 1;
-/** Acks wait no longer than this for a slow `receive`. Then they take their own route as well. */
+/**
+ * Acks wait no longer than this for a slow `receive`. Then they are also sent on the `ack` route.
+ */
 const PATIENCE_MS = 500;
-/** After a delay that no message has used, acks leave at once for this long. */
+/** If acks were delayed and no job arrived meanwhile, acks are not delayed again for this long. */
 const NO_DELAY_MS = 1_000;
 
 const WAIT = { waitSeconds: WAIT_SECONDS };
@@ -37,14 +47,15 @@ export type Received<Data> = {
 } & (({ status: 'stalled' } & QueueStall) | { status?: 'paused' | 'disabled' });
 
 /**
- * Asks a queue for messages, and chooses the way of acks (docs/design/node-client.md). The next
- * `receive` carries them if it leaves in time. Otherwise they take their own route.
+ * Asks one queue for jobs, and decides how acks are sent (docs/design/node-client.md). An ack is
+ * kept for the next `receive` request if that starts soon enough, which saves a request. Otherwise
+ * the ack is sent on the `ack` route.
  */
 export class Receiver<Data> {
   readonly queue: WorkQueue;
   readonly settler: Settler;
   readonly prefetch: Prefetch;
-  /** Whether Millrace has allowed prefetch with its last messages. */
+  /** Whether the last response with jobs allowed prefetch. */
   mayPrefetch = false;
   readonly #connection: Connection;
   readonly #signal: AbortSignal | undefined;
@@ -55,16 +66,16 @@ export class Receiver<Data> {
   #keptSince = 0;
   /** Whether the next `receive` follows soon, so that acks can wait for it. */
   #isKeeping = false;
-  /** How long an ack may wait for others at present. */
+  /** How long an ack may currently wait, so that it shares a request with later acks. */
   #delayMs = 0;
   #noDelayUntil = 0;
   #lastMessageAt = -Infinity;
   #wasFull = false;
   #emptyPolls = 0;
-  /** Whether Millrace knows `waitAfterAck`. */
+  /** Whether the server supports `waitAfterAck`. Older versions refuse that field. */
   #canWait = false;
 
-  /** @param signal aborts the requests that lease messages */
+  /** @param signal aborts the requests that lease jobs */
   constructor(
     connection: Connection,
     settler: Settler,
@@ -95,7 +106,7 @@ export class Receiver<Data> {
     return this.#emptyPolls >= IDLE_AFTER_POLLS;
   }
 
-  /** Repeats an ack while it is open. */
+  /** Sends an ack, now or with a later request, and retries it for as long as it is open. */
   ack(pending: Pending): void {
     const mayWait = this.#isKeeping || this.#delayMs > 0;
     if (!mayWait || this.#kept.length === MAX_MESSAGES)
@@ -104,7 +115,10 @@ export class Receiver<Data> {
     if (!this.#isKeeping) this.#awaitDelay();
   }
 
-  /** Lets no ack wait until the next response. Call it whenever no `receive` follows at once. */
+  /**
+   * Sends the kept acks on the `ack` route, and keeps no further ones until the next response. Call
+   * it whenever no `receive` follows at once.
+   */
   flush(carried: Pending[] = []): void {
     this.#isKeeping = false;
     this.#delayMs = 0;
@@ -119,11 +133,12 @@ export class Receiver<Data> {
   }
 
   /**
-   * Makes one attempt. Millrace saves its acks before it leases, so it also asks for their places.
-   * @param room how many more messages the worker may hold
-   * @param slots how many it can start at once
+   * Sends one `receive` request. Millrace saves the request's acks before it leases, so the request
+   * asks for one more job for each ack that it carries.
+   * @param room how many more jobs the worker may lease
+   * @param slots how many jobs it can start at once
    * @param isWorking whether handlers may finish during the request
-   * @param followers how many it may hold beyond that, behind others of their key
+   * @param followers how many more jobs it may lease that wait for an earlier job of their key
    * @throws MillraceError
    */
   async receive(
@@ -164,14 +179,18 @@ export class Receiver<Data> {
     }
   }
 
-  /** Makes one attempt that carries the kept acks and does not wait. @throws MillraceError */
+  /**
+   * Sends one `receive` request that carries the kept acks and does not wait for jobs.
+   * @throws MillraceError
+   */
   async take(max: number): Promise<Received<Data>> {
     const acks = this.#takeKept();
     const sendOpen = (): void => {
       for (const pending of acks) if (pending.isOpen) this.settler.send({ verb: 'ack' }, pending);
     };
     const cancel = after(PATIENCE_MS, sendOpen);
-    // A request with acks does not wait anyway, and 0 would cost Millrace a request to Kafka.
+    // A request with acks does not wait anyway, and `waitSeconds: 0` would cost Millrace a request
+    // to Kafka.
     const wait = acks.length > 0 ? WAIT : { waitSeconds: 0 };
     try {
       return await this.#request(Math.min(MAX_MESSAGES, max), acks, wait);
@@ -192,7 +211,10 @@ export class Receiver<Data> {
     return this.#request(0, [], { waitSeconds: WATCH_SECONDS }, signal);
   }
 
-  /** Acks stay behind if a later request may still come in time, and there is enough room. */
+  /**
+   * Returns the kept acks for this request to carry. Returns none if they can still wait for a
+   * later request, and the worker can lease enough jobs (`room`) without them.
+   */
   #acksToCarry(room: number): Pending[] {
     const { length } = this.#kept;
     const isEarly = performance.now() - this.#keptSince < (this.#delayMs * 2) / 3;
@@ -213,7 +235,8 @@ export class Receiver<Data> {
   }
 
   #endDelay(): void {
-    // The publisher may wait for each result before it sends the next event.
+    // No job arrived during the delay. The publisher may be waiting for each result before it sends
+    // the next event, and then delaying acks only slows it down.
     if (this.#lastMessageAt <= this.#keptSince)
       this.#noDelayUntil = performance.now() + NO_DELAY_MS;
     this.flush();

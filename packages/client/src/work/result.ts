@@ -4,17 +4,19 @@ import { byteLength } from '../runtime.js';
 /** An entry of an ack's `results`, as JSON. */
 export type ResultEntry = string;
 
-/** The error for a result or a progress that Millrace does not keep. */
+/** The error for a handler's return value or progress that Millrace does not store. */
 export const valueDropped = (reason: string): MillraceError =>
   new MillraceError('CLIENT.VALUE_DROPPED', reason);
 
-/** The entry that tells a result's readers why it is missing. */
+/**
+ * The entry to send instead of a return value. It tells whoever reads the result why it is missing.
+ */
 export const errorEntry = (error: unknown): ResultEntry =>
   JSON.stringify({ error: `The worker cannot send the result: ${error}`.slice(0, 500) });
 
 /**
- * Writes a handler's value as JSON. It gives a huge object up early.
- * @throws if the value is too large, is no JSON, or would make Millrace refuse the whole request
+ * Serializes a handler's return value or progress as JSON. For a huge object it stops early.
+ * @throws if the value is too large, is not JSON, or would make Millrace refuse the whole request
  */
 export function jsonOf(value: unknown, maxBytes: number): string {
   let members = 0;
@@ -30,7 +32,10 @@ export function jsonOf(value: unknown, maxBytes: number): string {
   return json;
 }
 
-/** The entry for a handler's return value. An unusable one must not fail the finished work. */
+/**
+ * The entry for a handler's return value. A value that cannot be sent becomes an error entry,
+ * because it must not fail a job whose work is done.
+ */
 export function entryOf(value: unknown, maxBytes: number): ResultEntry {
   try {
     return `{"value":${jsonOf(value, maxBytes)}}`;

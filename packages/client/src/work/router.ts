@@ -5,13 +5,13 @@ import type { Settlement } from './settler.js';
 
 const MAX_UNHANDLED_SECONDS = 604_800;
 const WARN_EVERY_MS = 60_000;
-/** Publishers choose the types, so there may be any number. */
+/** The most warnings in each `WARN_EVERY_MS`. Publishers choose the types, so there may be many. */
 const MAX_WARNINGS = 10;
 
-/** One handler for all messages, or one for each event type. */
+/** One handler for all jobs, or one for each event type. */
 export type Handlers<Data> = WorkHandler<Data> | Readonly<Record<string, WorkHandler<Data>>>;
 
-/** Finds the handler of a message, and reports the types that have none. */
+/** Finds the handler of a job, and warns about event types that have none. */
 export class Router<Data> {
   readonly handlerOf: (message: QueueMessage) => WorkHandler<Data> | undefined;
   readonly #logger: Logger;
@@ -26,7 +26,8 @@ export class Router<Data> {
     this.#seconds = seconds;
     if (typeof handlers === 'function') this.handlerOf = () => handlers;
     else {
-      // Only own fields count, or `constructor` would acknowledge events of that type.
+      // Only own properties count. Otherwise an event of the type `constructor` would find the
+      // inherited function as its handler, and be acknowledged.
       const entries = Array.isArray(handlers) ? [] : Object.entries(handlers ?? {});
       requireThat(
         entries.length > 0 && entries.every(([, each]) => typeof each === 'function'),
@@ -37,7 +38,10 @@ export class Router<Data> {
     }
   }
 
-  /** The settlement of a message without a handler. It warns of each type once a minute. */
+  /**
+   * Returns the settlement for a job without a handler: a release, so that another worker can take
+   * it. Warns about each such type at most once a minute.
+   */
   decline(queue: string, { event }: QueueMessage): Settlement {
     const type = JSON.stringify(String(event.type).slice(0, 120));
     const reason = `The worker of "${queue}" has no handler for the type ${type}.`;

@@ -5,12 +5,18 @@ import { unexpectedResponse } from '../http/request-errors.js';
 import { nextTurn } from '../signals.js';
 import type { ResultEntry } from './result.js';
 
-/** The most messages or receipts that Millrace allows in a request. */
+/** The most jobs or receipts that Millrace allows in a request. */
 export const MAX_MESSAGES = 1_000;
-/** At three bytes for a character, a request with its receipts stays below Millrace's 1 MiB. */
+/**
+ * The most characters of return values or error texts in a request. Even at three bytes for each
+ * character, the request with its receipts stays below Millrace's limit of 1 MiB.
+ */
 const MAX_RESULTS_LENGTH = 250_000;
 
-/** A route for receipts, with the other fields of its body. */
+/**
+ * What a worker tells Millrace about a leased job. `verb` names the HTTP route, and the other
+ * fields go into the request's body.
+ */
 export type Settlement =
   | { verb: 'ack'; progress?: unknown }
   | { verb: 'release'; reason?: undefined; delaySeconds?: number; progress?: unknown }
@@ -19,16 +25,19 @@ export type Settlement =
   | { verb: 'extend'; leaseSeconds: number; progress?: unknown; stopping?: true }
   | { verb: 'reject'; reason: string; stack?: string; progress?: unknown };
 
-/** A receipt that waits for its result. */
+/** A job's receipt whose settlement waits for Millrace's final answer. */
 export interface Pending {
   readonly receipt: string;
   /** For an ack: the handler's return value. */
   readonly entry?: ResultEntry;
-  /** False once it has its result. Its owner may set that too, to withdraw it. */
+  /**
+   * False once the final answer has arrived. The sender may also set it to false, to stop the
+   * settlement from being sent or retried.
+   */
   isOpen: boolean;
   /** @param sentAt the `performance.now()` at which the successful request began */
   resolve(sentAt: number, result: Result): void;
-  /** Gets an error that is not transient. */
+  /** Called with an error that is not transient. */
   reject(error: unknown): void;
 }
 
@@ -42,11 +51,17 @@ export interface Result {
 /** The settlement of a handler that has failed. */
 export type Failure = Extract<Settlement, { verb: 'nack' | 'reject' }>;
 
-/** A failure that Millrace has refused comes again without `stack`, and then goes by itself. */
+/**
+ * Whether a settlement is a failure that can share a request with other failures. One that Millrace
+ * has refused is sent again without `stack`, which keeps it out of the shared request.
+ */
 const isFailure = (settlement: Settlement): settlement is Failure =>
   'stack' in settlement && !('delaySeconds' in settlement) && settlement.progress === undefined;
 
-/** One body for the settlements of a kind. Errors mostly differ, because they name their jobs. */
+/**
+ * Builds one request body for settlements of the same kind. Failures usually need a reason and a
+ * stack for each receipt, because error messages tend to name their jobs.
+ */
 function joined(
   all: Settlement[],
 ): Settlement | { verb: string; reasons: string[]; stacks: string[] } {
@@ -63,8 +78,8 @@ function refuse(pending: Pending, error: unknown): void {
 }
 
 /**
- * Gives each receipt its result, if that is final.
- * @returns a transient error, if some must be sent again
+ * Resolves or rejects each receipt of a batch whose result in the response is final.
+ * @returns a transient error, if some receipts must be sent again
  */
 export function conclude(batch: Pending[], results: Result[], sentAt: number): unknown {
   let again: unknown;
@@ -83,7 +98,10 @@ export function conclude(batch: Pending[], results: Result[], sentAt: number): u
   return again;
 }
 
-/** Sends a worker's settlements. Equal ones and failures share a request, and one of each kind is under way. */
+/**
+ * Sends a worker's settlements for one queue in batches. Equal settlements share a request, and so
+ * do failures with the same verb. For each such kind, only one request is in flight at a time.
+ */
 export class Settler {
   readonly #connection: Connection;
   readonly #queue: Pick<Call, 'params' | 'signal'>;
@@ -94,9 +112,10 @@ export class Settler {
     this.#queue = queue;
   }
 
-  /** Repeats a settlement while it is open. */
+  /** Sends a settlement, and retries it for as long as `pending` is open. */
   send(settlement: Settlement, pending: Pending): void {
-    // Plain acks go apart, so that a refused result cannot cost them.
+    // Acks without a return value get their own request, so that they do not fail when a request is
+    // refused for another job's return value.
     const kind = JSON.stringify([
       isFailure(settlement) ? settlement.verb : settlement,
       !pending.entry,
@@ -109,7 +128,7 @@ export class Settler {
   async #run(kind: string, waiting: Map<Pending, Settlement>): Promise<void> {
     this.#waiting.set(kind, waiting);
     for (let failures = 0; ;) {
-      // Meanwhile handlers that finish together join.
+      // Yield to the event loop, so that handlers that finish together share the request.
       await nextTurn();
       for (const pending of waiting.keys()) if (!pending.isOpen) waiting.delete(pending);
       let length = 0;
@@ -136,7 +155,7 @@ export class Settler {
     let body = JSON.stringify({ ...fields, receipts: batch.map(({ receipt }) => receipt) });
     if (batch[0]!.entry)
       body = `${body.slice(0, -1)},"results":[${batch.map(({ entry }) => entry)}]}`;
-    // A silent connection must leave time for another extension within the lease.
+    // If the connection hangs, the timeout must leave time for another extension within the lease.
     const timeoutMs =
       'leaseSeconds' in fields ? Math.max(2, fields.leaseSeconds / 3) * 1000 : 10_000;
     const call = {

@@ -1,6 +1,7 @@
 /**
- * What `progress()` returns: a promise that learns whether the handler waits for it, because only
- * then is a request worth it (ADR 318). `await` calls the `then` of a subclass. It never rejects.
+ * What `progress()` returns: a promise that notices whether the handler awaits it, because only
+ * then is an immediate request worthwhile (ADR 318). This works because `await` calls the `then`
+ * method of a Promise subclass. The promise never rejects.
  */
 export class StoredProgress extends Promise<boolean> {
   static override get [Symbol.species](): PromiseConstructor {
@@ -26,7 +27,7 @@ export class StoredProgress extends Promise<boolean> {
     return super.then(onStored, onFailed);
   }
 
-  /** A caller who only guards against a rejection does not wait. */
+  /** Does not trigger a request: a caller that only guards against a rejection is not waiting. */
   override catch(): Promise<boolean> {
     return this;
   }

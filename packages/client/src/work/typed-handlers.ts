@@ -6,7 +6,10 @@ type JobOf<Events, Type> = Type extends keyof Events
   ? QueueMessage<Events[Type]> & { readonly type: Type; readonly event: { readonly type: Type } }
   : never;
 
-/** A handler's job with a type of the map. A check of its `type` narrows its `data`. */
+/**
+ * The job that a handler gets, typed by the client's map of event types. Checking its `type`
+ * narrows its `data`.
+ */
 export type QueueMessageOf<Events, Type extends Expected<Events> = Expected<Events>> = IfMapped<
   Events,
   JobOf<Events, Type>,
@@ -15,7 +18,10 @@ export type QueueMessageOf<Events, Type extends Expected<Events> = Expected<Even
 
 type HandlerOf<Given, Events> = (message: Given, lease: WorkContext<Events>) => unknown;
 
-/** A queue's handlers by event type. Without a map, each handler may declare its own payload. */
+/**
+ * A queue's handlers, by event type. If the client has no map of event types, each handler may
+ * declare the type of its own payload.
+ */
 export type HandlersOf<Events, Published = Events> = IfMapped<
   Events,
   { readonly [Type in keyof Events]?: HandlerOf<JobOf<Events, Type>, Published> },

@@ -20,14 +20,20 @@ import { Settler, type Failure, type Settlement } from './settler.js';
 
 /** A stopping worker tries no longer than this to save a result. */
 const GIVE_UP_SECONDS = 30;
-/** After `graceSeconds`, a handler has this long to end, and then its result to be saved. */
+/**
+ * After `graceSeconds`, a handler has this long to end. Its result then has this long to be saved.
+ */
 const AFTER_GRACE_SECONDS = 2;
 /**
- * How often a poll follows an empty watch. Among many idle workers, some then have a poll open.
- * It gets the next message directly, and the others sleep on.
+ * The chance that an idle worker polls after a watch (a long poll that leases nothing) has found no
+ * job. Among many idle workers, some then have a poll open. That poll gets the next job directly,
+ * so Millrace need not wake the watching workers.
  */
 const IDLE_POLL_CHANCE = 0.25;
-/** Prefetched messages start in a row for this long. Then acks, timers and requests get a turn. */
+/**
+ * Prefetched jobs start back to back for this long. Then the worker yields to the event loop, so
+ * that acks, timers and requests can run.
+ */
 const TURN_MS = 5;
 const DEFAULT_TIMEOUT_SECONDS = 900;
 
@@ -38,20 +44,39 @@ function timedOut(seconds: number): MillraceError {
   );
 }
 
-/** The acks of one key share one route, so that none is saved before an earlier one. */
+/**
+ * Whether a job was leased together with other jobs of its key (the option `followers`). All their
+ * acks use the `ack` route, so that none is saved before an earlier one.
+ */
 const keepsOrder = <Data>({ next, message }: Job<Data>): boolean =>
   next !== undefined || Boolean(message.follows);
 
-/** One call of `Millrace.work`. */
+/**
+ * Implements one call of `Millrace.work`: it leases jobs from one or more queues, runs their
+ * handlers, extends their leases, and reports each result to Millrace. `concurrency` is a number of
+ * slots, and a job takes a slot from the start of its handler until it has a result. With quick
+ * handlers, the worker also leases jobs that wait for a slot (prefetch, ADR 272). It may also lease
+ * followers: later jobs of a key, each of which starts when the one before it has succeeded.
+ *
+ * Only a job's first result counts, and the job stays in `#jobs` until that result is saved,
+ * refused or abandoned. No handler starts on a lease that may have run out. A stopping worker
+ * releases the jobs that have not started. It lets an open poll finish, because a cancelled
+ * response may contain leases.
+ *
+ * The worker runs inside the user's program, whose handlers may block the event loop so that no
+ * timer fires. It therefore starts handlers one after the other, and checks the clock before each.
+ * One alarm serves the deadlines of all jobs, because timers for each job would cost more than
+ * Millrace's own work (docs/design/node-client.md).
+ */
 export class Worker<Data> {
   readonly #connection: Connection;
   readonly #client: Publishes;
   readonly #options: WorkOptions;
   readonly #jobs = new Set<Job<Data>>();
-  /** The jobs that came without `mayPrefetch`. */
+  /** The jobs whose response lacked `mayPrefetch`. While there are any, nothing is prefetched. */
   readonly #withoutPrefetch = new Set<Job<Data>>();
   readonly #stopping = new AbortController();
-  /** Aborts the polls, when the worker can no longer wait for the leases that they may bring. */
+  /** Aborts open polls once a stopping worker can no longer wait for the leases they may return. */
   readonly #polling = new AbortController();
   readonly #stopped = new AbortController();
   readonly #alarm = new Alarm(() => this.#checkDeadlines());
@@ -63,16 +88,16 @@ export class Worker<Data> {
   #receivers: Receiver<Data>[] = [];
   /** Only with several queues. */
   #priorities: Priorities<Data> | undefined;
-  /** The places of `concurrency` that no handler takes. */
+  /** How many of the `concurrency` slots are not taken by a handler. */
   #freeSlots = 0;
   #concurrency = 0;
-  /** Those of the jobs that came as followers. They take no room from other keys. */
+  /** How many of `#jobs` are followers. They do not reduce how many other jobs may be leased. */
   #followers = 0;
   #router!: Router<Data>;
   #isStopping = false;
   #isPastGrace = false;
   readonly #stopReason = new MillraceError('CLIENT.WORKER_STOPPED', 'The worker is stopping.');
-  /** Lets `until` check its condition again. */
+  /** Wakes the caller that waits in `#change`, so that it checks its condition again. */
   #wake = (): void => {};
 
   constructor(connection: Connection, options: WorkOptions, client: Publishes) {
@@ -81,7 +106,7 @@ export class Worker<Data> {
     this.#options = options;
   }
 
-  /** After a decrease, the places are below 0 until enough handlers have ended. */
+  /** After a decrease, `#freeSlots` may be negative until enough handlers have ended. */
   #setConcurrency(concurrency: number): void {
     requireThat(Number.isInteger(concurrency) && concurrency > 0, 'Set concurrency to 1 or more.');
     this.#freeSlots += concurrency - this.#concurrency;
@@ -89,7 +114,7 @@ export class Worker<Data> {
     this.#wake();
   }
 
-  /** See `Millrace.work`. A wrong argument rejects the result. */
+  /** See `Millrace.work`. An invalid argument rejects the returned promise instead of throwing. */
   start(queues: WorkQueues, handlers: unknown): RunningWorker {
     const running = this.#run(queues, handlers as Handlers<Data>);
     return Object.assign(running, {
@@ -112,7 +137,7 @@ export class Worker<Data> {
     });
   }
 
-  /** Works until a stop or a lasting error, and then finishes its messages. */
+  /** Works until a stop or an error that is not transient, and then finishes the jobs it has. */
   async #run(named: WorkQueues, handlers: Handlers<Data>): Promise<void> {
     const { concurrency = 1, signal, weights } = checked(this.#options);
     this.#router = new Router(handlers, this.#connection.logger, this.#options.unhandledSeconds);
@@ -125,7 +150,8 @@ export class Worker<Data> {
     this.#receivers = queues.map((queue) => this.#receiverOf(queue));
     const cancel = onAbort(signal, () => this.#stop());
     const { signal: stopping } = this.#stopping;
-    // Only at the start: a queue that came back after its deletion would repeat every event.
+    // Queues are created only at the start. Creating one again after its deletion would repeat
+    // every stored event.
     const creating = queues.flatMap(({ handle }) => handle?.ensure({ signal: stopping }) ?? []);
     if (creating.length > 0)
       await Promise.all(creating).catch((error) => error === stopping.reason || this.#fail(error));
@@ -169,12 +195,15 @@ export class Worker<Data> {
   }
 
   #fail(error: unknown): void {
-    // An aborted poll is no failure.
+    // A poll that the worker itself has aborted is not a failure.
     if (error !== this.#stopReason) this.#failures.push(error);
     this.#stop();
   }
 
-  /** Only `run` and its calls wait here, so one waits at a time. */
+  /**
+   * Resolves at the next call of `#wake`. Only `#run` and the methods that it awaits wait here, so
+   * there is never more than one waiter.
+   */
   #change(): Promise<void> {
     return new Promise((resolve) => (this.#wake = resolve));
   }
@@ -200,8 +229,8 @@ export class Worker<Data> {
           await this.#change();
         }
         failures = 0;
-        // Meanwhile handlers that finish together make room for one request, and a stop that
-        // they cause comes before the next long poll.
+        // Yield to the event loop, so that one request can refill the slots of all handlers that
+        // finish together. If one of them stops the worker, that happens before the next long poll.
         if (this.#jobs.size > 0) await nextTurn();
       } catch (error) {
         await this.#connection.backOff(error, ++failures, this.#stopping.signal);
@@ -221,7 +250,7 @@ export class Worker<Data> {
     await this.#startAll(this.#acceptAll(receiver, received, askedAt));
   }
 
-  /** Waits for a message without leasing it. @returns whether a poll should follow */
+  /** Waits for a job without leasing it. @returns whether a poll should follow */
   async #watch(receiver: Receiver<Data>): Promise<boolean> {
     try {
       const received = await receiver.watch(this.#stopping.signal);
@@ -233,7 +262,10 @@ export class Worker<Data> {
     }
   }
 
-  /** Here an unsaved result takes a place only while `Priorities` reserves it. */
+  /**
+   * The polling loop for several queues. Unlike in `#poll`, a job whose result is not saved yet
+   * counts against the concurrency only while `Priorities` reserves its slot.
+   */
   async #pollSeveral(): Promise<void> {
     const priorities = new Priorities(this.#connection, this.#receivers, {
       stopping: this.#stopping.signal,
@@ -304,7 +336,8 @@ export class Worker<Data> {
       if (!job.message.follows) continue;
       received[at - 1]!.next = job;
       this.#giveUpAfter(job, START_WITHIN_MS / 1000);
-      // Its callback is made here, so that it does not inherit the context of the handler before it.
+      // The callback is registered here, so that the follower's handler does not inherit the
+      // asynchronous context of the handler before it.
       void new Promise<void>((resolve) => (job.begin = resolve)).then(() =>
         this.#startFollower(job),
       );
@@ -313,14 +346,18 @@ export class Worker<Data> {
     return jobs[0]?.message.alone ? this.#startAlone(jobs) : this.#startInTurn(jobs);
   }
 
-  /** Gives a job back if it has no handler. */
+  /** Returns whether a handler exists for the job's type. If not, it releases the job. */
   #hasHandler(job: Job<Data>): boolean {
     if (this.#router.handlerOf(job.message)) return true;
     this.#finish(job, this.#router.decline(job.receiver.queue.id, job.message));
     return false;
   }
 
-  /** It may end the process, so the results of the others must be saved first. A stop releases it. */
+  /**
+   * Runs a job that is suspected of crashing workers, with no other job beside it. It may end the
+   * process, so the results of the other jobs must be saved first. If the worker stops meanwhile,
+   * the job is released.
+   */
   async #startAlone(jobs: Job<Data>[]): Promise<void> {
     this.#flush();
     await this.#until(() => this.#jobs.size === jobs.length || this.#isStopping);
@@ -329,15 +366,16 @@ export class Worker<Data> {
   }
 
   /**
-   * Starts handlers one after the other, each in a free place and on a lease with time left. A
-   * synchronous handler lets no extension out, so the next one may have to wait for that.
+   * Starts handlers one after the other, each in a free slot and on a lease with time left. No
+   * extension can be sent while a synchronous handler blocks the event loop, so the next job may
+   * first have to wait until its lease is extended.
    */
   async #startInTurn(jobs: Job<Data>[]): Promise<void> {
     const prefetched = jobs.slice(Math.max(0, this.#freeSlots));
     this.#limitWaiting(prefetched);
     let turnEndsAt = prefetched.length > 0 ? performance.now() + TURN_MS : Infinity;
     for (const job of jobs) {
-      // A lower concurrency has taken its place.
+      // The concurrency was lowered, so the slot that this job was leased for is gone.
       if (this.#freeSlots <= 0 && job.giveUpAt === Infinity)
         this.#limitWaiting(jobs.slice(jobs.indexOf(job)));
       while (this.#freeSlots <= 0 && this.#isOpen(job) && !this.#isStopping) await this.#change();
@@ -348,7 +386,8 @@ export class Worker<Data> {
         turnEndsAt = now + TURN_MS;
       }
       if (job.lease.extendIfDue(now)) {
-        // The alarm is late, and the next handler may block it again.
+        // The alarm has not extended this lease in time, and the next handler may block the event
+        // loop again. So extend all leases that are due now.
         for (const { lease } of this.#jobs) lease.extendIfDue(now);
         this.#flush();
         await this.#until(() => !job.lease.extendIfDue(now) || this.#isStopping);
@@ -386,7 +425,8 @@ export class Worker<Data> {
       if (mayReturn && causedByAbort(error, lease.stopping.signal)) return this.#finish(job);
       const isAbort = lease.revokedBy && causedByAbort(error, lease.signal);
       if (!isAbort && settlement.verb !== 'release') this.#notify(error, message);
-      // Many libraries answer an abort with an error of their own.
+      // Many libraries answer an abort with an error of their own. So after the grace period, an
+      // error that would cause a nack releases the job instead.
       this.#finish(job, this.#isPastGrace && settlement.verb === 'nack' ? undefined : settlement);
     };
     const handler = this.#router.handlerOf(message)!;
@@ -403,12 +443,15 @@ export class Worker<Data> {
     }
   }
 
-  /** Whether it has no outcome yet. */
+  /** Whether the worker still has the job, and the job has no result yet. */
   #isOpen(job: Job<Data>): boolean {
     return !job.result && this.#jobs.has(job);
   }
 
-  /** The first outcome of a job counts: a handler may return after its time is up. By default, the job goes back. */
+  /**
+   * Ends a job with a settlement, by default a release back to the queue. Only the first call for a
+   * job counts, because a handler may still return after its timeout.
+   */
   #finish(job: Job<Data>, settlement: Settlement = { verb: 'release' }, entry?: ResultEntry): void {
     const { lease, startedAt, next } = job;
     if (!this.#isOpen(job)) return;
@@ -450,7 +493,8 @@ export class Worker<Data> {
       entry,
       resolve: (_, { resultError }) => {
         if (resultError) this.#notify(valueDropped(resultError), message);
-        // It counts as a quick job, so that prefetch gets past many of them.
+        // A job without a handler counts as a quick one, so that prefetch grows and the worker gets
+        // through many such jobs quickly.
         if ('unhandledSeconds' in settlement)
           receiver.prefetch.finished(performance.now(), performance.now());
         this.#remove(job);
@@ -458,18 +502,20 @@ export class Worker<Data> {
       reject: (error) => {
         const status = (error as MillraceError | undefined)?.status;
         const isRefused = [400, 403, 413].includes(status!);
-        // A server of 0.3.0 takes no progress with an ack, and a proxy can refuse any body.
+        // Millrace 0.3.0 does not accept progress with an ack, and a proxy can refuse any body.
         if (isRefused && settlement.verb === 'ack' && settlement.progress !== undefined)
           return this.#settle(job, { verb: 'ack' }, entry);
         this.#notify(error, message);
         if (status === 400 && settlement.verb !== 'ack' && 'progress' in settlement) {
           const { verb, reason, progress } = settlement as Failure;
-          // Millrace refuses this delay, or a proxy the body. The lease must not just expire.
+          // Millrace has refused the delay, or a proxy the body. Send a simpler settlement, so that
+          // the lease does not just expire.
           if (progress === undefined)
             this.#settle(job, { verb: verb === 'reject' ? verb : 'nack', reason });
           else this.#settle(job, { ...settlement, progress: undefined });
         }
-        // A proxy refuses the body. The ack goes on with the reason, then alone.
+        // A proxy has refused the body. Send the ack again with that error instead of the return
+        // value. If that is refused too, send the ack with neither.
         else if (entry && isRefused)
           this.#settle(
             job,
@@ -499,7 +545,10 @@ export class Worker<Data> {
     return this.#options.timeoutSeconds ?? Math.max(DEFAULT_TIMEOUT_SECONDS, leaseSeconds);
   }
 
-  /** A running worker outwaits any outage. A stopping one gives up. */
+  /**
+   * Sets a deadline for saving a job's result. Only a stopping worker does this: a running worker
+   * keeps trying through any outage.
+   */
   #limitSaving(job: Job<Data>): void {
     const seconds = Math.max(job.message.leaseSeconds, 2 * WAIT_WITH_ACKS_SECONDS);
     this.#giveUpAfter(
@@ -524,7 +573,10 @@ export class Worker<Data> {
     this.#alarm.setBy(next);
   }
 
-  /** A handler that takes too long is left behind, because nothing can end it. */
+  /**
+   * Handles a job whose `giveUpAt` has passed while it waited to start, ran, or waited for its
+   * result to be saved. A handler that takes too long keeps running, because nothing can end it.
+   */
   #giveUp(job: Job<Data>): void {
     if (job.result) {
       job.result.isOpen = false;
@@ -535,13 +587,14 @@ export class Worker<Data> {
       return this.#finish(job);
     }
     if (this.#isPastGrace) {
-      // A release would let another worker run this job, or the next of its key, beside the handler.
-      // The stop is announced, so the end of the lease costs the job nothing.
+      // A release would let another worker run this job, or the next job of its key, while the
+      // handler still runs. So the lease is left to expire. The worker has announced its stop to
+      // Millrace, so that expiry does not count against the job.
       job.lease.lose();
       return this.#remove(job);
     }
     const error = timedOut(this.#timeoutSecondsOf(job.message));
-    // The stack of this error shows only the worker's timer.
+    // Send only the error's message, because its stack shows nothing but the worker's timer.
     this.#finish(job, settlementFor(error.message));
     job.lease.revoke(error);
   }

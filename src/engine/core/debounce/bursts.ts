@@ -11,7 +11,10 @@ const bytesOf = ({ recordKey }: Delivery): number => 1024 + (recordKey?.length ?
 /** The view of a subscription that debouncing needs. */
 interface DebouncedSubscription {
   settings(): Debounce | null | undefined;
-  /** The live reader's next offset and the log's end; undefined: the lanes do not read now. */
+  /**
+   * The next offset of the partition's shared reader, and the end of the log. Undefined while the
+   * lanes are not reading.
+   */
   log(): { readonly liveOffset: number; readonly endOffset: number } | undefined;
   /** Unix milliseconds. */
   now(): number;
@@ -20,16 +23,19 @@ interface DebouncedSubscription {
 
 /** The settings of a lane's debouncing. */
 export interface DebounceOptions extends LaneOptions {
-  /** Without this option, the lane never debounces. */
+  /** If this is not set, the lane never debounces. */
   readonly debounce?: DebouncedSubscription;
 }
 
-/** Tracks a lane's bursts and their memory. A delivery loses its burst when it fails. Pure. */
+/**
+ * Tracks a lane's bursts and the memory that they use. A burst is the series of events of one key
+ * that a debounced delivery stands for. A delivery loses its burst when it fails. Pure.
+ */
 export class Bursts {
   readonly all = new Map<Delivery, Burst>();
-  /** The debounced deliveries that have no row yet, oldest first. */
+  /** The debounced deliveries that have no row (pending record) yet, oldest first. */
   readonly fresh = new Set<Delivery>();
-  /** The size of the records that no stored checkpoint has taken out of memory yet. */
+  /** The size of the records that stay in memory until a checkpoint has stored their rows. */
   private unsavedBytes = 0;
   private bytes = 0;
 
@@ -48,9 +54,13 @@ export class Bursts {
     return this.all.size - this.fresh.size;
   }
 
-  /** The bytes that count against `look_ahead_bytes`; 0 for up to `catchUpWaiting` deliveries. */
+  /**
+   * The bytes that count against the quota `look_ahead_bytes`. This is 0 for up to `catchUpWaiting`
+   * deliveries.
+   */
   get lookAheadBytes(): number {
-    // Held deliveries wait for the reader. If they alone could stop it, they would wait for ever.
+    // Deliveries in `held` wait for the reader. If they alone could stop it, they would wait for
+    // ever.
     const free = this.all.size - this.held.size;
     return free > this.options.limits.catchUpWaiting ? this.bytes : 0;
   }
@@ -71,7 +81,10 @@ export class Bursts {
     return this.all.size > 0 ? this.all.get(delivery) : undefined;
   }
 
-  /** Gives a burst to a new delivery with a key. @param timestamp of its record; -1: unknown */
+  /**
+   * Starts a burst for a new delivery with a key.
+   * @param timestamp the timestamp of its record, or -1 if unknown
+   */
   begin(delivery: Delivery, timestamp: number): void {
     // A producer may set a future timestamp, which would delay the key until then.
     const at = Math.min(timestamp < 0 ? Infinity : timestamp, this.options.debounce!.now());
@@ -102,7 +115,10 @@ export class Bursts {
   }
 }
 
-/** When the key of a burst is quiet, in Unix milliseconds. */
+/**
+ * When a burst's delivery is due, in Unix milliseconds: after `seconds` without a new event or
+ * after `maxSeconds` in total, but not before the job's own delay ends.
+ */
 export function quietAt({ firstAt, lastAt, notBefore }: Burst, settings?: Debounce | null): number {
   const { seconds = 0, maxSeconds = 0 } = settings ?? {};
   return Math.max(notBefore, Math.min(lastAt + seconds * 1_000, firstAt + maxSeconds * 1_000));

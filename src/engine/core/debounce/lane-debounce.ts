@@ -9,37 +9,46 @@ import { isPartition } from '../order-key.js';
 import { Bursts, quietAt, type DebounceOptions } from './bursts.js';
 import { supersede } from './supersede.js';
 
-/** How often a due key checks the readers' progress. Events that do not match wake no lane. */
+/**
+ * How often a due key checks the readers' progress. It has to poll, because events that do not
+ * match the filter do not notify the lane.
+ */
 const CHECK_AGAIN_MS = 50;
 const BACKLOG_ROW_DELAY_MS = 10_000;
 
 /** Whether the lane's readers will bring further events soon. */
 interface Readers {
   catchesUp(): boolean;
-  /** Whether the flood reader is about to bring events from before this offset. */
+  /** Whether the reader of overflow ranges is about to bring events from before this offset. */
   feeds(before: number): boolean;
 }
 
-/** Deliveries of one key, and the earliest `firstAt` of their bursts. */
+/** Deliveries of one key that may be merged, and the earliest `firstAt` of their bursts. */
 interface Stretch {
   readonly members: Delivery[];
   firstAt: number;
 }
 
 /**
- * Debounces the keys of a lane. `LaneOrder` lines up the events of a key as usual. This class
- * collapses each line to its newest event, and makes that ready once the key is quiet. The
- * checkpoint that ends the superseded events also stores the row of their successor, so neither a
- * crash nor a changed filter can lose it (docs/design/engine.md). Pure.
+ * Debounces the keys of a lane. `LaneOrder` queues the events of each key as usual. This class
+ * collapses a key's queue, so that its newest event supersedes the others, and makes that event
+ * ready once the key is quiet (see `quietAt`). The checkpoint that ends the superseded events also
+ * stores a row (a pending record) for their successor, so neither a crash nor a changed filter can
+ * lose the successor (docs/design/engine.md). Pure.
  */
 export class LaneDebounce implements LaneRule {
   readonly bursts: Bursts;
   /** New deliveries directly behind a ready one of their key. They must supersede the ready one. */
   private readonly behindReady: Delivery[] = [];
   private checksAgainAt = 0;
-  /** No key becomes ready before the lane has read up to here; undefined: not chosen yet. */
+  /**
+   * No key becomes ready before the lane has read up to this offset. Undefined until a key is due.
+   */
   private readTo: number | undefined;
-  /** Whether debounce was on at the last `switchOn`. A new lane has nothing to line up, so true. */
+  /**
+   * Whether debounce was on at the last `switchOn`. It starts as true, because a new lane has no
+   * deliveries to put in order.
+   */
   private wasOn = true;
 
   constructor(
@@ -64,7 +73,10 @@ export class LaneDebounce implements LaneRule {
     return this.bursts.isFull || this.bursts.awaitsCheckpoint;
   }
 
-  /** Debounced deliveries get rows even beyond `maxPending`, so a full lane must go behind. */
+  /**
+   * Debounced deliveries get rows even beyond `maxPending`, so a full lane must leave the
+   * partition's shared reader.
+   */
   get overflows(): boolean {
     return this.bursts.isOn && (this.bursts.isFull || this.parts.rows.full);
   }
@@ -91,7 +103,10 @@ export class LaneDebounce implements LaneRule {
     return burst;
   }
 
-  /** A dropped event may supersede a ready one, so ready keys wait until the lane reads again. */
+  /**
+   * A dropped event may supersede a ready one, so ready keys wait until the lane has read the
+   * dropped events again.
+   */
   dropped(deliveries: ReadonlySet<Delivery>): void {
     for (const delivery of deliveries) this.left(delivery);
     // A full lane reads again only after it has delivered some keys, so ready keys must stay ready.
@@ -103,7 +118,7 @@ export class LaneDebounce implements LaneRule {
   collect(changes: LaneChanges): LaneChanges {
     if (this.bursts.all.size === 0) return changes;
     for (const [index, delivery] of changes.written.entries()) {
-      // A worker may release a leased message, which then waits with its burst again.
+      // A worker may release a leased job, which then waits with its burst again.
       if (delivery.isWaiting || delivery.leased === 'now')
         Object.assign(changes.writes[index]!, { burst: this.bursts.of(delivery) });
     }
@@ -121,8 +136,8 @@ export class LaneDebounce implements LaneRule {
   }
 
   /**
-   * The extra time before a delivery needs a row. A lane that reads a backlog holds no floor, and a
-   * newer event may yet supersede the delivery.
+   * The extra time before a delivery needs a row. A lane that reads a backlog does not hold back
+   * the partition's floor, and a newer event may still supersede the delivery.
    */
   get rowDelayMs(): number {
     const log = this.bursts.isOn && this.options.debounce!.log();
@@ -165,12 +180,13 @@ export class LaneDebounce implements LaneRule {
   }
 
   /**
-   * Prepares a checkpoint. A key collapses only when one of its events needs a row, or memory is
-   * short. So a burst writes one row a second. @param readBefore see `Lane.review`
+   * Prepares a checkpoint. A key is collapsed only when one of its events needs a row, or when
+   * memory is short. So a burst writes only about one row a second.
+   * @param readBefore see `Lane.review`
    */
   review(readBefore: number): void {
     const { fresh, awaitsCheckpoint } = this.bursts;
-    // Force a checkpoint. Only a stored one resets `awaitsCheckpoint`, which stops the reader.
+    // Force a checkpoint: `awaitsCheckpoint` stops the reader until one has been stored.
     if (awaitsCheckpoint) this.parts.journal.rowMoved();
     if (fresh.size + this.behindReady.length === 0) return;
     const { position, contents } = this.parts;
@@ -192,7 +208,7 @@ export class LaneDebounce implements LaneRule {
   }
 
   /**
-   * Puts the deliveries into the lines of their keys, if debounce was just switched on.
+   * Orders the existing deliveries by key, if debounce was just switched on.
    * @returns true in that case. The lane must then read its waiting events again to debounce them.
    */
   switchOn(): boolean {
@@ -202,7 +218,7 @@ export class LaneDebounce implements LaneRule {
     return isNew;
   }
 
-  /** Starts the bursts again whose last event came before the clock went back. */
+  /** Restarts the bursts whose last event came before the clock went back. */
   followClock(now: number): void {
     const ahead = [...this.bursts.all].filter(([, { lastAt }]) => isAhead(lastAt, now));
     for (const [delivery, { notBefore }] of ahead)
@@ -220,8 +236,9 @@ export class LaneDebounce implements LaneRule {
   }
 
   /**
-   * Whether due keys may go: the lane has read up to `readTo`, or must deliver before it can read
-   * on. `readTo` does not move with the log's end, or a busy log would delay the keys for ever.
+   * Whether due keys may become ready: the lane has read up to `readTo`, so it knows their newest
+   * events, or it cannot read further until it has delivered some. `readTo` does not move with the
+   * end of the log, or a busy log would delay the keys for ever.
    */
   private knowsNewest(): boolean {
     const { bursts } = this;
@@ -242,7 +259,10 @@ export class LaneDebounce implements LaneRule {
     return true;
   }
 
-  /** Supersedes the untried deliveries of the same keys, except the newest of each stretch. */
+  /**
+   * For the keys of these deliveries, lets the newest untried delivery of each `Stretch` supersede
+   * the others.
+   */
   private collapse(deliveries: readonly Delivery[]): void {
     if (!this.bursts.isOn) return;
     const { order } = this.parts;
@@ -314,10 +334,14 @@ export class LaneDebounce implements LaneRule {
     journal.rowMoved();
   }
 
-  /** A key's deliveries, last first. Omits held ones: the lane may yet find events before them. */
+  /**
+   * A key's deliveries, last first. Omits those that are held for a changed filter, because the
+   * lane may still find events before them.
+   */
   private lineOf(orderKey: string | null): Delivery[] {
     const { order } = this.parts;
-    // Events from the time of an order by partition may still wait. They are no duplicates.
+    // Events from when the subscription was ordered by partition may still be waiting. They share
+    // an order key, but are not duplicates.
     return orderKey === null || isPartition(orderKey)
       ? []
       : [...order.lastFirst(orderKey)].filter((each) => !order.held.has(each));

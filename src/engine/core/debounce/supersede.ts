@@ -3,9 +3,9 @@ import type { LaneParts } from '../lane/lane-parts.js';
 
 /**
  * Ends a waiting delivery in favour of a later event of its key. The caller must give that event a
- * row in the same checkpoint, unless it has been sent already. Pure.
- * @param heir the successor, if it may take over the turn of a ready delivery. Otherwise a key that
- *   keeps changing would never be sent.
+ * pending record in the same checkpoint, unless it has been sent already. Pure.
+ * @param heir the successor, if it may take over a ready delivery's position in the ready list. If
+ *   it had to start at the back, a key that keeps changing would never be sent.
  */
 export function supersede(
   { order, outcomes, contents }: LaneParts,

@@ -7,19 +7,26 @@ import { formerKeyHashOf, keyHashOf, storedOrderKey } from '../order-key.js';
 import { HashCounts } from './hash-counts.js';
 
 /**
- * Keeps the order of keys whose later events are deferred, and so exist only as `delayed` rows.
- * The key's events in memory come first, and must all have rows. Otherwise the lane could drop
- * one, and a recalled event would overtake it. When an event ends, the checkpoint frees its key,
- * so that the key's next row can be recalled (docs/design/engine.md). Pure.
+ * Keeps the order of keys whose later events are deferred: evicted from memory, and stored only as
+ * `delayed` rows in `pending_records`. Loading such a row back is called recalling it.
+ *
+ * A key's events in memory come first, and must all have rows. Otherwise the lane could drop one to
+ * read it again later, and a recalled event would overtake it. When the last of them ends, the same
+ * checkpoint frees the key, which allows its next row to be recalled (docs/design/engine.md). Pure.
  */
 export class DeferredKeys {
-  /** The number of `delayed` rows by `slotOf`. Too high a count only defers events needlessly. */
+  /**
+   * The number of `delayed` rows by `keyHashOf`. A count that is too high is safe: it only defers
+   * events needlessly.
+   */
   private readonly hashes: HashCounts;
   private readonly deferring = new Set<Delivery>();
   private readonly recalling = new Map<string | null, Set<Delivery>>();
   /** The keys that the next checkpoint frees. See `FreedKey`. */
   private readonly freed: string[] = [];
-  /** For each key, the lowest deferred offset that the running search may have missed. */
+  /**
+   * For each key, the lowest deferred offset that the running search for due rows may have missed.
+   */
   private readonly unseenFrom = new Map<string | null, number>();
 
   constructor(
@@ -37,15 +44,16 @@ export class DeferredKeys {
     return this.recalling.size > 0;
   }
 
-  /** Whether the key, or another one of its slot, has deferred events. */
+  /** Whether the key, or another key with the same hash, has deferred events. */
   mayHave(key: string | null): boolean {
     if (this.isEmpty || key === null) return false;
     return this.hashes.get(keyHashOf(key)) > 0 || this.hashes.get(formerKeyHashOf(key)) > 0;
   }
 
   /**
-   * Takes a new delivery out of the lane's order if it may follow deferred events.
-   * @returns whether the caller must defer it
+   * Takes a new delivery out of the lane's order if its key may have deferred events that must go
+   * first.
+   * @returns whether the caller must defer the delivery
    */
   takeFollower(delivery: Delivery): boolean {
     const { order, rows } = this.parts;
@@ -55,7 +63,7 @@ export class DeferredKeys {
     let last = -1;
     for (const other of order.lastFirst(key)) {
       if (other === delivery || !other.keepsOrder || !other.isActive) continue;
-      // An event without a row proves that the slot's rows belong to other keys.
+      // An event without a row proves that the rows with this hash belong to other keys.
       if (last < 0 && !isHeld && !rows.has(other)) return false;
       last = Math.max(last, other.offset);
       if (other.rowState !== 'none' && !isHeld) break;
@@ -71,8 +79,9 @@ export class DeferredKeys {
   }
 
   /**
-   * Takes a waiting delivery and all later ones of its key out of the lane's order, if that is safe.
-   * @returns those that the caller must defer
+   * Takes a waiting delivery and all later ones of its key out of the lane's order, if that is
+   * safe.
+   * @returns the deliveries that the caller must defer
    */
   takeTail(first: Delivery): readonly Delivery[] {
     const { order, rows } = this.parts;
@@ -100,7 +109,8 @@ export class DeferredKeys {
   }
 
   recall(delivery: Delivery, storedHash: number): void {
-    // The row may have a former slot, and `returned` knows only the present one.
+    // The row may have a hash from `formerKeyHashOf`. Move its count to the current hash, which is
+    // the only one that `returned` uses.
     this.count(delivery, 1);
     this.hashes.add(storedHash, -1);
     const line = this.recalling.get(delivery.recordKey) ?? new Set();
@@ -139,7 +149,8 @@ export class DeferredKeys {
 
   private free({ recordKey, rowState }: Delivery): void {
     if (rowState === 'none' || !this.mayHave(recordKey)) return;
-    // The last one frees the key. Otherwise each end would bring a further stretch into memory.
+    // Only the key's last delivery in memory frees it. Otherwise each delivery that ends would
+    // bring another batch of the key's rows into memory.
     for (const other of this.parts.order.lastFirst(recordKey!))
       if (other.isActive && other.rowState !== 'none') return;
     this.freed.push(recordKey!);

@@ -1,10 +1,13 @@
 const BUCKET_BITS = 12;
-/** An entry is one number: the rest of its slot times this, plus its count. */
+/** An entry is a single number: the high bits of its hash times this constant, plus its count. */
 const COUNTS = 2 ** 32;
 
-/** Counts rows by key slot, in about 10 bytes for each slot. A Map takes four times as much. Pure. */
+/**
+ * Counts `delayed` rows by the hash of their key, in about 10 bytes for each hash. A Map would take
+ * four times as much. Pure.
+ */
 export class HashCounts {
-  /** By the low bits of their slots. Each is sorted. */
+  /** The entries, grouped by the low bits of their hashes. Each bucket is sorted. */
   private readonly buckets = new Map<number, number[]>();
 
   get isEmpty(): boolean {

@@ -8,25 +8,30 @@ import type { LaneRule } from '../lane/lane-rules.js';
 import { isUnique } from '../order-key.js';
 import { DeferredKeys } from './deferred-keys.js';
 
-/** A delivery that is due within this time is near. All others are distant. */
+/** A delivery that is due within this time is called near, and any other one distant. */
 export const NEAR_MS = 5_000;
 const READ_ON_MS = 60_000;
-/** With more retries in memory, most checkpoints look only at the new failures. */
+/** With more retries than this in memory, most checkpoints review only the new failures. */
 const MANY_RETRIES = 256;
 const REVIEW_MANY_EVERY_MS = 500;
 
-/** A subscription, as its lanes use it to defer deliveries. Times are Unix milliseconds. */
+/**
+ * What a lane needs from its subscription to move deliveries out of memory. Times are Unix
+ * milliseconds.
+ */
 export interface DelayKeeper {
   readonly now: number;
   /** Whether the subscription may have `delayed` rows. */
   readonly hasRows: boolean;
   /** Whether those rows are being read. */
   readonly isRecalling: boolean;
-  /** Whether the receiver takes no events at present. */
+  /** Whether the receiver is unavailable at present, for example because its breaker is open. */
   readonly isDown: boolean;
-  /** Whether a retry should stay in memory, because it may be needed before its time. */
+  /** Whether a retry should stay in memory, because it may be sent before it is due. */
   keeps(delivery: Delivery): boolean;
-  /** A row may be due at this time. -Infinity forces a search. */
+  /**
+   * Reports that a `delayed` row may be due at this time. -Infinity forces a search for due rows.
+   */
   deferred(due: number): void;
 }
 
@@ -39,30 +44,41 @@ export interface DelayOptions extends LaneOptions {
 /** Moves a delivery's burst from the lane's debouncing to its row, and back. */
 interface BurstStore {
   take(delivery: Delivery): Burst | undefined;
-  /** Whether the lane has no room for further debounced keys. */
+  /** Whether the lane has no capacity for further debounced keys. */
   isFull(): boolean;
   put(delivery: Delivery, burst: Burst): void;
 }
 
 /**
- * Keeps deliveries that wait for a time from filling a lane: delayed messages, retries, and the
- * events behind their keys. Such a delivery is deferred: it becomes a `delayed` row, leaves memory,
- * and counts against no limit of the lane. It is recalled when it is nearly due (ADR 269). Pure.
+ * Keeps deliveries with long waits from filling a lane: delayed jobs, retries, and the later events
+ * of their keys. If they stayed in memory, a batch of reminders for next week would use up the
+ * subscription's limits and stop it for a week. So such a delivery is deferred: it is stored as a
+ * `delayed` row in `pending_records`, leaves memory, and counts against no limit of the lane. When
+ * it is nearly due, it is recalled, which means loaded back into memory (ADR 269). Pure.
+ *
+ * Both moves wait for a checkpoint, so that a crash neither loses an event nor forgets an ack. A
+ * deferred delivery leaves memory only once its row is stored, and a recalled one starts only once
+ * its row is no longer `delayed`. `DeferredKeys` keeps each key in order across both moves.
+ * Deferring costs extra writes and searches, so near deliveries and a few distant retries stay in
+ * memory while there is capacity.
  */
 export class LaneDelays implements LaneRule {
   readonly keys: DeferredKeys;
   /** Recalled deliveries that wait for their attempt. They have a limit of their own. */
   readonly recalled = new Set<Delivery>();
-  /** The lane must learn its `delayed` rows from this offset on, before it reads there again. */
+  /**
+   * If set, the lane must load the offsets of its `delayed` rows from this offset on before it
+   * reads there again, so that it skips their events.
+   */
   unknownFrom: number | undefined;
-  /** False if the last review has skipped retries, so that the lane needs another one. */
+  /** False if the last `reviewRetries` skipped some retries, so that it must run again. */
   isReviewed = true;
   private reviewedAt = -Infinity;
   /** Deliveries in memory that keep a key's order, and whose first due time is distant. */
   private readonly distant = new Set<Delivery>();
   /** Deliveries in memory that have failed. */
   private readonly retries = new Set<Delivery>();
-  /** Those of them that have failed since the last review. */
+  /** The deliveries in `retries` that have failed since the last review. */
   private readonly newFailures = new Set<Delivery>();
   /** The deliveries that are `deferring` or `recalling`, and what they need on their return. */
   private readonly moving = new Map<Delivery, { burst?: Burst | undefined; isHeld?: true }>();
@@ -70,7 +86,10 @@ export class LaneDelays implements LaneRule {
   private overtaking = { from: 0, count: 0 };
   /** The new events that were deferred during an outage, and until when they count. */
   private whileDown = { count: 0, until: 0 };
-  /** Ends of pauses that the store does not have yet, and whether the last search missed one. */
+  /**
+   * How many ends of a pause of the subscription are not stored yet, and whether the last search
+   * missed one. Each of them postpones the stored retries.
+   */
   private unsavedShifts = 0;
   private missesShift = false;
 
@@ -84,8 +103,9 @@ export class LaneDelays implements LaneRule {
   }
 
   /**
-   * An outage must not turn the backlog behind deferred keys into rows. But the lane reads on once a
-   * minute, because it may have no event for a probe yet.
+   * Stops the lane from reading during an outage of the receiver, or the whole backlog behind
+   * deferred keys would become rows. The lane still reads on once a minute, because it may not yet
+   * have an event with which to probe the receiver.
    */
   get overflows(): boolean {
     const { count, until } = this.whileDown;
@@ -102,20 +122,27 @@ export class LaneDelays implements LaneRule {
     return first.isRetry || this.distant.has(delivery) || this.distant.has(first);
   }
 
-  /** Looks at a delivery that was read, restored or recalled. */
+  /**
+   * Tracks a delivery that was read, restored or recalled. An unordered job with a long delay is
+   * deferred at once.
+   */
   admit(delivery: Delivery): void {
     const { state, orderKey, isRetry, operationId, due } = delivery;
     if (isRetry) this.retries.add(delivery);
     if (isRetry || operationId !== null || !this.parts.kind.hasDelays) return;
     // Debounce needs its deliveries in memory, so that a newer event can supersede them.
     if (this.parts.rules.schedules(delivery) || (due ?? 0) <= this.keeper.now + NEAR_MS) return;
-    // One that was recalled early, to merge, must not take the room of those that are due.
+    // A unique job that was recalled early, only to be merged, must not use the capacity for
+    // recalled deliveries that are due.
     this.recalled.delete(delivery);
     if (orderKey !== null) this.distant.add(delivery);
     else if (state === 'retrying') this.deferLine(delivery);
   }
 
-  /** Defers a new delivery if it may follow deferred ones of its key. @returns whether it did */
+  /**
+   * Defers a new delivery if its key may have deferred deliveries that must go first.
+   * @returns whether the delivery was deferred
+   */
   follow(delivery: Delivery): boolean {
     if (!this.keys.takeFollower(delivery)) return false;
     const { now, isDown } = this.keeper;
@@ -126,9 +153,10 @@ export class LaneDelays implements LaneRule {
   }
 
   /**
-   * Prepares a checkpoint. A few distant retries stay in memory, which spares most subscriptions the
-   * searches. When rows get scarce, even near ones leave. New failures go first, because this
-   * checkpoint writes their rows anyway.
+   * Chooses the retries to defer with the next checkpoint. A few distant retries stay in memory,
+   * which spares most subscriptions the searches for due rows. As the subscription fills its
+   * `maxPending`, even near retries leave. New failures go first, because this checkpoint writes
+   * their rows anyway.
    */
   reviewRetries(): void {
     const { budget, limits, keeper } = this.options;
@@ -160,7 +188,7 @@ export class LaneDelays implements LaneRule {
       if (inMs > NEAR_MS) this.recalled.delete(delivery);
       if (!isCrowded && (inMs <= NEAR_MS || (capacity -= 1) >= 0)) continue;
       const followers = order.followers(delivery);
-      // One short pause must not turn the whole backlog of a busy key into rows.
+      // One short backoff must not turn the whole backlog of a busy key into rows.
       const isBrief = delivery.attempts <= 1 && inMs <= 2 * NEAR_MS;
       if (isBrief && followers.length > limits.maxWaiting) continue;
       const isNeeded = keeper.keeps(delivery) || (delivery.isEarly(now) && inMs <= NEAR_MS);
@@ -170,7 +198,7 @@ export class LaneDelays implements LaneRule {
   }
 
   /**
-   * Defers a queue's ordered messages that would fill the lane's memory or its rows.
+   * Defers a queue's ordered jobs that would fill the lane's memory or use up `maxPending`.
    * @param readBefore deliveries that were read earlier have waited long for their key
    */
   reviewKeys(readBefore: number): void {
@@ -191,15 +219,16 @@ export class LaneDelays implements LaneRule {
       this.deferLine(first!);
   }
 
-  /** The redriven and resent deliveries in memory, without the recalled ones. */
+  /** The manual retries and resends in memory, except the recalled ones. */
   get manualRetries(): readonly Delivery[] {
     const { rows } = this.options.budget;
     return [...rows].filter((each) => each.operationId !== null && !this.recalled.has(each));
   }
 
   /**
-   * Defers redriven deliveries that wait for their tenant or key, so that those of others can follow.
-   * @returns how many deliveries leave
+   * Defers the manual retries that wait for their tenant or key, so that those of other tenants and
+   * keys can be loaded.
+   * @returns how many deliveries were deferred
    */
   deferLimitedManualRetries(): number {
     const { size } = this.moving;
@@ -219,8 +248,10 @@ export class LaneDelays implements LaneRule {
   }
 
   /**
-   * Call it before `heir` supersedes a delivery whose time it has taken. The room of a recalled one
-   * stays in use, or a queue without workers would recall all its rows.
+   * Call this before `heir` supersedes a delivery whose due time it has taken over. If that
+   * delivery was recalled, `heir` counts against the limit for recalled deliveries instead.
+   * Otherwise each merge would free capacity, and a queue without workers would recall all its
+   * rows.
    * @returns whether the heir's row now counts as recalled
    */
   passOn(delivery: Delivery, heir: Delivery): boolean {
@@ -231,7 +262,7 @@ export class LaneDelays implements LaneRule {
     return true;
   }
 
-  /** Call it before each read of the lane's `delayed` rows. */
+  /** Call this before each read of the lane's `delayed` rows. */
   beginSearch(): void {
     this.keys.beginSearch();
     this.missesShift = this.unsavedShifts > 0;
@@ -250,8 +281,9 @@ export class LaneDelays implements LaneRule {
   }
 
   /**
-   * Takes a `delayed` row. Its delivery waits until a checkpoint has changed the row: a new owner
-   * does not load `delayed` rows, so it would accept an ack and deliver the event again.
+   * Loads a `delayed` row back into memory. Its delivery waits until a checkpoint has changed the
+   * row to `retry`. If it ran earlier and the owner changed, the new owner, which does not load
+   * `delayed` rows, would accept an ack and still deliver the event again.
    * @returns undefined if the event is still in memory
    */
   recall(stored: PendingRecord, readAt: number): Delivery | undefined {
@@ -275,8 +307,9 @@ export class LaneDelays implements LaneRule {
     this.moving.delete(delivery);
     this.keys.returned(delivery);
     rows.count(delivery);
-    // It has waited only for its key. As a new event, it need not wait for all older retries.
-    // A unique job keeps its time, and with that its place if it is deferred again.
+    // An ordered delivery that has waited only for its key loses its due time. It then counts as a
+    // new event, and need not wait for all older retries. A unique job keeps its due time, and so
+    // its position in the order if it is deferred again.
     const isNew = !isRetry && orderKey !== null && !isUnique(orderKey);
     if (isNew && due! <= this.keeper.now) delivery.clearDue();
     if (burst) this.bursts.put(delivery, burst);
@@ -298,19 +331,26 @@ export class LaneDelays implements LaneRule {
     this.keeper.deferred(-Infinity);
   }
 
-  /** Takes the offsets of all `delayed` rows from `from` on. See `unknownFrom`. */
+  /**
+   * Makes the lane skip these offsets, which are those of all `delayed` rows from `from` on. See
+   * `unknownFrom`.
+   */
   learn(from: number, offsets: readonly number[]): void {
     for (const offset of offsets) this.parts.contents.skipAt(offset);
     if (from === this.unknownFrom) this.unknownFrom = undefined;
   }
 
-  /** A pause has ended, which postpones the rows of retries with the next checkpoint. */
+  /**
+   * Notes that the subscription has resumed, so the next checkpoint postpones its stored retries.
+   */
   shifted(): void {
     this.unsavedShifts += 1;
     this.missesShift = true;
   }
 
-  /** A delivery no longer waits for its time. */
+  /**
+   * Stops counting a delivery as recalled or distant, because it no longer waits for its due time.
+   */
   dismiss(delivery: Delivery): void {
     if (this.recalled.size > 0) this.recalled.delete(delivery);
     if (this.distant.size > 0) this.distant.delete(delivery);
@@ -330,7 +370,10 @@ export class LaneDelays implements LaneRule {
     this.keys.forget(delivery);
   }
 
-  /** It also stops counting recalled deliveries that are now held for a changed filter. */
+  /**
+   * Forgets the deliveries that the lane has dropped. Also stops counting recalled deliveries that
+   * are now blocked because the filter has changed.
+   */
   dropped(): void {
     for (const each of this.distant) if (each.state === 'finished') this.distant.delete(each);
     for (const each of this.recalled) if (each.state === 'blocked') this.recalled.delete(each);

@@ -4,14 +4,15 @@ import type { Delivery } from '../delivery.js';
 /** How many recalled events of one tenant, and of one key, may wait in memory. */
 const OF_TENANT = 100;
 const OF_KEY = 20;
-/** The share of a tenant or key once half of the room is taken, so that hundreds of them fit. */
+/** The share of a tenant or key once half of the capacity is used, so that hundreds of them fit. */
 const SMALL_SHARE = 4;
 
 type Member = Pick<Delivery, 'tenant' | 'recordKey'>;
 
 /**
- * Counts a subscription's recalled events by tenant and key. Without a share for each, a tenant or key
- * at its limit would fill the room, and no other's events could be recalled. Pure.
+ * Counts a subscription's recalled events (those loaded back into memory from `delayed` rows) by
+ * tenant and key. Without a share for each, a tenant or key that waits for its limit would use up
+ * the capacity, and nobody else's events could be recalled. Pure.
  */
 export class RecallShares {
   private readonly tenants = new Map<string, number>();
@@ -31,7 +32,7 @@ export class RecallShares {
     return { tenants: above(this.tenants, OF_TENANT), keys: above(this.keys, OF_KEY) };
   }
 
-  /** Whether the shares of an event's tenant and key have room for it. */
+  /** Whether an event's tenant and key are both still below their shares. */
   hasRoomFor({ tenant, recordKey }: Member): boolean {
     const ofTenant = tenant ? (this.tenants.get(tenant) ?? 0) : 0;
     const ofKey = recordKey === null ? 0 : (this.keys.get(recordKey) ?? 0);

@@ -4,20 +4,24 @@ import { DueHeap } from '../due-heap.js';
 /** One tenant's deliveries. */
 type Line = DueHeap<Delivery>;
 
-/** The tenant whose turn a delivery takes; undefined: the shared turn. */
+/**
+ * The tenant that a delivery belongs to in the round robin. Returns undefined for the turn that is
+ * shared by deliveries without a tenant and those with `sharesTurn`.
+ */
 export const turnOf = ({ tenant, sharesTurn }: Delivery): string | undefined =>
   sharesTurn ? undefined : tenant;
 
 /**
- * Deliveries that wait for a time. The tenants that have due ones take turns, and a tenant's own go
- * by their times. Times are Unix milliseconds. Pure.
+ * Deliveries that wait for a due time. The tenants that have due deliveries take turns (round
+ * robin), and each tenant's deliveries go in the order of their due times. Times are Unix
+ * milliseconds. Pure.
  */
 export class DueTurns {
   private readonly lines = new Map<string | undefined, Line>();
-  /** All lines, by their earliest times. Each is also in one of the next two heaps. */
+  /** All tenants' lines, by their earliest due time. Each is also in one of the next two heaps. */
   private readonly byTime = new DueHeap<Line>();
   private readonly withoutTurn = new DueHeap<Line>();
-  /** Ordered by the numbers of their turns. */
+  /** The lines that were found due, in round-robin order. Each draws a number from `lastTurn`. */
   private readonly turns = new DueHeap<Line>();
   private lastTurn = 0;
 

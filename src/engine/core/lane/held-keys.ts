@@ -1,11 +1,15 @@
 import type { Delivery } from '../delivery.js';
 
 /**
- * Deliveries that stay out of the key table, because the lane may yet read an earlier event of
- * their key. That happens after a late change of the filter (docs/design/engine.md). Pure.
+ * Deliveries that are "held": they wait outside the `KeyTable`, because the lane may yet read an
+ * earlier event of their key, which must go first. That happens when a new filter applies to
+ * offsets that the lane has already read (docs/design/engine.md). Pure.
  */
 export class HeldKeys {
-  /** The held deliveries that have rows. The others only wait behind these in their keys. */
+  /**
+   * The held deliveries that have a pending record. The others are held only because they come
+   * after one of these in the same key.
+   */
   readonly withRow = new Set<Delivery>();
   /** Each list is ordered by offset. */
   private readonly byKey = new Map<string | null, Delivery[]>();
@@ -29,7 +33,10 @@ export class HeldKeys {
     return this.byKey.get(orderKey) ?? [];
   }
 
-  /** Whether a new delivery must wait for a held one. Redriven ones have no order. */
+  /**
+   * Whether a new delivery must wait for a held one of its key. Manual retries, resends and events
+   * of a former topic id never do, because they are outside the order of the log.
+   */
   precedes({ orderKey, offset, operationId, ofFormerTopic }: Delivery): boolean {
     if (this.isEmpty || operationId !== null || ofFormerTopic) return false;
     return (this.byKey.get(orderKey)?.[0]?.offset ?? Infinity) < offset;

@@ -3,11 +3,14 @@ import { withoutSeek } from '../stored-states.js';
 /** The properties of a delivery that the key table uses. */
 export interface Keyed {
   readonly offset: number;
-  /** Null: the item waits for no other. */
+  /** Null if the item is unordered, and so waits for no other. */
   readonly orderKey: string | null;
   /** Items of a former topic id go before those of the present one, whatever their offsets. */
   readonly ofFormerTopic: boolean;
-  /** The items of one redrive go by offset, also if a seek has set some of them aside. */
+  /**
+   * The items of one manual retry go in the order of their offsets, even if a seek has added a
+   * suffix to the topic id of some of them (see `withoutSeek`).
+   */
   readonly operationId?: string | null;
   readonly topicId?: string;
 }
@@ -23,19 +26,23 @@ const isLater = (one: Keyed, other: Keyed): boolean =>
     : other.ofFormerTopic;
 
 interface KeyState<Item> {
-  /** The item whose turn it is. Cleared with the key, or V8's old Map tables could retain it. */
+  /**
+   * The item whose turn it is. It is cleared when the key is deleted, because V8's old Map tables
+   * could otherwise keep the item alive.
+   */
   current: Item | undefined;
   readonly waiting: Item[];
 }
 
 /**
- * Decides which item of each key may proceed: one at a time, in the order of offsets, whatever its
- * source. A lower offset that arrives late (a redrive) comes next, after the active item. Pure.
+ * Decides which item of each key may proceed: one at a time, in the order of offsets, wherever the
+ * item came from. A lower offset that arrives late, such as a manual retry, does not displace the
+ * current item, but goes before the waiting ones with higher offsets. Pure.
  */
 export class KeyTable<Item extends Keyed> {
   private readonly keys = new Map<string, KeyState<Item>>();
 
-  /** Adds an item. @returns whether it may proceed now; false: it waits for its key */
+  /** Adds an item. @returns true if it may proceed now, false if it must wait for its key */
   enter(item: Item): boolean {
     if (item.orderKey === null) return true;
     const state = this.keys.get(item.orderKey);
@@ -48,7 +55,7 @@ export class KeyTable<Item extends Keyed> {
     return false;
   }
 
-  /** The item directly before this one in its key; undefined: it is the item's turn. */
+  /** The item directly before this one in its key. Returns undefined if the item does not wait. */
   before(item: Item): Item | undefined {
     const state = item.orderKey === null ? undefined : this.keys.get(item.orderKey);
     const at = state?.waiting.lastIndexOf(item) ?? -1;

@@ -11,9 +11,16 @@ import type { LaneRules } from './lane-rules.js';
 
 const DETACH_EVERY_MS = 500;
 
-/** Collects a lane's part of each checkpoint, and goes on once that part is stored. Pure. */
+/**
+ * Collects a lane's part of each checkpoint, the periodic write of all progress to Postgres, and
+ * releases whatever waited for that write once it is confirmed. A delivery's "row" is its pending
+ * record. The lane has a row too, which stores its position. Pure.
+ */
 export class LaneCheckpoints {
-  /** Whether the store may have a row of the lane. A covered lane gets one with its first change. */
+  /**
+   * Whether the store may have a row for the lane. A lane that is stored only as a `CoveredLane`
+   * (its position is the partition's floor) gets a row with its first change.
+   */
   hasRow: boolean;
   private detachedBefore = -Infinity;
   private storedFrom: number | null | undefined;
@@ -43,7 +50,10 @@ export class LaneCheckpoints {
     return this.contents.deliveries.size === 0 && !this.hasChanges && !this.journal.hasDone;
   }
 
-  /** Whether the lane has nothing to store, and each delivery has a row or was reviewed as late. */
+  /**
+   * Whether the lane has nothing to store, and each delivery either has a row or is old enough that
+   * `detachOld` has already handled it.
+   */
   get isReviewed(): boolean {
     if (this.hasChanges || this.journal.hasDone || !this.order.held.isEmpty) return false;
     for (const { readAt } of this.contents.withoutRow)
@@ -51,7 +61,10 @@ export class LaneCheckpoints {
     return true;
   }
 
-  /** Whether the lane has a part in the next checkpoint. A new floor may delete its `done` rows. */
+  /**
+   * Whether the lane has anything for the next checkpoint. If the floor has moved, that may be the
+   * deletion of `done` rows that are now below it.
+   */
   hasPart(hasFloorMoved: boolean): boolean {
     return this.hasChanges || (hasFloorMoved && this.journal.hasDone);
   }
@@ -76,7 +89,8 @@ export class LaneCheckpoints {
   reviewSettled(floor: number): void {
     const from = this.position.fromOffset ?? floor;
     this.journal.unsaved = this.journal.unsaved.filter((offset) => offset >= from);
-    // A lane that is behind may not move for hours. Until then, fates would miss unsaved successes.
+    // During catch-up reading, the position may not move for hours. The delivery status of an event
+    // would not show an unsaved success for that long, so every success is saved.
     const allowed = this.position.followsLive ? this.options.limits.maxRepeated : 0;
     if (this.journal.unsaved.length > allowed) this.journal.rowMoved();
   }
@@ -105,7 +119,8 @@ export class LaneCheckpoints {
   row(coveredBelow: number): LaneRow {
     const { fromOffset } = this.position;
     const settled = this.position.settledOffsets();
-    // The reason `filter` makes the next owner hold the same deliveries. See `Lane.restored`.
+    // The reason `filter` makes the next owner block the same deliveries again until it has read
+    // the earlier events of their keys. See `Lane.restored`.
     const reason = this.order.held.isEmpty ? this.position.reason : 'filter';
     return {
       subscriptionUid: this.options.subscriptionUid,
@@ -120,7 +135,10 @@ export class LaneCheckpoints {
     };
   }
 
-  /** The checkpoint is stored, so its rows no longer hold the floor, and waiting keys go on. */
+  /**
+   * Call it when the checkpoint is confirmed. Deliveries whose rows it wrote stop holding back the
+   * floor, and keys that waited for a delivery's end to be stored move on to their next delivery.
+   */
   stored(changes: LaneChanges): void {
     const { written, writes, ended, coveredBelow } = changes;
     written.forEach((delivery, index) => {
@@ -148,7 +166,10 @@ export class LaneCheckpoints {
     this.journal.rowMoved();
   }
 
-  /** The offsets of deliveries that have ended without a row, and that no checkpoint has yet. */
+  /**
+   * The offsets of deliveries that have ended without a stored row, and whose end no checkpoint has
+   * collected yet.
+   */
   get unsavedEnds(): readonly number[] {
     return this.journal.unsaved;
   }
@@ -160,7 +181,10 @@ export class LaneCheckpoints {
     return isUnsaved;
   }
 
-  /** Whether a record may leave memory, to be loaded from its row or the log at its turn. */
+  /**
+   * Whether a delivery's Kafka record may be evicted from memory. It is then loaded from the row or
+   * the log when the delivery starts.
+   */
   private mayUnload(delivery: Delivery): boolean {
     return delivery.isWaiting && this.rules.schedules(delivery)
       ? delivery.rowHasRecord || this.kind.reliesOnLog

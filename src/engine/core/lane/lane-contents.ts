@@ -10,7 +10,12 @@ import type { LanePosition } from './lane-position.js';
 import type { LaneRows } from './lane-rows.js';
 import type { LaneRules } from './lane-rules.js';
 
-/** The unfinished deliveries of a lane: how each enters it, holds the floor, and leaves. Pure. */
+/**
+ * The unfinished deliveries of a lane (one subscription in one partition): how they enter the lane
+ * and how they leave it. A delivery's "row" is its pending record in Postgres. A delivery read from
+ * the log holds back the floor, the lowest unsettled offset, until it ends or its row is stored.
+ * Pure.
+ */
 export class LaneContents {
   readonly deliveries: LaneDeliveries;
   /** Deliveries without a stored row, oldest first. */
@@ -31,24 +36,30 @@ export class LaneContents {
     this.deliveries = new LaneDeliveries(options.topicId);
   }
 
-  /** Whether the lane reads far ahead: to find other tenants' events, or because a rule asks. */
+  /**
+   * Whether catch-up reading goes far ahead of the deliveries, either to find other tenants' events
+   * or because a `LaneRule` asks for it.
+   */
   get looksAhead(): boolean {
     const takesTurns = this.hasTenants && this.options.takesTurns?.() === true;
     return takesTurns || this.rules.readsAhead === 'offsets';
   }
 
-  /** Whether more deliveries wait in memory than a lane that follows the live reader may have. */
+  /**
+   * Whether too many deliveries or bytes wait in memory for the lane to keep getting events from
+   * the partition's shared reader.
+   */
   get isCrowded(): boolean {
     const { maxWaiting, maxWaitingBytes } = this.options.limits;
     return this.withoutRow.size > maxWaiting || this.order.bytes > maxWaitingBytes;
   }
 
-  /** Whether the events of this key go one after the other. */
+  /** Whether the events of this key are delivered one after the other. */
   isOrdered(recordKey: string | null): boolean {
     return this.options.ordered() || this.kind.isAlwaysOrdered(recordKey);
   }
 
-  /** Takes an event from a reader, unless the lane already knows it. */
+  /** Creates the delivery for an event from a reader, unless the lane already knows the event. */
   offer(offer: Offer, readAt: number): void {
     const { offset, recordKey, tenant, record, due = null, isFed = false } = offer;
     const present = this.deliveries.at(offset);
@@ -69,18 +80,23 @@ export class LaneContents {
     this.deliveries.add(delivery);
     if (!isFed) this.withoutRow.add(delivery);
     this.enter(delivery, offer);
-    // The lane may have delivered this event before it jumped back. If the end of its old row is
-    // not stored yet, that end would remove a new row too. So the row is written again instead.
+    // The lane may have delivered this event before it jumped back in the log. If the removal of
+    // the old row is still to be stored, it would also remove a new row for the same offset. So the
+    // removal is cancelled, and the row is written again for this delivery.
     if (!this.journal.revived(delivery)) return;
     this.rows.renew(delivery);
-    // The lane may yet read an earlier event of the key again, which this row must not overtake.
+    // Catch-up reading may still bring an earlier event of the same key. This delivery now has a
+    // row, so it must be blocked explicitly, or it could overtake that event.
     if (!isFed && !this.position.followsLive && delivery.keepsOrder) {
       this.order.hold([delivery]);
       this.journal.rowMoved();
     }
   }
 
-  /** Restores a row, in offset order. `done`, `dead` and `delayed` only mark offsets to skip. */
+  /**
+   * Takes a stored row into the lane. Call it in the order of offsets. A `done`, `dead` or
+   * `delayed` row gets no delivery, and only marks its offset as one to skip.
+   */
   restore(stored: PendingRecord, readAt: number): void {
     const { offset, topicId, state } = stored;
     const current = topicId === this.options.topicId;
@@ -91,12 +107,12 @@ export class LaneContents {
     }
     const present = this.deliveries.find(stored);
     if (present !== undefined) return this.joinRow(present, stored);
-    // Cancel any planned end of this row, or a checkpoint would delete it although it is needed.
+    // Cancel any planned removal of this row, or a checkpoint would delete a row that is needed.
     this.journal.revived(stored);
     this.enter(this.addStored(stored, readAt), stored);
   }
 
-  /** Creates and adds the delivery of a row. It is not in the lane's order yet. */
+  /** Creates and adds the delivery of a row. The caller must still enter it into `LaneOrder`. */
   addStored(stored: PendingRecord, readAt: number): Delivery {
     const { topicId, offset, operationId, orderKey } = stored;
     const isManualRetry = stored.state === 'redrive' || operationId !== null;
@@ -107,7 +123,8 @@ export class LaneContents {
     const ofFormerTopic = topicId !== this.options.topicId;
     const tenant = this.options.takesTurns?.() ? (stored.tenant ?? tenantOf(recordKey)) : undefined;
     const origin = { topicId, offset, recordKey, tenant, ordered, readAt, ofFormerTopic };
-    // Redriven events keep the order of their offsets, whatever their tenants.
+    // Manual retries all share one round-robin turn, so they go in the order of their offsets,
+    // whatever their tenants.
     const delivery = this.kind.createDelivery({ ...origin, sharesTurn: isManualRetry });
     const hasRecord = stored.hasRecord ?? stored.state !== 'parked';
     delivery.restore(stored, this.kind.reliesOnLog ? isManualRetry : hasRecord);
@@ -123,7 +140,9 @@ export class LaneContents {
     return this.deliveries.at(offset) !== undefined || this.isSettled(offset, offset);
   }
 
-  /** Whether the lane ignores this offset, because the event has ended or only its row remains. */
+  /**
+   * Whether the lane ignores this offset, because the event has ended or now exists only as a row.
+   */
   skips(offset: number): boolean {
     return this.skip.has(offset);
   }
@@ -132,25 +151,31 @@ export class LaneContents {
     this.skip.add(offset);
   }
 
-  /** Whether `skips` holds for this offset or a later one. */
+  /** Whether `skips` is true for this offset or any later one. */
   skipsFrom(offset: number): boolean {
     return [...this.skip].some((each) => each >= offset);
   }
 
-  /** Whether an event without a delivery is settled or in a flood. If not, it is still unread. */
+  /**
+   * For an event that has no delivery in memory: whether it is settled or waits in an overflow
+   * range. If not, the lane has yet to read it.
+   */
   isSettled(offset: number, liveOffset: number): boolean {
     const { position } = this;
     if ((position.followsLive && offset < liveOffset) || this.skip.has(offset)) return true;
     return position.isSettled(offset) || position.formerlySettled?.has(offset) === true;
   }
 
-  /** A delivery's due time under the present schedule. */
+  /** A delivery's due time under the current retry schedule, which may have changed. */
   dueOf({ due, backoff, attempts }: Delivery): number | null {
     if (due === null || backoff === null || attempts === 0 || this.kind.keepsDueTimes) return due;
     return dueUnder(this.options.schedule(), attempts, { ...backoff, due });
   }
 
-  /** Ends a delivery and its row. The key goes on at once, or in a queue after the checkpoint. */
+  /**
+   * Ends a delivery and its row. The next delivery of its key may start at once, or in a queue once
+   * a checkpoint has stored the end.
+   */
   close(delivery: Delivery): void {
     // Without a confirmed row, only the lane's settled offsets can record that the event has ended.
     if (delivery.rowState !== 'stored') this.journal.unsaved.push(delivery.offset);
@@ -165,34 +190,40 @@ export class LaneContents {
     else if (delivery.orderKey !== null) this.journal.keyWaits(delivery);
   }
 
-  /** Ends a delivery whose stored row stands for it: a dead letter, or a `delayed` row. */
+  /**
+   * Removes a delivery from memory once its `dead` or `delayed` row is stored. From now on only
+   * that row represents the event.
+   */
   leaveToRow(delivery: Delivery): void {
     if (delivery.topicId === this.options.topicId) this.skip.add(delivery.offset);
     this.forget(delivery);
     this.leave(delivery);
   }
 
-  /** Finishes a delivery and removes it from memory. The next one of its key still waits. */
+  /** Finishes a delivery and removes it from memory. Its key stays blocked until `leave`. */
   forget(delivery: Delivery): void {
     if (delivery.state === 'finished') return;
     this.remove(delivery);
     for (const rule of this.rules.all) rule.left?.(delivery);
   }
 
-  /** Takes a delivery out of its key's line, so that the next delivery of the key may go. */
+  /** Frees the delivery's key, so that the next delivery of that key may start. */
   leave(delivery: Delivery): void {
     const next = this.order.leave(delivery);
     if (next !== undefined) this.rows.unpark(next);
   }
 
-  /** Lets the floor pass a delivery that has ended or has a stored row. */
+  /** Lets the floor move past a delivery that has ended or has a stored row. */
   release(delivery: Delivery): void {
     if (!delivery.holdsFloor) return;
     delivery.holdsFloor = false;
     this.position.settle(delivery.offset);
   }
 
-  /** A jump forgets unsettled offsets. Running attempts get rows, or a crash could lose them. */
+  /**
+   * Prepares a jump to another offset, which forgets all unsettled offsets. Deliveries with a
+   * running attempt get rows, because a crash could otherwise lose them.
+   */
   beforeJump(): void {
     for (const delivery of this.withoutRow) {
       if (delivery.state === 'in-flight') this.rows.keep(delivery);
@@ -212,7 +243,10 @@ export class LaneContents {
     for (const rule of this.rules.all) rule.dropped?.(dropped);
   }
 
-  /** Forgets skipped offsets that no reader will reach. The lane may have jumped back meanwhile. */
+  /**
+   * Forgets the offsets to skip that no reader will reach any more. The lane may have jumped back
+   * since the checkpoint computed `coveredBelow`, so its current position counts too.
+   */
   stopSkipping(coveredBelow: number): void {
     const readBelow = Math.min(coveredBelow, this.position.fromOffset ?? coveredBelow);
     for (const offset of this.skip) if (offset < readBelow) this.skip.delete(offset);
@@ -231,21 +265,30 @@ export class LaneContents {
     if (delivery.state === 'blocked' && !this.rules.schedules(delivery)) this.rows.park(delivery);
   }
 
-  /** Unloads a new delivery's record if the lane reads far ahead or has pinned rows. */
+  /**
+   * Called when the lane's records use too much memory. Evicts a new delivery's Kafka record if the
+   * lane reads far ahead or has pinned rows (see `LaneRows.pin`).
+   */
   private limitBytes(delivery: Delivery): void {
     const readsFar = !this.position.followsLive && this.looksAhead;
     if (readsFar || this.options.budget.pinned.size > 0)
       delivery.unload(this.options.summarise(delivery));
   }
 
-  /** A delivery without a row was read again after a jump, so it holds the floor again. */
+  /**
+   * The event of a delivery without a row was read again after a jump, so the delivery must hold
+   * back the floor again.
+   */
   private holdAgain(delivery: Delivery): void {
     if (delivery.holdsFloor || !this.withoutRow.has(delivery)) return;
     this.position.read(delivery.offset);
     delivery.holdsFloor = true;
   }
 
-  /** A redrive or resend made a row for a delivery that is still active. Both end together. */
+  /**
+   * A manual retry or a resend has created a row for an event that still has a delivery in memory.
+   * The delivery adopts the row, so that both end together.
+   */
   private joinRow(delivery: Delivery, { operationId }: PendingRecord): void {
     if (delivery.state === 'dead-lettering') this.revive(delivery);
     delivery.operationId ??= operationId;
@@ -257,7 +300,10 @@ export class LaneContents {
     delivery.record?.detach?.();
   }
 
-  /** Restarts a delivery whose dead letter a user redrove before its checkpoint was confirmed. */
+  /**
+   * Restarts a delivery whose dead letter a user has retried before the lane learned that the dead
+   * letter was stored.
+   */
   private revive(delivery: Delivery): void {
     delivery.resetAttempts();
     this.order.putFirst(delivery);

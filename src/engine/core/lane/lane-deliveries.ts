@@ -76,7 +76,10 @@ export class OffsetTable {
 /** The unfinished deliveries of a lane, by topic id and offset. */
 export class LaneDeliveries {
   private readonly present = new OffsetTable();
-  /** Deliveries of former incarnations of the topic. Their offsets are not read again. */
+  /**
+   * Deliveries from another topic id, such as that of a topic that was deleted and created again.
+   * Their offsets are not read again.
+   */
   private readonly former = new Set<Delivery>();
 
   /** @param topicId Kafka's present id of the topic */
@@ -130,7 +133,10 @@ export class DeliveryList {
   private first: Delivery | undefined;
   private last: Delivery | undefined;
   private count = 0;
-  /** The `textBytesOf` of all deliveries added without a record. Such texts can have any length. */
+  /**
+   * The sum of `textBytesOf` over the deliveries that were added without their Kafka record. These
+   * texts can have any length, so their memory must be counted.
+   */
   summaryBytes = 0;
 
   get size(): number {

@@ -35,7 +35,10 @@ export interface LaneChanges {
   readonly failedRetries: readonly FailedRetry[];
   /** The deliveries of `writes`, in the same order. */
   readonly written: readonly Delivery[];
-  /** Deliveries that have ended. Their keys go on once the checkpoint is stored. */
+  /**
+   * Deliveries that have ended. The next delivery of each key may start once the checkpoint is
+   * stored.
+   */
   readonly ended: readonly Delivery[];
   /** Once the checkpoint is stored, no new owner reads an offset below this one. */
   readonly coveredBelow: number;
@@ -61,7 +64,10 @@ type Position = Pick<Delivery, 'offset' | 'topicId'>;
 /** Creates the summary of a delivery's event for lists. The delivery's record is in memory. */
 export type Summarise = (delivery: Delivery) => EventSummary;
 
-/** Describes the end of a delivery; undefined: its subscription publishes no outcome for it. */
+/**
+ * Describes the end of a delivery as an event for the queue's `outcomeTopic`. Returns undefined if
+ * the subscription publishes no such event for it.
+ */
 export type OutcomeOf = (
   delivery: Delivery,
   end: MessageEnd,
@@ -73,11 +79,14 @@ export interface JournalOptions {
   readonly subscriptionUid: string;
   readonly summarise: Summarise;
   readonly outcomeOf?: OutcomeOf | undefined;
-  /** Whether rows of waiting events contain their records. Otherwise only dead letters do. */
+  /**
+   * Whether the pending records of waiting events contain their Kafka records. If not, only dead
+   * letters do.
+   */
   readonly keepsRecords: boolean;
   /** See `LaneRows.pin`. */
   readonly pinned: ReadonlySet<Delivery>;
-  /** Unix milliseconds; null: the lane has no clock. */
+  /** The time in Unix milliseconds, or null if the lane has no clock. */
   readonly now?: () => number | null;
 }
 
@@ -88,7 +97,8 @@ const stateOf = (
   if (delivery.state === 'dead-lettering') return 'dead';
   if (delivery.state === 'acknowledged') return 'done';
   if (delivery.state === 'deferring') return 'delayed';
-  // The record is only in the log. For a `retry`, a new owner would look in the row and miss it.
+  // The Kafka record is only in the log. If the state were `retry`, a new owner would look for the
+  // record in the row and not find it.
   if (keepsRecords && !delivery.rowHasRecord && delivery.record === undefined) return 'parked';
   const waits =
     delivery.state === 'blocked' || (delivery.state === 'ready' && pinned.has(delivery));
@@ -98,14 +108,20 @@ const stateOf = (
   return 'retry';
 };
 
-/** Collects a lane's changes and keeps them until they are stored. Pure. */
+/**
+ * Collects a lane's changes and keeps them until a checkpoint has stored them in Postgres. A
+ * delivery's "row" is its pending record, and the lane's own row stores its position. Pure.
+ */
 export class LaneJournal {
   /** Offsets that were settled since the lane's row was stored. */
   unsaved: number[] = [];
   private readonly dirty = new Set<Delivery>();
   private ended: Position[] = [];
   private earlyEnds: EarlyEnd[] = [];
-  /** Rows in the state `done`, kept until the stored floor has passed them. */
+  /**
+   * Rows in the state `done`, which make a new owner skip an event that has ended. They are kept
+   * until the stored floor has passed them.
+   */
   private readonly done = new Map<string, Position>();
   private results: ResultWrite[] = [];
   private outcomes: OutcomeWrite[] = [];
@@ -139,7 +155,7 @@ export class LaneJournal {
     return this.done.size > 0;
   }
 
-  /** The rows that the next checkpoint ends. */
+  /** The rows that the next checkpoint deletes or marks as `done`. */
   get endingRows(): readonly Position[] {
     return this.ended;
   }
@@ -170,7 +186,10 @@ export class LaneJournal {
     if (delivery.rowState !== 'none') this.ended.push(delivery);
   }
 
-  /** Records why an event was not delivered. The lane's row stores that it is settled. */
+  /**
+   * Records that an event was cancelled or superseded. The lane's row is written too, because it
+   * stores that the event is settled.
+   */
   endedEarly({ topicId, offset }: Position, cause: EarlyCause): void {
     this.earlyEnds.push({ subscriptionUid: this.options.subscriptionUid, topicId, offset, cause });
     this.rowMoved();
@@ -186,7 +205,10 @@ export class LaneJournal {
     this.done.set(`${topicId}/${offset}`, { offset, topicId });
   }
 
-  /** Cancels the end of a row that is needed again. @returns whether it was ending or `done` */
+  /**
+   * Cancels the removal of a row that is needed again.
+   * @returns whether the row was about to end, or was already `done`
+   */
   revived({ offset, topicId }: Position): boolean {
     if (this.done.size === 0 && this.ended.length === 0) return false;
     const wasDone = this.done.delete(`${topicId}/${offset}`);
@@ -200,7 +222,10 @@ export class LaneJournal {
     this.results.push(write);
   }
 
-  /** Call it in the same turn of the event loop as the end, so that one checkpoint stores both. */
+  /**
+   * Records the event for the queue's `outcomeTopic`, if there is one. Call it in the same turn of
+   * the event loop as the delivery's end, so that one checkpoint stores both.
+   */
   outcome(delivery: Delivery, end: MessageEnd, result?: AckResult | null): void {
     const write = this.options.outcomeOf?.(delivery, end, result);
     if (write !== undefined) this.outcomes.push(write);
@@ -210,7 +235,7 @@ export class LaneJournal {
     this.shifts.push({ byMs });
   }
 
-  /** Records events that were gone before they were delivered. */
+  /** Records events that were gone from the log before they could be delivered. */
   gap(gap: Gap): void {
     this.gaps.push(gap);
   }
@@ -254,7 +279,7 @@ export class LaneJournal {
     return changes;
   }
 
-  /** Takes back the changes of a checkpoint that was not confirmed. */
+  /** Puts the changes of an unconfirmed checkpoint back, so that the next one includes them. */
   restore(changes: LaneChanges): void {
     if (changes.row !== undefined) this.rowChanged = true;
     for (const delivery of changes.written) if (delivery.state !== 'finished') this.write(delivery);

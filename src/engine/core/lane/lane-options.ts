@@ -7,25 +7,39 @@ import type { RetrySchedule } from '../retry-schedule.js';
 import type { OutcomeOf, Summarise } from './lane-journal.js';
 import type { PendingShare } from './pending-budget.js';
 
-/** Limits of one lane. */
+/** Limits of one lane, which is one subscription in one partition. */
 export interface LaneLimits {
-  /** Deliveries, and their bytes, that may wait in memory while the lane is not behind. */
+  /**
+   * How many deliveries, and bytes, may wait in memory while the lane gets its events from the
+   * partition's shared reader. Beyond that, it switches to catch-up reading.
+   */
   readonly maxWaiting: number;
   readonly maxWaitingBytes: number;
-  /** Deliveries, and their bytes, that may wait in memory while the lane catches up. */
+  /** How many deliveries, and bytes, may wait in memory during catch-up reading. */
   readonly catchUpWaiting: number;
   readonly catchUpBytes: number;
   /** The bytes that a lane may hold while it reads ahead for the duplicates of unique jobs. */
   readonly searchBytes: number;
-  /** Queues only: with this many ready deliveries, catching up waits unless workers want more. */
+  /**
+   * Queues only: catch-up reading stops at this many ready deliveries, unless workers want more.
+   */
   readonly catchUpReady: number;
-  /** How many deliveries a lane may read ahead. Beyond `catchUpBytes`, it may unload records. */
+  /**
+   * How many deliveries a lane may read ahead. Beyond `catchUpBytes`, it may evict their Kafka
+   * records from memory and load them again later.
+   */
   readonly lookAhead: number;
-  /** Under limits, the deliveries that a tenant or key may have besides its concurrency. */
+  /**
+   * With `perTenant` or `perKey`: how many deliveries a tenant or key may have in the lane, on top
+   * of its concurrency. Its further events stay in the log as an overflow range.
+   */
   readonly overflowWindow: number;
-  /** The distant retries that may stay in memory. */
+  /** How many retries that are not due soon may stay in memory. */
   readonly keptRetries: number;
-  /** After this time, a delivery must release the floor: it gets a row, or its lane goes behind. */
+  /**
+   * How long a delivery may hold back the partition's floor. After that it gets a pending record,
+   * or its lane switches to catch-up reading.
+   */
   readonly settleWithinMs: number;
   /** The most deliveries that a crash may repeat, besides those since the last checkpoint. */
   readonly maxRepeated: number;
@@ -57,11 +71,19 @@ export interface LaneOptions {
   readonly topicId: string;
   /** Whether events of one key are delivered one after the other. */
   readonly ordered: () => boolean;
-  /** Whether the events of several tenants may come, and take turns; default: no. */
+  /**
+   * Whether the lane may get events of several tenants, and serves them round-robin. Default: no.
+   */
   readonly takesTurns?: () => boolean;
-  /** Whether `lookAheadBytes` may grow; default: yes. */
+  /**
+   * Whether the quota lets the lane use more memory for reading ahead (`lookAheadBytes`). Default:
+   * yes.
+   */
   readonly mayLookAhead?: () => boolean;
-  /** Whose new events must wait, because there is no room for their failures; default: nobody's. */
+  /**
+   * Whether the subscription, or some of its tenants, have filled their share of the storage for
+   * failures, so that their new events must wait. Default: nobody waits.
+   */
   readonly failureShare?: () => FailureShare | undefined;
   readonly schedule: () => RetrySchedule;
   readonly budget: PendingShare;
@@ -70,7 +92,7 @@ export interface LaneOptions {
   readonly limits: LaneLimits;
   readonly summarise: Summarise;
   readonly outcomeOf?: OutcomeOf;
-  /** The stored row; undefined: the engine does not know the subscription yet. */
+  /** The lane's stored row. Undefined if the engine does not know the subscription yet. */
   readonly row: LaneRow | undefined;
   /** Where a lane without a row starts. */
   readonly startOffset: number;
@@ -84,35 +106,44 @@ export interface Offer {
   readonly offset: number;
   /** The event's tenant and key, from `orderKeyOf`. */
   readonly recordKey: string | null;
-  /** Set only if the lane's tenants take turns, or a tenant has a flood. */
+  /** Set only if the lane serves its tenants round-robin, or a tenant has an overflow range. */
   readonly tenant?: string | undefined;
   readonly record: KeptRecord;
-  /** When the event may be delivered, Unix milliseconds; null or missing: at once. */
+  /** When the event may be delivered, in Unix milliseconds. Null or missing means at once. */
   readonly due?: number | null;
   /** Queues only: why the event's delay is invalid. The event then becomes a dead letter. */
   readonly fault?: AttemptFault | undefined;
-  /** Whether the event comes from a flood, so that the lane's position has passed it already. */
+  /** Whether the event comes from an overflow range, so the lane's position is already past it. */
   readonly isFed?: boolean;
 }
 
 /** The fixed differences between the lanes of webhooks and of queues. */
 export interface LaneKind {
-  /** Whether the rows of waiting events leave their records in the log. */
+  /**
+   * Whether the pending records of waiting events omit the Kafka record, which is then read from
+   * the log again.
+   */
   readonly reliesOnLog: boolean;
-  /** Whether redriven events keep the order of their keys only if the subscription is ordered. */
+  /**
+   * Whether manual retries keep the order of their keys only if the subscription is ordered. If
+   * false, they always keep it.
+   */
   readonly manualRetriesFollowPolicy: boolean;
   /** Whether the next event of a key waits until the end of the previous one is stored. */
   readonly keysWaitForCheckpoint: boolean;
-  /** Whether a changed schedule applies only to later pauses. */
+  /** Whether a changed retry schedule applies only to future backoffs, and not to running ones. */
   readonly keepsDueTimes: boolean;
   /** Whether an event can have a delay before its first attempt. */
   readonly hasDelays: boolean;
-  /** Whether users can cancel events, so that one may end without an attempt or a successor. */
+  /**
+   * Whether users can cancel events. An event may then have ended although it was neither attempted
+   * nor superseded.
+   */
   readonly mayCancel: boolean;
   /** Whether this key keeps its order even if the subscription is not ordered. */
   isAlwaysOrdered(recordKey: string | null): boolean;
   createDelivery(origin: DeliveryOrigin): Delivery;
-  /** Whether a delivery's record leaves memory now that its row is stored. */
+  /** Whether to evict a delivery's Kafka record from memory once its pending record is stored. */
   mayUnload(delivery: Delivery): boolean;
 }
 
@@ -126,7 +157,8 @@ export const pushKind: LaneKind = {
   mayCancel: false,
   isAlwaysOrdered: () => false,
   createDelivery: (origin) => new Delivery(origin),
-  // A delivery may fail while a checkpoint stores it as `parked`. Its next row needs the record.
+  // A delivery may fail while a checkpoint is storing it as `parked`, which omits the Kafka record.
+  // The record must then stay in memory, because the next write of the row needs it.
   mayUnload: ({ state, due, rowHasRecord }) =>
     state === 'blocked' ? due === null || rowHasRecord : state === 'retrying' && rowHasRecord,
 };

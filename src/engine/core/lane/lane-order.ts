@@ -15,13 +15,19 @@ const AT_ONCE = 0;
 const hasRow = ({ rowState }: Delivery): boolean => rowState !== 'none';
 
 /**
- * Decides which delivery of a lane may go next, for webhooks and queues. A key has one delivery at
- * a time, by offset, whether it was read live, caught up with or redriven. Tenants take turns, and
- * retries wait until they are due. Under `perKey` and `perTenant`, a delivery whose turn has come
- * also needs its places. Until it has them, it is in none of the lists here. Pure.
+ * Decides which delivery of a lane (one subscription in one partition) may start next. Every
+ * webhook request, probe, batch and lease takes its deliveries from here, so the rules for keys and
+ * tenants exist only once. Pure.
+ *
+ * An ordered key has one delivery at a time, in the order of offsets, whether the event came from
+ * the shared reader, from catch-up reading or from a manual retry. The key's other deliveries are
+ * `blocked`. The first one waits for its due time, if it has one. Under `perKey` and `perTenant` it
+ * then needs a slot of each limit, and waits for these in `limits`, outside the ready list. That
+ * way, taking the next delivery does not have to search past limited ones. Tenants take turns
+ * (round robin), and `RetryTurns` divides the attempts between due retries and new events.
  *
  * A delivery's "row" is its pending record in Postgres. When the subscription has used up its
- * budget of rows, a ready delivery goes only if it has a row, because a failure would need one.
+ * budget of rows, a ready delivery starts only if it has a row, because a failure would need one.
  */
 export class LaneOrder {
   /**
@@ -29,7 +35,10 @@ export class LaneOrder {
    */
   readonly held = new HeldKeys();
   readonly limits: LaneLimiter;
-  /** The first deliveries of their keys that wait for `LaneRule.dueOf`. They are `retrying`. */
+  /**
+   * Deliveries that are first in their keys, but wait for the time that a rule such as debounce has
+   * set (`LaneRule.dueOf`). Their state is `retrying`.
+   */
   readonly keptBack = new DueHeap<Delivery>();
   readonly retryTurns = new RetryTurns();
   private readonly ready = new TenantTurns();
@@ -71,7 +80,7 @@ export class LaneOrder {
     return this.budget.exhausted ? [...this.ready].find(hasRow) : this.ready.first;
   }
 
-  /** The delivery that became ready last; undefined if the row budget or a limit stops it. */
+  /** The delivery that became ready last. Undefined if the row budget or a limit stops it. */
   get newest(): Delivery | undefined {
     const { last } = this.ready;
     return this.budget.exhausted || (last && this.limits.permitOf(last)?.mayStart) === false
@@ -98,7 +107,8 @@ export class LaneOrder {
 
   /**
    * Blocks deliveries until `releaseHeld`, so that earlier events of their keys can go first. Each
-   * delivery must have a row. A running attempt keeps its key until it ends.
+   * delivery must have a row. A running attempt is not interrupted, and its key stays busy until it
+   * ends.
    */
   hold(deliveries: readonly Delivery[]): void {
     const waiting = new Set(deliveries.filter(({ isWaiting }) => isWaiting));
@@ -107,7 +117,7 @@ export class LaneOrder {
     for (const delivery of deliveries) this.held.add(delivery, true);
   }
 
-  /** Lets held deliveries go on once the lane knows all events before them. */
+  /** Unblocks the deliveries from `hold` once the lane knows all events before them. */
   releaseHeld(): void {
     // A queue may still be searching for earlier events that only its new filter matches.
     if (this.held.isEmpty || this.position.isSearching) return;
@@ -116,7 +126,10 @@ export class LaneOrder {
     }
   }
 
-  /** Puts unordered deliveries into the lines of their keys. Running attempts continue. */
+  /**
+   * Makes deliveries that were unordered so far keep the order of their keys, as when debounce is
+   * switched on. Running attempts continue.
+   */
   lineUp(deliveries: Iterable<Delivery>): void {
     const blocked: Delivery[] = [];
     for (const each of [...deliveries].sort((one, other) => one.offset - other.offset)) {
@@ -153,7 +166,8 @@ export class LaneOrder {
 
   /**
    * Takes the next delivery to send. Due retries and ready deliveries take turns.
-   * @param probe if set, any delivery will do; this number from 0 to 1 chooses it
+   * @param probe set if the attempt is a probe for an open breaker: a random number from 0 to 1
+   *   that chooses among the ready deliveries
    */
   next(now: number, probe?: number): Delivery | undefined {
     if (probe !== undefined) this.retryTurns.beforeProbe();
@@ -163,7 +177,7 @@ export class LaneOrder {
     });
   }
 
-  /** Takes the next delivery whose time has come. */
+  /** Like `next`, but takes only a delivery that has waited for a due time, never a ready one. */
   nextScheduled(now: number): Delivery | undefined {
     return this.takeTurn(now, () => undefined);
   }
@@ -176,7 +190,10 @@ export class LaneOrder {
     return !onlyScheduled && first !== undefined && (hasRow(first) || !this.budget.exhausted);
   }
 
-  /** Puts the delivery before the ready ones of its tenant, except those that were taken before it. */
+  /**
+   * Returns a delivery to the front of its tenant's ready deliveries. Several returned deliveries
+   * keep the order in which they were first taken.
+   */
   putFirst(delivery: Delivery): void {
     if (this.held.has(delivery)) return this.giveWay(delivery);
     if (this.endOutOfTurn(delivery)) {
@@ -189,7 +206,10 @@ export class LaneOrder {
     if (this.limits.request(delivery)) this.ready.putFirst(delivery);
   }
 
-  /** Schedules a delivery for `due`, or sooner for a requested or early retry. Its key waits. */
+  /**
+   * Schedules a delivery for `due`, or sooner for a requested or early retry. The later deliveries
+   * of its key stay blocked.
+   */
   wait(delivery: Delivery, due: number): void {
     this.limits.release(delivery);
     delivery.reschedule(due);
@@ -201,8 +221,9 @@ export class LaneOrder {
   }
 
   /**
-   * Takes a delivery out of its list, so that the caller can end or defer it. If it is the first of
-   * its key, the later ones still wait for it. A running one is in no list, and stays `in-flight`.
+   * Takes a delivery out of its list, so that the caller can end it or move it from memory to a
+   * `delayed` row. If it is the first of its key, the later ones still wait for it. A running
+   * delivery is in no list, and stays `in-flight`.
    */
   withdraw(delivery: Delivery): void {
     if (delivery.state === 'in-flight') return;
@@ -217,8 +238,8 @@ export class LaneOrder {
   }
 
   /**
-   * Makes a waiting delivery `in-flight`, because an earlier lease goes on. A key can have several
-   * leases from before it was ordered. Each keeps its place in the key's line.
+   * Makes a waiting delivery `in-flight`, because an earlier lease continues. A key can have
+   * several leases from before it was ordered. Each keeps its position in the key's line.
    */
   resume(delivery: Delivery): void {
     if (delivery.state === 'blocked') {
@@ -235,7 +256,10 @@ export class LaneOrder {
     if (this.limits.request(delivery)) this.ready.put(delivery);
   }
 
-  /** Withdraws a ready delivery. `next`, of the same key, takes over its permit and its turn. */
+  /**
+   * Withdraws a ready delivery in favour of `next`, which has the same key. `next` takes over its
+   * slots under `perKey` and `perTenant`, and its position among the waiting deliveries.
+   */
   replace(delivery: Delivery, next: Delivery): void {
     this.keys.leave(delivery);
     this.blockedBytes -= next.bytes;
@@ -271,7 +295,9 @@ export class LaneOrder {
     return this.keys.firstOf(delivery) ?? delivery;
   }
 
-  /** The deliveries of a key, from the last in line to the first. Held ones are last in line. */
+  /**
+   * The deliveries of a key, from the last in line to the first. Those in `held` are last in line.
+   */
   *lastFirst(orderKey: string): IterableIterator<Delivery> {
     yield* this.held.of(orderKey).toReversed();
     yield* this.keys.lastFirst(orderKey);
@@ -292,7 +318,7 @@ export class LaneOrder {
     return next;
   }
 
-  /** Takes deliveries that are ready or wait for a time, to send them together. */
+  /** Starts the given deliveries, which are ready or wait for a due time, to send them together. */
   takeAll(deliveries: readonly Delivery[]): void {
     for (const delivery of deliveries) {
       this.retryTurns.delete(delivery);
@@ -301,7 +327,10 @@ export class LaneOrder {
     this.ready.prune(({ state }) => state === 'ready');
   }
 
-  /** Takes a due retry or a ready delivery, in turns. @param waiting takes the ready one */
+  /**
+   * Starts a due retry or a ready delivery, whichever is next in turn.
+   * @param waiting takes the next ready delivery
+   */
   takeTurn(now: number, waiting: () => Delivery | undefined): Delivery | undefined {
     const delivery = this.retryTurns.take(now, this.ready, waiting, (each) =>
       this.limits.request(each),
@@ -322,7 +351,10 @@ export class LaneOrder {
     delivery.sequence ||= this.lastSequence += 1;
   }
 
-  /** Moves due deliveries into the lines of their limits, until one is found that may start. */
+  /**
+   * Requests slots under `perKey` and `perTenant` for due deliveries, until one is found that may
+   * start. Those that get no slot wait in `limits` from now on.
+   */
   private limitDue(now: number): void {
     while (this.limits.isOn && (this.nextDue ?? Infinity) <= now) {
       const delivery = this.retryTurns.anyDue(now)!;
@@ -378,7 +410,10 @@ export class LaneOrder {
     this.blockedBytes += delivery.bytes;
   }
 
-  /** Blocks a held delivery after an unsuccessful attempt, so earlier events of its key can go. */
+  /**
+   * Blocks a delivery in `held` after an unsuccessful attempt, and frees its key, so that earlier
+   * events of the key can go first.
+   */
   private giveWay(delivery: Delivery): void {
     this.leave(delivery);
     this.held.add(delivery, true);

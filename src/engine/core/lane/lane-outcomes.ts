@@ -10,7 +10,10 @@ import type { LaneReading } from './lane-reading.js';
 import type { LaneRows } from './lane-rows.js';
 import type { LaneRules } from './lane-rules.js';
 
-/** Applies the results of attempts to a lane's deliveries, and schedules their retries. Pure. */
+/**
+ * Applies the results of attempts to a lane's deliveries, and schedules their retries. A delivery's
+ * "row" is its pending record in Postgres. Pure.
+ */
 export class LaneOutcomes {
   constructor(
     private readonly rules: LaneRules,
@@ -31,7 +34,7 @@ export class LaneOutcomes {
     this.contents.close(delivery);
   }
 
-  /** Ends a withdrawn delivery that is cancelled or superseded. */
+  /** Ends a cancelled or superseded delivery. Call `LaneOrder.withdraw` first. */
   endEarly(delivery: Delivery, cause: EarlyCause): void {
     if (delivery.state === 'finished') return;
     this.journal.endedEarly({ topicId: topicIdOf(delivery), offset: delivery.offset }, cause);
@@ -42,21 +45,24 @@ export class LaneOutcomes {
   }
 
   /**
-   * Takes back a delivery whose attempt does not count. One with a row waits until `due`.
-   * @param keepsSequence whether it is due now, and returns to its place like one without a row
+   * Returns a running delivery to the lane without counting its attempt. Without a row, it goes to
+   * the front of the ready deliveries. With a row, it waits until `due`.
+   * @param keepsSequence whether it is due now, and returns to its former position among the ready
+   *   deliveries even if it has a row
    */
   putBack(delivery: Delivery, due: number, keepsSequence = false): void {
     if (delivery.state !== 'in-flight') return;
     const isEarly = delivery.isEarly(due);
-    // An early retry moves behind the others. A cancelled attempt passes its own `due`, and so
-    // keeps its `earlyAt`.
+    // An early retry (see `retryEarly`) moves behind the other early retries. For a cancelled
+    // attempt, the caller passes the delivery's own `due`, so that `earlyAt` stays as it is.
     if (isEarly) delivery.earlyAt = due;
     else if (due !== delivery.due) delivery.earlyAt = null;
     const waitsUntil = delivery.isRequestedAttempt || isEarly ? (delivery.due ?? due) : due;
     if (delivery.requestedRetry?.state === 'running') delivery.setRetryState('requested');
     if (!this.rows.has(delivery)) return this.order.putFirst(delivery);
     if (waitsUntil !== delivery.due) delivery.reschedule(waitsUntil, this.now());
-    // Rows that wait behind a delivery without one could never give their budget back.
+    // While the row budget is used up, a ready delivery without a row cannot start. Deliveries with
+    // rows must not queue behind it, or they could never end and free the budget.
     if (!keepsSequence || this.rows.full) return this.order.wait(delivery, waitsUntil);
     this.order.putFirst(delivery);
   }
@@ -70,7 +76,10 @@ export class LaneOutcomes {
     this.waitWithKey(delivery, backoff.due);
   }
 
-  /** Lets a running delivery wait like a retry, without a failure. Like a delay, it has no `pause`. */
+  /**
+   * Makes a running delivery wait until `due` like a retry, but without counting a failure. As with
+   * a delay, no `backoff` is set.
+   */
   snooze(delivery: Delivery, due: number): void {
     this.fail(delivery, false);
     delivery.reschedule(due, this.now());
@@ -87,8 +96,10 @@ export class LaneOutcomes {
   }
 
   /**
-   * Makes a running or withdrawn delivery a dead letter. Memory or its row must have the record.
-   * @param counts whether an attempt has just failed; false: the event is refused without one
+   * Makes a running or withdrawn delivery a dead letter. Its Kafka record must be in memory or in
+   * its row.
+   * @param counts true if an attempt has just failed, false if the event is refused without an
+   *   attempt
    */
   deadLetter(delivery: Delivery, error: AttemptFault, counts = true): void {
     if (delivery.state === 'finished') return;
@@ -100,12 +111,14 @@ export class LaneOutcomes {
     this.rows.keep(delivery);
   }
 
-  /** Records a gap for an event that neither its row nor the log has any more. */
+  /**
+   * Gives up on an event whose Kafka record is in neither its row nor the log, and records a gap.
+   */
   skipAsGap(delivery: Delivery, reason: GapReason, liveOffset: number): void {
     if (delivery.state === 'finished') return;
     if (delivery.unloaded !== null && delivery.leased === 'never' && !this.rows.has(delivery)) {
-      // Thousands of events may be gone with this one, so the lane reads again. The reader records
-      // one gap for all of them, and none for compacted records.
+      // Thousands of events may have left the log with this one, so the lane reads that part again.
+      // The reader then records one gap for all of them, and none for compacted records.
       this.order.putFirst(delivery);
       return this.reading.goBehind(this.position.reason ?? 'full', liveOffset);
     }
@@ -117,8 +130,9 @@ export class LaneOutcomes {
   }
 
   /**
-   * Starts a requested retry. An event that the lane does not know is settled, or not read yet.
-   * @param position of an event, or OF_LANE
+   * Starts a retry that a user has requested. It does nothing for an event without a delivery in
+   * memory, which is either settled or not read yet.
+   * @param position the position of an event, or `OF_LANE` for a request to the whole lane
    */
   retryNow(position: Pick<Delivery, 'topicId' | 'offset'>, operationId: string): void {
     if (position.offset === OF_LANE.offset) return this.journal.retryFailed(position, operationId);
@@ -142,7 +156,10 @@ export class LaneOutcomes {
     }
   }
 
-  /** Records a failed requested or early retry. Only a Retry-After changes the schedule. */
+  /**
+   * Records the failure of a retry that ran ahead of its schedule, on request or through
+   * `retryEarly`. It uses up no attempt, and only a Retry-After (`notBefore`) moves the due time.
+   */
   retryFailed(delivery: Delivery, notBefore: number | null, error: AttemptFault): void {
     if (delivery.state === 'finished') return;
     const { due, backoff } = delivery;
@@ -157,7 +174,10 @@ export class LaneOutcomes {
     this.rows.keep(delivery);
   }
 
-  /** Cancels requested retries, because the receiver accepts nothing. Their schedule stays. */
+  /**
+   * Cancels the retries that users have requested, because the receiver accepts nothing. The
+   * deliveries keep their scheduled retries.
+   */
   giveUpRetries(): void {
     for (const delivery of this.contents.deliveries) {
       if (!delivery.isRequested) continue;
@@ -176,7 +196,10 @@ export class LaneOutcomes {
     }
   }
 
-  /** Postpones retries by the time of a pause. Leases, debouncing and first delays do not move. */
+  /**
+   * Postpones retries by the time for which the subscription was paused. Leases, debounce times and
+   * delays before a first attempt do not move.
+   */
   postponeRetries(byMs: number): void {
     this.journal.shift(byMs);
     for (const delivery of this.contents.deliveries) {

@@ -3,31 +3,43 @@ import { Floor } from '../floor.js';
 import type { FormerlySettled, SettledOffsets } from '../settled-offsets.js';
 
 /**
- * A subscription's position in a partition. A lane that follows the live reader holds the
- * partition's floor with its unsettled events. A lane that is behind reads from its own offset, and
- * does not hold the floor. A change between the two skips no offset and repeats none. Pure.
+ * Where a lane (one subscription in one partition) is in the log, and which offsets it has settled.
+ *
+ * Normally the lane gets its events from the partition's shared live reader. Its unsettled events
+ * then hold back the partition's floor, the offset from which a new owner would read. In catch-up
+ * reading, the lane reads from its own offset, which its row in Postgres stores, and the floor does
+ * not wait for it. Switching between the two modes skips no offset and repeats none. Pure.
  */
 export class LanePosition {
-  /** Offsets settled by a former owner, or before a jump. The lane does not deliver them again. */
+  /**
+   * Offsets that a former owner settled, or that were settled before a `jump`. The lane does not
+   * deliver them again.
+   */
   formerlySettled: FormerlySettled | undefined;
   /** The number of the newest filter that the lane has applied. */
   filterRevision = 0;
-  /** Queues only: whether a search runs for passed events that only a newer filter matches. */
+  /**
+   * Queues only: whether the log is being searched for events that the lane skipped under an older
+   * filter, but that a newer filter matches.
+   */
   isSearching = false;
   private floor: Floor;
   private why: BehindReason | null;
-  /** The offset at which the lane rejoined the live reader. Its row covers the events before. */
+  /**
+   * The offset at which the lane rejoined the live reader. The lane's row keeps its own offset
+   * until all events before this one are settled.
+   */
   private rejoinedAt: number | undefined;
-  /** The next offset to read while the lane is behind. */
+  /** The next offset to read while the lane is catching up. */
   private catchUp: number;
   private put: { readonly from: number; readonly leaderEpoch: number } | undefined;
   /** Offsets that were read but not settled, and must be read again. */
   private readonly dropped = new Set<number>();
 
   /**
-   * @param fromOffset from the stored row; null: the lane follows the live reader
+   * @param fromOffset from the lane's stored row; null if the lane uses the live reader
    * @param liveOffset the next offset of the live reader
-   * @param putEpoch see `LaneRow`, also for `putAt` and `seek`
+   * @param putEpoch see `LaneRow`, which also explains `putAt` and `seek`
    */
   constructor(
     fromOffset: number | null,
@@ -44,7 +56,10 @@ export class LanePosition {
       this.put = { from: fromOffset, leaderEpoch: putEpoch };
   }
 
-  /** The leader epoch of the start or seek offset; undefined once the lane has moved on. */
+  /**
+   * The leader epoch of the offset where the subscription's start or a seek has put the lane.
+   * Undefined if it is unknown, or once the lane has moved on from there.
+   */
   get putEpoch(): number | undefined {
     return this.fromOffset === this.put?.from ? this.put.leaderEpoch : undefined;
   }
@@ -62,7 +77,10 @@ export class LanePosition {
     return this.why;
   }
 
-  /** The offset for the stored row; null: the partition's floor covers everything. */
+  /**
+   * The offset that the lane's row stores, from which a new owner would catch up. Null if reading
+   * from the partition's floor is enough.
+   */
   get fromOffset(): number | null {
     if (this.why !== null) return this.floor.value;
     return this.rejoinedAt !== undefined && this.floor.value < this.rejoinedAt
@@ -70,14 +88,17 @@ export class LanePosition {
       : null;
   }
 
-  /** The partition's floor must not pass this offset; undefined: no bound. */
+  /** The partition's floor must not pass this offset. Undefined if the lane does not limit it. */
   get liveBound(): number | undefined {
     if (this.why !== null) return undefined;
     if (this.fromOffset !== null) return this.rejoinedAt;
     return this.floor.size > 0 ? this.floor.value : undefined;
   }
 
-  /** The lowest unsettled offset. Without one, a lane that is behind returns its next offset. */
+  /**
+   * The lowest unsettled offset. If everything is settled, this is the next offset to read during
+   * catch-up, and otherwise undefined.
+   */
   get lowestUnsettled(): number | undefined {
     return this.fromOffset ?? this.liveBound;
   }
@@ -91,7 +112,7 @@ export class LanePosition {
     return this.floor.size;
   }
 
-  /** The lane has read all offsets before this one. It may read dropped events again. */
+  /** The lane has read all offsets before this one, though it may read dropped events again. */
   get readUntil(): number {
     return this.floor.nextOffset;
   }
@@ -101,12 +122,15 @@ export class LanePosition {
     return Math.max(this.readUntil, this.formerlySettled?.until ?? 0);
   }
 
-  /** The settled events beyond this position. A new owner reads them again, but sends none. */
+  /**
+   * The settled offsets beyond the lane's position. A new owner reads these events again, but does
+   * not deliver them.
+   */
   settledOffsets(former = this.formerlySettled): SettledOffsets {
     const { floor } = this;
     const { nextOffset } = floor;
-    // Keep the former range: a newer filter may exclude a settled event, so the floor never sees
-    // it. A repeated ack of that event would otherwise count as new.
+    // Include the formerly settled offsets. A newer filter may exclude one of those events, so that
+    // `floor` never learns of it. A repeated ack of that event would then count as new.
     const until = Math.max(floor.settledUntil, former?.until ?? 0);
     if (former === undefined || nextOffset >= former.until)
       return { until, except: floor.unsettledBefore(until) };
@@ -118,7 +142,7 @@ export class LanePosition {
     return this.followsLive ? liveOffset : Math.max(this.nextOffset, this.floor.value);
   }
 
-  /** Whether the lane is behind, and has yet to read offsets before this one. */
+  /** Whether the lane is catching up, and has yet to read offsets before this one. */
   isBefore(offset: number): boolean {
     return this.why !== null && this.catchUp < offset;
   }
@@ -140,7 +164,10 @@ export class LanePosition {
     this.floor.settle(offset);
   }
 
-  /** Lets the position pass an event that waits in a flood, also one that was dropped before. */
+  /**
+   * Lets the position move past an event that stays in the log as part of an overflow range. This
+   * also works for an event that the lane has read and dropped before.
+   */
   passOver(offset: number): void {
     if (this.dropped.delete(offset)) this.floor.settle(offset);
     else this.readSettled(offset);
@@ -150,14 +177,15 @@ export class LanePosition {
     this.floor.settle(offset);
   }
 
-  /** Marks an unsettled offset as to be read again. */
+  /** Notes that the lane has dropped this unsettled event from memory, and must read it again. */
   drop(offset: number): void {
     this.dropped.add(offset);
   }
 
   /**
-   * Everything before `offset` was read. A dropped offset that did not come again counts as
-   * settled: the log has lost it, the filter now excludes it, or a row stores it.
+   * Records that everything before `offset` was read. A dropped event that the reader did not offer
+   * again counts as settled: the log has lost it, the filter now excludes it, or a pending record
+   * stores it.
    */
   passTo(offset: number): void {
     for (const each of this.dropped) {
@@ -177,7 +205,10 @@ export class LanePosition {
     this.catchUp = this.floor.value;
   }
 
-  /** Follows the live reader again. @throws RangeError unless `nextOffset` equals `liveOffset` */
+  /**
+   * Ends catch-up reading, so that the lane gets its events from the live reader again.
+   * @throws RangeError unless `nextOffset` equals `liveOffset`
+   */
   rejoin(liveOffset: number): void {
     if (this.catchUp !== liveOffset) {
       throw new RangeError(`Cannot rejoin at ${liveOffset}: ${this.catchUp} is next.`);

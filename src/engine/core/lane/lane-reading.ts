@@ -9,14 +9,23 @@ import type { LanePosition } from './lane-position.js';
 import type { LaneRows } from './lane-rows.js';
 import type { LaneRules } from './lane-rules.js';
 
-/** An estimate of the memory of a delivery, without its record and texts. */
+/** An estimate of a delivery's memory, without its Kafka record and the strings of its summary. */
 export const DELIVERY_BYTES = 1024;
-/** A lane reads at most this many times `lookAhead` events past an event that has no row. */
+/**
+ * Limits how far a lane reads past an event that cannot get a pending record, as a multiple of
+ * `lookAhead`.
+ */
 export const MOST_WINDOWS = 5;
 
-/** Decides how far a lane reads, and when it leaves and rejoins the live reader. Pure. */
+/**
+ * Decides how far a lane (one subscription in one partition) reads, and when it switches between
+ * the partition's shared live reader and catch-up reading from its own position. A delivery's "row"
+ * is its pending record in Postgres. Pure.
+ */
 export class LaneReading {
-  /** Since when the subscription is paused or disabled, Unix milliseconds; null: it is active. */
+  /**
+   * When the subscription was paused or disabled, in Unix milliseconds. Null while it is active.
+   */
   haltedAt: number | null;
 
   constructor(
@@ -35,7 +44,7 @@ export class LaneReading {
     return this.haltedAt !== null;
   }
 
-  /** The memory that looking ahead takes beyond that of `catchUpWaiting` deliveries. */
+  /** The estimated memory that reading ahead uses, beyond the usual `catchUpWaiting` deliveries. */
   get lookAheadBytes(): number {
     if (this.position.followsLive || !(this.contents.looksAhead || this.rules.readsAhead)) return 0;
     const { size, summaryBytes } = this.contents.withoutRow;
@@ -48,7 +57,8 @@ export class LaneReading {
     if (mayLookAhead?.() === false && this.lookAheadBytes > 0) return false;
     if (this.position.followsLive || this.rows.full || this.rules.stopsReading) return false;
     const { size } = this.contents.withoutRow;
-    // An event without a row holds the position. Reading on would grow the floor's list unbounded.
+    // An event without a row holds back the lane's position, and the lane must remember every
+    // offset that it reads after that event. Reading on would grow that list without bound.
     const isFar = this.position.span >= MOST_WINDOWS * limits.lookAhead;
     if (isFar && size > 0 && !budget.mayPark) return false;
     if (this.contents.looksAhead) return size < limits.lookAhead;
@@ -58,14 +68,15 @@ export class LaneReading {
       : size < limits.catchUpWaiting && bytes < limits.catchUpBytes;
   }
 
-  /** Whether the lane holds too much to follow the live reader. */
+  /** Whether the lane holds too much to keep taking events from the live reader. */
   get overflows(): boolean {
     return this.contents.isCrowded || this.rules.overflows;
   }
 
   /**
-   * Prepares a checkpoint: deliveries that wait too long become rows, or are read again later.
-   * @param readBefore deliveries that were read earlier have waited too long
+   * Prepares a checkpoint. A delivery that has held back the partition's floor for too long gets a
+   * row, or else the lane switches to catch-up reading and reads the event again later.
+   * @param readBefore deliveries that were read before this time have waited too long
    */
   review(readBefore: number, liveOffset: number): void {
     let late = false;
@@ -90,7 +101,10 @@ export class LaneReading {
     }
   }
 
-  /** Leaves the live reader, or changes the reason. Waiting events without rows are read again. */
+  /**
+   * Switches to catch-up reading, or changes the reason for it. Waiting deliveries without rows are
+   * dropped, and read again later.
+   */
   goBehind(reason: BehindReason, liveOffset: number): void {
     this.position.goBehind(reason, liveOffset);
     this.journal.rowMoved();
@@ -104,7 +118,7 @@ export class LaneReading {
   canRejoin(liveOffset: number, readBefore: number): boolean {
     if (!this.hasCaughtUp(liveOffset) || this.rules.overflows) return false;
     const isOutOfOrder = this.contents.hasTenants || this.order.limits.isOn;
-    // A crowded lane would go behind again at the next review.
+    // With that much in memory, the next `review` would send the lane back to catch-up reading.
     if (isOutOfOrder && this.contents.isCrowded) return false;
     const oldest = this.order.first;
     if (oldest?.rowState === 'none' && oldest.readAt < readBefore) return false;
@@ -112,7 +126,8 @@ export class LaneReading {
     for (const delivery of this.contents.withoutRow) {
       const getsNoRow = this.startedLate(delivery) || (delivery.state === 'blocked' && !mayPark);
       if (getsNoRow && !this.rows.has(delivery)) return false;
-      // Tenants' turns and limits reorder deliveries, so `order.first` may not be the oldest.
+      // The round robin among tenants and the `perTenant` and `perKey` limits reorder deliveries,
+      // so `order.first` may not be the oldest.
       const isOld = delivery.state === 'ready' && delivery.readAt < readBefore;
       if (isOld && isOutOfOrder && !this.rows.has(delivery)) return false;
     }
@@ -135,8 +150,10 @@ export class LaneReading {
   }
 
   /**
-   * A newer filter may match events from this offset on that the lane has not seen. Deliveries with
-   * rows are not read again, so they wait until the lane knows all events before them.
+   * Keeps the order of keys after a filter change. From `offset` on, the new filter may match
+   * events that the old one skipped. Later deliveries that have rows or are running are not read
+   * again, so they could overtake those events. They are therefore put into `HeldKeys`, where they
+   * wait until the lane knows all events before them.
    */
   holdAfter(offset: number, liveOffset: number): void {
     const held = [...this.contents.deliveries].filter(
@@ -152,8 +169,9 @@ export class LaneReading {
   }
 
   /**
-   * Whether a running attempt waited long for its start. `review` gives it more time: its row would
-   * cause rows for all later events of its key, although the receiver may answer soon.
+   * Whether a running attempt had to wait long before it started. `review` does not give it a row
+   * right away: the receiver may answer soon, and its row would cause rows for all later events of
+   * its key.
    */
   private startedLate({ state, readAt, startedAt }: Delivery): boolean {
     const waitedMs = startedAt - readAt;

@@ -4,8 +4,9 @@ import type { LaneOrder } from './lane-order.js';
 import type { PendingShare } from './pending-budget.js';
 
 /**
- * Decides which deliveries of a lane are stored as rows, and counts them against the subscription's
- * limit. Pure.
+ * Decides which deliveries of a lane get a "row", a pending record in Postgres, and counts these
+ * rows against the subscription's budget. A delivery with a stored row survives a crash without
+ * being read from the log again, so the partition's floor can move past it. Pure.
  */
 export class LaneRows {
   constructor(
@@ -14,7 +15,10 @@ export class LaneRows {
     private readonly budget: PendingShare,
   ) {}
 
-  /** Pinned rows minus held ones. Held deliveries wait for the reader, so they must not stop it. */
+  /**
+   * The number of pinned rows (see `pin`), minus the rows in `HeldKeys`. Those deliveries wait
+   * until the lane has read further, so they must not count towards a limit that stops reading.
+   */
   get pinned(): number {
     return this.budget.pinned.size - this.order.held.withRow.size;
   }
@@ -45,7 +49,7 @@ export class LaneRows {
 
   /**
    * Like `ensure`, but the row counts against `maxPending` only after a failure. Until then it is
-   * "pinned", and `LaneFloods` limits the number of such rows.
+   * "pinned", and `LaneOverflow` limits the number of such rows.
    */
   pin(delivery: Delivery): void {
     if (this.budget.pinned.has(delivery) || !delivery.isActive) return;
@@ -62,13 +66,16 @@ export class LaneRows {
     if (this.has(delivery)) this.keep(delivery);
   }
 
-  /** Stores a delivery that waits behind one with a row, if there is room. */
+  /**
+   * Gives a row to a delivery that is blocked by its key, if the earlier deliveries of that key
+   * have rows and the budget allows it.
+   */
   park(delivery: Delivery): void {
     if (this.has(delivery) || !this.budget.mayPark) return;
     if (this.hasAllBefore(delivery)) this.keep(delivery);
   }
 
-  /** Stores a running delivery if there is room, so that a full lane can read further. */
+  /** Gives a row to a running delivery if the budget allows it, so that a full lane can read on. */
   setAside(delivery: Delivery): void {
     if (delivery.state === 'in-flight' && this.budget.mayPark) this.keep(delivery);
   }
@@ -79,7 +86,10 @@ export class LaneRows {
     delivery.rowState = 'writing';
   }
 
-  /** A redrive or resend has stored the delivery with its record. */
+  /**
+   * Notes that a manual retry or a resend has already stored a row for the delivery, including its
+   * Kafka record.
+   */
   adopt(delivery: Delivery): void {
     this.count(delivery);
     this.stored(delivery, true);
@@ -106,8 +116,9 @@ export class LaneRows {
   }
 
   /**
-   * Cancels the unstored row of a delivery whose turn has come, and those of its followers. If this
-   * delivery is dropped, their rows would remain, and they would be sent before it.
+   * Called when a delivery becomes the first of its key. Cancels the write of its row if that has
+   * not begun, and likewise for the later deliveries of the key. Otherwise, if the lane dropped
+   * this delivery, their rows would remain and they would be sent before it.
    */
   unpark(next: Delivery): void {
     if (next.rowState !== 'none' || next.isRetry || !this.has(next)) return;
@@ -118,7 +129,10 @@ export class LaneRows {
     }
   }
 
-  /** The next owner reads rows before the log, so an earlier delivery without one would go second. */
+  /**
+   * Gives rows to the earlier deliveries of the same key. A new owner loads the rows before it
+   * reads the log, so an earlier delivery without a row would be sent after this one.
+   */
   private keepEarlier(delivery: Delivery): void {
     const earlier: Delivery[] = [];
     for (
@@ -131,8 +145,9 @@ export class LaneRows {
   }
 
   /**
-   * Whether all earlier deliveries of its key have rows. Otherwise one of them could be dropped
-   * while this row remains, and this delivery would be sent first. Redriven ones have no order.
+   * Whether all earlier deliveries of the same key have rows. Otherwise one of them could be
+   * dropped while this row remains, and this delivery would be sent first. Blocked manual retries
+   * and resends are ignored, because they are outside the order of the log.
    */
   private hasAllBefore(delivery: Delivery): boolean {
     let before = this.order.before(delivery);

@@ -5,26 +5,34 @@ import type { Offer } from './lane-options.js';
 
 /**
  * An optional rule of a lane, such as debounce. The lane's parts know no rule by name. They ask
- * these four questions, and report what happens. A rule keeps its own data about a delivery.
+ * each rule the four questions below, and tell it what happens through the remaining methods. A
+ * rule keeps its own data about a delivery.
  */
 export interface LaneRule {
   /**
-   * Until when does the rule keep a delivery back, in Unix milliseconds? Undefined: not at all. A
-   * rule that answers must give the delivery its row, and take it out of `LaneOrder.keptBack`.
+   * Until when must this delivery wait, in Unix milliseconds? Returns undefined if the rule does
+   * not delay it. A rule that returns a time is responsible for giving the delivery its pending
+   * record, and for taking it out of `LaneOrder.keptBack`.
    */
   dueOf?(delivery: Delivery): number | undefined;
-  /** Should a lane that is behind read `lookAhead` events ahead, keeping offsets or records? */
+  /**
+   * Should catch-up reading go `lookAhead` events ahead? The value says whether the lane keeps only
+   * the offsets of those events, or their whole Kafka records.
+   */
   readonly readsAhead?: 'offsets' | 'records' | undefined;
-  /** Must a lane that is behind stop reading for now? */
+  /** Must catch-up reading stop for now? */
   readonly stopsReading?: boolean;
-  /** Must the lane leave the live reader, because the rule holds too much? */
+  /**
+   * Must the lane switch from the partition's shared reader to catch-up reading, because the rule
+   * holds too much?
+   */
   readonly overflows?: boolean;
 
   /** A delivery was read or restored, and is about to enter `LaneOrder`. */
   entered?(delivery: Delivery, source: Offer | PendingRecord): void;
   /** An attempt has failed. @param counts whether that uses up one of the delivery's attempts */
   failed?(delivery: Delivery, counts: boolean): void;
-  /** A delivery has ended, or only its row remains. */
+  /** A delivery has left memory: it has ended, or only its pending record remains. */
   left?(delivery: Delivery): void;
   /** The lane has dropped these waiting deliveries, and will read their events again. */
   dropped?(deliveries: ReadonlySet<Delivery>): void;

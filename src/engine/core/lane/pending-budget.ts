@@ -1,29 +1,39 @@
 import type { Delivery } from '../delivery.js';
 
-/** Limits the pending records that a subscription's lanes have in this process's memory. Pure. */
+/**
+ * Limits how many deliveries with a pending record (a "row" in Postgres) all lanes of a
+ * subscription together may keep in this process's memory. Pure.
+ */
 export class PendingBudget {
   private readonly shares = new Set<PendingShare>();
-  /** Rows that parked events must leave free, so that one stuck key cannot stop all others. */
+  /**
+   * How many rows must stay free of events that only wait behind an earlier event of their key, so
+   * that one stuck key cannot stop all others.
+   */
   reserved = 0;
 
-  /** The first `maximum`, before a queue adds room for its leases. */
+  /** The initial `maximum`, before a queue raises it to allow for its leases. */
   private readonly maxPending: number;
 
   constructor(public maximum: number) {
     this.maxPending = maximum;
   }
 
-  /** Whether half of `maxPending` is used, so that deliveries should not wait in memory. */
+  /**
+   * Whether more than half of `maxPending` is used, so that waiting deliveries should leave memory.
+   */
   get isCrowded(): boolean {
     return this.usesMoreThan(0.5 * this.maxPending);
   }
 
-  /** Whether it will soon be crowded, so that no further retries should wait in memory. */
+  /**
+   * Whether the budget is close to `isCrowded`, so that no further retries should wait in memory.
+   */
   get isFilling(): boolean {
     return this.usesMoreThan(0.4 * this.maxPending);
   }
 
-  /** Rows of all lanes. */
+  /** The number of rows in all lanes, including those that do not count against the limit. */
   get held(): number {
     let held = 0;
     for (const { rows } of this.shares) held += rows.size;
@@ -38,11 +48,12 @@ export class PendingBudget {
   }
 
   get exhausted(): boolean {
-    // `held` goes first: it is much cheaper than `room`, and each checkpoint asks for each lane.
+    // Check `held` first: it is much cheaper than `room`, and this runs for every lane at every
+    // checkpoint.
     return this.held >= this.maximum && this.room <= 0;
   }
 
-  /** Keeps a tenth of the rows free of parked events. */
+  /** Reserves a tenth of the rows. See `reserved`. */
   reserveForOtherKeys(): void {
     this.reserved = Math.floor(this.maximum / 10);
   }
@@ -63,9 +74,15 @@ export class PendingBudget {
 export class PendingShare {
   /** The deliveries that have a row, or get one with the next checkpoint. */
   readonly rows = new Set<Delivery>();
-  /** The deliveries whose rows do not count yet. See `LaneRows.pin`. */
+  /**
+   * The deliveries whose rows do not count against the limit until they fail. See `LaneRows.pin`.
+   */
   readonly pinned = new Set<Delivery>();
-  /** How many rows have other limits. Held and debounced ones wait for the reader, so must not stop it. */
+  /**
+   * How many rows do not count because other limits apply to them. For example, debounced
+   * deliveries and those in `HeldKeys` wait until the lane has read further, and a full budget
+   * would stop that reading.
+   */
   exempt = (): number => 0;
 
   constructor(
@@ -86,7 +103,7 @@ export class PendingShare {
     return this.budget.isFilling;
   }
 
-  /** Whether there is room for an event that waits behind its key. */
+  /** Whether the budget allows a row for an event that waits behind an earlier one of its key. */
   get mayPark(): boolean {
     return this.budget.room > this.budget.reserved;
   }

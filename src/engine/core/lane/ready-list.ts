@@ -2,7 +2,10 @@ import type { Delivery } from '../delivery.js';
 
 /** Deliveries that may be sent, first in, first out. Pure. */
 export class ReadyList {
-  /** Entries before `start` are cleared, or taken deliveries would keep Kafka's responses alive. */
+  /**
+   * Entries before `start` are cleared. Otherwise deliveries that were already taken would keep
+   * Kafka's responses from being garbage collected.
+   */
   private items: (Delivery | undefined)[] = [];
   private start = 0;
   private heldBytes = 0;
@@ -29,7 +32,7 @@ export class ReadyList {
     this.heldBytes += delivery.bytes;
   }
 
-  /** Returns a delivery to the front. Returned ones stay in the order of their `place`. */
+  /** Returns a delivery to the front. Returned deliveries stay in the order of their `sequence`. */
   putFirst(delivery: Delivery): void {
     let [low, high] = [this.start, this.items.length];
     while (low < high) {
@@ -64,7 +67,7 @@ export class ReadyList {
     return undefined;
   }
 
-  /** Puts `next` in the place of `delivery`. The caller must correct `bytes` with `resize`. */
+  /** Replaces `delivery` with `next`. The caller must correct `bytes` with `resize`. */
   replace(delivery: Delivery, next: Delivery): void {
     next.sequence = delivery.sequence;
     this.items[this.items.lastIndexOf(delivery)] = next;

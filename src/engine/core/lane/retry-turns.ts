@@ -1,41 +1,57 @@
 import type { Delivery } from '../delivery.js';
 import { DueTurns, turnOf } from './due-turns.js';
 
-/** A retry is less likely to succeed than a new event, so it lets this many go first. */
+/**
+ * A retry is less likely to succeed than a new event, so this many new events go before each retry.
+ */
 const NEW_PER_RETRY = 3;
-/** Even failing retries keep a turn, so that the lane notices when they succeed again. */
+/**
+ * The most new events that go before one retry. Even retries that keep failing must run now and
+ * then, so that the lane notices when they succeed again.
+ */
 const MOST_PER_RETRY = 63;
-/** A lane that knows this many failing tenants forgets them, and learns them again. */
+/** Bounds the memory for failing tenants. At this size the set is cleared, and fills again. */
 const MOST_FAILING_TENANTS = 1_000;
 
-/** The new events of a lane. */
+/** The lane's ready deliveries: new events that wait for no due time. */
 interface Backlog {
   readonly first: Delivery | undefined;
 }
 
-/** `untried`: no attempt has failed. `failing`: a retry of a tenant whose last retry has failed. */
+/**
+ * `untried`: no attempt has failed, as with a delayed event. `failing`: a retry of a tenant whose
+ * last retry has failed. `retry`: any other retry.
+ */
 type Kind = 'untried' | 'retry' | 'failing';
 
 /** The deliveries of one kind. */
 interface Scheduled {
   readonly kind: Kind;
   readonly dues: DueTurns;
-  /** How many it has let go first since its last turn. */
+  /** How many new or untried deliveries have started since this kind last had a turn. */
   passed: number;
 }
 
-/** Only events from before a retry was due get further turns, so later ones cannot starve it. */
+/**
+ * Whether the backlog's next event was published before the retry became due. Only such events get
+ * extra turns ahead of a failing retry, so that newer events cannot starve it.
+ */
 const isOlder = ({ first }: Backlog, retry: Delivery): boolean =>
   ((first?.record ?? first?.unloaded)?.timestamp ?? Infinity) < retry.startsAt;
 
 /**
- * Holds the deliveries that wait for a time, and divides a lane's attempts between them and new
- * events. Each kind has its own turns, so failing retries hold up no other kind (ADR 328). Each retry
- * that fails again gives the backlog one more turn, and a successful one takes them all back
- * (ADR 309). Times are Unix milliseconds. Pure.
+ * Holds the deliveries that wait for a due time, and divides a lane's attempts between them and the
+ * backlog of new events. Each `Kind` of waiting delivery gets its own turns, so retries that keep
+ * failing hold up no other kind (ADR 328).
+ *
+ * Each time a retry fails, one more new event may go before each retry of a failing tenant. A
+ * successful retry resets that number (ADR 309). Times are Unix milliseconds. Pure.
  */
 export class RetryTurns {
-  /** The kind whose last turn is longest ago comes first. Most lanes never need one. */
+  /**
+   * Ordered so that the kind whose last turn is longest ago comes first. Entries are created on
+   * demand, because most lanes never need any.
+   */
   private readonly kinds: Scheduled[] = [];
   private failingTenants: Set<string | undefined> | undefined;
   private backlogPerRetry = NEW_PER_RETRY;
@@ -66,9 +82,10 @@ export class RetryTurns {
   }
 
   /**
-   * Takes a due delivery or a new one, whichever has the turn.
-   * @param takeNew takes the backlog's next one
-   * @param mayStart if it returns false, the caller keeps that delivery, which uses no turn
+   * Takes a due delivery or a new one, whichever is next in turn.
+   * @param takeNew takes the next delivery of the backlog
+   * @param mayStart if it returns false, the caller takes charge of that delivery, no turn is used,
+   *   and another delivery is chosen
    */
   take(
     now: number,
@@ -90,7 +107,10 @@ export class RetryTurns {
     }
   }
 
-  /** Probes are rare, so every second one may be a retry. */
+  /**
+   * Call it before choosing a probe for an open breaker. Probes are rare, so retries do not wait
+   * for their usual share: every second probe may be a retry.
+   */
   beforeProbe(): void {
     for (const each of this.kinds) if (each.passed > 0) each.passed = Infinity;
   }
@@ -109,13 +129,19 @@ export class RetryTurns {
     this.failingTenants?.delete(turnOf(delivery));
   }
 
-  /** Whether retries have failed so often that this one also gives way to another lane's backlog. */
+  /**
+   * Whether retries have failed so often that this retry should also let the backlog of another
+   * lane go first.
+   */
   givesWay(retry: Delivery, backlog: Backlog): boolean {
     const isHopeless = this.backlogPerRetry === MOST_PER_RETRY && this.kindOf(retry) === 'failing';
     return isHopeless && isOlder(backlog, retry);
   }
 
-  /** A failure that uses no attempt, such as that of a whole batch, leaves only a pause. */
+  /**
+   * Checks `backoff` too, because it is the only trace of a failure that uses up no attempt, such
+   * as that of a whole batch.
+   */
   private kindOf(delivery: Delivery): Kind {
     if (!delivery.hasFailed && delivery.backoff === null) return 'untried';
     return this.failingTenants?.has(turnOf(delivery)) ? 'failing' : 'retry';
@@ -128,13 +154,19 @@ export class RetryTurns {
     return kind !== 'failing' || passed >= this.backlogPerRetry || !isOlder(backlog, first);
   }
 
-  /** Untried deliveries take the backlog's turns. Without any, the two kinds of retries alternate. */
+  /**
+   * Chooses a kind when no new event is available. Untried deliveries then go in place of new
+   * events. If none of them is due, the two kinds of retries alternate.
+   */
   private withoutBacklog(now: number): Scheduled | undefined {
     const due = this.kinds.filter(({ dues }) => dues.first(now));
     return due.find(({ kind }) => kind === 'untried') ?? due[0];
   }
 
-  /** Retries count as a turn for nobody, or the kinds together could starve the backlog. */
+  /**
+   * Only new and untried deliveries bring the next turn of a kind closer. If retries counted too,
+   * the kinds together could starve the backlog.
+   */
   private countTurn(chosen: Scheduled | undefined): void {
     if (chosen === undefined || chosen.kind === 'untried')
       for (const each of this.kinds) each.passed += 1;

@@ -11,8 +11,9 @@ interface Turn {
 const turnFor = (tenant?: string): Turn => ({ tenant, list: new ReadyList(), next: undefined });
 
 /**
- * Deliveries that may be sent. Tenants take turns, one delivery each (round robin), and a tenant's
- * own are first in, first out. Deliveries without a tenant share one turn. Pure.
+ * Deliveries that may be sent. Tenants take turns, one delivery each (round robin), and each
+ * tenant's deliveries are first in, first out. Deliveries without a tenant, and those with
+ * `sharesTurn`, are treated as one more tenant. Pure.
  */
 export class TenantTurns {
   /** Deliveries without a tenant reuse this turn, so they need no allocation and no lookup. */
@@ -38,7 +39,10 @@ export class TenantTurns {
     return this.head?.list.first;
   }
 
-  /** The newest delivery of the tenant of the last `put`, or else of the tenant last in turn. */
+  /**
+   * The newest delivery of the tenant that `put` was last called for. If that tenant has none left,
+   * the newest delivery of the tenant whose turn comes last.
+   */
   get last(): Delivery | undefined {
     return this.newest.list.last ?? this.tail?.list.last;
   }
@@ -50,7 +54,10 @@ export class TenantTurns {
     this.newest = turn;
   }
 
-  /** Puts a delivery before the others of its tenant. If there are none, it is next. */
+  /**
+   * Puts a delivery before the others of its tenant (see `ReadyList.putFirst`). If the tenant has
+   * no others, it also gets the next turn.
+   */
   putFirst(delivery: Delivery): void {
     const turn = this.admit(delivery);
     if (turn.list.size === 0) {
@@ -75,7 +82,7 @@ export class TenantTurns {
     return undefined;
   }
 
-  /** Puts a delivery in the place of another one of its tenant. */
+  /** Replaces `delivery` with `next`, which has the same tenant, at the same position. */
   replace(delivery: Delivery, next: Delivery): void {
     this.listOf(delivery).replace(delivery, next);
     this.resize(delivery, next.bytes - delivery.bytes);
@@ -122,7 +129,10 @@ export class TenantTurns {
     return turn;
   }
 
-  /** Ends the turn that a delivery was taken from. @param before the turn that links to it */
+  /**
+   * Ends a tenant's turn after one of its deliveries was taken.
+   * @param before the turn that precedes `turn` in the linked list
+   */
   private taken(delivery: Delivery, turn: Turn, before: Turn | undefined): Delivery {
     this.count -= 1;
     this.heldBytes -= delivery.bytes;

@@ -2,13 +2,16 @@ import type { FlowSettings } from '#model/subscriptions/flow-settings.js';
 import { DueHeap } from '../due-heap.js';
 import { Group, type Permit, type Scope } from './limit-group.js';
 
-/** The most idle groups with an empty bucket that each scope keeps. `refill` forgets the rest. */
+/**
+ * How many idle groups with an empty token bucket each scope keeps at most. `refill` forgets the
+ * rest.
+ */
 const MOST_RESTING = 100_000;
 const SCOPES = ['perKey', 'perTenant'] as const;
 
 /** Dependencies of `GroupLimits`. Times are monotonic milliseconds. */
 export interface GroupLimitsOptions {
-  /** The subscription's own tenant, to which all its events belong; null: it has none. */
+  /** The tenant that owns the subscription and all its events, or null if there is none. */
   readonly tenant: string | null;
   /** See `RateLimit`. */
   readonly burstMs?: number | undefined;
@@ -19,8 +22,9 @@ export interface GroupLimitsOptions {
 
 /**
  * Enforces `perTenant` and `perKey` for all lanes of a subscription. It is the only state of these
- * limits that spans partitions. A delivery asks for a place of its key, and then one of its tenant.
- * Where none is free, it waits in that group's line. Pure.
+ * limits that spans partitions. Each tenant and each key is a `Group` with its own slots. A
+ * delivery first asks for a slot of its key, and then for one of its tenant. If no slot is free, it
+ * waits in that group's queue. Pure.
  */
 export class GroupLimits {
   settings: Pick<FlowSettings, Scope> = {};
@@ -29,9 +33,12 @@ export class GroupLimits {
     perKey: new Map<string, Group>(),
     perTenant: new Map<string, Group>(),
   };
-  /** Groups whose line waits for a token. */
+  /** Groups whose waiting permits need a token, by the time at which the bucket has one. */
   private readonly refilling = new DueHeap<Group>();
-  /** Idle groups with an empty bucket. Forgetting one early would give it a new bucket's token. */
+  /**
+   * Idle groups with an empty bucket. If one were forgotten early, it would come back with a new
+   * bucket, and so with a token too soon.
+   */
   private readonly resting = { perKey: new DueHeap<Group>(), perTenant: new DueHeap<Group>() };
 
   constructor(private readonly options: GroupLimitsOptions) {}
@@ -45,7 +52,10 @@ export class GroupLimits {
     for (const group of groups) this.serve(group);
   }
 
-  /** Requests the places that a permit lacks. @returns false if it waits in a line instead */
+  /**
+   * Requests the slots that a permit still lacks.
+   * @returns false if the permit has to wait in a group's queue
+   */
   request(permit: Permit): boolean {
     for (const scope of SCOPES) {
       const group = permit[scope] === undefined ? this.groupOf(permit, scope) : undefined;
@@ -60,7 +70,7 @@ export class GroupLimits {
     return true;
   }
 
-  /** Gives a permit its places even if none is free, because its attempt runs already. */
+  /** Gives a permit its slots even if none is free, because its attempt is already running. */
   force(permit: Permit): void {
     for (const scope of SCOPES) this.groupOf(permit, scope)?.admit(permit);
   }
@@ -85,7 +95,7 @@ export class GroupLimits {
     }
   }
 
-  /** Ends a permit. Its places go to the next in line. */
+  /** Ends a permit. Its slots go to the next waiting permits. */
   release(permit: Permit): void {
     const { perKey, perTenant, waitsIn } = permit;
     waitsIn?.dequeue(permit);
@@ -114,7 +124,7 @@ export class GroupLimits {
     return !this.isOn || SCOPES.every((scope) => this.groups[scope].size === 0);
   }
 
-  /** Tells the subscriber that a delivery may go that could not before. */
+  /** Tells the subscriber that a waiting delivery may now start. */
   wake(): void {
     this.options.wakeAt(0);
   }

@@ -2,7 +2,10 @@ import type { Delivery } from '../delivery.js';
 import type { GroupLimits } from './group-limits.js';
 import { Permit, type Group } from './limit-group.js';
 
-/** Makes and ends the permits of one lane's deliveries under `perTenant` and `perKey`. Pure. */
+/**
+ * Creates and ends the permits of one lane's deliveries. A permit holds the slots that a delivery
+ * needs under `perTenant` and `perKey`. Pure.
+ */
 export class LaneLimiter {
   /** How many deliveries wait for a limit. `bytes` is the size of the `ready` ones among them. */
   size = 0;
@@ -10,7 +13,7 @@ export class LaneLimiter {
   private readonly permits = new Map<Delivery, Permit<Delivery>>();
   private isClosed = false;
 
-  /** @param onGranted called when a delivery that has waited has its places */
+  /** @param onGranted called when a waiting delivery has got all its slots */
   constructor(
     private readonly groups: GroupLimits | undefined,
     private readonly onGranted: (delivery: Delivery) => void,
@@ -20,17 +23,23 @@ export class LaneLimiter {
     return this.groups?.isOn === true && !this.isClosed;
   }
 
-  /** The permit of a delivery that is ready, due or running; undefined: no limit applies. */
+  /** The permit of a delivery that is ready, due or running, or undefined if no limit applies. */
   permitOf(delivery: Delivery): Permit<Delivery> | undefined {
     return this.permits.size > 0 ? this.permits.get(delivery) : undefined;
   }
 
-  /** The limit that a delivery waits for, although it is `ready` or due; undefined: none. */
+  /**
+   * The tenant or key for whose limit a `ready` or due delivery waits, or undefined if there is
+   * none.
+   */
   waitsFor(delivery: Delivery): Group | undefined {
     return this.permitOf(delivery)?.waitsIn;
   }
 
-  /** Requests places for a ready or due delivery. @returns false if it must wait for them */
+  /**
+   * Requests slots for a ready or due delivery.
+   * @returns false if the delivery must wait for them
+   */
   request(delivery: Delivery): boolean {
     if (!this.isOn || this.permitOf(delivery)?.mayStart) return true;
     this.release(delivery);
@@ -41,7 +50,7 @@ export class LaneLimiter {
     return false;
   }
 
-  /** `GroupLimits` calls this when a waiting permit has got all its places. */
+  /** `GroupLimits` calls this when a waiting permit has got all its slots. */
   granted(permit: Permit<Delivery>): void {
     this.countWaiting(permit, -1);
     this.onGranted(permit.delivery);
@@ -54,7 +63,7 @@ export class LaneLimiter {
     this.groups!.setRunning(permit, true, true);
   }
 
-  /** Whether a lease that has ended may go on without exceeding a concurrency. */
+  /** Whether a lease that has ended may be resumed without exceeding a concurrency limit. */
   mayResume(delivery: Delivery): boolean {
     return !this.isOn || this.groups!.hasRoomFor(delivery);
   }
@@ -69,14 +78,17 @@ export class LaneLimiter {
     this.groups!.setRunning(permit, true, false);
   }
 
-  /** Takes back a start. The delivery keeps its places. @param isUnused returns its tokens too */
+  /**
+   * Undoes `start`. The delivery keeps its slots.
+   * @param isUnused whether to return its rate limit tokens too
+   */
   stop(delivery: Delivery, isUnused = false): void {
     const permit = this.permitOf(delivery);
     if (this.isClosed) return this.release(delivery);
     if (permit?.isRunning) this.groups!.setRunning(permit, false, isUnused);
   }
 
-  /** Frees the places of a delivery, or takes it out of its line. */
+  /** Frees the slots of a delivery, or removes it from the queue in which it waits for one. */
   release(delivery: Delivery): void {
     const permit = this.permitOf(delivery);
     if (permit === undefined) return;
@@ -95,7 +107,10 @@ export class LaneLimiter {
     this.permits.delete(delivery);
   }
 
-  /** Releases waiting deliveries first, or they would get the places that the others free. */
+  /**
+   * Releases these deliveries, the waiting ones first, or those would get the slots that the others
+   * free.
+   */
   releaseAll(deliveries: Iterable<Delivery>): void {
     for (const each of deliveries) if (this.waitsFor(each)) this.release(each);
     for (const each of deliveries) this.release(each);

@@ -10,17 +10,17 @@ interface Member {
   readonly tenant: string | undefined;
 }
 
-/** A delivery's right to one attempt under `perKey` and `perTenant`: a place in each group. */
+/** A delivery's right to one attempt under `perKey` and `perTenant`: a slot in each group. */
 export class Permit<Item extends Member = Member> {
-  /** The groups in which the permit has a place. */
+  /** The groups in which the permit has a slot. */
   perKey: Group | undefined;
   perTenant: Group | undefined;
-  /** The group in whose line the permit waits. `previous` and `next` link that line. */
+  /** The group in whose queue the permit waits. `previous` and `next` link that queue. */
   waitsIn: Group | undefined;
   previous: Permit | undefined;
   next: Permit | undefined;
   isRunning = false;
-  /** When its attempt took tokens, monotonic; undefined: it took none. */
+  /** The monotonic time at which its attempt took tokens, or undefined if it took none. */
   paidAt: number | undefined;
 
   /** @param wasScheduled whether the delivery has waited for a time, as a retry does */
@@ -30,7 +30,10 @@ export class Permit<Item extends Member = Member> {
     readonly wasScheduled: boolean,
   ) {}
 
-  /** Checks the limits again: since admission, one may have been lowered, or a lease resumed. */
+  /**
+   * Checks the limits again. Since the permit got its slots, a limit may have been lowered, or an
+   * ended lease resumed.
+   */
   get mayStart(): boolean {
     return this.perKey?.mayStart !== false && this.perTenant?.mayStart !== false;
   }
@@ -43,9 +46,10 @@ interface Line {
 }
 
 /**
- * The places of one tenant or key: a counting semaphore with a token bucket. Permits of all lanes
- * wait first in, first out, and scheduled ones alternate with new ones. A place needs a token in
- * the bucket, but only the attempt's start takes the token. So late starts make no burst. Pure.
+ * The slots of one tenant or key: a counting semaphore with a token bucket. Permits of all lanes
+ * wait first in, first out, and scheduled ones (such as retries) alternate with new ones. A slot is
+ * granted only if the bucket has a token for it, but the token is taken only when the attempt
+ * starts. So attempts that start late cause no burst. Pure.
  */
 export class Group {
   running = 0;
@@ -79,7 +83,10 @@ export class Group {
     return this.running + this.admitted >= this.concurrency ? 'concurrency' : 'maxPerSecond';
   }
 
-  /** When a further place is free, monotonic; Infinity: an attempt must start or end first. */
+  /**
+   * The monotonic time at which another slot is free. Infinity if an attempt must start or end
+   * first.
+   */
   get slotFreeAt(): number {
     if (this.limit === 'concurrency') return Infinity;
     return this.bucket?.hasTokensAt(this.admitted + 1) ?? -Infinity;
@@ -104,7 +111,7 @@ export class Group {
     permit[this.scope] = this;
   }
 
-  /** Gives a place to the next waiting permit. At least one permit must be waiting. */
+  /** Gives a slot to the next waiting permit. At least one permit must be waiting. */
   admitNext(): Permit {
     const [{ first: fresh }, { first: scheduled }] = this.lines!;
     const permit = (this.isScheduledTurn ? (scheduled ?? fresh) : (fresh ?? scheduled))!;
@@ -114,7 +121,9 @@ export class Group {
     return permit;
   }
 
-  /** The attempt of an admitted permit starts (1), or that start is taken back (-1). */
+  /**
+   * Counts that the attempt of a permit with a slot starts (1), or that this start is undone (-1).
+   */
   count(change: 1 | -1): void {
     this.running += change;
     this.admitted -= change;

@@ -5,12 +5,12 @@
 export const BURST_MS = 100;
 
 /**
- * Limits how many attempts start per second: a token bucket, which is empty at first. So restarts
- * and hand-overs never add up to more than the rate. Pure: the caller passes monotonic
- * milliseconds.
+ * Limits how many attempts start per second, with a token bucket. By default the bucket starts
+ * empty, so that restarts and changes of owner never add up to more than the rate. Pure: the caller
+ * passes monotonic milliseconds.
  */
 export class RateLimit {
-  /** Null: no limit. */
+  /** The rate in tokens per millisecond, or null if there is no limit. */
   private perMs: number | null = null;
 
   /** @param tokens attempts that could start at once at the time `at` */
@@ -25,7 +25,10 @@ export class RateLimit {
     return this.hasTokensAt(1);
   }
 
-  /** When this many attempts may start together; Infinity: the bucket is too small. */
+  /**
+   * When this many attempts may start together. Infinity if the bucket cannot hold that many
+   * tokens.
+   */
   hasTokensAt(count: number): number {
     if (this.perMs === null) return -Infinity;
     if (count > 1 + this.perMs * this.burstMs) return Infinity;
@@ -37,7 +40,7 @@ export class RateLimit {
     return this.hasTokensAt(1 + (this.perMs ?? 0) * this.burstMs) <= now;
   }
 
-  /** @param perSecond null: no limit */
+  /** @param perSecond the new rate, or null for no limit */
   setRate(perSecond: number | null, now: number): void {
     const perMs = perSecond === null ? null : perSecond / 1_000;
     if (perMs === this.perMs) return;
@@ -46,14 +49,17 @@ export class RateLimit {
     this.perMs = perMs;
   }
 
-  /** An attempt starts, at `nextAt` or later. */
+  /** Takes a token for an attempt that starts. Call this at `nextAt` or later. */
   started(now: number): void {
     if (this.perMs === null) return;
     this.fill(now, this.perMs);
     this.tokens -= 1;
   }
 
-  /** Returns an unused token, unless time has replaced it. A later refund would allow a burst. */
+  /**
+   * Puts an unused token back, unless the bucket has had time to replace it. A later refund would
+   * allow a burst.
+   */
   refund(startedAt: number, now: number): void {
     if (this.perMs !== null && (now - startedAt) * this.perMs < 1) this.tokens += 1;
   }

@@ -18,44 +18,59 @@ import {
   type StoredOverflow,
 } from './overflow-range.js';
 
-/** The lane's row lists all floods, so their number has a limit. */
+/** The lane's row lists all overflow ranges, so their number is limited. */
 const MOST_RANGES = 1_000;
-/** A window is the deliveries that one tenant or key may have. A lane has room for this many. */
+/**
+ * A window is the number of deliveries that one tenant or key may have in the lane. The lane's
+ * capacity is this many full windows.
+ */
 const SHARED_WINDOWS = 16;
 /**
- * A window is at most this part of the lane's free room. Under `perTenant`, a key's window is this
- * part of a tenant's.
+ * A window is at most this fraction of the lane's free capacity. With `perTenant`, a key's window
+ * is this fraction of a tenant's.
  */
 const SHARE = 1 / 8;
-/** A window never shrinks below this part of a full one. */
+/** A window never shrinks below this fraction of its full size. */
 const LEAST = 1 / 32;
 
-/** The pinned rows, in multiples of `lookAhead`, at which a lane stops reading and feeding. */
+/**
+ * The number of pinned rows, in multiples of `lookAhead`, at which a lane stops reading and
+ * feeding. Pinned rows are pending records that do not count against `maxPending` (see
+ * `LaneRows.pin`).
+ */
 const MOST_PINNED = { reading: 2, feeding: 3 };
 
-/** Floods call these functions of their lane. */
+/** What `LaneOverflow` needs from its lane. */
 interface OverflowingLane {
   /** Creates the delivery of an event. */
   admit(offer: Offer, readAt: number): void;
-  /** Whether another rule must see each event, so that no flood may start. */
+  /** Whether another rule (debounce) must see each event, so that no overflow range may start. */
   needsEachEvent(): boolean;
-  /** Whether another rule has no room for further events. */
+  /** Whether another rule has no capacity for further events. */
   isFull(): boolean;
   /** Whether a delivery waits for a retry or a long delay, or behind one that does. */
   waitsForDelay(delivery: Delivery): boolean;
 }
 
 /**
- * Keeps a tenant or key with many waiting events from filling a lane that has limits. The lane
- * takes a window of the group's events. The rest is a flood: the lane's position passes it, and a
- * second reader feeds it to the lane later (docs/design/engine.md). Pure.
+ * Keeps a rate- or concurrency-limited tenant or key (a "group") with many waiting events from
+ * filling the lane and delaying all others. The lane takes only a window of the group's events into
+ * memory. The rest stay in the log as an overflow range, and the lane's position passes them as if
+ * they were settled. When the window is half empty, a second reader reads the range and feeds its
+ * events to the lane. A tenant whose failures have used up their share of the storage gets a range
+ * too, which is not fed until there is space again. Pure.
  *
- * An event goes through its tenant's flood first, and then through its key's, so it is never in
- * both. While a flood exists, each delivery gets a row. So the position waits for no delivery, and
- * the checkpoint that shortens a flood also stores the events that have left it.
+ * A range is one entry in the lane's row however many events it has, whereas a pending record for
+ * each waiting event would cost a write each (docs/design/engine.md).
+ *
+ * No event may be lost, fed twice, or overtaken by a later event of its key. So an event goes
+ * through its tenant's range first and then through its key's, and is never in both. Offsets inside
+ * a range that must not be fed are listed as exceptions. While any range exists, each delivery gets
+ * a pending record (a "row"). So the position waits for no delivery, and the checkpoint that
+ * shortens a range also stores the events that have left it.
  */
 export class LaneOverflow implements LaneRule {
-  /** Ordered by the last feeding, so the flood that has waited longest comes first. */
+  /** Ordered by when they were last fed, so the range that has waited longest comes first. */
   private readonly overflow = new Set<OverflowRange>();
   private readonly byName = {
     perTenant: new Map<string | undefined, OverflowRange>(),
@@ -66,7 +81,10 @@ export class LaneOverflow implements LaneRule {
     perKey: new GroupSizes('perKey'),
   };
   private except = new Set<number>();
-  /** No flood starts before this offset, or later events with rows or floods could overtake it. */
+  /**
+   * No range starts before this offset. Otherwise later events that already have rows or are in
+   * ranges could overtake the events of the new range.
+   */
   private startsFrom = 0;
 
   constructor(
@@ -85,7 +103,7 @@ export class LaneOverflow implements LaneRule {
     return this.byName.perTenant.size > 0;
   }
 
-  /** Whether the lane has floods, or may get some. */
+  /** Whether the lane has overflow ranges, or may get some. */
   get isOn(): boolean {
     return (
       !this.isEmpty ||
@@ -98,12 +116,12 @@ export class LaneOverflow implements LaneRule {
     return [...this.overflow];
   }
 
-  /** How many events wait in floods. */
+  /** How many events wait in overflow ranges. */
   get count(): number {
     return this.all.reduce((sum, { count }) => sum + count, 0);
   }
 
-  /** How many of them wait for room for failures. */
+  /** How many of those events wait because the storage for their failures is full. */
   get stopped(): number {
     const overflow = this.all.filter(({ scope, name }) => this.isStopped(scope, name));
     return overflow.reduce((sum, { count }) => sum + count, 0);
@@ -115,7 +133,7 @@ export class LaneOverflow implements LaneRule {
 
   get stopsReading(): boolean {
     const { contents, position } = this.parts;
-    // The events before a flood hold the position until their rows are stored.
+    // Deliveries from before a range began hold back the position until their rows are stored.
     const isHeld = !this.isEmpty && contents.withoutRow.size > 0;
     const isFar = position.span >= MOST_WINDOWS * this.options.limits.lookAhead;
     return (isHeld && isFar) || !this.mayPin('reading');
@@ -128,7 +146,7 @@ export class LaneOverflow implements LaneRule {
     return hasTooManyRows || contents.isCrowded || (!this.isEmpty && rows.full);
   }
 
-  /** A retry and the events behind it take no place in the tenant's window. */
+  /** A retry and the later events of its key do not count towards the tenant's window. */
   failed(delivery: Delivery): void {
     if (!this.isOn) return;
     this.left(delivery);
@@ -149,14 +167,16 @@ export class LaneOverflow implements LaneRule {
     return { ...changes, row: { ...changes.row, overflow: this.toStored() } };
   }
 
-  /** Takes an event of the live or the catch-up reader into a flood, or gives it to the lane. */
+  /**
+   * Adds an event from the live or the catch-up reader to a range, or else gives it to the lane.
+   */
   offer(offer: Offer, readAt: number): void {
     if (!this.takes(offer)) this.admit(offer, readAt);
   }
 
   /**
-   * Floods may be fed up to this offset now. A fed event must not overtake one that the lane has
-   * yet to read again, or that a newer filter may still match.
+   * The offset up to which ranges may be fed now, or 0 if feeding must wait. A fed event must not
+   * overtake an event that the lane has yet to read again, or that a newer filter may still match.
    */
   feedsUntil(liveOffset: number): number {
     const { position, rows } = this.parts;
@@ -165,24 +185,24 @@ export class LaneOverflow implements LaneRule {
     return Math.min(liveOffset, position.followsLive ? Infinity : position.nextOffset);
   }
 
-  /** Whether a flood has room for further events. */
+  /** Whether some range should be fed now, because its window is at least half empty. */
   wantsFeeding(liveOffset: number): boolean {
     return !this.isEmpty && this.nextOffset(this.feedsUntil(liveOffset)) !== undefined;
   }
 
-  /** Whether an event waits in a flood. The lane's position shows such an event as settled. */
+  /** Whether an event waits in a range. The lane's position shows such an event as settled. */
   has(event: GroupedEvent): boolean {
     return this.holding(event) !== undefined;
   }
 
-  /** Whether an offset lies in the range of any flood. `has` also checks the tenant and the key. */
+  /** Whether an offset lies in any range. `has` also checks the tenant and the key. */
   mayHave(offset: number): boolean {
     return (
       !this.except.has(offset) && this.all.some((overflowRange) => spans(overflowRange, offset))
     );
   }
 
-  /** Keeps floods from feeding an event, because the event has ended or has a row. */
+  /** Keeps an event from being fed, because it has ended or has a row. */
   exclude(offset: number, event?: GroupedEvent): void {
     const overflowRange = event && this.holding(event);
     if (overflowRange !== undefined && overflowRange.count > 0) overflowRange.count -= 1;
@@ -194,23 +214,23 @@ export class LaneOverflow implements LaneRule {
     if (this.isOn) for (const delivery of this.parts.contents.deliveries) this.track(delivery);
   }
 
-  /** Notes a pending record that the lane has taken from Postgres. */
+  /** Notes a pending record that the lane has loaded from Postgres. */
   restored({ topicId, offset, state, operationId }: PendingRecord): void {
     if (topicId !== this.options.topicId || state === 'done' || state === 'dead') return;
     if (state === 'redrive' || operationId !== null) this.exclude(offset);
     else this.startsFrom = Math.max(this.startsFrom, offset);
   }
 
-  /** Ends all floods at an offset, because the lane is about to read again from there. */
+  /** Truncates all ranges at an offset, because the lane is about to read again from there. */
   cut(end: number): void {
     this.startsFrom = Math.max(this.startsFrom, this.parts.position.matchedUntil);
     this.load(overflowBefore(this.toStored(), end));
   }
 
   /**
-   * The offset at which the flood reader should read next; undefined: no flood needs events.
+   * The offset from which to feed next, or undefined if no window needs events.
    * @param end feeding stops before this offset
-   * @param preferred is returned if a flood starts at this offset and its window has room
+   * @param preferred is returned if a range starts at this offset and its window is not full
    */
   nextOffset(end: number, preferred?: number): number | undefined {
     let next: number | undefined;
@@ -224,9 +244,10 @@ export class LaneOverflow implements LaneRule {
   }
 
   /**
-   * Gives events of the floods that start in `from`..`until` to the lane, while windows have room.
-   * @param offers the events of that range that may be in a flood, by offset. The iteration stops
-   *   once all windows are full.
+   * Gives the lane the events of the ranges that start in `from`..`until`, until their windows are
+   * full.
+   * @param offers the events between these offsets that may be in a range, in offset order. The
+   *   iteration stops once all windows are full.
    */
   feed(from: number, until: number, offers: Iterable<Offer>, readAt: number): void {
     const moving = new Set(
@@ -254,13 +275,13 @@ export class LaneOverflow implements LaneRule {
     for (const overflowRange of moving) this.advance(overflowRange, until);
   }
 
-  /** The limits of tenants and keys; undefined: no flood may start. */
+  /** The limits of tenants and keys, or undefined if they are off or may not start a range now. */
   private get limits(): FlowSettings | undefined {
     const { groups } = this.options;
     return groups?.isOn && !this.lane.needsEachEvent() ? groups.settings : undefined;
   }
 
-  /** The floods for the lane's row; undefined: there are none. */
+  /** The ranges for the lane's row, or undefined if there are none. */
   toStored(): StoredOverflow | undefined {
     if (this.isEmpty) return undefined;
     const { all } = this;
@@ -270,11 +291,14 @@ export class LaneOverflow implements LaneRule {
     return { all: all.map((overflowRange) => ({ ...overflowRange })), except };
   }
 
-  /** Adds an event to a flood if its group has or needs one. @returns whether it is in a flood */
+  /**
+   * Adds an event to a range if its group has or needs one.
+   * @returns whether the event is in a range
+   */
   private takes(event: GroupedEvent): boolean {
     const { offset } = event;
     if (this.parts.contents.knows(offset)) {
-      // The group's flood may grow past this offset, and would then feed the event a second time.
+      // The group's range may grow past this offset, and would then feed the event a second time.
       const isAfter = this.endingBefore('perTenant', event) ?? this.endingBefore('perKey', event);
       if (isAfter && !this.has(event)) this.addException(offset);
       return false;
@@ -282,8 +306,8 @@ export class LaneOverflow implements LaneRule {
     if (!this.has(event)) {
       let overflowRange =
         this.endingBefore('perTenant', event) ?? this.endingBefore('perKey', event);
-      // No flood starts at an event that is read again. The position could jump over the settled
-      // events after it, so these would get no exception, and the flood would feed them later.
+      // No range starts at an event that is read again. The position could jump over the settled
+      // events after it, so these would not be listed as exceptions, and would be fed later.
       if (offset >= Math.max(this.startsFrom, this.parts.position.readUntil))
         overflowRange ??=
           this.startIfStopped(event) ??
@@ -301,7 +325,8 @@ export class LaneOverflow implements LaneRule {
     if (delivery === undefined) return;
     const { perTenant, perKey } = this.sizes;
     if (!delivery.isRetry) perKey.add(delivery);
-    // Long waits do not count for a tenant, or they would keep its due events in the log.
+    // Deliveries that wait for a retry or a long delay do not count towards a tenant's window, or
+    // they would keep the tenant's due events in the log.
     if (!this.lane.waitsForDelay(delivery)) perTenant.add(delivery);
     if (!this.isEmpty) this.parts.rows.pin(delivery);
   }
@@ -334,7 +359,10 @@ export class LaneOverflow implements LaneRule {
     return spans(overflowRange, offset) && !this.except.has(offset) ? overflowRange : undefined;
   }
 
-  /** How full a group's window is; 1: full. Windows shrink as the lane fills, so that many fit. */
+  /**
+   * How full a group's window is, where 1 means full. Windows shrink as the lane fills, so that
+   * many groups fit.
+   */
   private filled(scope: Scope, name: string): number {
     if (this.isStopped(scope, name)) return Infinity;
     const { overflowWindow } = this.options.limits;
@@ -348,14 +376,15 @@ export class LaneOverflow implements LaneRule {
     const running = limits?.[scope]?.concurrency ?? 0;
     const filled =
       this.sizes[scope].of(name) / (Math.max(window, overflowWindow * LEAST) + running);
-    // A flood whose limit was removed must not slow its group. It is fed whenever few are ready.
+    // A range whose limit was removed must not slow its group, so it is fed whenever the lane has
+    // few ready deliveries.
     const isLeftOver = scope === 'perTenant' ? !limits?.perTenant : this.lane.needsEachEvent();
     return isLeftOver ? Math.min(filled, this.parts.order.size / overflowWindow) : filled;
   }
 
   private startIfFull(scope: Scope, event: GroupedEvent): OverflowRange | undefined {
     const { limits } = this;
-    // An ordered key runs one event at a time, so it can flood the lane even without `perKey`.
+    // An ordered key runs one event at a time, so it can fill the lane even without `perKey`.
     const isLimited = limits && (limits[scope] ?? (scope === 'perKey' && this.options.ordered()));
     const name = isLimited ? groupOf(scope, event) : undefined;
     if (name === undefined || this.overflow.size >= MOST_RANGES || this.filled(scope, name) < 1)
@@ -363,7 +392,7 @@ export class LaneOverflow implements LaneRule {
     return this.start(scope, name, event.offset);
   }
 
-  /** Whether there is no room for further failures of a group. */
+  /** Whether a group must wait because the storage for its failures is full. */
   private isStopped(scope: Scope, name: string): boolean {
     const share = this.options.failureShare?.();
     if (share === undefined) return false;

@@ -1,8 +1,14 @@
-/** A flood is the waiting events of one tenant or key, stored as one range of offsets. Pure. */
+/**
+ * An overflow range holds the events of one limited tenant or key (a "group") that stay in the log
+ * instead of entering the lane. It is stored as one range of offsets. Pure.
+ */
 import type { Scope } from '../limits/limit-group.js';
 import type { GroupedEvent } from '../order-key.js';
 
-/** The group's events from `from` on and before `until` wait in the log, without a delivery. */
+/**
+ * The group's events from offset `from` up to, but not including, `until` wait in the log and have
+ * no delivery yet.
+ */
 export interface OverflowRange {
   readonly scope: Scope;
   readonly name: string;
@@ -12,38 +18,50 @@ export interface OverflowRange {
   count: number;
 }
 
-/** The floods of a lane, as its row stores them. There is at least one. */
+/** The overflow ranges of a lane, as its row stores them. There is at least one. */
 export interface StoredOverflow {
   readonly all: readonly Readonly<OverflowRange>[];
-  /** Offsets that belong to no flood, because their events have ended or have rows. Ascending. */
+  /**
+   * Offsets that belong to no overflow range, because their events have ended or have pending
+   * records. Ascending.
+   */
   readonly except: readonly number[];
 }
 
-/** Keys of one tenant that begin with this many equal bytes share a flood, so rows stay small. */
+/**
+ * Keys of one tenant that begin with this many equal bytes share an overflow range, so that the
+ * lane's row stays small.
+ */
 const KEY_BYTES = 256;
 
-/** The tenant or the key prefix that names an event's group; undefined: the event has none. */
+/** The tenant or key prefix that names an event's group, or undefined if the event has none. */
 export function groupOf(scope: Scope, { tenant, recordKey }: GroupedEvent) {
   if (scope === 'perTenant') return tenant;
   return recordKey?.slice(0, recordKey.indexOf('\0') + KEY_BYTES);
 }
 
-/** Whether an offset lies in the range of a flood. */
+/** Whether an offset lies within an overflow range. */
 export const spans = (overflowRange: OverflowRange | undefined, offset: number): boolean =>
   overflowRange !== undefined && overflowRange.from <= offset && offset < overflowRange.until;
 
-/** Whether an event waits in a flood. @param event undefined: it may belong to any group */
+/**
+ * Whether an event waits in an overflow range.
+ * @param event if undefined, a range of any group counts
+ */
 export const waitsIn = ({ all, except }: StoredOverflow, offset: number, event?: GroupedEvent) =>
   !except.includes(offset) &&
   all.some((each) => spans(each, offset) && (!event || groupOf(each.scope, event) === each.name));
 
-/** The smallest range that contains all floods. */
+/** The smallest range of offsets that contains all these overflow ranges. */
 export const rangeOf = (all: readonly OverflowRange[]): Pick<OverflowRange, 'from' | 'until'> => ({
   from: Math.min(...all.map(({ from }) => from)),
   until: Math.max(...all.map(({ until }) => until)),
 });
 
-/** Cuts stored floods off before `end`. @returns undefined if no flood remains */
+/**
+ * Truncates stored overflow ranges at `end`.
+ * @returns undefined if no range remains
+ */
 export function overflowBefore(stored: StoredOverflow | undefined, end: number) {
   const all = stored?.all
     .filter(({ from }) => from < end)

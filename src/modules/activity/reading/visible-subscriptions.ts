@@ -92,7 +92,7 @@ export class VisibleSubscriptions {
    * The members of a group that can be on a page, if only their ids order them. The cursor may lie
    * before them or among them, so these are the first ones and those after its id.
    * @param group from `groups`, in this turn of the event loop
-   * @param apart the uids of members that have another place in the list, and are left out
+   * @param apart the uids of members that have another position in the list, and are left out
    */
   candidates(
     { first, members }: Alike,

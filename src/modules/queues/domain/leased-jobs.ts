@@ -1,4 +1,4 @@
-/** The JSON of a response with messages. Payloads keep their exact bytes. */
+/** The JSON of a response with jobs. Payloads keep their exact bytes. */
 import { createHash } from 'node:crypto';
 
 import type { LoggedEvent } from '#engine/runtime/ports.js';
@@ -19,7 +19,7 @@ import type {
 import type { LeasedRun } from '../leasing/runtime/lane-leases.js';
 import type { Receipts } from './receipt.js';
 
-/** Bytes of the messages in one response, which leaves space for the rest of 4 MiB. */
+/** Bytes of the jobs in one response, which leaves space for the rest of 4 MiB. */
 export const MAX_RESPONSE_BYTES = 4 * 1024 * 1024 - 2_048;
 
 const COMMA = 0x2c;
@@ -31,14 +31,14 @@ const RECEIPT_START = new Fragment('"receipt":"');
 
 type Queue = Pick<SubscriptionState, 'uid' | 'topic' | 'recordHeaders'> & Partial<KindAndSettings>;
 
-/** The messages for a worker. */
+/** The jobs for a worker. */
 export interface LeasedJobs {
   readonly count: number;
-  /** Whether the worker may go on with other messages before these are settled. */
+  /** Whether the worker may go on with other jobs before these are settled. */
   readonly mayPrefetch?: true;
   /** Their leases, without marks. */
   readonly leases: readonly LeasedOffsets[];
-  /** Holds the response up to its last message: see `endList`. */
+  /** Holds the response up to its last job: see `endList`. */
   readonly list: JsonWriter;
 }
 
@@ -55,7 +55,7 @@ export function endList(list: JsonWriter, members: object = {}): Buffer {
   return list.take();
 }
 
-/** The result for a worker if no message is ready. */
+/** The result for a worker if no job is ready. */
 export const noJobs = (): LeasedJobs => ({ count: 0, leases: [], list: startList() });
 
 /** The settings that a peek shows if they are set, because a worker may not read the definition. */
@@ -65,7 +65,7 @@ function workerSettings({ kind, settings }: SubscriptionState): object {
   return Object.fromEntries(Object.entries(shown).filter(([, value]) => value != null));
 }
 
-/** The members that say why a response has no messages. */
+/** The members that say why a response has no jobs. */
 export function whyEmpty(status: SubscriptionStatus, hold: Hold | null): object {
   if (status !== 'active') return { status };
   const stalled = hold?.stalledSince == null ? undefined : 'stalled';
@@ -73,7 +73,7 @@ export function whyEmpty(status: SubscriptionStatus, hold: Hold | null): object 
 }
 
 /**
- * Writes the first messages that fit into `maxBytes`, and at least one.
+ * Writes the first jobs that fit into `maxBytes`, and at least one.
  * @returns as `surplus` the leases of the others, which no receipt covers
  */
 export function leasedJobs(
@@ -103,7 +103,7 @@ export function leasedJobs(
   };
 }
 
-/** The messages of a run as objects, for another module. */
+/** The jobs of a run as objects, for another module. */
 export function jobsOfRun(queueUid: string, run: LeasedRun, receipts: Receipts): LeasedJob[] {
   const { name, events, isKept, deliveryCount } = run;
   const writeReceipt = receipts.writer(queueUid, name, offsetsOf(run).offsets);
@@ -129,7 +129,7 @@ export function jobsOfRun(queueUid: string, run: LeasedRun, receipts: Receipts):
   });
 }
 
-/** The JSON of a message without a lease. */
+/** The JSON of a job without a lease. */
 export function peekedJob(queue: Queue, event: LoggedEvent, partition: number): string {
   const out = new JsonWriter();
   closeJob(out, queue, event, partition, openJob(out), Infinity);
@@ -146,7 +146,7 @@ function digestOf(filter: object): number {
   return createHash('sha256').update(canonical).digest().readUInt16BE();
 }
 
-/** The response with the first of these messages that fit, and at least one. */
+/** The response with the first of these jobs that fit, and at least one. */
 export function peekedList(queue: SubscriptionState, jobs: readonly string[]): string {
   const list = startList();
   let bytes = list.length;
@@ -165,7 +165,7 @@ export function peekedList(queue: SubscriptionState, jobs: readonly string[]): s
   }).toString();
 }
 
-/** @returns how many messages fit */
+/** @returns how many jobs fit */
 function writeRuns(
   list: JsonWriter,
   queue: Queue,
@@ -203,7 +203,7 @@ function leaseMembers(run: LeasedRun): string {
   return alone ? `${members}"alone":true,` : members;
 }
 
-/** @returns the length of the list before the message */
+/** @returns the length of the list before the job */
 function openJob(list: JsonWriter): number {
   const start = list.length;
   if (start > LIST_START.length) list.byte(COMMA);
@@ -226,7 +226,7 @@ function writeRecord(list: JsonWriter, { key, value, headers, timestamp }: Logge
   list.text(`"headers":${JSON.stringify(all)}},`);
 }
 
-/** Writes the event. @returns false if the message does not fit; it is then removed */
+/** Writes the event. @returns false if the job does not fit; it is then removed */
 function closeJob(
   list: JsonWriter,
   queue: Queue,

@@ -18,7 +18,7 @@ import type { SubscriptionState } from '#model/subscriptions/subscription-state.
 const SOURCE = '/millrace/queues/';
 const TOO_LARGE = "It does not fit the outcome topic's maxEventBytes.";
 
-/** These steer the message, or describe only it. */
+/** These steer the job, or describe only it. */
 const DROPPED = new Set([
   ...RESERVED_EXTENSIONS,
   ...JOB_EXTENSIONS,
@@ -28,10 +28,10 @@ const DROPPED = new Set([
   CAUSATION_SUBSCRIPTION,
 ]);
 
-/** The attributes of a message that its outcome keeps. */
+/** The attributes of a job that its outcome keeps. */
 export type Job = ReturnType<typeof jobOf>;
 
-/** The end of one message. `at` is in Unix milliseconds. */
+/** The end of one job. `at` is in Unix milliseconds. */
 export interface JobOutcome {
   readonly id: string;
   readonly at: number;
@@ -49,7 +49,7 @@ export interface JobOutcome {
   readonly error?: Pick<AttemptFault, 'code' | 'message'> | undefined;
 }
 
-/** Offsets whose unfinished messages get no outcomes of their own. */
+/** Offsets whose unfinished jobs get no outcomes of their own. */
 export interface RangeOutcome extends Pick<JobOutcome, 'id' | 'at' | 'tenant'> {
   readonly reason: GapReason | 'purge' | 'seek' | 'too-large';
   readonly fromOffset: number;
@@ -73,10 +73,10 @@ export function jobOf({
   return { messageId, id, source, type, subject, tenant, partitionkey, extensions };
 }
 
-/** Whether a message is an outcome itself. It keeps its source also as a moved dead letter. */
+/** Whether a job is an outcome itself. It keeps its source also as a moved dead letter. */
 export const isOutcome = ({ source }: Job): boolean => source.startsWith(SOURCE);
 
-/** Announces only the offset and the tenant of a message. */
+/** Announces only the offset and the tenant of a job. */
 export function asRange(outcome: JobOutcome, reason: RangeOutcome['reason']): RangeOutcome {
   const { id, at, offset, job, tenant = job?.tenant } = outcome;
   return { id, at, tenant, reason, fromOffset: offset, toOffset: offset + 1 };
@@ -133,7 +133,7 @@ const extensionsOf = ({ extensions = noExtensions, messageId }: Job, queue: Queu
   ...causedBy({ extensions }, messageId, queue.id),
 });
 
-/** The event for the outcome topic. The outcome of a message must have its `job`. */
+/** The event for the outcome topic. The outcome of a job must have its `job`. */
 export function outcomeEvent(outcome: Outcome, queue: Queue, partition: number): CloudEvent {
   const job = 'end' in outcome ? outcome.job : undefined;
   return {

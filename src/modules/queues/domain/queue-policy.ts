@@ -25,25 +25,28 @@ export interface PullPolicy extends DeliveryPolicy, RedeliveryRules {
   readonly isDeleted?: (tenant: string) => boolean;
 }
 
-/** Messages that failed together must not all return at the same moment. */
+/** Jobs that failed together must not all return at the same moment. */
 const JITTER = 0.2;
 /** Of the retention. In the rest, a job that is due can wait for a worker. */
 const SNOOZE_SHARE = 0.99;
 const DELAY_INVALID = 'QUEUES.DELAY_INVALID';
 /** A caller that waits for an event must still learn of its success within 100 ms. */
 const ACK_DELAY_MS = 40;
-/** Under a lower `maxOutstanding`, delayed acks or prefetch would keep messages from other workers. */
+/** Under a lower `maxOutstanding`, delayed acks or prefetch would keep jobs from other workers. */
 const MANY_OUTSTANDING = 1_000;
 
 const hasLimits = ({ perTenant, perKey, debounce, maxOutstanding }: QueueSettings): boolean =>
   Boolean(perTenant ?? perKey ?? debounce) || maxOutstanding < MANY_OUTSTANDING;
 
-/** How long a worker may collect acks, so that they share a commit. 0: messages may wait for them. */
+/**
+ * How long a worker may collect acks, so that they share a commit. It is 0 if other jobs may be
+ * waiting for those acks.
+ */
 export const ackDelayMsOf = (settings: QueueSettings): number =>
   settings.ordering === 'none' && !hasLimits(settings) ? ACK_DELAY_MS : 0;
 
 /**
- * How workers receive the messages of a queue with these settings.
+ * How workers receive the jobs of a queue with these settings.
  * @param retentionSeconds returns the present retention of its topic; undefined: unknown
  */
 export function queuePolicy(
@@ -88,7 +91,8 @@ function delayMsOf(
 }
 
 /**
- * Why a returned message cannot pause for this long: its event may expire first. Undefined: it can.
+ * Says why a job cannot have a backoff this long: its event may expire first. Returns undefined if
+ * it can.
  * @param ageMs time since the event's Kafka timestamp
  * @param retentionSeconds of the topic; negative: for ever; undefined: unknown
  */
@@ -109,8 +113,8 @@ function secondsLeft(ageMs: number, retentionSeconds = -1): number {
 }
 
 /**
- * Turns a snooze that its event may not outlast into a dead letter, which keeps the event. A refusal
- * would only make the handler snooze again. For the parameters, see `pauseProblem`.
+ * Turns a snooze that its event may not outlast into a dead letter, which keeps the event. A
+ * refusal would only make the handler snooze again. For the parameters, see `backoffProblem`.
  */
 export function checkedSnooze(
   snooze: Settlement & { verb: 'release' },
@@ -149,7 +153,7 @@ export function settlementOf({
     if (verb !== 'release') throw new RequestInvalid('Only `release` takes `unhandledSeconds`.');
     if (delaySeconds != null)
       throw new RequestInvalid('Give `delaySeconds` or `unhandledSeconds`, not both.');
-    // Like a nack, it makes the message wait.
+    // Like a nack, it makes the job wait.
     const unhandledMs = unhandledSeconds * 1_000;
     return { verb: 'nack', delayMs: null, reason: reason ?? undefined, unhandledMs, ...report };
   }

@@ -15,7 +15,9 @@ const MARK_LENGTH = 8;
 /** Enough for milliseconds until the year 5188. */
 const TIME_LENGTH = 9;
 const CHECKSUM_LENGTH = 2;
-/** A receipt ends with its place in the block, its mark, its timestamp and their checksum. */
+/**
+ * A receipt ends with its offset's index in the block, its mark, its timestamp and their checksum.
+ */
 const OWN_LENGTH = 1 + MARK_LENGTH + TIME_LENGTH + CHECKSUM_LENGTH;
 /** The largest prime with two digits in base 36. */
 const CHECKSUM_MODULUS = 1_291;
@@ -120,7 +122,7 @@ export class Receipts {
 
   /**
    * SHA-3 of key and text is a MAC, because SHA-3 has no length extension. An HMAC needs a native
-   * object for each call, and a sparse queue signs each message.
+   * object for each call, and a sparse queue signs each job.
    */
   private sign(key: string, queueUid: string, text: string): string {
     return hash('sha3-256', `${key}${queueUid}~${text}`, 'base64url').slice(0, SIGNATURE_LENGTH);

@@ -12,13 +12,13 @@ import { envelopeFields } from '#model/subscriptions/event-shapes.js';
 import { flowFields } from '#model/subscriptions/flow-settings.js';
 import { queueSettingsSchema } from '#model/subscriptions/queue-settings.js';
 
-/** Leased messages. */
+/** Leased jobs. */
 export const receivedJobs: ApiResponseOptions = {
   status: 200,
   schema: receivedSchema,
 };
 
-/** Messages that a peek returns, without a lease. */
+/** Jobs that a peek returns, without a lease. */
 export const seenJobs: ApiResponseOptions = {
   status: 200,
   schema: s.object({

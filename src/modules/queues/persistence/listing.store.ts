@@ -10,16 +10,24 @@ import type { ListQuestion, ListState } from '#model/deliveries/lease-shapes.js'
 import { isNewestFirst } from '../domain/job-list.js';
 import type { KnownJob } from '../leasing/core/lane-listing.js';
 
-/** A list sorts fewer `delayed` rows than this by itself. */
+/**
+ * If fewer rows than this can match, a list sorts them itself instead of using an index's order.
+ */
 const FEW = 2_000;
 
-/** The first `delayed` rows of the queue $1 on one side of the time $2, by the index of due times. */
+/**
+ * SQL: up to `FEW` of the `delayed` rows of the queue $1 that are due by the time $2 (`<=`), or
+ * after it (`>`). It uses the index of due times.
+ */
 const side = (due: '<=' | '>'): string => `
   SELECT first.* FROM unnest('{false,true}'::boolean[]) AS wanted, LATERAL (
     SELECT * FROM pending_records WHERE subscription_uid = $1 AND state = 'delayed'
       AND blocked = wanted AND due ${due} $2 ORDER BY due LIMIT ${FEW}) AS first LIMIT ${FEW}`;
 
-/** SQL: a table with a WHERE clause, and what its index has before the offset. */
+/**
+ * Where a list finds rows. `rows` is SQL for a table with a WHERE clause. `order` is the expression
+ * that comes before the offset in the index to use.
+ */
 interface Source {
   readonly rows: string;
   readonly order?: string;
@@ -31,8 +39,10 @@ const stored = (condition: string, order?: string): Source => ({
 });
 
 /**
- * In the order of offsets, a few rows may lie behind a million on the other side of the time. With
- * BETWEEN, only `pending_records_listed` has the order, whatever the statistics say (ADR 288).
+ * The sources for `delayed` rows that are due, or not yet due. If there are only a few, they come
+ * from `side`, because a scan by offset might have to skip a million others to find them. Otherwise
+ * they are read by offset. The BETWEEN ensures that only `pending_records_listed` provides that
+ * order, whatever the statistics say (ADR 288).
  */
 const deferred = (failed: boolean, due: '<=' | '>'): Source[] => [
   { rows: `side WHERE ${FAILED} = ${failed} AND (SELECT count(*) FROM side) < ${FEW}` },
@@ -43,13 +53,16 @@ const deferred = (failed: boolean, due: '<=' | '>'): Source[] => [
   ),
 ];
 
-/** The owner may have recalled a row since it has answered. */
+/**
+ * The sources for waiting jobs that are in their owner's memory. The owner reports these itself,
+ * but it may have loaded a `delayed` row after it answered.
+ */
 const loaded = (condition: string): Source[] =>
   ['retry', 'parked'].map((state) =>
     stored(`state = '${state}' AND lease IS NULL AND ${condition}`),
   );
 
-/** The rows of each list. An index has those of each stored source in the order of their offsets. */
+/** Where each list finds its rows. For each `stored` source, an index has them in offset order. */
 const SOURCES: Partial<Record<ListState, readonly Source[]>> = {
   waiting: [
     ...deferred(false, '<='),
@@ -74,8 +87,9 @@ function failedStates(list: ListState): string[] {
 }
 
 /**
- * The first rows of the failure group $5. As in `deferred`, a few may lie behind a million.
- * Postgres needs a type for $2, which only other lists use.
+ * SQL: up to `FEW` rows of the failure group $5. As in `deferred`, a scan by offset might have to
+ * skip a million other rows to find a small group. The test of $2 is there only because Postgres
+ * needs a type for that parameter, which only other lists use.
  */
 const GROUP = `SELECT * FROM pending_records WHERE subscription_uid = $1 AND failure_group = $5
   AND $2::timestamptz IS NOT NULL ORDER BY dead_at LIMIT ${FEW}`;
@@ -85,7 +99,7 @@ const grouped = (state: string): Source[] => [
   stored(`state = '${state}' AND failure_group = $5 AND (SELECT count(*) FROM side) = ${FEW}`),
 ];
 
-/** The newest jobs that were cancelled, or with $5 false superseded. */
+/** SQL: the newest jobs that were cancelled, or if $5 is false, that were superseded. */
 const EARLY_ENDS = `
   SELECT e.*, false AS "rowHasRecord"
   FROM unnest($3::bigint[]) WITH ORDINALITY AS asked (last, place), LATERAL (
@@ -104,7 +118,10 @@ type Row = KnownJob & { readonly partition: number };
 export class ListingStore {
   constructor(private readonly dataSource: DataSource) {}
 
-  /** At least the first `count` rows of each partition, in no order. Owners know all leases. */
+  /**
+   * Returns at least the first `count` matching rows of each partition, in no particular order.
+   * Running jobs are not listed from here, because the partitions' owners know all leases.
+   */
   async rows(
     uid: string,
     { state, after, count }: ListQuestion,
@@ -151,7 +168,7 @@ export class ListingStore {
     return keptRecords(this.dataSource.manager, names);
   }
 
-  /** By partition: where the newest seek has put the queue. */
+  /** The offset to which the newest seek has moved the queue, by partition. */
   async soughtOffsets(uid: string, topicId: string): Promise<ReadonlyMap<number, number>> {
     const rows = await this.dataSource.query<{ partition: number; sought: number }[]>(
       `SELECT partition, sought_offset::float8 AS sought FROM offset_history

@@ -22,17 +22,23 @@ export interface UnsentPart {
   readonly lines: string;
   readonly count: number;
   readonly error: string;
-  /** Whether later outcomes may pass these. */
+  /** Whether these outcomes were refused for good. Later ones are then published ahead of them. */
   readonly isRefused: boolean;
 }
 
-/** The partitions whose outcomes a process publishes. A former topic may have had more than `of`. */
+/**
+ * The partitions whose outcomes a process publishes, out of `of` partitions. An earlier topic of
+ * the same name may have had more, so a row's partition is taken modulo `of`.
+ */
 export interface Share {
   readonly partitions: readonly number[];
   readonly of: number;
 }
 
-/** Reads and deletes unsent outcomes. Checkpoints and seeks write them. */
+/**
+ * Reads and deletes unpublished outcomes: the events for a queue's `outcomeTopic` that say how a
+ * job has ended. Checkpoints and seeks write them.
+ */
 export class OutcomeStore {
   constructor(private readonly dataSource: DataSource) {}
 
@@ -44,7 +50,7 @@ export class OutcomeStore {
     );
   }
 
-  /** Gives an outcome to each new or grown gap of these queues. */
+  /** Stores an outcome for each new or grown gap (a range of lost events) of these queues. */
   async addGaps(uids: readonly string[]): Promise<void> {
     if (uids.length === 0 || !(await mayHaveRows(this.dataSource, 'gaps'))) return;
     await this.dataSource.query(
@@ -56,7 +62,10 @@ export class OutcomeStore {
     );
   }
 
-  /** The oldest rows that were never refused, or else the refused ones whose last try is oldest. */
+  /**
+   * Reads a page of the oldest rows that were never refused. With `refused`, it reads the refused
+   * rows whose last try was longest ago.
+   */
   page(uid: string, { partitions, of }: Share, refused: boolean): Promise<readonly OutcomeRow[]> {
     return this.dataSource.query(
       `SELECT id, partition, lines FROM (

@@ -9,7 +9,7 @@ import { RESULT_ROW_BYTES } from '../domain/results.js';
 const BYTES = `${RESULT_ROW_BYTES} + coalesce(octet_length(value), octet_length(error), 0)
   + coalesce(octet_length(progress), 0)`;
 
-/** Whose space a result uses: that of its event's tenant, or else that of its queue. */
+/** Whose storage a job's result counts against: its event's tenant, or without one, its queue. */
 export interface ResultHolder {
   readonly tenant: string | null;
   readonly queueUid: string | null;
@@ -43,7 +43,10 @@ export class ResultStore {
     return outcomes + (await removeResults(manager, `tenant = $1`, [id]));
   }
 
-  /** Whether the tenant has no row left. A step skips those that another transaction has locked. */
+  /**
+   * Whether the tenant has no rows left. `deleteOfTenant` alone cannot tell, because it skips rows
+   * that another transaction has locked.
+   */
   async confirmDeletion({ id }: ClearRequest): Promise<boolean> {
     const sql = `SELECT FROM results WHERE tenant = $1 UNION ALL SELECT FROM outcomes WHERE tenant = $2 LIMIT 1`;
     return (await this.dataSource.query<unknown[]>(sql, [id, Buffer.from(id)])).length === 0;
@@ -58,9 +61,13 @@ export class ResultStore {
     );
   }
 
-  /** Deletes a holder's oldest results until the others fit. @returns how many */
+  /**
+   * Deletes a holder's oldest results until the rest fit into `maxBytes`.
+   * @returns how many it deleted
+   */
   async trim({ tenant, queueUid }: ResultHolder, maxBytes: number): Promise<number> {
-    // With OR, each part of the deletion would first collect all old rows from the index.
+    // Two separate conditions, because with an OR each chunk of the deletion would first collect
+    // all old rows from the index.
     const ofHolder = tenant === null ? 'tenant IS NULL AND subscription_uid = $1' : 'tenant = $1';
     const [{ until }] = await this.dataSource.query<[{ until: string | null }]>(
       `SELECT max(stored_at)::text AS until FROM (

@@ -8,11 +8,11 @@ import {
 import { columnsOf } from '#lib/database/columns-of.js';
 import type { Stall } from '#model/deliveries/stall.js';
 
-/** The state of a queue at one of its owners. */
+/** Whether a queue is stalled, as seen by one of the processes that own its partitions. */
 export interface StallReport {
   /** The owner's partitions, ascending; at least one. */
   readonly partitions: readonly number[];
-  /** Null: it has ended. */
+  /** The current stall, or null if it has ended. */
   readonly stall: Stall | null;
 }
 
@@ -20,7 +20,9 @@ export interface StallReport {
 export class StallStore {
   constructor(private readonly dataSource: DataSource) {}
 
-  /** Replaces the stalls of the reported partitions. One that goes on keeps its start. */
+  /**
+   * Replaces the stalls of the reported partitions. A stall that continues keeps its start time.
+   */
   async put(reports: ReadonlyMap<string, StallReport>): Promise<void> {
     const present = [...reports].flatMap(([uid, { stall, partitions }]) =>
       stall ? [{ uid, partition: partitions[0], ...stall }] : [],

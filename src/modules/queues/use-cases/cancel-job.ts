@@ -112,10 +112,10 @@ export class CancelJob {
         : owner.cancel(message));
       if (result === 'not-saved') throw new ResultsNotSaved();
       if (result === 'elsewhere') throw new OwnerUnavailable();
-      // After a seek, a redriven copy may wait beside the message itself.
+      // After a seek, a copy from a manual retry may wait beside the job itself.
       if (!hasManualRetry && (result !== 'absent' || !isUnfinished((await job.read()).state)))
         return;
-      // The owner has yet to learn of a redrive, a seek or a new filter, so it is asked again.
+      // The owner has yet to learn of a manual retry, a seek or a new filter, so it is asked again.
       await sleep(ASK_AGAIN_MS, gone);
       throw new OwnerUnavailable();
     });

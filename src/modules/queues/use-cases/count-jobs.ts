@@ -9,7 +9,7 @@ import { countWorkers, sumCounts } from '../domain/whole-queue.js';
 import { QueueOwners } from '../leasing/owners/queue-owners.js';
 import { OutcomeStore } from '../persistence/outcome.store.js';
 
-/** Returns a queue's stats. It counts the messages anew each time. */
+/** Returns a queue's stats. It counts the jobs anew each time. */
 @Injectable()
 export class CountJobs {
   constructor(

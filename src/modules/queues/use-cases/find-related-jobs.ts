@@ -85,7 +85,7 @@ export class FindRelatedJobs implements Successors {
   }
 
   /**
-   * The job that has taken the place of a unique one, through any number of merges.
+   * The job that has replaced a unique one, through any number of merges.
    * @returns undefined if the job was not merged. A debounced event has no successor of this kind.
    * @throws LogUnavailable, DatabaseUnavailable
    */

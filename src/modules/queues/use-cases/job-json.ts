@@ -52,7 +52,7 @@ export function showJob(principal: Principal, queue: SubscriptionState, job: Job
   const seesDebug = hasAnyScope(principal, 'manage', 'browse') && principal.tenant === null;
   const ofQueue = queue.kind === 'queue' ? queue.settings.maxDeliveries : null;
   const maxAttempts = maxAttemptsOf(job.retry, ofQueue ?? Infinity);
-  // A backoff stands still during a pause, so its end is unknown.
+  // A backoff stands still while the queue is paused, so its end is unknown.
   const isPlanned =
     shown.state === 'delayed' || (shown.state === 'retrying' && queue.status === 'active');
   const json = stringifyKeepingDigits({

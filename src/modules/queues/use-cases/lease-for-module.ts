@@ -13,7 +13,7 @@ const SMALL_REPLY = 128 * 1024;
 /** A large reply waits for its turn until this long before its deadline. */
 const TIME_TO_REPLY_MS = 3_000;
 
-/** The request that waits for the messages. */
+/** The request that waits for the jobs. */
 export interface OpenReply {
   /** Unix milliseconds. */
   readonly deadline: number | undefined;
@@ -31,8 +31,8 @@ function lengthOf(jobs: readonly LeasedJob[]): number {
 }
 
 /**
- * Leases messages for a reply over Kafka. Large replies take turns: together they would all arrive
- * too late, and their messages would stay leased to nobody. Unsent messages return uncounted.
+ * Leases jobs for a reply over Kafka. Large replies take turns: together they would all arrive
+ * too late, and their jobs would stay leased to nobody. Unsent jobs return uncounted.
  */
 @Injectable()
 export class LeaseForModule {

@@ -35,7 +35,7 @@ import { AskOwners } from './ask-owners.js';
 import { isWithheld } from './job-json.js';
 import { ShowJobs } from './show-jobs.js';
 
-/** Limits of one request. The known messages of all partitions must fit into an owner's reply. */
+/** Limits of one request. The known jobs of all partitions must fit into an owner's reply. */
 const MOST = { ms: 1_000, pageBytes: 2_000_000, known: 2_000 };
 /** Deliveries share the thread, so it is free after this many steps. */
 const STEPS_PER_TURN = 500;
@@ -122,7 +122,7 @@ export class ListJobs {
             isOver,
           );
           cursor = hasMore ? encodeListCursor(request.state, after) : undefined;
-          // A filter may have rejected all known messages of this round.
+          // A filter may have rejected all known jobs of this round.
           if (hasMore && data.length === 0 && !isOver()) continue;
           const shown = await this.show.execute(principal, queue, data);
           return `{"data":[${shown.join()}],"nextCursor":${JSON.stringify(cursor ?? null)}}`;
@@ -143,7 +143,7 @@ export class ListJobs {
     const isFiltered = (only.type ?? only.tenant ?? only.key) !== undefined;
     const count = Math.min(Math.ceil(MOST.known / after.length), isFiltered ? Infinity : limit + 1);
     const question = { state, after, count };
-    // The rows come second, because a message leaves memory only when its row is stored.
+    // The rows come second, because a job leaves memory only when its row is stored.
     const lanes = needsOwners(request) ? await this.askOwners(uid, question) : [];
     const logStart = (partition: number) => starts.offsets.get(partition) ?? 0;
     // The list of all jobs needs rows only for the events that have left the log.
@@ -278,7 +278,10 @@ export class ListJobs {
     );
   }
 
-  /** Unlike `InspectSubscriptions`, it has the events, and need not read those of floods again. */
+  /**
+   * Unlike `InspectSubscriptions`, this already has the events, so it need not read those in
+   * overflow ranges from the log again.
+   */
   private async storedStatuses(
     subscription: SubscriptionState,
     asked: readonly (Step & StatusAddress)[],

@@ -13,8 +13,8 @@ import type { SubscriptionState } from '#model/subscriptions/subscription-state.
 import { QueueAccess } from '../leasing/owners/queue-access.js';
 
 /**
- * Finishes all messages that were stored before the request, also leased, delayed, redriven and
- * resent ones: the queue moves to the end of its topic. Dead letters stay.
+ * Finishes all jobs that were stored before the request, also leased, delayed, manually retried
+ * and resent ones: the queue moves to the end of its topic. Dead letters stay.
  */
 @Injectable()
 export class PurgeQueue {

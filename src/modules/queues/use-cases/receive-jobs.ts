@@ -29,14 +29,14 @@ const MAX_RESULT_BYTES = 320;
 export interface Worker {
   /** Aborts when a response can no longer reach the worker. */
   readonly gone: AbortSignal;
-  /** Bytes of the messages in a response. The first message may be larger, unless the request has acks. */
+  /** Bytes of the jobs in a response. The first job may be larger, unless the request has acks. */
   readonly maxBytes: number;
 }
 
 /** The response for a worker. */
 export interface Received {
   readonly json: Buffer;
-  /** Returns the messages uncounted, because the worker did not get them. Never rejects. */
+  /** Returns the jobs uncounted, because the worker did not get them. Never rejects. */
   readonly undo: () => Promise<void>;
 }
 
@@ -49,7 +49,7 @@ const empty = (members: object): Received => ({
 const waitMsOf = ({ ack = [], waitAfterAck, waitSeconds }: ReceiveRequest): number =>
   ack.length > 0 && !waitAfterAck ? 0 : (waitSeconds ?? receiveDefaults.waitSeconds) * 1_000;
 
-/** Leases messages to a worker. Saves the request's acks first. */
+/** Leases jobs to a worker. Saves the request's acks first. */
 @Injectable()
 export class ReceiveJobs {
   constructor(
@@ -92,7 +92,7 @@ export class ReceiveJobs {
   }
 
   /**
-   * Returns messages that wait for a worker, without leasing them.
+   * Returns jobs that wait for a worker, without leasing them.
    * @returns JSON @throws SubscriptionNotFound, SubscriptionBroken, OwnerUnavailable
    */
   async peek(principal: Principal, id: string, limit: number): Promise<string> {
@@ -107,8 +107,8 @@ export class ReceiveJobs {
 
   /**
    * Whether a request's acks and leases go into one commit. A queue with limits stores both, and an
-   * ack frees its place at once. An ordered key is free only after the commit, and requests to
-   * another process could overtake each other.
+   * ack frees its concurrency slot at once. An ordered key is free only after the commit, and
+   * requests to another process could overtake each other.
    */
   private sharesCommit(queue: SubscriptionState): boolean {
     if (queue.kind !== 'queue') return false;
@@ -145,7 +145,7 @@ export class ReceiveJobs {
       await this.owners.release(queue.uid, leases);
       throw error;
     });
-    // A message that leaves no space for the results waits for a request without acks.
+    // A job that leaves no space for the results waits for a request without acks.
     const fits = acked === undefined || list.length <= worker.maxBytes;
     if (count > 0 && fits && !worker.gone.aborted) {
       const ackDelayMs = queue.kind === 'queue' ? ackDelayMsOf(queue.settings) : 0;
@@ -160,7 +160,7 @@ export class ReceiveJobs {
     return this.explain(principal, queue, acked);
   }
 
-  /** Waits for a message without leasing it, so that a worker can wait for several queues. */
+  /** Waits for a job without leasing it, so that a worker can wait for several queues. */
   private async watch(
     principal: Principal,
     queue: SubscriptionState,
@@ -178,7 +178,7 @@ export class ReceiveJobs {
     }
   }
 
-  /** The response without messages, with the reason if some wait. */
+  /** The response without jobs, with the reason if some wait. */
   private explain(principal: Principal, queue: SubscriptionState, acked?: SettleReply): Received {
     const { status } = this.access.requireStill(principal, queue);
     const hold = worstHold(this.owners.of(queue.uid).owners.map((owner) => owner.hold));

@@ -51,12 +51,12 @@ const CALL_BYTES = 256_000;
 export interface Settled {
   /** Why the settlement does not count; undefined: it does, and that is saved. */
   readonly errors: readonly (MillraceError | undefined)[];
-  /** The indexes of the extensions whose messages are cancelled. */
+  /** The indexes of the extensions whose jobs are cancelled. */
   readonly cancelled: ReadonlySet<number>;
   readonly ackResults?: readonly (AckResult | null)[];
 }
 
-/** A receipt with what the worker says about this one message. */
+/** A receipt with what the worker says about this one job. */
 interface DetailedReceipt extends Receipt {
   readonly result?: AckResult | null;
   readonly settlement?: Settlement;
@@ -73,7 +73,7 @@ const errorOfResult: Readonly<
   elsewhere: OwnerUnavailable,
 };
 
-/** Applies what a worker says about messages that it has received. */
+/** Applies what a worker says about jobs that it has received. */
 @Injectable()
 export class SettleJobs {
   constructor(
@@ -177,7 +177,7 @@ function callsTo(
   return [...calls.values()];
 }
 
-/** Joins neighbours that have the same lease. Keeps their order, in which released messages return. */
+/** Joins neighbours that have the same lease. Keeps their order, in which released jobs return. */
 function runsOf(receipts: readonly DetailedReceipt[]): LeasedOffsets[] {
   const runs: LeasedOffsets[] = [];
   let run:

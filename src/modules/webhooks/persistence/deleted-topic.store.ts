@@ -9,7 +9,10 @@ import { keepSubscriptions } from '#kits/subscriptions/persistence/deleted-subsc
 import { recordGaps } from '#kits/subscriptions/persistence/gaps.js';
 import { stepOperations } from '#kits/subscriptions/persistence/operations.js';
 
-/** A topic in which a webhook had a lane or waiting events at a time of the database. */
+/**
+ * A topic in which a webhook had a lane (its state in one partition) or waiting events. `at` is the
+ * time of that observation, by the database's clock.
+ */
 export interface UsedTopic {
   readonly uid: string;
   readonly topic: string;
@@ -49,9 +52,10 @@ export class DeletedTopicStore {
   }
 
   /**
-   * Ends the lanes, with a gap from the first unfinished offset of each to the last known one.
-   * Failed events whose rows have their records become dead letters.
-   * Operations count what they waited for as failed. Repeating it is safe.
+   * Deletes the webhook's lanes in the topic, and records a gap for each, from its first unfinished
+   * offset to the last known one. Failed events become dead letters if their pending records store
+   * a copy of them. Operations count the events and seeks that they were waiting for as failed.
+   * Repeating the call is safe.
    */
   async end(used: UsedTopic): Promise<void> {
     while (await this.endPart(used));

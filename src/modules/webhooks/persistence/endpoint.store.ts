@@ -19,7 +19,7 @@ interface EndpointRow {
 export interface CountedFailure {
   readonly uid: string;
   readonly at: Date;
-  /** Encrypted. Another text restarts the count. */
+  /** The encrypted URL. If this text changes, the time towards disabling the endpoint restarts. */
   readonly url: string;
   /** When the subscription was created, resumed or enabled. */
   readonly activeSince: string;
@@ -31,7 +31,7 @@ export interface CountedFailure {
 export class EndpointStore {
   constructor(private readonly dataSource: DataSource) {}
 
-  /** An endpoint's last failure, and the time since which it fails. */
+  /** An endpoint's last failure, and since when it has been failing. */
   async find(subscriptionUid: string): Promise<EndpointHealth> {
     const [row] = await this.dataSource.query<EndpointRow[]>(
       `SELECT failing_since AS "failingSince", failed_at AS "failedAt", error
@@ -54,7 +54,8 @@ export class EndpointStore {
     const failures = [...changes].flatMap(([uid, { failure, ...more }]) =>
       failure === null ? [] : [{ uid, ...more, ...failure }],
     );
-    // A separate transaction: together with the failures, two processes could deadlock.
+    // Successes get their own transaction. Together with the failures, two processes could
+    // deadlock.
     await this.dataSource.query(STORE_SUCCESSES, [
       successes.map(([uid]) => uid),
       successes.map(([, { succeededAt }]) => succeededAt),
@@ -72,8 +73,9 @@ export class EndpointStore {
 
   /**
    * Counts failures that `write` has saved towards disabling their endpoints. The time starts again
-   * after a success, a resume, another URL, an excused failure, or five days without any failure.
-   * @returns by subscription, for how many seconds its endpoint had failed at that failure
+   * after a success, a resume, a change of the URL, a failure that was not the endpoint's fault, or
+   * five days without any failure.
+   * @returns by subscription, for how many seconds its endpoint had been failing at that failure
    */
   async countFailures(failures: readonly CountedFailure[]): Promise<ReadonlyMap<string, number>> {
     if (failures.length === 0) return new Map();

@@ -16,8 +16,8 @@ interface LockedRow {
 }
 
 /**
- * Returns the rows, and creates missing ones. All processes lock them in the same order. Only 0.2.0
- * reads the column `granted`, so setting it just takes the lock.
+ * Locks and returns the webhooks' rows, and creates missing ones. All processes lock them in the
+ * same order. Only version 0.2.0 reads the column `granted`, so setting it just takes the lock.
  */
 const LOCK = `
   INSERT INTO request_places AS p (subscription_uid, granted, holders)
@@ -32,10 +32,11 @@ const WRITE = `
   WHERE subscription_uid = ANY ($1)`;
 
 /**
- * The leased places of webhooks with several owners. Concurrent calls share a transaction. It waits
- * for a lock, because with a compare-and-swap a busy process would always lose against a quick one.
- * A process that freezes with the lock holds up the others' claims, until Postgres ends its session
- * after `STATEMENT_TIMEOUT_MS`.
+ * Leases a webhook's concurrency slots to the processes that own its partitions, if there are
+ * several. Concurrent calls share a transaction. It waits for a row lock, because with a
+ * compare-and-swap a busy process would always lose against a quick one. A process that freezes
+ * while it holds the lock delays the others' claims, until Postgres ends its session after
+ * `STATEMENT_TIMEOUT_MS`.
  */
 export class SlotStore implements SlotLeases {
   private readonly transactions = new GroupCommit((claims: readonly SlotClaim[]) =>
@@ -49,7 +50,7 @@ export class SlotStore implements SlotLeases {
   }
 }
 
-/** @returns the grant of each claim, except those of deleted subscriptions */
+/** @returns the number of slots granted to each claim, except those of deleted subscriptions */
 async function claimAll(
   manager: EntityManager,
   claims: readonly SlotClaim[],

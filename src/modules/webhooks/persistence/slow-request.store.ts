@@ -4,7 +4,10 @@ import { columnsOf } from '#lib/database/columns-of.js';
 import { expendable } from '#lib/database/failover/writes.js';
 import type { RequestMark, RequestMarks } from '../sending/runtime/slow-requests.js';
 
-/** It never waits for a lock, so it cannot deadlock with a checkpoint. */
+/**
+ * SQL: marks the rows, and returns the list positions of those that it skipped because they were
+ * locked. It never waits for a lock, so it cannot deadlock with a checkpoint.
+ */
 const MARK = expendable(`
   WITH asked AS MATERIALIZED (
     SELECT m.*, e.id FROM unnest($1::uuid[], $2::text[], $3::int[], $4::bigint[], $5::int[], $6::float8[], $7::float8[])

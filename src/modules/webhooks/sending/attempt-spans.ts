@@ -11,7 +11,7 @@ export interface TracedWebhook {
   readonly settings: { readonly url: StoredUrl };
 }
 
-/** The path and the query of a webhook's URL may hold a secret. */
+/** The span attributes for a URL. They omit its path and query, which may contain a secret. */
 function serverOf(url: StoredUrl): Readonly<Record<string, string | number>> {
   const { hostname, port, protocol } = new URL(originOf(url));
   const usualPort = protocol === 'https:' ? 443 : 80;
@@ -35,7 +35,7 @@ export class AttemptSpans {
 
   /**
    * Makes one attempt for one event or a batch.
-   * @param send gets the `traceparent` of the first event's span, if that has one
+   * @param send gets the `traceparent` of the first event's span, if that event has a span
    */
   around(
     events: readonly OutgoingEvent[],

@@ -60,7 +60,7 @@ class PartialResponse {
   /** Adds a part of the body. @returns whether the body is too large */
   addBody(chunk: Buffer): boolean {
     const missing = responseShownBytes - this.received;
-    // A copy releases the rest of the chunk.
+    // Copy the bytes, so that the chunk's larger buffer can be freed.
     if (this.needsBody) this.shown.push(Buffer.from(chunk));
     else if (missing > 0 && !this.successful)
       this.shown.push(Buffer.from(chunk.subarray(0, missing)));
@@ -90,14 +90,17 @@ const failure = ({ outcome, error }: ConnectionFailure, durationMs: number): Att
     ? { outcome, error, durationMs }
     : { outcome, error, slowDown: false, durationMs };
 
-/** Receives the events of an attempt. */
+/** Is told how an attempt ends, and when its request must be sent again. */
 export interface AttemptListener {
   /** The result of the attempt. Either this or `abandoned` is called, once. */
   settle(result: AttemptResult): void;
   abandoned(reason: Error): void;
   /** Send the request again, over a connection of its own. Called at most once. */
   repeat(): void;
-  /** A repeated request succeeded: other requests to this origin need their own connections too. */
+  /**
+   * A repeated request got a different response over its own connection, so other requests to this
+   * origin should get their own connections too.
+   */
   preferSingle(): void;
 }
 
@@ -105,11 +108,14 @@ export interface AttemptListener {
 export interface SharedConnection {
   /** Number of its attempts, including the present one. */
   carried: number;
-  /** Whether it had been idle for so long, before the present attempt, that it may be dead. */
+  /**
+   * Whether the connection had been idle for so long before the present attempt that it may be
+   * dead.
+   */
   readonly hadLongBeenIdle: boolean;
   /** Closes the idle connections to the same origin. */
   closeIdleSiblings(): void;
-  /** @param status that of its response; 0: none has begun */
+  /** @param status the status of the attempt's response, or 0 if no response has begun */
   attemptEnded(status: number): void;
 }
 
@@ -145,7 +151,7 @@ interface Controller {
  * A 2xx response to a batch counts only with its whole body, which may reject events.
  */
 export class Attempt implements Dispatcher.DispatchHandler {
-  /** Maintained by AttemptsUnderWay: its index there. */
+  /** The attempt's index in `AttemptsUnderWay`, which maintains this field. */
   index = -1;
   private done = false;
   private waitsFor: keyof typeof timeouts = 'connection';
@@ -156,10 +162,13 @@ export class Attempt implements Dispatcher.DispatchHandler {
   private readonly deadline: NodeJS.Timeout;
   private openEnd: NodeJS.Timeout | undefined;
   private response: PartialResponse;
-  /** Status of a response that seemed to belong to another request; 0: it could not be parsed. */
+  /**
+   * Set if the request was repeated because of a doubtful response: the status of a response that
+   * seemed to belong to another request, or 0 if the response could not be parsed.
+   */
   private doubted: number | undefined;
 
-  /** @param batchEvents how many events the request's batch has; 0: it is no batch */
+  /** @param batchEvents how many events the request's batch has, or 0 if it is not a batch */
   constructor(
     timeoutMs: number,
     private readonly clock: Clock,
@@ -172,7 +181,7 @@ export class Attempt implements Dispatcher.DispatchHandler {
     this.deadline = setTimeout(() => setImmediate(() => this.expire()), timeoutMs);
   }
 
-  /** Whether it has a result or was abandoned. */
+  /** Whether the attempt has a result or was abandoned. */
   get ended(): boolean {
     return this.done;
   }
@@ -221,7 +230,8 @@ export class Attempt implements Dispatcher.DispatchHandler {
     if (this.done) return;
     const { endsConnection, status } = this.response;
     if (!endsConnection || !this.isNext) this.finishByStatus();
-    // A 408 ends an idle connection. It says nothing about the next one.
+    // A 408 only ends an idle connection, so it does not show that the origin needs a connection
+    // for each request.
     else this.repeat(status === 408 ? undefined : status);
   }
 
@@ -234,7 +244,10 @@ export class Attempt implements Dispatcher.DispatchHandler {
     else this.finish((durationMs) => failure(connectionFailure(error), durationMs));
   }
 
-  /** Whether its connection served another attempt before. This one may not have started yet. */
+  /**
+   * Whether the connection has served an earlier attempt. `carried` includes this attempt only once
+   * it has started.
+   */
   private get isNext(): boolean {
     const { carried = 0 } = this.connection ?? {};
     return carried > (this.controller === undefined ? 0 : 1);
@@ -272,7 +285,9 @@ export class Attempt implements Dispatcher.DispatchHandler {
     this.hangUp();
   }
 
-  /** The status decides, and the rest is not read. */
+  /**
+   * Ends the attempt with the result that its status implies, without reading the rest of the body.
+   */
   private endByStatus(): void {
     this.finishByStatus();
     this.hangUp();
@@ -321,7 +336,7 @@ export interface Post {
   /** Path and query. */
   readonly path: string;
   readonly method: 'POST';
-  /** Names and values in turn, without the headers for host, length and connection. */
+  /** Alternating names and values, without the headers for host, length and connection. */
   readonly headers: string[];
   readonly body: Buffer;
 }

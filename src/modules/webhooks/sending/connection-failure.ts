@@ -9,7 +9,7 @@ import type { AttemptCode } from '../domain/webhooks.errors.js';
 
 /** An attempt that ended without a complete response. */
 export interface ConnectionFailure {
-  /** `refused`: another attempt would fail too. */
+  /** `refused` means that another attempt would fail too. */
   readonly outcome: 'failed' | 'refused';
   readonly error: AttemptFault;
 }
@@ -43,7 +43,10 @@ const isInvalidResponse = (error: Error): boolean =>
   // A 101 has no error class of its own either.
   (error instanceof errors.SocketError && error.message === 'bad upgrade');
 
-/** In TLS, the receiver refuses HTTP/1.1. Otherwise it begins with a SETTINGS frame (RFC 9113, section 3.4). */
+/**
+ * With TLS, a receiver that speaks only HTTP/2 refuses HTTP/1.1 in the handshake. Without TLS, its
+ * response begins with a SETTINGS frame (RFC 9113, section 3.4).
+ */
 function speaksOnlyHttp2(error: Error): boolean {
   const { rawPacket } = error as { readonly rawPacket?: Buffer };
   return (
@@ -65,7 +68,7 @@ const refused = ({ host }: AddressForbidden): ConnectionFailure => ({
   },
 });
 
-/** An alert comes from the receiver, so one about a certificate means the client's. */
+/** A TLS alert comes from the receiver, so an alert about a certificate means the client's. */
 const describeTls = (cause: string): string => {
   if (/ALERT_(?:CERTIFICATE_REQUIRED|BAD_CERTIFICATE)$/.test(cause))
     return 'The receiver wants a client certificate that it trusts';

@@ -6,7 +6,10 @@ import { certificateGroups, connectionLifetimeMs } from './send-limits.js';
 import { SingleConnections } from './single-connections.js';
 import type { ClientTls } from './webhook-target.js';
 
-/** Connections that show the same client certificate, or none. The connector has the TLS sessions. */
+/**
+ * Connections that present the same client certificate, or none. Their connector caches the TLS
+ * sessions.
+ */
 interface ConnectionGroup {
   readonly connect: buildConnector.connector;
   readonly pooled: PooledConnections;
@@ -14,20 +17,23 @@ interface ConnectionGroup {
 }
 
 /**
- * The connections of all webhooks. A receiver knows a client by the connection or by the TLS
- * session that it resumes, so each webhook with a client certificate has a group of its own. All
- * other webhooks share one.
+ * The connections of all webhooks. A receiver identifies a client by its connection or by the TLS
+ * session that it resumes. So each webhook with a client certificate has its own group of
+ * connections, and all other webhooks share one group.
  */
 export class Connections {
   private readonly shared: ConnectionGroup;
-  /** Nothing reports that a subscription has changed or ended. So a group ends with its connections. */
+  /**
+   * Nothing tells this class that a subscription has changed or ended, so a group expires after the
+   * lifetime of a connection.
+   */
   private readonly byCertificate = new LRUCache<string, ConnectionGroup>({
     max: certificateGroups,
     ttl: connectionLifetimeMs,
     ttlAutopurge: true,
     dispose: (group) => void this.closeGroup(group),
   });
-  /** Includes the groups that take no more requests, until their last one has ended. */
+  /** Includes the groups that take no more requests, until their last request has ended. */
   private readonly open = new Set<ConnectionGroup>();
 
   constructor(
@@ -37,7 +43,9 @@ export class Connections {
     this.shared = this.openGroup();
   }
 
-  /** The group for a request that is sent at once. Do not keep it. */
+  /**
+   * The group for a request that is sent at once. Do not keep the group, because it may be closed.
+   */
   of(tls: ClientTls | undefined): ConnectionGroup {
     if (tls === undefined) return this.shared;
     return this.byCertificate.get(tls.id) ?? this.openGroupFor(tls);

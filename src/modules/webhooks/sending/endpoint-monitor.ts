@@ -18,16 +18,19 @@ import { EndpointWatch, type EndpointChanges } from '../domain/endpoint-watch.js
 import { EndpointStore } from '../persistence/endpoint.store.js';
 
 const CHECK_EVERY_MS = 1_000;
-/** How long a stop waits for Postgres. */
+/** How long a shutdown waits for Postgres to store the last changes. */
 const LAST_CHECK_MS = 1_000;
 
-/** The operator must repair the proxy, and what other areas report, such as a wrong encryption key. */
+/**
+ * Whether only the operator can fix a failure. That holds for the proxy, and for errors from other
+ * parts of Millrace, such as a wrong encryption key.
+ */
 const isOperatorsFault = ({ code }: AttemptFault): boolean =>
   code === 'WEBHOOKS.PROXY_FAILED' || !code.startsWith('WEBHOOKS.');
 
 /**
- * Stores since when endpoints fail, for their subscriptions' health. Reports those that are gone or
- * have failed for too long (ADR 187).
+ * Stores since when each endpoint has been failing, for the health of its subscription. Reports the
+ * endpoints that are gone or have failed for too long, so that they are disabled (ADR 187).
  */
 @Injectable()
 export class EndpointMonitor {
@@ -65,12 +68,15 @@ export class EndpointMonitor {
     this.seen.failed(subscriptionUid, at, error, heldUntil);
   }
 
-  /** The module that owns the subscription then disables it. @throws DatabaseUnavailable */
+  /**
+   * Reports that an endpoint is gone. The module that owns the subscription then disables it.
+   * @throws DatabaseUnavailable
+   */
   gone(subscriptionUid: string): Promise<void> {
     return this.report([{ subscriptionUid, reason: 'gone', at: this.clock.now().toISOString() }]);
   }
 
-  /** After a failure, the next run saves the unsaved changes. */
+  /** Stores the changes since the last run. If that fails, the next run stores what is left. */
   private async check(): Promise<void> {
     if (!this.hasSent) return;
     const unsaved = new Map(this.seen.take());
@@ -88,11 +94,14 @@ export class EndpointMonitor {
     this.seen.watch(await this.endpoints.failing());
   }
 
-  /** Only a failure can disable an endpoint, so one that gets no events stays enabled. */
+  /**
+   * Reports the endpoints that have failed for too long. Only a new failure can disable an
+   * endpoint, so one that gets no events stays enabled.
+   */
   private async reportOverdue(changes: ReadonlyMap<string, EndpointChanges>): Promise<void> {
     const limit = this.settings.disableAfterSeconds || Infinity;
-    // A proxy that hangs, or has lost its own network, looks like endpoints that do not answer.
-    // After a long outage, their time must not be used up when it works again.
+    // A proxy that hangs, or has lost its own network, looks like endpoints that do not answer. A
+    // long outage of the proxy must not count towards the time after which they are disabled.
     const isLongOutage = (this.proxy?.msWithoutTunnel ?? 0) / 1_000 > limit / 2;
     const needsAnswer = this.proxy?.hasBeenWorking === false;
     const failures = [...changes].flatMap(([uid, { failure }]) => {

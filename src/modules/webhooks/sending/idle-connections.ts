@@ -2,11 +2,13 @@
 export interface IdleConnection {
   /** How many requests it has carried. */
   readonly carried: number;
-  /** How many places of the budget it takes. It must not change while the connection is idle. */
+  /**
+   * How many slots of the idle budget it takes. This must not change while the connection is idle.
+   */
   readonly weight: number;
-  /** Maintained by IdleConnections: its index there, or -1. */
+  /** Its index in `IdleConnections`, which maintains this field, or -1 if it is not idle. */
   slot: number;
-  /** Closes it, and removes it from the idle ones. */
+  /** Closes the connection, and removes it from `IdleConnections`. */
   retire(): void;
 }
 
@@ -16,9 +18,10 @@ const SAMPLE = 8;
 const useOf = ({ carried, weight }: IdleConnection): number => carried / weight;
 
 /**
- * The budget of idle connections of a process. Beyond it, the least used of a random sample is
- * closed, as Redis evicts keys. Closing the one that has been idle longest would fail when events go
- * to more customers in turn than the budget holds: each would lose its connection just too early.
+ * Keeps the idle connections of a process within a budget. Beyond the budget, the least used
+ * connection of a random sample is closed, much as Redis evicts keys. Closing the one that has been
+ * idle longest would fail when events cycle through more customers than the budget holds: each
+ * would lose its connection just before it is needed again.
  */
 export class IdleConnections {
   private readonly all: IdleConnection[] = [];
@@ -48,7 +51,7 @@ export class IdleConnections {
   private littleUsed(): IdleConnection {
     const { all } = this;
     const from = Math.floor(Math.random() * all.length);
-    // Neighbours were often opened together, so the sample is spread over all of them.
+    // Neighbours in the array were often opened together, so the sample is spread over all of it.
     const step = Math.max(1, Math.floor(all.length / SAMPLE));
     const sample = Array.from({ length: SAMPLE }, (_, at) => all[(from + at * step) % all.length]!);
     return sample.reduce((least, each) => (useOf(each) < useOf(least) ? each : least));

@@ -40,7 +40,9 @@ const withToken = (
 
 /** Makes the attempts of webhooks that need an OAuth 2.0 access token. */
 export class OAuth2Attempts {
-  /** By identity: a token belongs to one version of one subscription, and ends with it. */
+  /**
+   * Keyed by object identity: a token belongs to one version of one subscription, and ends with it.
+   */
   private readonly tokens = new WeakMap<OAuth2Client, AccessTokens<TokenFailure>>();
   private readonly requesting = new Set<Client>();
 
@@ -51,9 +53,10 @@ export class OAuth2Attempts {
   ) {}
 
   /**
-   * Sends with the present token, and after a 401 once more if there is another one. The target's
-   * timeout covers all of it. Nothing is sent without a token.
-   * @param signal rejects with its reason; a token request goes on, because others share it
+   * Sends with the present token. After a 401 it sends once more, if it can get a different token.
+   * The target's timeout covers all of this. Nothing is sent without a token.
+   * @param signal aborts the attempt, which then rejects with the signal's reason. A token request
+   *   goes on, because other attempts share it.
    */
   async attempt(
     target: WebhookTarget,
@@ -103,7 +106,10 @@ export class OAuth2Attempts {
     return tokens;
   }
 
-  /** Uses a connection of its own, because the next request is minutes away. */
+  /**
+   * Uses a connection of its own instead of the pool, because the next token request is minutes
+   * away.
+   */
   private async requestToken(
     client: OAuth2Client,
     tls: WebhookTarget['tls'],
@@ -116,7 +122,8 @@ export class OAuth2Attempts {
       maxResponseSize: responseBodyBytes,
     });
     this.requesting.add(http);
-    // Undici's own timeouts restart with every byte, and a signal does not end its connecting.
+    // Undici's own timeouts restart with every byte, and an abort signal does not stop it while it
+    // connects.
     const deadline = setTimeout(() => void http.destroy(), timeoutMs);
     try {
       const { statusCode: status, headers, body } = await post(http, pathname + search, client);

@@ -34,8 +34,9 @@ export interface PoolServices {
 const blamesServer = (status: number): boolean => status >= 500 || status === 421;
 
 /**
- * Reports its connection to each attempt, which undici does not do, and replaces the connection
- * after its lifetime, or after a failure of its server.
+ * One reusable connection. It tells each attempt which connection carries it, which undici does not
+ * do. It closes after its lifetime or after a failure of its server, so that a new connection
+ * replaces it.
  */
 class PooledConnection extends Client implements SharedConnection, IdleConnection {
   carried = 0;
@@ -44,7 +45,7 @@ class PooledConnection extends Client implements SharedConnection, IdleConnectio
   hadLongBeenIdle = false;
   /** Undefined while it connects. */
   socket: Socket | undefined;
-  /** The count of renewals when it was opened. */
+  /** The value of `Renewals.count` when this connection was opened. */
   private readonly renewal: number;
   private connectedAt = Infinity;
   private connectMs = 0;
@@ -55,7 +56,7 @@ class PooledConnection extends Client implements SharedConnection, IdleConnectio
     super(pool.origin, {
       connect: (target, callback) => this.openSocket(target, callback),
       pipelining: 1,
-      // The deadline of an attempt covers both.
+      // The attempt's own deadline covers both the headers and the body.
       headersTimeout: 0,
       bodyTimeout: 0,
       maxHeaderSize: responseHeaderBytes,
@@ -88,7 +89,10 @@ class PooledConnection extends Client implements SharedConnection, IdleConnectio
     if (post.attempt.ended) this.retire();
   }
 
-  /** Undici's events come too late: the next attempt must know at once whether it needs a handshake. */
+  /**
+   * Removes a closed connection right after its attempt. Undici's events come too late for that:
+   * the next attempt must know at once whether it needs a handshake.
+   */
   attemptEnded(status: number): void {
     queueMicrotask(() => {
       if (blamesServer(status)) this.renew();
@@ -110,7 +114,10 @@ class PooledConnection extends Client implements SharedConnection, IdleConnectio
     this.pool.remove(this, this.closing);
   }
 
-  /** The idle connections may lead to the same server, and the retry would take one of them. */
+  /**
+   * After a server's failure, closes this connection and the origin's idle ones, as far as
+   * `Renewals` allows. They may all lead to the same server, and the retry would take one of them.
+   */
   private renew(): void {
     const { origin, connections, services } = this.pool;
     const latest = services.renewals.afterFailure(origin, this.renewal);
@@ -154,11 +161,15 @@ class PooledConnection extends Client implements SharedConnection, IdleConnectio
   }
 }
 
-/** The connections to one origin. It closes those to an address that the origin's name has lost. */
+/**
+ * The connections to one origin. It closes those whose address the host name no longer resolves to.
+ */
 class OriginPool {
   readonly connections = new Set<PooledConnection>();
   readonly isSecure: boolean;
-  /** How long the last connection that became free took to open. Undefined: none has yet. */
+  /**
+   * How long the connection that last became free took to open. Undefined until one becomes free.
+   */
   handshakeMs: number | undefined;
   private readonly nameCheck: NodeJS.Timeout | undefined;
 
@@ -190,7 +201,8 @@ class OriginPool {
   }
 
   private async checkName(hostname: string): Promise<void> {
-    // If the name is gone, the next attempt looks again and reports that.
+    // If the name no longer resolves, all connections close. The next attempt then looks the name
+    // up again and reports the error.
     const addresses = await this.services.guard
       .resolve(hostname)
       .catch((error: unknown) => (errorCode(error) === 'EAI_AGAIN' ? undefined : []));
@@ -202,9 +214,10 @@ class OriginPool {
 }
 
 /**
- * Connections that are reused. Each running attempt has its own one, which the next attempt to that
- * origin takes over. An origin is forgotten with its last connection. Undici's `Agent` would build a
- * pool with a large queue for each origin, although most get only one request.
+ * Connections that are reused. Each running attempt has a connection to itself, which the next
+ * attempt to that origin takes over. An origin is forgotten with its last connection. Undici's
+ * `Agent` would build a pool with a large queue for each origin, although most origins get only one
+ * request.
  */
 export class PooledConnections {
   private readonly byOrigin = new Map<string, OriginPool>();
@@ -215,7 +228,7 @@ export class PooledConnections {
     private readonly services: PoolServices,
   ) {}
 
-  /** Undefined: it has no connection there. */
+  /** Returns undefined if there is no connection to the origin. */
   poolOf(origin: string): Pick<OriginPool, 'connections' | 'handshakeMs'> | undefined {
     return this.byOrigin.get(origin);
   }

@@ -15,21 +15,23 @@ interface Renewal {
 }
 
 /**
- * Decides when a failure replaces an origin's connections (ADR 326). A kept connection stays with
- * one server, while a balancer may give a new one a server that works. The pauses between renewals
- * grow, so an origin that is down needs few handshakes.
+ * Decides when a failure leads to a renewal, which replaces an origin's connections (ADR 326). A
+ * reused connection stays with one server, whereas a load balancer may give a new connection to a
+ * server that works. The backoff between renewals grows, so an origin that is down causes few
+ * handshakes.
  */
 export class Renewals {
-  /** How many there have been, at any origin. A connection notes this when it opens. */
+  /** How many renewals there have been, at any origin. A connection notes this when it opens. */
   count = 0;
   private readonly last = boundedMap<Renewal>(renewedOrigins);
 
   constructor(private readonly clock: Clock) {}
 
   /**
-   * Notes a failure. That of a connection from before the last renewal starts no further one.
-   * @param openedAt the `count` that the failed connection has noted
-   * @returns the origin's connections that have noted less than this are outdated
+   * Records a failure, and starts a renewal unless the failed connection is older than the origin's
+   * last renewal, or the backoff after that renewal has not ended.
+   * @param openedAt the `count` when the failed connection was opened
+   * @returns a count: the origin's connections that were opened at a lower one are outdated
    */
   afterFailure(origin: string, openedAt: number): number {
     const atMs = this.clock.monotonicMs();

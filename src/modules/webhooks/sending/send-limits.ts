@@ -17,14 +17,15 @@ export const interimResponses = 16;
 export const longestIdleConnectionMs = 230_000;
 
 /**
- * How long an idle connection without TLS stays open if the receiver does not specify it. A new one
- * costs little, and a kept one blocks all other clients of a server with a single thread.
+ * How long an idle connection without TLS stays open if the receiver does not specify a time. A new
+ * connection costs little, and an open one blocks all other clients of a single-threaded server.
  */
 export const idlePlainConnectionMs = 4_000;
 
 /**
  * Until a TLS connection closes, Node keeps up to two buffers as large as its largest request. So
- * each time this many bytes of that request take another 64 KiB place among the idle connections.
+ * for every this many bytes of that request, the connection takes one more slot (64 KiB) in the
+ * budget of idle connections.
  */
 export const bodyBytesPerSlot = 32 * 1_024;
 
@@ -40,13 +41,16 @@ export const longIdleMs = 10_000;
  */
 export const connectionLifetimeMs = 600_000;
 
-/** How long after a renewal of an origin's connections the next may follow. Each one doubles that. */
+/**
+ * The first backoff between two renewals, which replace an origin's connections after a failure.
+ * Each further renewal doubles it.
+ */
 export const firstRenewalBackoffMs = 250;
 
-/** The limit of that doubling. */
+/** The longest backoff between two renewals. */
 export const longestRenewalBackoffMs = 60_000;
 
-/** After this time without a renewal, the pauses begin anew. */
+/** After this time without a renewal, the backoff starts again at its first value. */
 export const renewalMemoryMs = 300_000;
 
 /** Maximum number of origins whose last renewal is remembered. */
@@ -58,14 +62,20 @@ export const nameCheckMs = 50_000;
 /** How long a handshake is expected to take, until one with that origin has been measured. */
 export const assumedHandshakeMs = 100;
 
-/** How long it is remembered that an origin closes its connections. Each one renews that. */
+/**
+ * How long to remember that an origin closes its connections after one request. Each connection
+ * that it closes like that restarts this time.
+ */
 export const shortLivedMs = 1_000;
 
 /** Maximum number of client certificates that keep their TLS context and their connections. */
 export const certificateGroups = 1_000;
 
-/** How long an origin gets a connection per request after that has proved better. */
+/**
+ * How long an origin gets a new connection for each request, after that has worked better than
+ * reusing connections.
+ */
 export const singleConnectionsMs = 3_600_000;
 
-/** Maximum number of such origins that are remembered. */
+/** Maximum number of origins that are remembered as needing a new connection for each request. */
 export const singleConnectionOrigins = 1_000;

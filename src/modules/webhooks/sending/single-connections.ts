@@ -9,9 +9,9 @@ import { responseHeaderBytes } from './send-limits.js';
 type Interim = Pick<IncomingMessage, 'headers'> & { readonly statusCode: number };
 
 /**
- * Opens a new connection for each request with Node's own client. This client accepts more than
- * undici: an unexpected 100, and violations of HTTP that are harmless if no other response follows.
- * It reports to attempts in the same way.
+ * Opens a new connection for each request with Node's own HTTP client. That client accepts more
+ * than undici: an unexpected 100, and violations of HTTP that are harmless if no other response
+ * follows. It calls the same methods of `Attempt` as undici does.
  */
 export class SingleConnections {
   private readonly underWay = new Set<Promise<void>>();

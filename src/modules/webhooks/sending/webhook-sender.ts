@@ -34,9 +34,9 @@ import {
 import type { ClientTls, WebhookTarget } from './webhook-target.js';
 
 /**
- * The attempts that one signal aborts. When one ends, the last one takes its slot in the array. A
- * Map would keep removed attempts from being collected, because its old hash tables link to new
- * ones.
+ * The running attempts that one signal aborts. When an attempt ends, the last one in the array
+ * moves to its index. A Map would keep removed attempts from being garbage collected, because its
+ * old hash tables link to new ones.
  */
 export class AttemptsUnderWay {
   private readonly attempts: Attempt[] = [];
@@ -67,7 +67,7 @@ export class AttemptsUnderWay {
 export interface WebhookRequest {
   readonly target: WebhookTarget;
   readonly event: OutgoingEvent;
-  /** Further headers of this request only, names and values in turn. */
+  /** Further headers of this request only, as alternating names and values. */
   readonly headers?: readonly string[];
   /** The trace context of the attempt's span. If it is missing, the receiver gets the event's. */
   readonly traceparent?: string | undefined;
@@ -92,12 +92,12 @@ const expired = ({ expiresAt }: ClientTls): AttemptResult => ({
 
 /**
  * Sends signed webhooks (Standard Webhooks 1.0) over pooled connections. Each running attempt has
- * its own connection, which the next one to that origin takes over. So no attempt waits for another
- * one, even if many subscriptions share a host. Callers must limit the number of running attempts,
- * and pace those that need a new connection: see `originOf`.
+ * its own connection, which the next attempt to that origin takes over. So no attempt waits for
+ * another, even if many subscriptions share a host. Callers must limit the number of running
+ * attempts, and pace those that need a new connection: see `originOf`.
  *
- * A request that is repeated within its attempt uses a new connection. If that helps, all requests
- * to its origin do so for an hour.
+ * A request that is repeated within its attempt uses a new connection. If that helps, every request
+ * to that origin gets a new connection for an hour.
  */
 export class WebhookSender {
   private static count = 0;
@@ -199,7 +199,7 @@ export class WebhookSender {
     };
   }
 
-  /** Whether the target has an access token that is still of use. */
+  /** Whether the target has an OAuth access token that is still usable. */
   hasToken({ oauth2 }: WebhookTarget): boolean {
     return oauth2 !== undefined && this.oauth2.hasToken(oauth2);
   }
@@ -251,7 +251,8 @@ export class WebhookSender {
       const connections = this.connections.of(tls)[kind];
       withoutInjectedTracing(() => connections.send(post));
     } catch (error) {
-      // This process may have a stricter OpenSSL than the one that has accepted the certificate.
+      // This can happen if this process has a stricter OpenSSL than the process that accepted the
+      // client certificate.
       post.attempt.onResponseError(undefined, error as Error);
     }
   }
@@ -271,7 +272,8 @@ export class WebhookSender {
     if (payload.contentType !== undefined) headers.push('content-type', payload.contentType);
     if ('items' in request) return headers.concat(target.headers);
     const trace = target.traceHeaders ? traceOfAttempt(payload, request.traceparent) : [];
-    // No spread: a foreign record may have more headers than a call can have arguments.
+    // No spread: a record from another producer may have more headers than a call can have
+    // arguments.
     return headers.concat(target.headers, payload.headers, trace, request.headers ?? []);
   }
 }

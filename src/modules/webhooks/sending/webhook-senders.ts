@@ -8,8 +8,9 @@ import type { IdleConnections } from './idle-connections.js';
 import { WebhookSender } from './webhook-sender.js';
 
 /**
- * The senders for the operator's webhooks and for those of tenants. The guard checks an address
- * when a connection opens, so webhooks that may reach different networks must share no connection.
+ * The senders for the operator's webhooks and for those of tenants. `AddressGuard` checks an
+ * address only when a connection opens, so webhooks that may reach different networks must not
+ * share connections.
  */
 export class WebhookSenders {
   constructor(
@@ -31,7 +32,7 @@ export class WebhookSenders {
     return new WebhookSenders(operator, isShared ? operator : senderFor(tenantAllowCidrs));
   }
 
-  /** @param tenant of the webhook; null: the operator */
+  /** @param tenant the webhook's tenant, or null for a webhook of the operator */
   of(tenant: string | null): WebhookSender {
     return tenant === null ? this.operator : this.tenants;
   }

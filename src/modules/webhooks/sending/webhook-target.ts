@@ -18,7 +18,7 @@ export interface WebhookTargetSettings {
   readonly headers: Readonly<Record<string, string>>;
   /** Whether the receiver gets the headers of an event's trace. */
   readonly traceHeaders: boolean;
-  /** Newest first. Each one signs. */
+  /** Newest first. Each secret adds a signature to the request. */
   readonly secrets: readonly [KeyObject, ...KeyObject[]];
   /** For the whole attempt, from the connection to the end of the response. */
   readonly timeoutSeconds: number;
@@ -42,7 +42,7 @@ export interface WebhookTarget {
   /** Path and query. */
   readonly path: string;
   readonly payload: WebhookPayload;
-  /** Headers of every request, names and values in turn. */
+  /** Headers of every request, as alternating names and values. */
   readonly headers: readonly string[];
   /** Texts of those headers, and other secrets, that no result may contain. */
   readonly confidential: readonly string[];
@@ -83,9 +83,9 @@ function tlsOf({
 }
 
 /**
- * Prepares once per version of a subscription what all its events need. The subscription's owner
- * has already checked URL and headers. An invalid URL does not throw: attempts are refused, so the
- * events become dead letters with the reason.
+ * Prepares what all events of a subscription need, once for each version of the subscription. The
+ * module that owns the subscription has already checked its URL and headers. An invalid URL does
+ * not throw: attempts are refused, so the events become dead letters with the reason.
  */
 export function prepareTarget(settings: WebhookTargetSettings): WebhookTarget {
   const { payload, traceHeaders, secrets } = settings;

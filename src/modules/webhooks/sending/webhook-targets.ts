@@ -50,7 +50,7 @@ import { prepareTarget, type WebhookTarget } from './webhook-target.js';
 
 /** How much longer an attempt may take than the receiver's own timeout. */
 const MARGIN_MS = 2_000;
-/** Where an automatic limit of concurrent requests begins. */
+/** The initial limit of concurrent requests for a webhook without `maxInFlight`. */
 const FIRST_IN_FLIGHT = 16;
 
 const policyOf = ({ retry, ...webhook }: WebhookSettings): PushPolicy => ({
@@ -81,7 +81,7 @@ export function asWebhook(subscription: SubscriptionState): WebhookSubscription 
   return subscription;
 }
 
-/** A decrypted secret, and how long it signs: Unix milliseconds. */
+/** A decrypted secret, and until when it signs requests, in Unix milliseconds. */
 interface DecryptedSecret {
   readonly key: KeyObject;
   readonly until: number;
@@ -99,7 +99,10 @@ export class WebhookTargets implements DeliveryTargets {
     @Optional() private readonly tracer?: EventTracer,
   ) {}
 
-  /** @param isTest its failures do not affect the subscription's health */
+  /**
+   * @param isTest whether it is for a test request, whose failures do not affect the subscription's
+   *   health
+   */
   prepare(subscription: SubscriptionState, isTest = false): PreparedWebhook {
     const { cipher, clock, topics, tracer } = this;
     const webhook = asWebhook(subscription);
@@ -149,7 +152,7 @@ class PreparedWebhook implements DeliveryTarget {
     private readonly clock: Clock,
     private readonly retentionSeconds: () => number | undefined,
     private readonly spans: AttemptSpans | undefined,
-    /** Undefined: it sends tests. */
+    /** Undefined if this object sends test requests. */
     private readonly listener: ShapeListener | undefined,
   ) {
     const { uid, settings, recordHeaders } = subscription;
@@ -169,7 +172,8 @@ class PreparedWebhook implements DeliveryTarget {
         >;
       }
     } catch (error) {
-      // Another key encrypted them than the installation has now. The operator must correct that.
+      // The values were encrypted with a different key than the installation has now. The operator
+      // must correct that.
       if (!(error instanceof MillraceError)) throw error;
       this.broken = error;
     }
@@ -212,14 +216,17 @@ class PreparedWebhook implements DeliveryTarget {
     return showRequest(hideUrl(this.url), content, hidden);
   }
 
-  /** An event that has changed gets an object of its own, because others share `prepared`. */
+  /**
+   * Applies the subscription's transform. An event that it changes gets a new object, because other
+   * subscriptions share the payloads that are cached in the original's `prepared`.
+   */
   private shaped(whole: DeliverableEvent, listener?: ShapeListener): OutgoingEvent {
     const event = shapeFor(this.subscription, whole.event, listener, whole.topic);
     if (event === whole.event) return whole;
     return { event, messageId: whole.messageId, timestamp: whole.timestamp };
   }
 
-  /** Shapes an event that has a request to itself, and fills the template. */
+  /** Transforms an event that is sent without a batch, and fills in the transform's template. */
   private alone(
     whole: DeliverableEvent,
     listener?: ShapeListener,
@@ -285,7 +292,7 @@ class PreparedWebhook implements DeliveryTarget {
     return this.spans === undefined ? send() : this.spans.around(events, send);
   }
 
-  /** Prepares the target again after a former secret has expired. */
+  /** Returns the prepared target, and prepares it again once one of its secrets has expired. */
   private target(): WebhookTarget {
     const now = this.clock.now().getTime();
     if (this.prepared !== undefined && now < this.prepared.until) return this.prepared.target;

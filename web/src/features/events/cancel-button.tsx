@@ -43,7 +43,7 @@ export function CancelJob({ queue, job, label = 'Cancel', onResult }: Props) {
   );
 }
 
-/** Offers `CancelJob` beside an unfinished fate, and shows the result. */
+/** Offers `CancelJob` beside an unfinished delivery, and shows the result. */
 export function CancelButton({ row, position }: { row: EventDelivery; position: EventPosition }) {
   const { stored } = useStoredEvent(position);
   const [result, setResult] = useState<string>();

@@ -39,10 +39,10 @@ export interface Place {
   offset: number;
 }
 
-/** A place as the value of a search parameter. */
+/** A log position (partition and offset) as the value of a search parameter. */
 export const placeText = ({ partition, offset }: Place): string => `${partition}.${offset}`;
 
-/** The place at the start of a text, if it has one. */
+/** The log position at the start of a text, if it has one. */
 export function readPlace(text = ''): Place | undefined {
   const [, partition, offset] = /^(\d{1,9})\.(\d{1,15})(?:\.|$)/.exec(text) ?? [];
   return offset ? { partition: Number(partition), offset: Number(offset) } : undefined;

@@ -8,7 +8,7 @@ import './events.css';
 
 const route = getRouteApi('/app/topics/$topic/events/$partition/$offset');
 
-/** One event: its payload, its fate and its attributes. */
+/** One event: its payload, its deliveries and its attributes. */
 export function EventPage() {
   const { topic, partition, offset } = route.useParams();
   const { can, readsTopic, seesGroups } = useSession();

@@ -56,7 +56,9 @@ const outcomesOf = ({ data }: EventDeliveries) =>
     .filter(({ match }) => match.result !== 'other-tenant')
     .sort((one, other) => rankOf(one) - rankOf(other));
 
-/** The short form of an event's fate: its state in each subscription, or the attempts of one. */
+/**
+ * The short form of an event's deliveries: its state in each subscription, or the attempts of one.
+ */
 export function Deliveries({ position, subscription }: Pick<Props, 'position' | 'subscription'>) {
   const query = useQuery(deliveriesQuery(position, { subscription }));
   if (hasStatus(query.error, 404)) return null;
@@ -179,7 +181,10 @@ export function EventCell({ type, id, ...place }: Place & { type: string; id?: s
   );
 }
 
-/** The panel of the event that the search parameter `event` names: a place, then perhaps a topic. */
+/**
+ * The panel of the event that the search parameter `event` names: a log position, then perhaps a
+ * topic.
+ */
 export function OpenedEvent(props: { topic?: string }) {
   const [opened, close] = usePanel('event');
   const place = readPlace(opened);

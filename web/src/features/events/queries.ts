@@ -10,11 +10,11 @@ const REFRESH_MS = 3000;
 export type EventPosition = { topic: string; partition: number; offset: number };
 /** An event with its record's time and headers. */
 export type StoredEvent = ResponseOf<'GET', typeof EVENT>;
-/** A page of an event's fate. */
+/** A page of an event's deliveries. */
 export type EventDeliveries = ResponseOf<'GET', typeof DELIVERIES>;
 /** What became of an event in one subscription. */
 export type EventDelivery = EventDeliveries['data'][number];
-/** Selects the subscriptions of a fate. */
+/** Selects the subscriptions whose deliveries of an event are shown. */
 export type DeliveriesView = {
   match?: EventDelivery['match']['result'];
   subscription?: string;
@@ -34,7 +34,9 @@ export const eventQuery = (params: EventPosition, raw?: true) =>
     queryFn: ({ signal }) => api('GET', EVENT, { params, query: { raw }, signal }),
   });
 
-/** A page of an event's fate. It is not cached, because the page holds on to its first result. */
+/**
+ * A page of an event's deliveries. It is not cached, because the page holds on to its first result.
+ */
 export const deliveriesQuery = (params: EventPosition, view: DeliveriesView) =>
   queryOptions({
     queryKey: ['event deliveries', params, view],

@@ -2,7 +2,7 @@ import { createRoute, lazyRouteComponent } from '@tanstack/react-router';
 import { appRoute } from '../../app/root-route';
 import { textParams } from '../../lib/search-params';
 
-/** The search for events, one event with its fate, and timelines. */
+/** The search for events, one event with its deliveries, and timelines. */
 export const eventRoutes = [
   createRoute({
     getParentRoute: () => appRoute,

@@ -24,7 +24,7 @@ type Row = SearchPage['data'][number];
 
 /** A run ends after so many requests or rows. A forgotten tab must not read a whole log. */
 const RUN = { requests: 30, rows: 50 };
-/** Below so few matches, the screen has room for the fate of the newest. */
+/** Below so few matches, the screen has room for the deliveries of the newest. */
 const FEW_ROWS = 5;
 
 const keyOf = (row: Row) => `${placeText(row)}.${row.topic}`;

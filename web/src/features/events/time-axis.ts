@@ -2,7 +2,9 @@ const TICK_SECONDS = [1, 10, 60, 3600, 86_400, 30 * 86_400];
 /** Shorter times take little room. */
 const UNIT_SECONDS = 0.05;
 
-/** The time since an event was stored. It is logarithmic, because the pauses of retries grow. */
+/**
+ * The time since an event was stored. It is logarithmic, because the backoffs between retries grow.
+ */
 export interface TimeAxis {
   ticks: { seconds: number; x: string }[];
   /** A time's position, in percent. */

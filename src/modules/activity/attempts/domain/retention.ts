@@ -33,7 +33,7 @@ type Stay = readonly [place: string, name: string, seconds: number];
 const REQUEST_SECONDS = 75 * 60;
 /** Attempts pass through Kafka, and Postgres drops a fourteenth at a time. */
 const ATTEMPTS = { inKafka: 30 * 3_600, slack: 15 / 14 };
-/** A receiver may stretch each pause to this. */
+/** With `Retry-After`, a receiver may stretch each backoff to this many seconds. */
 const LONGEST_RETRY_AFTER = 86_400;
 const NAMES_SHOWN = 3;
 

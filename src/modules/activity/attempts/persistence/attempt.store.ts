@@ -66,7 +66,7 @@ const HAS_TEXTS = `NOT EXISTS (
 
 /**
  * Of the newest $8 packs that lie wholly before a key: the first $6 with the texts, where the last
- * of all counts as one. And the packs that reach across the key, with the place 0. Each
+ * of all counts as one. And the packs that reach across the key, with 0 in the column `place`. Each
  * subscription and status is one range of an index, so other subscriptions' rows cost nothing.
  */
 const BEFORE_KEY = `

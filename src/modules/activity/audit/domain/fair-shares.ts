@@ -35,7 +35,8 @@ const sizeOf = (groups: readonly EntryGroup[]): number =>
 
 /**
  * Divides the space of the log by max-min fairness, at each level: all parts get the same, and what
- * a small one does not need goes to the others. So a flood loses its own entries first.
+ * a small one does not need goes to the others. So whoever causes a burst of entries loses their
+ * own first.
  * @param capacity in entries
  * @returns the groups that must shrink
  */

@@ -37,7 +37,10 @@ export class ExpireAuditEntries {
     });
   }
 
-  /** Call it for each new entry, so that a flood cannot fill the disk between two regular runs. */
+  /**
+   * Call it for each new entry, so that a burst of entries cannot fill the disk between two regular
+   * runs.
+   */
   noteEntry(): void {
     this.newEntries += 1;
     if (this.newEntries >= this.settings.maxEntries * EXCESS_SHARE) this.task.wakeSoon();

@@ -9,7 +9,7 @@ const dependsOnDecoding = ({ filter }: Match): boolean =>
   (filter.moreClauses > 0 ||
     filter.clauses.some(({ field }) => /^(data|partitionkey)/.test(field)));
 
-/** Applies `provenStatus` to a fate's event. */
+/** Applies `provenStatus` to an event whose deliveries are being looked up. */
 export function checkedStatus(
   subscription: SubscriptionState,
   located: LocatedEvent,

@@ -6,7 +6,7 @@ import type { Attempt } from '../../attempts/domain/attempt.js';
 import type { Match } from './match.js';
 import { isFinished, outcomeOf, type Outcome } from './outcome.js';
 
-/** A fate shows so many attempts per subscription: the newest. */
+/** An event's deliveries show this many attempts per subscription: the newest ones. */
 export const SHOWN_ATTEMPTS = 20;
 
 /** A subscription, and whether it wants the event. */

@@ -5,7 +5,7 @@ import { CursorInvalid } from '#lib/http/request-errors.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { matchResultOf, matchResults, type MatchResult, type LocatedEvent } from './match.js';
 
-/** Selects the subscriptions of a fate's page. */
+/** Selects the subscriptions for a page of an event's deliveries. */
 export interface MatchQuery {
   readonly limit: number;
   readonly cursor?: string;
@@ -41,7 +41,7 @@ export interface MatchScope {
   readonly others: IdWindow;
 }
 
-/** The scope of a fate's page. @throws CursorInvalid */
+/** The scope of a page of an event's deliveries. @throws CursorInvalid */
 export const scopeOf = ({ event, rawEvent }: LocatedEvent, query: MatchQuery): MatchScope => ({
   tenants: [event, rawEvent].flatMap((each) => each?.tenant ?? []),
   ids: query.subscription?.split(',') ?? [],

@@ -8,7 +8,7 @@ import type { SubscriptionState } from '#model/subscriptions/subscription-state.
 
 const MAX_CLAUSES = 10;
 
-/** Whether a subscription wants an event, in the order of a fate's list. */
+/** Whether a subscription wants an event, in the order in which its deliveries are listed. */
 export const matchResults = [
   'matched',
   'unknown',
@@ -53,7 +53,10 @@ export interface Match {
   } | null;
 }
 
-/** Each fate matches many subscriptions of a topic, so their compiled filters are kept. */
+/**
+ * Each lookup of an event's deliveries checks many subscriptions of a topic, so their compiled
+ * filters are kept.
+ */
 const matchers = new WeakMap<SubscriptionState, SubscriptionMatcher>();
 
 function matcherOf(subscription: SubscriptionState): SubscriptionMatcher {

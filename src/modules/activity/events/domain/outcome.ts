@@ -84,7 +84,7 @@ function nextOf(
   if (!waitingStates.has(state) || status === 'broken') return null;
   if (state === 'pending' && match === 'unknown') return null;
   if (state === 'dead-letter') return { step: 'retry', at: null };
-  // A lease or a request goes on during a pause.
+  // A lease or a request goes on while the subscription is paused.
   if (state === 'leased')
     return { step: kind === 'queue' ? 'lease-end' : 'response', at: until ?? null };
   if (status !== 'active') return { step: 'resume', at: null };

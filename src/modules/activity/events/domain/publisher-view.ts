@@ -32,7 +32,7 @@ function outcomeOnly(delivery: EventDelivery, showsValues: boolean): EventDelive
 }
 
 /**
- * A page of a fate for the event's publisher: the outcomes, without filters and attempts.
+ * A page of an event's deliveries for its publisher: the outcomes, without filters and attempts.
  * @param areNamed whether the caller has named the subscriptions. Otherwise it learns only of those
  *   that want the event, which come first.
  * @param showsValues whether it may read payloads, which a worker's error can quote

@@ -22,7 +22,7 @@ export interface StoredEvent extends LocatedEvent {
   readonly record: LogRecord | undefined;
 }
 
-/** Reads the event whose fate or delivery a caller asks for. */
+/** Reads the event whose deliveries, or single delivery, a caller asks for. */
 @Injectable()
 export class StoredEvents {
   constructor(

@@ -35,7 +35,7 @@ import { awaitsLog, type CutStatus, type EventWait } from './event-wait.js';
 import { GetEventDeliveries, shownTo } from './get-event-deliveries.js';
 import { OpenWaits } from './open-waits.js';
 
-/** The pause after a fate that did not end the wait. */
+/** The pause before an event's deliveries are read again, if the last read did not end the wait. */
 const ASK_AGAIN_MS = 250;
 /** So many pauses give the attempt log time to show a success, or a removed dead letter's error. */
 const PAUSES_FOR_LOG = 8;
@@ -45,7 +45,10 @@ const KEEP_MS = 2_000;
 const LOOK_SECONDS = 2;
 /** Each costs requests to the modules, and can have large results. */
 const FULL_READS_PER_RESPONSE = 16;
-/** No further fate begins after this time, because the response's other answers wait for it. */
+/**
+ * No further full read of an event's deliveries begins after this time, because the response's
+ * other answers wait for it.
+ */
 const FULL_READS_WITHIN_MS = 500;
 /** The requests for large results that one response may need. They run side by side. */
 const READS_PER_RESPONSE = 5;

@@ -38,7 +38,9 @@ export interface CutStatus {
 
 /** Collects the outcomes of one event in its subscriptions. It keeps no payload, and no large result. */
 export class EventWait {
-  /** Whether `outcomes` is not enough, so that the caller must read the whole fate. */
+  /**
+   * Whether `outcomes` is not enough, so that the caller must read the event's deliveries in full.
+   */
   needsFullRead = false;
   /** Called when the last status has arrived. */
   onReady: (() => void) | undefined;
@@ -117,7 +119,10 @@ export class EventWait {
     return this.areNamed || !isOnlyWatched;
   }
 
-  /** The subscriptions, by the event whose fate they must give: this one, or a successor. */
+  /**
+   * The subscriptions, by the event whose delivery state they must report: this one, or a
+   * successor.
+   */
   get byEvent(): ReadonlyMap<LocatedEvent, readonly Target[]> {
     return groupBy(this.targets, (target) => this.successors.get(target) ?? this.located);
   }

@@ -59,7 +59,7 @@ const withoutValues = (delivery: EventDelivery, why: string): EventDelivery => (
   resultError: delivery.result !== undefined || delivery.resultError ? why : undefined,
 });
 
-/** The part of a page of fates that a key may see. @param areNamed see `publisherView` */
+/** The part of a page of deliveries that a key may see. @param areNamed see `publisherView` */
 export function shownTo(
   principal: Principal,
   page: Page<EventDelivery>,
@@ -168,7 +168,8 @@ export class GetEventDeliveries {
 
   /**
    * Returns `locate` for several events: see `StoredEvents.reader`.
-   * @param only the ids, separated by commas, of the only subscriptions whose fates will be shown
+   * @param only the ids, separated by commas, of the only subscriptions whose deliveries will be
+   *   shown
    */
   async finder(principal: Principal, topic: string, all: readonly ChosenEvent[], only?: string) {
     const { uid } = await this.topics.require(principal, topic);
@@ -202,7 +203,7 @@ export class GetEventDeliveries {
   }
 
   /**
-   * An event's fates in up to `MAX_STATUSES` subscriptions. Pass them through `shownTo`.
+   * An event's deliveries in up to `MAX_STATUSES` subscriptions. Pass them through `shownTo`.
    * @param position of a successor, whose outcomes stand for those of the event
    */
   async deliveriesOf(

@@ -64,7 +64,10 @@ export function subjectUidOf(incident: Incident): string {
   return createHash('sha256').update(subject).digest('hex').slice(0, UUID_DIGITS);
 }
 
-/** The time that identifies an incident. Failures can come in floods, so those of a minute share one. */
+/**
+ * The time that identifies an incident. Failures can come in bursts, so those of a minute share
+ * one.
+ */
 export function identifyingTimeOf({ type, at }: Incident): string {
   // Each module reports a failover at its own time.
   if (type === 'database.failed-over') return new Date(0).toISOString();

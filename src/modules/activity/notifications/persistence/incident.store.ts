@@ -9,8 +9,8 @@ import { identifyingTimeOf, subjectUidOf, type Incident } from '../domain/notifi
 const STATES = `('failing', 'stalled', 'recovered', 'source.refusing', 'source.recovered')`;
 
 /**
- * A report that was redriven arrives late. A change of state that a later one has overtaken is left
- * out, so the last notification is true.
+ * A report that was retried manually arrives late. A change of state that a later one has overtaken
+ * is left out, so the last notification is true.
  */
 const TAKE = `
   WITH taken AS (

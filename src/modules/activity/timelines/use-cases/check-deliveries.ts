@@ -61,8 +61,8 @@ function eventsOf(entries: readonly Entry[]): HasEvent {
 }
 
 /**
- * A delivery's fate. Here it is finished only when it can cause no further event. A superseded one
- * runs, fails and ends with its successor, whose state is `last`.
+ * A delivery's state in a timeline. Here a delivery is finished only when it can cause no further
+ * event. A superseded one runs, fails and ends with its successor, whose state is `last`.
  */
 export function stepOf(
   delivery: Delivery,
@@ -88,7 +88,7 @@ export function stepOf(
   return { step: { subscription, ...shownState(assessed), ...facts }, last: shownState(last) };
 }
 
-/** Finds the fates of many events, in batches. */
+/** Finds the deliveries of many events, in batches. */
 @Injectable()
 export class CheckDeliveries {
   constructor(

@@ -35,7 +35,10 @@ export interface TimelineRequest {
   readonly cursor?: string;
 }
 
-/** The indexes of a page's events, and of the next one. `place` stands in if `from` is gone. */
+/**
+ * The indexes of a page's events, and of the next one. The page starts at the index `rank` if the
+ * event `from` is gone.
+ */
 function pageOf(
   { nodes, states, unfolded }: Survey,
   query: TimelineRequest,

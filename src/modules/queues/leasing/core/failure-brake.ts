@@ -1,20 +1,20 @@
 import type { Delivery } from '#engine/core/delivery.js';
 
-/** While the brake is on, workers get this many new messages a second. */
+/** While the brake is on, workers get this many new jobs a second. */
 export const BRAKED_PER_SECOND = 10;
 
 /**
- * Slows a queue in which everything fails, so that its backlog stays in the log instead of becoming
- * dead letters. One success releases it. Pure: the caller passes monotonic milliseconds.
+ * Slows a queue in which every job fails, so that its backlog stays in the log instead of becoming
+ * dead letters. One success ends the slowdown. Pure: the caller passes monotonic milliseconds.
  */
 export class FailureBrake {
-  /** The messages that have failed for the first time since the last success. */
+  /** How many jobs have failed for the first time since the last success. */
   private failures = 0;
-  /** The tenant of all of them, if they have the same one. */
+  /** The tenant of those jobs, if they all have the same one. */
   private tenant: string | undefined;
   private takenUntil = -Infinity;
 
-  /** @param limit the failures in a row that apply the brake */
+  /** @param limit how many jobs must fail in a row to turn the brake on */
   constructor(readonly limit: number) {}
 
   /** The failures of a single tenant must not slow the others. */
@@ -22,7 +22,7 @@ export class FailureBrake {
     return this.failures >= this.limit && this.tenant === undefined;
   }
 
-  /** When workers may get the next new message. Retries never wait for the brake. */
+  /** When workers may get the next new job. Retries are never slowed. */
   get nextAt(): number {
     return this.isOn ? this.takenUntil : -Infinity;
   }

@@ -12,7 +12,7 @@ export const EXPIRED: AttemptFault = {
   message:
     'The worker did not settle the message before its lease ended. It may have crashed. For long work, raise leaseSeconds.',
 };
-/** A lease has run out although the message had a response to itself. See `comesAlone`. */
+/** A lease has run out although the job was the only one in its response. See `comesAlone`. */
 export const EXPIRED_ALONE: AttemptFault = {
   ...EXPIRED,
   message:

@@ -2,32 +2,37 @@ import type { Delivery } from '#engine/core/delivery.js';
 import type { LaneLimiter } from '#engine/core/limits/lane-limiter.js';
 import type { JobCounts } from '#model/deliveries/lease-shapes.js';
 
-/** A message waits for a worker, a worker's result, a time, or only an earlier one of its key. */
+/**
+ * What a job waits for: a worker (`ready`), its worker's result (`leased`), a time (`delayed`), or
+ * only an earlier job of its key (`blocked`).
+ */
 export type LaneJobState = 'ready' | 'leased' | 'delayed' | 'blocked';
 
-/** The unfinished messages of one lane at one moment. */
+/** Counts of the unfinished jobs of one lane (one queue in one partition) at one moment. */
 export interface LaneCounts extends JobCounts {
-  /** Ready and blocked messages that workers can get without waiting for a time or a limit. */
+  /** Ready and blocked jobs that workers can get without waiting for a time or a limit. */
   readonly available: number;
-  /** The delayed messages that have failed. */
+  /** The delayed jobs that have failed, and so wait for a retry. */
   readonly retrying: number;
-  /** The candidates for the oldest due message. The caller compares the times of their events. */
+  /** The candidates for the oldest due job. The caller compares the times of their events. */
   readonly oldest: readonly Delivery[];
 }
 
-/** The limits that hold back messages. */
+/** The limits that currently keep workers from getting some jobs. */
 export interface QueueRoom {
-  /** Whether workers get only messages that were delayed or returned. */
+  /** Whether workers get only jobs whose delay or backoff has ended, and no new ones. */
   readonly onlyScheduled: boolean;
-  /** Whether workers get only messages that have a row, because the row budget is used up. */
+  /** Whether workers get only jobs that have a pending record, because no more may be added. */
   readonly onlyStored: boolean;
-  /** Under `perTenant` and `perKey`, workers get only messages that wait for neither limit. */
+  /** With `perTenant` or `perKey`, workers get only jobs that wait for neither limit. */
   readonly limits: LaneLimiter;
 }
 
 type Jobs = readonly (readonly [Delivery, LaneJobState])[];
 
-/** For each key, the offset from which its messages wait for a time. */
+/**
+ * For each ordered key with a delayed job, the offset from which its jobs have to wait for that.
+ */
 function delayedFrom(jobs: Jobs): ReadonlyMap<string | null, number> {
   const from = new Map<string, number>();
   for (const [delivery, state] of jobs) {
@@ -39,15 +44,18 @@ function delayedFrom(jobs: Jobs): ReadonlyMap<string | null, number> {
   return from;
 }
 
-/** Whether a delayed message waits for a retry. Rows have the same rule. */
+/**
+ * Whether a delayed job waits for a retry. Jobs that are only in Postgres count by the same rule.
+ */
 export const hasFailed = (delivery: Delivery): boolean =>
   delivery.hasFailed || delivery.error !== null;
 
-/** Counts the messages of a lane. Pure. */
+/** Counts the jobs of a lane. Pure. */
 export function countJobs(jobs: Jobs, room: QueueRoom): LaneCounts {
   const counts = { ready: 0, leased: 0, delayed: 0, blocked: 0, available: 0, retrying: 0 };
   const heldFrom = delayedFrom(jobs);
-  // A low offset may have been delayed until just now, so each state has its own oldest message.
+  // The lowest offset is not always the job that has been due longest: it may have been delayed
+  // until just now. So each delivery state has its own candidate.
   const oldest = new Map<string, Delivery>();
   for (const [delivery, state] of jobs) {
     counts[state] += 1;

@@ -1,4 +1,4 @@
-/** The part of a queue's list that only a lane's memory knows. Pure. */
+/** The part of a queue's job list that is known only in the memory of a partition's owner. Pure. */
 import type { StoredRun } from '#engine/core/checkpoint.js';
 import { spans, type StoredOverflow } from '#engine/core/overflow/overflow-range.js';
 import type { DebugInfo } from '#model/deliveries/delivery-shapes.js';
@@ -10,29 +10,35 @@ import type { LeasingLane } from './leasing-lane.js';
 import type { LiveStatus } from './live-status.js';
 import { ofQueue, type QueueDelivery } from './queue-delivery.js';
 
-/** The offsets in `others` of all lanes together. They must fit into one reply. */
+/** The most offsets in the `others` of all partitions together. They must fit into one reply. */
 const MOST_OTHERS = 80_000;
 
-/** A message whose state is known from memory or from its row. */
+/** A job whose state is known from memory or from its row in `pending_records`. */
 export interface KnownJob {
   readonly topicId: string;
   readonly offset: number;
   readonly rowHasRecord: boolean;
   readonly debug?: DebugInfo | null;
-  /** Only from memory. */
+  /** Set only for a job that is in memory. */
   readonly live?: LiveStatus;
-  /** Only from the row of a dead letter. */
+  /** Set only for a dead letter, from its row. */
   readonly letter?: (Required<Pick<DeliveryStatus, 'deadLetterId' | 'error'>> & StoredRun) | null;
 }
 
 /** An owner's answer about one partition. */
 export interface LaneListing {
   readonly partition: number;
-  /** The first messages in the wanted state, ascending. */
+  /** The first jobs in the wanted state, by ascending offset. */
   readonly known: readonly KnownJob[];
-  /** Offsets in other states, which a row or the log could suggest for this one. */
+  /**
+   * Offsets to leave out: their jobs are in other states, although a row or the log could make them
+   * look as if they were in the wanted one.
+   */
   readonly others: readonly number[];
-  /** For `completed`, the log is read back from here. For `waiting`, the unread part starts here. */
+  /**
+   * For `completed`, the log is read backwards from this offset. For `waiting`, this is the first
+   * offset that the lane has not read.
+   */
   readonly edge: number;
   readonly overflow?: StoredOverflow;
 }
@@ -55,7 +61,10 @@ function knownOf(delivery: QueueDelivery, counted: LaneJobState): KnownJob {
   return { topicId, offset, rowHasRecord, debug, live: liveStatusOf(delivery, counted) };
 }
 
-/** Moves an offset down, past unfinished messages and floods that fill their whole range. */
+/**
+ * Lowers `edge` past the offsets directly below it that cannot be completed jobs: unfinished jobs,
+ * and overflow ranges (jobs that a limit has left in the log) in which every offset still waits.
+ */
 function passUnfinished(edge: number, descending: readonly number[], overflow?: StoredOverflow) {
   const full = overflow?.all.filter(
     (each) =>
@@ -70,7 +79,7 @@ function passUnfinished(edge: number, descending: readonly number[], overflow?: 
   }
 }
 
-/** Lists a lane's messages in one state, by the rules of its counts. */
+/** Lists a lane's jobs in one state. It assigns states in the same way as the queue's counts. */
 export function listLane(
   { lane, unreadFrom }: { readonly lane: LeasingLane; readonly unreadFrom: number },
   partition: number,
@@ -93,7 +102,8 @@ export function listLane(
     state === 'waiting' || state === 'completed' ? lane.overflow.toStored() : undefined;
   let edge = unreadFrom;
   if (state === 'completed') {
-    // A lane that went behind has dropped waiting messages, which only its position knows.
+    // A lane that switched to catch-up reading has dropped its waiting jobs from memory. Only its
+    // position still knows that they are unfinished.
     const { until, except } = lane.position.settledOffsets();
     others = [...new Set([...others.filter((offset) => offset < until), ...except])];
     others.sort((one, other) => other - one);

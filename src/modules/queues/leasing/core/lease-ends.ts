@@ -2,8 +2,8 @@ import { DueHeap } from '#engine/core/due-heap.js';
 import type { LeaseGroup, QueueDelivery } from './queue-delivery.js';
 
 /**
- * The running leases of a lane, by their ends. The leases of a response end together, so they share
- * one entry in the heap. Times are Unix milliseconds. Pure.
+ * The running leases of a lane, ordered by when they expire. The leases of one response expire
+ * together, so they share one entry in the heap. Times are Unix milliseconds. Pure.
  */
 export class LeaseEnds {
   private readonly groups = new DueHeap<LeaseGroup>();
@@ -14,7 +14,7 @@ export class LeaseEnds {
     return this.count;
   }
 
-  /** The earliest end; undefined: no lease runs. */
+  /** When the next lease expires, or undefined if no lease is running. */
   get next(): number | undefined {
     return this.groups.nextDue;
   }
@@ -47,7 +47,10 @@ export class LeaseEnds {
     if (group.size === 0) this.groups.delete(group);
   }
 
-  /** Removes and returns a delivery whose lease has run out. Of a group, the last comes first. */
+  /**
+   * Removes and returns a delivery whose lease has run out. Within a group, the delivery that was
+   * leased last comes first.
+   */
   take(now: number): QueueDelivery | undefined {
     const group = this.groups.first;
     if (group === undefined || group.until > now) return undefined;

@@ -20,7 +20,10 @@ import { YoungLeases } from './young-leases.js';
 
 /** Larger records do not stay in memory while they are leased or delayed. */
 export const SMALL_BYTES = 2_048;
-/** Reviews are at least this far apart. Otherwise each ack's checkpoint would scan the lane. */
+/**
+ * The shortest time between two scans of the waiting deliveries. Otherwise the checkpoint of each
+ * ack would scan the whole lane.
+ */
 const REVIEW_EVERY_MS = 50;
 
 const queueKind: LaneKind = {
@@ -30,7 +33,7 @@ const queueKind: LaneKind = {
   isAlwaysOrdered: isUnique,
   manualRetriesFollowPolicy: true,
   keysWaitForCheckpoint: true,
-  // A worker may have chosen the pause with its nack, so a new schedule must not change it.
+  // A worker may have chosen the backoff in its nack, so a new retry schedule must not change it.
   keepsDueTimes: true,
   createDelivery: (origin) => new QueueDelivery(origin),
   // The records of blocked events would fill the lane, and keep other keys from being read.
@@ -41,25 +44,39 @@ const queueKind: LaneKind = {
 type Position = Pick<QueueDelivery, 'topicId' | 'offset'>;
 
 /**
- * A lane whose events workers lease. Unlike a webhook's lane, it never repeats an event whose end
- * is stored, a key waits until that end is stored, and only dead letters store their record. Pure.
+ * A queue's lane: it holds the unfinished jobs of one queue in one partition, and their running
+ * leases. It chooses the job that a worker gets next, and tells each checkpoint what to store about
+ * leases. A job's "row" is its pending record in Postgres. Most jobs end too quickly to get one.
+ *
+ * It promises more than a webhook's lane: a job whose end is stored is never delivered again. That
+ * includes a job that was acknowledged or cancelled before the lane read it, and one that the lane
+ * reads again for a changed filter. The next job of an ordered key waits until the end of the
+ * previous one is stored, so that a crash cannot bring the earlier job back after the later one. To
+ * keep writes small, the lane copies an event's record into its row only for a dead letter. Other
+ * rows rely on the log.
+ *
+ * The class is pure, so that simulations can test these promises with crashes. `LaneLeases` adds
+ * the clock, the retry policy and the loading of records.
  */
 export class LeasingLane extends Lane {
   readonly leases = new LeaseEnds();
   private readonly young: YoungLeases;
   private readonly unique: UniqueJobs;
-  /** Events that were acknowledged or cancelled unread, until their `done` rows are stored. */
+  /**
+   * Jobs that were acknowledged or cancelled before the lane read them. They stay here until their
+   * `done` rows are stored.
+   */
   private readonly acknowledged = new Set<QueueDelivery>();
-  /** The rows that the running checkpoint ends. */
+  /** The rows that the checkpoint in progress deletes or marks as `done`. */
   private ending: readonly Position[] = [];
   private reviewedBefore = -Infinity;
 
   /**
    * @param onFault called for each event that becomes a dead letter without an attempt
-   * @param wantedReady how many ready deliveries the present requests need
+   * @param wantedReady how many ready deliveries the current requests need
    * @param onDeadLetters called when a checkpoint has stored dead letters
-   * @param onOutcomes the same for outcomes
-   * @param onMerged the same for jobs that were superseded
+   * @param onOutcomes called when a checkpoint has stored events for the queue's `outcomeTopic`
+   * @param onMerged called when a checkpoint has stored that jobs were superseded by newer ones
    */
   constructor(
     options: LaneSetup,
@@ -84,8 +101,9 @@ export class LeasingLane extends Lane {
   }
 
   /**
-   * Whether reading further would give no worker a message sooner. Reading too early is expensive:
-   * deliveries that wait long move to V8's old generation, where garbage collection costs more.
+   * Whether so many jobs are ready that reading further would not serve any worker sooner. Reading
+   * too early is expensive: deliveries that wait long move to V8's old generation, where garbage
+   * collection costs more.
    */
   private get hasEnoughReady(): boolean {
     const enough = Math.max(this.options.limits.catchUpReady, this.wantedReady());
@@ -93,7 +111,9 @@ export class LeasingLane extends Lane {
     return this.readyCount >= enough && !readsFar;
   }
 
-  /** The offsets of messages that have ended, although their rows may still say that they wait. */
+  /**
+   * The offsets of jobs that have ended in memory, while their rows may still show them as waiting.
+   */
   get staleRows(): number[] {
     const rows = [...this.ending, ...this.journal.endingRows];
     return rows.filter((row) => !this.find(row)).map(({ offset }) => offset);
@@ -108,14 +128,21 @@ export class LeasingLane extends Lane {
     return this.debounce.bursts.isFull;
   }
 
-  /** Whether the lane waits for a checkpoint or for `rematch` before it goes on. */
+  /**
+   * Whether the lane is held up for a moment: it waits for a checkpoint, or for the search that
+   * follows a change of its filter (see `rematch`).
+   */
   get isInterrupted(): boolean {
     return (
       this.position.isSearching || this.hasUnknownKeys || this.debounce.bursts.awaitsCheckpoint
     );
   }
 
-  /** Whether an ack of an unread event is not stored yet. Its key is unknown, so all keys wait. */
+  /**
+   * Whether an event was acknowledged or cancelled before the lane read it, and that is not stored
+   * yet. The next job of its key has to wait for the checkpoint, but the key is unknown, so all
+   * jobs wait.
+   */
   private get hasUnknownKeys(): boolean {
     return this.acknowledged.size > 0;
   }
@@ -134,7 +161,10 @@ export class LeasingLane extends Lane {
     }
   }
 
-  /** Undefined: the delivery is ending, or its row still stands for it. */
+  /**
+   * The state of a job as users see it. Returns undefined if the job is ending, or if it is just
+   * returning to memory and is still counted by its `delayed` row.
+   */
   stateOf({ state, due, backoff }: Delivery, now: number): LaneJobState | undefined {
     const isDue = (due ?? 0) <= (backoff === null ? now : this.retryClock(now));
     if (state === 'in-flight') return 'leased';
@@ -149,7 +179,12 @@ export class LeasingLane extends Lane {
     return !this.hasUnknownKeys && this.order.hasNext(now, onlyScheduled);
   }
 
-  /** Takes the next delivery for a worker. @param onlyScheduled whether new events must wait */
+  /**
+   * Removes the next delivery from the waiting ones, for a worker. The caller then leases it or
+   * puts it back.
+   * @param onlyScheduled whether to take only jobs whose delay or backoff has ended, and no new
+   *   ones
+   */
   take(now: number, onlyScheduled: boolean): QueueDelivery | undefined {
     this.advance(now);
     if (this.hasUnknownKeys) return undefined;
@@ -160,9 +195,10 @@ export class LeasingLane extends Lane {
   }
 
   /**
-   * Takes the deliveries that wait directly behind a taken one, for the same worker. They keep their
-   * places in the key's line, so each that goes back waits for its turn again.
-   * @param mayFollow the first one for which it is false ends the list
+   * Takes the followers of `first`: the next jobs of its key, which the same worker will run after
+   * it. They keep their positions in the key's order, so a follower that is put back waits for the
+   * earlier jobs again.
+   * @param mayFollow the list ends before the first job for which this returns false
    */
   takeFollowers(
     first: QueueDelivery,
@@ -184,19 +220,20 @@ export class LeasingLane extends Lane {
     return taken;
   }
 
-  /** The deliveries that are leased as followers. */
+  /** The jobs that were leased together with an earlier job of their key. See `takeFollowers`. */
   get leasedFollowers(): QueueDelivery[] {
     return this.leases.filter(({ lease }) => lease?.follows === true);
   }
 
-  /** Whether other deliveries wait behind this one. */
+  /** Whether later jobs of the same key wait for this one. */
   hasFollowers(delivery: QueueDelivery): boolean {
     return this.order.followers(delivery).length > 0;
   }
 
   /**
-   * Whether the rest of a response should come from another lane, because this one has only retries
-   * that keep failing. @param wanted how many more messages the response takes
+   * Whether the rest of a response should come from the backlog of `other`, because this lane has
+   * only retries that keep failing.
+   * @param wanted how many more jobs fit into the response
    */
   givesWay(retry: Delivery, other: LeasingLane, wanted: number): boolean {
     if (other.readyCount < wanted || other.hasUnknownKeys || other.rows.full) return false;
@@ -205,7 +242,8 @@ export class LeasingLane extends Lane {
 
   /** Whether a delivery that is due by this time waits for an earlier one of its key. */
   hasBlocked(dueBy: number): boolean {
-    // A unique job behind its duplicate is worth a report only if the lane cannot read further.
+    // In an unordered queue, only a unique job can be blocked, by its duplicate. That is worth
+    // reporting only if the lane cannot read further, in which case `dueBy` is Infinity.
     if (!this.options.ordered() && dueBy < Infinity) return false;
     for (const each of this.deliveries)
       if (each.state === 'blocked' && (each.due ?? 0) <= dueBy && !this.rules.schedules(each))
@@ -213,7 +251,9 @@ export class LeasingLane extends Lane {
     return false;
   }
 
-  /** Starts or extends the lease of a taken delivery. Times are Unix milliseconds. */
+  /**
+   * Starts or extends the lease of a delivery that is `in-flight`. `now` is in Unix milliseconds.
+   */
   lease(delivery: QueueDelivery, id: LeaseId, now: number, forMs: number): void {
     const until = now + forMs;
     const followsNack = delivery.endedLease?.by === 'nack';
@@ -240,7 +280,10 @@ export class LeasingLane extends Lane {
     this.journal.result(write);
   }
 
-  /** Stores the outcome of an ack. `LaneOutcomes` does that for the other ends. */
+  /**
+   * Adds an ack's event for the queue's `outcomeTopic` to the next checkpoint. `LaneOutcomes` does
+   * that for the other ways in which a job ends.
+   */
   storeSuccess(delivery: Delivery, result: AckResult | null | undefined): void {
     this.journal.outcome(delivery, 'delivered', result);
   }
@@ -255,8 +298,8 @@ export class LeasingLane extends Lane {
   }
 
   /**
-   * Takes a waiting delivery and restores the counts from before its lease ended. The caller can
-   * then apply a worker's late `extend` or `nack` as usual.
+   * Makes a waiting delivery `in-flight` again, with the attempt and expiry counts that it had
+   * before its lease ended. The caller can then apply a worker's late `extend` or `nack` as usual.
    */
   undoEnd(delivery: QueueDelivery, ended: EndedLease): void {
     this.delays.dismiss(delivery);
@@ -273,15 +316,18 @@ export class LeasingLane extends Lane {
     this.order.withdraw(delivery);
   }
 
-  /** Ends an acknowledged delivery. Its key goes on once a checkpoint has stored that. */
+  /**
+   * Ends an acknowledged delivery. The next job of its key waits until a checkpoint has stored
+   * that.
+   */
   ack(delivery: QueueDelivery): void {
     this.withdraw(delivery);
     this.outcomes.delivered(delivery);
   }
 
   /**
-   * Ends a waiting delivery. A leased one is only marked, and keeps its key until the lease ends.
-   * Otherwise the key's next message would run beside it.
+   * Cancels a job. A waiting job ends at once. A leased job is only marked, and blocks its key
+   * until the lease ends. Otherwise the key's next job would run at the same time.
    */
   cancel(delivery: QueueDelivery): 'cancelled' | 'cancelling' {
     if (delivery.lease === null) {
@@ -293,15 +339,16 @@ export class LeasingLane extends Lane {
     return 'cancelling';
   }
 
-  /** Like `ack`, with the fate `cancelled`. */
+  /** Like `ack`, but records the job as cancelled. */
   endCancelled(delivery: QueueDelivery): void {
     this.withdraw(delivery);
     this.outcomes.endEarly(delivery, 'cancelled');
   }
 
   /**
-   * Brings a message into memory, so that the caller can end it at once.
-   * @param row its `delayed` row, if it has one
+   * Brings a job that was evicted to a `delayed` row back into memory, so that the caller can end
+   * it at once.
+   * @param row the job's `delayed` row, if it has one
    */
   recallToEnd(position: Position, row: PendingRecord | undefined, readAt: number): void {
     if (row !== undefined) this.recall(row, readAt);
@@ -310,9 +357,10 @@ export class LeasingLane extends Lane {
   }
 
   /**
-   * Returns a taken delivery to the lane without counting an attempt: for example, its worker
-   * released it, or its record could not be loaded. It keeps its place, unless it is a retry.
-   * @param backoffMs how long it waits after `due` if it has a row
+   * Returns an `in-flight` delivery to the lane without counting an attempt: for example, its
+   * worker released it, or its record could not be loaded. It normally gets its former position in
+   * the order back, but a retry waits among the other due retries.
+   * @param backoffMs how long the delivery waits after `due`, if it has a row
    */
   putBack(delivery: QueueDelivery, due: number, backoffMs = 0): void {
     if (delivery.state !== 'in-flight') return;
@@ -324,7 +372,10 @@ export class LeasingLane extends Lane {
     this.rows.update(delivery);
   }
 
-  /** Lets the event wait for `pauseMs`. @param counts whether it uses up an attempt */
+  /**
+   * Schedules the job's next attempt for `backoffMs` from now.
+   * @param counts whether the failure uses up an attempt
+   */
   retryAfter(
     delivery: QueueDelivery,
     backoffMs: number,
@@ -333,15 +384,17 @@ export class LeasingLane extends Lane {
     counts = true,
   ): void {
     const due = this.retryClock(now) + backoffMs;
-    // The store recalls a row without attempts from `since` on, so an earlier time would spin.
+    // The search for due rows returns a row without attempts as soon as `since` has passed. With an
+    // earlier `since`, the job would be loaded and evicted from memory again and again.
     const since = counts ? due - backoffMs : due;
     this.outcomes.retry(delivery, { since, notBefore: null, due }, error, counts);
     if (!counts) this.unique.entered(delivery);
   }
 
   /**
-   * Makes a waiting or taken delivery a dead letter. That counts no attempt, and returns the tokens
-   * of its tenant and key. @param record of its event, for the dead letter
+   * Makes a waiting or `in-flight` delivery a dead letter. That does not count as an attempt, and
+   * gives its tenant and key their rate-limit tokens back.
+   * @param record the event's record, which the dead letter stores
    */
   refuse(delivery: QueueDelivery, record: KeptRecord, fault: AttemptFault): void {
     if (!delivery.isActive) return;
@@ -353,15 +406,16 @@ export class LeasingLane extends Lane {
   }
 
   /**
-   * Whether the lane has yet to read an event that has no delivery.
-   * @param event its tenant and key; without them, an event in a flood counts as settled
+   * Whether the lane has yet to read an event that has no delivery in memory.
+   * @param event its tenant and key. Without them, an event that a limit has left in the log, in an
+   *   overflow range, counts as settled.
    */
   waitsInLog({ topicId, offset }: Position, liveOffset: number, event?: GroupedEvent): boolean {
     if (topicId !== this.options.topicId) return false;
     return (event && this.overflow.has(event)) || !this.contents.isSettled(offset, liveOffset);
   }
 
-  /** Like `settleUnread`, with the fate `cancelled`. */
+  /** Like `settleUnread`, but records the job as cancelled. */
   cancelUnread(position: Position, event?: GroupedEvent): void {
     this.journal.outcome(this.settleUnread(position.offset, event), 'cancelled');
     this.journal.endedEarly(position, 'cancelled');
@@ -389,7 +443,7 @@ export class LeasingLane extends Lane {
     return delivery;
   }
 
-  /** Prepares a search for the events from an offset on that only a newer filter matches. */
+  /** Prepares the search for events at or after `from` that only a newer filter matches. */
   beginSearch(from: number, liveOffset: number): void {
     this.stopMatching(liveOffset);
     this.reading.holdAfter(from, liveOffset);
@@ -406,7 +460,11 @@ export class LeasingLane extends Lane {
     return this.contents.withoutRow.size === 0 && !this.delays.keys.isRecalling;
   }
 
-  /** Reads on with a newer filter. @param missed offsets that only this filter matches, sorted */
+  /**
+   * Resumes reading with a newer filter.
+   * @param missed the sorted offsets of events that the lane has skipped, but that this filter
+   *   matches
+   */
   rematch(filterRevision: number, missed: readonly number[]): void {
     const from = this.position.lowestUnsettled ?? this.position.nextOffset;
     this.jump(Math.min(missed[0] ?? from, from), 'filter', Infinity);
@@ -469,7 +527,7 @@ export class LeasingLane extends Lane {
     else this.unloadLarge(delivery);
   }
 
-  /** Restores a row. Its stored lease continues, unless a seek came after the lease began. */
+  /** Restores a job from its row. A stored lease continues, unless a seek came after it began. */
   override restore(stored: PendingRecord, readAt: number): void {
     const present = this.find(stored);
     // A user has resent the event, so the resend replaces the ack that is not stored yet.
@@ -494,7 +552,10 @@ export class LeasingLane extends Lane {
     this.limits.occupy(delivery);
   }
 
-  /** Ends a delay or a pause. A lease goes on, and its worker may still choose a pause. */
+  /**
+   * Ends a job's delay or backoff at a user's request. A running lease is left alone, and its
+   * worker may still choose a backoff.
+   */
   override retryNow(position: Position, operationId: string): void {
     const delivery = this.find(position);
     if (delivery?.requestedRetry?.operationId === operationId) return;
@@ -535,7 +596,10 @@ export class LeasingLane extends Lane {
     this.order.unload(delivery, delivery.summary ?? this.options.summarise(delivery));
   }
 
-  /** The time by which retries are due. It stands still while the subscription is paused. */
+  /**
+   * The time that the due times of retries are compared with. It stands still while the
+   * subscription is paused.
+   */
   private retryClock(now: number): number {
     return Math.min(now, this.reading.haltedAt ?? now);
   }

@@ -1,15 +1,19 @@
 import { isUnfinished, type DeliveryStatus } from '#model/deliveries/delivery-status.js';
 
-/** An unfinished job in the memory of its owner. */
+/** The status of an unfinished job, as its partition's owner has it in memory. */
 export type LiveStatus = Pick<
   DeliveryStatus,
   'state' | 'until' | 'cancelling' | 'attempts' | 'startedAt'
 >;
 
-/** Corrects a stored status, which lacks most leases and delays during their first second. Pure. */
+/**
+ * Corrects a job's stored status with the one from memory. Most leases and delays are not stored
+ * during their first second. Pure.
+ */
 export function withLive(stored: DeliveryStatus, live: LiveStatus): DeliveryStatus {
   const { state, progress, error, deadLetterId, truncatedAt } = stored;
-  // The stored status also knows what the job waits for, and how a pause has moved its time.
+  // If both agree, prefer the stored status. It also knows what the job waits for, and how pausing
+  // the queue has moved its due time.
   const agrees =
     state === live.state ||
     (state === 'pending' && live.state === 'due') ||

@@ -5,43 +5,62 @@ import type { AttemptFault, DebugInfo } from '#model/deliveries/delivery-shapes.
 import type { RetryOptions } from '#model/events/retry-options.js';
 import type { Failure } from './failures.js';
 
-/** This id sorts after every real lease, so an old receipt cannot acknowledge a redriven event. */
+/**
+ * This id sorts after every real lease, so an old receipt cannot acknowledge a job that a user has
+ * retried manually or resent.
+ */
 const MANUAL_RETRY: LeaseId = { seek: 0, ownerEpoch: Infinity, number: 0 };
 
-/** The leases of a lane that end at one time. */
+/** The leases of a lane that end at the same time. */
 export interface LeaseGroup {
   /** Unix milliseconds. */
   readonly until: number;
-  /** A lease that has ended leaves a hole, so a slow worker keeps no other record in memory. */
+  /**
+   * A job whose lease has ended is replaced by undefined, so that one slow job does not keep the
+   * records of the others in memory.
+   */
   readonly members: (QueueDelivery | undefined)[];
   size: number;
 }
 
-/** A queue's message: a delivery with its lease, and the history that late receipts need. */
+/**
+ * A queue's job: a delivery with its lease, and enough about its earlier leases to decide on an
+ * ack, nack or extension that arrives late.
+ */
 export class QueueDelivery extends Delivery {
-  /** The running lease; null: no worker has the message. */
+  /** The running lease, or null if no worker has the job. */
   lease: LeaseId | null = null;
-  /** The newest lease, running or ended. Acks of earlier leases are refused; null: all count. */
+  /**
+   * The newest lease, running or ended. Acks of earlier leases are refused. If this is null, the
+   * ack of any lease is accepted.
+   */
   lastLease: LeaseId | null = null;
   /** The `lastLease` that a release brings back, because a released lease does not count. */
   private leaseBefore: LeaseId | null = null;
-  /** The lease that a late `extend` or `nack` may still change; null: there is none. */
+  /** The ended lease that a late `extend` or `nack` may still change, or null if there is none. */
   endedLease: EndedLease | null = null;
-  /** Its event's own options. They are known once it is about to be leased. */
+  /** The retry options set on the event itself. They are read just before the job is leased. */
   retry: RetryOptions | undefined = undefined;
-  /** How many of its leases have expired. Without `maxLostLeases`, `attempts` has them too. */
+  /**
+   * How many of its leases have expired. Without `maxLostLeases`, these also count in `attempts`.
+   */
   expiredLeases = 0;
-  /** When the lease of the first attempt began, in Unix milliseconds; null: unknown. */
+  /** When the lease of the first attempt began, in Unix milliseconds, or null if unknown. */
   firstDeliveredAt: number | null = null;
-  /** The same for the newest lease. No row stores it. */
+  /** When the newest lease began. It is kept only in memory. */
   private lastDeliveredAt: number | null = null;
-  /** JSON: the newest progress of any attempt. The next one can continue from there. */
+  /**
+   * The newest progress that any attempt has reported, as JSON. The next attempt can resume there.
+   */
   progress: string | undefined = undefined;
   /** The worker and the stack of the attempt that made it a dead letter. */
   debug: DebugInfo | undefined = undefined;
-  /** Where a worker has thrown an error. It counts while that is the delivery's error. */
+  /**
+   * The stack frame in which a worker threw `error`. It is stored only while that error is still
+   * the delivery's current one.
+   */
   private thrown: { readonly error: AttemptFault; readonly frame?: string } | undefined = undefined;
-  /** Since when its workers have had no handler for it, in Unix milliseconds. */
+  /** Since when workers have been returning the job for lack of a handler, in Unix milliseconds. */
   unhandledSince: number | undefined = undefined;
   /** The lease's entry in `LeaseEnds`. */
   leaseGroup: LeaseGroup | undefined = undefined;
@@ -56,12 +75,12 @@ export class QueueDelivery extends Delivery {
     return this.hasFailed || this.unhandledSince !== undefined || this.endedLease?.by === 'snooze';
   }
 
-  /** Whether an attempt has failed, or a lease was lost. */
+  /** Whether an attempt has failed, or a lease has expired. */
   override get hasFailed(): boolean {
     return this.attempts > 0 || this.expiredLeases > 0;
   }
 
-  /** Notes the place of a failure. A retry does not keep the whole stack, which is large. */
+  /** Notes the stack frame that threw. A retry does not keep the whole stack, which is large. */
   noteFrame({ error, stack }: Failure): void {
     this.thrown = stack ? { error, frame: throwSiteOf(stack, error.message) } : undefined;
   }
@@ -108,14 +127,18 @@ export class QueueDelivery extends Delivery {
     this.moveTo('acknowledged');
   }
 
-  /** Notes that a worker is about to get the message. @returns `firstDeliveredAt` */
+  /** Notes that a worker is about to get the job. @returns `firstDeliveredAt` */
   handOut(now: number): number {
     this.leaseBefore = this.lastLease;
     this.lastDeliveredAt = now;
     return this.attempts === 0 ? (this.firstDeliveredAt = now) : (this.firstDeliveredAt ??= now);
   }
 
-  /** When the newest of so many attempts began, in Unix milliseconds; null: unknown, or none has. */
+  /**
+   * When the job's latest attempt began, in Unix milliseconds. Returns null if that is unknown, or
+   * if there was no attempt.
+   * @param attempts how many attempts have begun
+   */
   startOf(attempts: number): number | null {
     if (attempts === 0) return null;
     return attempts === 1 ? this.firstDeliveredAt : this.lastDeliveredAt;
@@ -143,13 +166,13 @@ export class QueueDelivery extends Delivery {
     this.lease = null;
   }
 
-  /** Saves the ended lease for `undoEnd`. Call it before the end is counted as an attempt. */
+  /** Remembers the ended lease for `undoEnd`. Call it before the end is counted as an attempt. */
   noteEnd(by: EndedLease['by']): void {
     const { lastLease: id, attempts, expiredLeases } = this;
     this.endedLease = id && { id, by, attempts, expiredLeases };
   }
 
-  /** Restores the counts from before its lease ended. */
+  /** Restores the counts of attempts and expired leases from before the lease ended. */
   undoEnd({ id, attempts, expiredLeases }: EndedLease): void {
     this.lastLease = id;
     this.endedLease = null;
@@ -157,7 +180,7 @@ export class QueueDelivery extends Delivery {
     this.expiredLeases = expiredLeases;
   }
 
-  /** A user wants the event again, so no earlier receipt counts. */
+  /** Invalidates all earlier receipts, because a user has asked for the job to run again. */
   voidReceipts(): void {
     this.lastLease = MANUAL_RETRY;
     this.endedLease = null;

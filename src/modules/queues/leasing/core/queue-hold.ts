@@ -6,26 +6,29 @@ import { BRAKED_PER_SECOND } from './failure-brake.js';
 export interface QueueFacts {
   readonly maxOutstanding: number;
   readonly leased: number;
-  /** Whether the queue has several owners, and this one has used its part of `maxOutstanding`. */
+  /**
+   * Whether several processes own the queue's partitions, and this process or one of its partitions
+   * has used up its share of `maxOutstanding`.
+   */
   readonly isAtPart: boolean;
-  /** Set while `FailureBrake` is on: its limit. */
+  /** Set while `FailureBrake` slows the queue: the number of failures in a row that turns it on. */
   readonly brakedAfter: number | undefined;
-  /** Whether messages are ready or due, or the topic has unread ones. */
+  /** Whether jobs are ready or due, or the topic has unread events. */
   readonly hasWaiting: boolean;
-  /** Whether the topic has unread messages, and no lane has room to read them. */
+  /** Whether the topic has unread events, and every lane that has to read them is full. */
   readonly cannotRead: boolean;
-  /** Whether a lane has unread messages, and debounces as many keys as it may. */
+  /** Whether a lane has unread events, and already debounces as many keys as it may. */
   readonly cannotDebounce: boolean;
-  /** Whether messages wait for an earlier one of their key. */
+  /** Whether jobs wait for an earlier job of their key. */
   readonly hasBlocked: boolean;
-  /** Whether messages wait for `perTenant` or `perKey`. */
+  /** Whether jobs wait for `perTenant` or `perKey`. */
   readonly hasLimited: boolean;
-  /** The reason of the first unmet condition. */
+  /** The reason given by the first of the `leaseConditions` that is not met. */
   readonly unmet: QueueHold | undefined;
   readonly waitsForRegistry: boolean;
-  /** Set while the queue, or one of its tenants, has no room for further failures. */
+  /** Set while the queue, or one of its tenants, has used up its storage for failed jobs. */
   readonly storage: StorageLevel | undefined;
-  /** Whether the queue has as many rows in memory as it may have. */
+  /** Whether the queue has reached its limit on jobs in memory that have a pending record. */
   readonly hasFullRows: boolean;
 }
 
@@ -40,7 +43,7 @@ const stall = (reason: Hold['reason'], message: string): QueueHold => ({
   stalls: true,
 });
 
-/** The stall at `maxOutstanding`. @param reached the start of its message */
+/** The stall of a queue at `maxOutstanding`. @param reached the first words of the explanation */
 export const tooManyLeased = (reached: string, limit: number): QueueHold =>
   stall(
     'too-many-leased',
@@ -64,7 +67,10 @@ function limitOf({ maxOutstanding, unmet, brakedAfter, hasFullRows, isAtPart }: 
   );
 }
 
-/** Why a queue hands out nothing; undefined: no message waits, or a request will read one. Pure. */
+/**
+ * Explains why a queue hands out nothing. Returns undefined if no job is waiting, or if the next
+ * request would make a lane read one. Pure.
+ */
 export function holdOf(facts: QueueFacts): QueueHold | undefined {
   const { hasWaiting, hasBlocked, cannotRead } = facts;
   const limit = hasWaiting ? limitOf(facts) : undefined;

@@ -1,37 +1,43 @@
-/** When and how a message returns to the workers of a queue. Pure. */
+/** When and how a job returns to the workers of a queue. Pure. */
 import type { RetrySchedule } from '#engine/core/retry-schedule.js';
 import { maxAttemptsOf } from '#model/events/retry-options.js';
 import type { QueueDelivery } from './queue-delivery.js';
 
-/** The settings that decide about a message whose delivery has failed. */
+/** The settings that decide what happens to a job after a failed attempt. */
 export interface RedeliveryRules {
-  /** Its last pause repeats. Without pauses, a message returns at once. */
+  /** The backoffs between attempts. The last one repeats. Without any, a job returns at once. */
   readonly schedule: RetrySchedule;
-  /** After this many failed deliveries, a message is a dead letter; Infinity: never. */
+  /** After this many failed attempts, a job becomes a dead letter. Infinity means never. */
   readonly maxDeliveries: number;
-  /** The same for expired leases, which then use no attempt; undefined: each is a failed one. */
+  /**
+   * A separate limit for expired leases, which then do not use up attempts. If it is undefined,
+   * each expired lease counts as a failed attempt.
+   */
   readonly maxLostLeases?: number | undefined;
-  /** Whether leased messages may wait in a worker. Limits and rates count a lease as a start. */
+  /**
+   * Whether a worker may lease jobs before it can start them. That does not work with concurrency
+   * or rate limits, which count each lease as a started job.
+   */
   readonly allowsPrefetch?: boolean;
 }
 
-/** One expired lease is no sign of a bad message: every killed worker causes one. */
+/** One expired lease is not a sign of a bad job: every worker that is killed causes one. */
 const EXPIRIES_BEFORE_ALONE = 2;
 
 type Job = Pick<QueueDelivery, 'attempts' | 'expiredLeases'> &
   Partial<Pick<QueueDelivery, 'retry'>>;
 
-/** Whether a failure of its running or next attempt makes a message a dead letter. */
+/** Whether a job becomes a dead letter if its running or next attempt fails. */
 export const isLastAttempt = ({ attempts, retry }: Job, rules: RedeliveryRules): boolean =>
   attempts + 1 >= maxAttemptsOf(retry, rules.maxDeliveries);
 
-/** Whether the loss of its running or next lease reaches a message's limit. */
+/** Whether a job reaches its limit if its running or next lease expires. */
 export const isLastLease = (job: Job, rules: RedeliveryRules): boolean =>
   rules.maxLostLeases === undefined
     ? isLastAttempt(job, rules)
     : job.expiredLeases + 1 >= rules.maxLostLeases;
 
-/** The pause after a message's running attempt, in milliseconds. @param random 0 to 1 */
+/** The backoff if a job's running attempt fails, in milliseconds. @param random 0 to 1 */
 export function backoffOf(
   { attempts, retry }: Job,
   { schedule: { backoffsMs, jitter } }: RedeliveryRules,
@@ -45,15 +51,16 @@ export function backoffOf(
 }
 
 /**
- * Whether a message is suspected of crashing workers, and so gets a response to itself. On its last
- * lease one expiry is enough, because a second crash would make it a dead letter.
+ * Whether a job is suspected of crashing workers, and so is the only job in its response. On its
+ * last lease one earlier expiry is enough, because a second crash would make it a dead letter.
  */
 export const comesAlone = (job: Job, rules: RedeliveryRules): boolean =>
   job.expiredLeases >= (isLastLease(job, rules) ? 1 : EXPIRIES_BEFORE_ALONE);
 
 /**
- * Whether a message may wait in a worker, and others behind it. A crash there costs each of them a
- * lease. So it must have one to spare, and must not have been in a crash before.
+ * Whether a job may be prefetched, or share a response with prefetched jobs. A crash of the worker
+ * costs each of these jobs a lease. So the job must have a lease to spare, and none of its leases
+ * may have expired before.
  */
 export const mayPrefetch = (job: Job, rules: RedeliveryRules): boolean =>
   rules.allowsPrefetch === true && job.expiredLeases === 0 && !isLastLease(job, rules);

@@ -1,19 +1,27 @@
 const SHORTEST_MS = 10_000;
 const LONGEST_MS = 300_000;
-/** At 100 returns a second, a worker still has time for the types that it knows. */
+/**
+ * The time between two jobs' returns. At 100 a second, a worker still has time for the event types
+ * that it can handle.
+ */
 const SPACING_MS = 10;
 
-/** Chooses the pauses of a queue's messages that have found no handler (ADR 275). Pure. */
+/**
+ * Chooses the backoffs of a queue's jobs for which the worker had no handler (ADR 275). A backoff
+ * grows with the time that the job has waited, and jobs are spaced out so that they do not all
+ * return at once. Pure.
+ */
 export class UnhandledBackoffs {
   private nextTurnAt = -Infinity;
 
-  /** Forgets the turns, because their messages may no longer wait. */
+  /** Resets the spacing, because the jobs that were spaced out may no longer be waiting. */
   reset(): void {
     this.nextTurnAt = -Infinity;
   }
 
   /**
-   * The next pause of a message that has waited for `waitedMs`; undefined: its time is up.
+   * The next backoff of a job that has waited `waitedMs` for a handler. Returns undefined if the
+   * job has waited for `limitMs` or longer.
    * @param now monotonic milliseconds
    */
   next(waitedMs: number, limitMs: number, now: number): number | undefined {

@@ -10,24 +10,30 @@ import type { LaneRule } from '#engine/core/lane/lane-rules.js';
 import { isUnique } from '#engine/core/order-key.js';
 import { ofQueue } from './queue-delivery.js';
 
-/** A job that has left memory again, to return with further duplicates. */
+/** A job that was evicted from memory again, so that it returns together with more duplicates. */
 interface Gathering {
   readonly offset: number;
   readonly isDue: boolean;
-  /** The first duplicate that was read after the job's time. Later ones must not hold it up. */
+  /**
+   * The offset of the first duplicate that was read after the job became due. Later duplicates must
+   * not delay the job any further.
+   */
   until: number | undefined;
 }
 
 /**
- * Merges waiting jobs that have the same unique key (ADR 274). Every queue lines such jobs up by
- * their key, and this rule collapses a line to its newest job, with the time of its oldest. A job
- * without a duplicate waits like any other: it keeps its turn, and needs no row. Pure.
+ * Merges waiting jobs that have the same unique key (ADR 274). Every queue keeps such jobs in the
+ * order of their key, even an unordered queue. This rule replaces a key's untried jobs by the
+ * newest one, which gets the due time of the oldest. A job without a duplicate waits like any
+ * other: it keeps its position in the order, and needs no pending record ("row"). Pure.
  */
 export class UniqueJobs implements LaneRule {
   /** The keys of duplicates that wait as `delayed` rows. `DeferredDuplicates` takes them out. */
   readonly keysToMerge = new Set<string>();
   private readonly all = new Set<Delivery>();
-  /** The jobs whose lines may collapse, each when it enters and again when it is due. */
+  /**
+   * The jobs to check for duplicates. Each is checked when it enters the lane, and again when due.
+   */
   private readonly unchecked = new DueHeap<Delivery>();
   private readonly gatherings = new Map<string | null, Gathering>();
   /** For a job that has superseded others while in memory: the offset of the oldest. */
@@ -45,7 +51,7 @@ export class UniqueJobs implements LaneRule {
     return this.all.size > 0 ? 'records' : undefined;
   }
 
-  /** Call it also when a job returns without a failure. */
+  /** Call it also when a job goes back to waiting without having failed. */
   entered(delivery: Delivery): void {
     if (!isUnique(delivery.orderKey)) return;
     this.all.add(delivery);
@@ -60,14 +66,19 @@ export class UniqueJobs implements LaneRule {
     for (const delivery of deliveries) this.left(delivery);
   }
 
-  /** Recalled jobs enter the lane's order when their rows are stored. */
+  /**
+   * Jobs that return from `delayed` rows enter the lane's order only once a checkpoint stores that.
+   */
   stored({ written }: LaneChanges): void {
     for (const each of written) if (each.isWaiting && !this.all.has(each)) this.entered(each);
-    // A job that is cancelled or expires as a row leaves its entry behind.
+    // A job that is cancelled or expires while it is not in memory leaves a stale entry behind.
     if (this.gatherings.size > 0 && this.delays.keys.isEmpty) this.gatherings.clear();
   }
 
-  /** Call it after each event of a reader. Duplicates must not fill the lane, or start a flood. */
+  /**
+   * Call it after each event that the lane reads. It merges from time to time, so that duplicates
+   * neither fill the lane nor start an overflow range, which would leave later ones in the log.
+   */
   offered({ recordKey, offset }: Offer): void {
     const isDeferred = isUnique(recordKey) && this.delays.keys.mayHave(recordKey);
     if (isDeferred && this.keysToMerge.size < this.options.limits.lookAhead)
@@ -78,7 +89,7 @@ export class UniqueJobs implements LaneRule {
     if ((this.readSinceCollapse += 1) >= this.options.limits.overflowWindow / 2) this.collapse();
   }
 
-  /** Call it before a job is chosen or counted, and before each checkpoint. */
+  /** Merges duplicates. Call it before a job is chosen or counted, and before each checkpoint. */
   collapse(): void {
     if (this.unchecked.size === 0) return;
     this.readSinceCollapse = 0;
@@ -93,7 +104,7 @@ export class UniqueJobs implements LaneRule {
   }
 
   /**
-   * The job in memory that has taken the place of a merged one. The store knows that too, but for a
+   * The job in memory that has superseded the one at `offset`. The store knows that too, but for a
    * busy key its answer is always out of date.
    */
   successorOf(key: string, offset: number): Delivery | undefined {
@@ -103,8 +114,9 @@ export class UniqueJobs implements LaneRule {
   }
 
   /**
-   * Defers a nearly due job whose duplicates are still `delayed` rows, so that the next search
-   * returns it with a stretch of them. Otherwise it would run with outdated data.
+   * Evicts a nearly due job from memory if its duplicates are still `delayed` rows, so that the
+   * next search for due rows returns it together with a batch of them. Otherwise the job would run
+   * with outdated data.
    */
   private gather(job: Delivery, now: number): void {
     const { offset, orderKey: key } = job;
@@ -112,7 +124,8 @@ export class UniqueJobs implements LaneRule {
     const last = this.gatherings.get(key);
     this.gatherings.delete(key);
     if (inMs > NEAR_MS || !this.delays.keys.mayHave(key)) return;
-    // If it has returned without a duplicate, the rows belong to another key or have expired.
+    // If the job has returned without a duplicate, the rows belong to another key with the same
+    // hash, or have expired.
     if (offset === last?.offset || offset >= (last?.until ?? Infinity)) return;
     this.delays.deferLine(job);
     if (job.isMoving) this.gatherings.set(key, { offset, isDue: inMs <= 0, until: last?.until });
@@ -120,17 +133,19 @@ export class UniqueJobs implements LaneRule {
 
   private collapseLine(key: string, now: number): void {
     const { order, rows } = this.parts;
-    // The lane may yet find earlier events than the held ones.
+    // Skip the jobs that are held after a change of the filter: the lane may yet find earlier
+    // events of their key.
     const line = [...order.lastFirst(key)].filter((each) => !order.held.has(each));
     const [newest, ...others] = line.filter((each) => this.isUntried(each));
     const older = new Set(others.filter(({ offset }) => offset < newest!.offset));
     const oldest = [...older].at(-1);
     if (newest === undefined || oldest === undefined) return;
-    // A user's retry of any of them has ended the delay of all.
+    // If a user has asked to retry any of these jobs now, that ends the delay of all.
     const hurried = [newest, ...older].find(({ isRequested }) => isRequested);
     this.passTime(hurried ?? oldest, newest, now);
     this.standsFrom.set(newest, this.standsFrom.get(oldest) ?? oldest.offset);
-    // With a row, the successor keeps its turn, and a changed filter cannot exclude it.
+    // With a row, the successor keeps its position in the order, and a changed filter cannot
+    // exclude it.
     if (this.delays.passOn(oldest, newest)) rows.ensure(newest);
     else rows.pin(newest);
     for (const each of line) if (each.isActive && !older.has(each)) rows.ensure(each);
@@ -141,21 +156,27 @@ export class UniqueJobs implements LaneRule {
     this.unchecked.set(newest, 0);
   }
 
-  /** The checkpoint that ends the oldest job also stores its time, in the row of the newest. */
+  /**
+   * Gives `newest` the due time of a job that it supersedes. The checkpoint that ends that job also
+   * stores the time, in the row of `newest`.
+   */
   private passTime({ due, timedAt, isRetry }: Delivery, newest: Delivery, now: number): void {
     if (due === newest.due) return;
     if (due === null) newest.clearDue();
-    // A job that waits for a handler has been due before. Its pause is no delay.
+    // A job that waits for a handler was already due once. Its backoff is not a delay to pass on.
     else if (due <= now || isRetry) newest.makeDueSince(Math.min(due, now));
     else newest.reschedule(due, timedAt);
     this.parts.rows.update(newest);
   }
 
-  /** A released job has not run, but one whose lease has expired in an outage may still run. */
+  /**
+   * Whether a job is waiting and has not run, so that it may be merged. A released job has not run,
+   * but one whose lease has expired in an outage may still be running.
+   */
   private isUntried(job: Delivery): boolean {
     const { isWaiting, keepsOrder, hasFailed, endedLease, unhandledSince } = ofQueue(job);
     const isIdle = !endedLease || (endedLease.by === 'nack' && unhandledSince !== undefined);
-    // Its successor would not get its progress, so it finishes the work that it has begun.
+    // A job with progress must finish its own work, because a successor would not get the progress.
     if (ofQueue(job).progress !== undefined) return false;
     const isDebounced = this.parts.rules.schedules(job);
     return isWaiting && keepsOrder && !hasFailed && isIdle && !isDebounced;

@@ -7,13 +7,16 @@ import { isUnique } from '#engine/core/order-key.js';
 import type { LeaseEnds } from './lease-ends.js';
 import type { QueueDelivery } from './queue-delivery.js';
 
-/** A lease with a longer key gets its own row, or each checkpoint would write the key again. */
+/**
+ * A job with a longer key gets its own pending record. In the lane's row, each checkpoint would
+ * write the key again.
+ */
 const LONGEST_KEY = 512;
 
 const hasFlowControl = ({ groups, debounce }: LaneSetup): boolean =>
   groups?.isOn === true || debounce?.settings() != null;
 
-/** Packs leased deliveries. Neighbours that were leased together share an entry. */
+/** Packs leases for the lane's row. Neighbours that were leased together share an entry. */
 function packLeases(deliveries: Iterable<QueueDelivery>): PackedLeases[] {
   const packed: PackedLeases[] = [];
   let run: PackedLeases | undefined;
@@ -27,17 +30,21 @@ function packLeases(deliveries: Iterable<QueueDelivery>): PackedLeases[] {
 }
 
 /**
- * Most leases end within a second, so a plain queue does not store them before that. A queue with
- * limits or debounce must, so that a new owner knows every running lease, and so must a unique job.
- * They store the leases without a pending record in the lane's row. Pure.
+ * Stores "young" leases: those whose jobs have no pending record yet. Most leases end within a
+ * second, so a plain queue does not store them before that. But with `perTenant`, `perKey` or
+ * debounce, and for a unique job, a new owner of the partition must know every running lease. These
+ * leases are listed in the lane's own row, which is cheaper than a pending record each. Pure.
  */
 export class YoungLeases {
-  /** The offsets of a former owner's young leases, whose new rows have no summary. */
+  /**
+   * The offsets of leases that a former owner listed in the lane's row. The pending records that
+   * were made from that list lack the event's summary.
+   */
   private readonly withoutSummary = new Set<number>();
-  /** The running retries whose rows do not show their lease yet, oldest first. */
+  /** The running retries whose pending records do not show their lease yet, oldest first. */
   private readonly retries = new Set<QueueDelivery>();
   private isOn: boolean;
-  /** False spares a plain queue the search for leases to store. */
+  /** Whether the lane's row may list leases. If not, a plain queue can skip the search for them. */
   private hasStored = false;
 
   constructor(
@@ -64,9 +71,10 @@ export class YoungLeases {
   }
 
   /**
-   * A lease has begun, or was extended.
-   * @param followsNack after an expiry, the former worker may still run. The row must then show the
-   *   new lease at once, or a crash would make the old receipt valid again.
+   * Call it when a lease has begun or was extended.
+   * @param followsNack whether the previous lease ended with a nack. Only then may the pending
+   *   record show the new lease late. After an expiry the former worker may still be running, and a
+   *   crash would make its receipt valid again.
    */
   started(delivery: QueueDelivery, followsNack: boolean): void {
     // Users follow a job that reports progress, so it must show as running at once.
@@ -99,7 +107,9 @@ export class YoungLeases {
     this.withoutSummary.add(offset);
   }
 
-  /** Adds the missing summary to an unpacked lease's row, when the lane reads the event again. */
+  /**
+   * When the lane reads an event of `withoutSummary` again, adds its summary to its pending record.
+   */
   readAgain({ offset, record }: Offer): void {
     if (this.withoutSummary.size === 0 || !this.withoutSummary.delete(offset)) return;
     const delivery = this.parts.contents.deliveries.at(offset);

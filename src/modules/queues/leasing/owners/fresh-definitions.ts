@@ -1,10 +1,16 @@
 import { waitAtMost } from '#lib/async/wait.js';
 import { DEFINITION_MAX_AGE_MS } from '#model/subscriptions/queue-settings.js';
 
-/** After this time, workers go on with the known definitions, until Kafka responds again. */
+/**
+ * If Kafka takes longer than this to confirm the definitions, workers go on with the known ones
+ * until it responds again.
+ */
 const CONFIRMED_WITHIN_MS = 1_000;
 
-/** Keeps `DEFINITION_MAX_AGE_MS`. It asks Kafka ahead of time, so busy workers do not wait. */
+/**
+ * Makes sure that jobs are leased by queue definitions that Kafka has confirmed within
+ * `DEFINITION_MAX_AGE_MS`. It asks Kafka ahead of time, so that busy workers do not wait.
+ */
 export class FreshDefinitions {
   private askedAt = -Infinity;
   private confirmedAt = -Infinity;
@@ -14,7 +20,7 @@ export class FreshDefinitions {
   /** @param caughtUp reads the definitions to their end as of the call, and never rejects */
   constructor(private readonly caughtUp: () => Promise<boolean>) {}
 
-  /** Resolves when the definitions are fresh; undefined: there is no need to wait. */
+  /** Resolves when the definitions are fresh. Returns undefined if there is no need to wait. */
   wait(now = performance.now()): Promise<void> | undefined {
     if (now - this.askedAt > DEFINITION_MAX_AGE_MS / 2) this.asking = this.ask(now);
     const isFresh = now - this.confirmedAt < DEFINITION_MAX_AGE_MS;

@@ -41,12 +41,18 @@ import type { PullSubscriber } from '../runtime/pull-subscriber.js';
 import type { FreshDefinitions } from './fresh-definitions.js';
 import type { QueueSpans } from './queue-spans.js';
 
-/** An owner that local workers have emptied hides new messages from other processes this long. */
+/**
+ * After local workers have taken all ready jobs, the owner hides new ones from other processes for
+ * this long, because these workers will soon be back.
+ */
 const KEEP_MS = 100;
 /** After a response, polls wait this long for local lanes to read, before they ask other owners. */
 const REFILL_MS = 250;
 
-/** This process as an owner of a queue. It turns the engine's events into messages. */
+/**
+ * This process as the owner of some or all partitions of a queue. It turns the engine's events into
+ * the jobs that workers get.
+ */
 export class LocalOwner implements Owner {
   readonly turns = new Turns();
   private keepsUntil = 0;
@@ -85,7 +91,7 @@ export class LocalOwner implements Owner {
     return this.subscriber.hold();
   }
 
-  /** The status for other processes. @param withHold whether to add why no message is available */
+  /** The status for other processes. @param withHold whether to add why no job is available */
   status(withHold: boolean): OwnerStatus {
     const { processId, partitions, partitionCount } = this;
     const isReady = performance.now() >= this.keepsUntil && this.isReady;
@@ -103,11 +109,11 @@ export class LocalOwner implements Owner {
     return jobs;
   }
 
-  /** Leases messages. May return none before the demand's time is over. @throws ResultsNotSaved */
+  /** Leases jobs. May return none before `demand.waitMs` is over. @throws ResultsNotSaved */
   async receive(demand: Demand, signal?: AbortSignal): Promise<LeasedJobs> {
     const runs = await this.leaseRuns(demand, signal);
     const jobs = leasedJobs(this.subscriber.state, runs, this.receipts, demand.maxBytes);
-    // The engine counted record bytes, but their JSON is longer. Release messages that do not fit.
+    // The engine counted record bytes, but their JSON is longer. Release the jobs that do not fit.
     const { surplus, count } = jobs;
     if (surplus.length > 0) await this.subscriber.settle(surplus, { verb: 'release' });
     this.counter.inc({ verb: 'receive' }, count);
@@ -128,7 +134,7 @@ export class LocalOwner implements Owner {
     return !this.subscriber.saves || this.subscriber.whenReady(waitMs);
   }
 
-  /** Like `watch`, for another process. Announces no message while local workers keep up. */
+  /** Like `watch`, for another process. Announces no job while local workers keep up. */
   async offer(): Promise<boolean> {
     const until = performance.now() + WATCH_MS;
     const partitions = String(this.partitions);
@@ -161,7 +167,7 @@ export class LocalOwner implements Owner {
     return this.subscriber.cancellations.apply(job);
   }
 
-  /** The JSON of each message that waits for a worker. @throws OwnerUnavailable */
+  /** The JSON of the first jobs that wait for a worker. @throws OwnerUnavailable */
   peek(limit: number): Promise<string[]> {
     return this.unlessMoved(async () => {
       const jobs: string[] = [];
@@ -199,7 +205,10 @@ export class LocalOwner implements Owner {
     return this.subscriber.locate(jobs);
   }
 
-  /** Applies the transform. If it fails, the event becomes a dead letter: an ack would lose it. */
+  /**
+   * Applies the queue's transform. If that fails, the job becomes a dead letter and is not handed
+   * out, because the worker's ack would lose the event.
+   */
   private async shapedRuns(runs: readonly LeasedRun[]): Promise<readonly LeasedRun[]> {
     const rejections: Promise<unknown>[] = [];
     const shapedRuns = runs.map((run) => {

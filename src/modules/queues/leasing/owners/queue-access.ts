@@ -17,7 +17,7 @@ import { CLOCK, type Clock } from '#lib/time/clock.js';
 import type { KeyState } from '#model/access/key-state.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 
-/** Checks that a caller may use a queue, also while it waits for messages. */
+/** Checks that a caller may use a queue, also while the caller waits for jobs. */
 @Injectable()
 export class QueueAccess {
   constructor(
@@ -28,7 +28,7 @@ export class QueueAccess {
   ) {}
 
   /**
-   * A queue that the caller may use. Waits for one that was just created.
+   * Returns a queue if the caller may use it. Waits for a queue that was just created.
    * @throws SubscriptionNotFound, SubscriptionBroken, SubscriptionForbidden
    */
   async require(principal: Principal, id: string): Promise<SubscriptionState> {
@@ -41,7 +41,7 @@ export class QueueAccess {
   }
 
   /**
-   * The present state of a queue, for a caller that waits.
+   * Checks a waiting caller's rights again, and returns the queue's current state.
    * @throws KeyInvalid, KeyExpired, SubscriptionNotFound, SubscriptionBroken
    */
   requireStill(principal: Principal, { uid, id }: SubscriptionState): SubscriptionState {

@@ -30,7 +30,7 @@ import { QueueSpans } from './queue-spans.js';
 
 const VERBS = ['receive', 'ack', 'nack', 'release', 'extend', 'reject'];
 
-/** Leased messages on their way from the owner. */
+/** Leased jobs as another process sends them, with the response's JSON as text. */
 export interface SentJobs extends Omit<LeasedJobs, 'list'> {
   readonly text: string;
 }
@@ -45,7 +45,9 @@ export const settleAt = (
     ? owner.send({ name: 'settle', leases, settlement })
     : owner.settle(leases, settlement);
 
-/** Reaches the owners of queues: this process, and others over Kafka. */
+/**
+ * Reaches the processes that own a queue's partitions: this one directly, and others over Kafka.
+ */
 @Injectable()
 export class QueueOwners implements OnModuleDestroy {
   /** Names this process in calls from others. */
@@ -123,7 +125,7 @@ export class QueueOwners implements OnModuleDestroy {
   }
 
   /**
-   * Leases messages from one owner. May return none before the demand's time is over.
+   * Leases jobs from one owner. May return none before `demand.waitMs` is over.
    * @param checkAccess throws if the worker has lost its rights while it waited for an owner
    * @throws OwnerUnavailable, ResultsNotSaved
    */
@@ -149,7 +151,7 @@ export class QueueOwners implements OnModuleDestroy {
     return (await this.of(queueUid).polls.take(demand, lease, signal)) ?? noJobs();
   }
 
-  /** Releases messages that reached no worker, without using up an attempt. Never rejects. */
+  /** Releases jobs that reached no worker, without using up an attempt. Never rejects. */
   async release(queueUid: string, leases: readonly LeasedOffsets[]): Promise<void> {
     let open = leases.length;
     if (open === 0) return;

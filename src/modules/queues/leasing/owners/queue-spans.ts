@@ -24,17 +24,17 @@ const keyOf = ({ uid }: Queue, { partition, seek, ownerEpoch, number }: LeaseNam
   `${uid} ${partition} ${seek} ${ownerEpoch} ${number}`;
 
 /**
- * Gives a sampled message a span when a worker receives it, and one for each settlement. A receipt
- * names no trace, so the queue's owner remembers the traces of leased messages.
+ * Gives a sampled job a span when a worker receives it, and one for each settlement. A receipt does
+ * not name a trace, so the queue's owner remembers the traces of leased jobs.
  */
 export class QueueSpans {
-  /** The traces of leased messages, by run and offset, oldest first. */
+  /** The traces of leased jobs, by lease and offset, oldest first. */
   private readonly leased = new Map<string, Map<number, TracedEvent>>();
   private count = 0;
 
   constructor(private readonly tracer: EventTracer) {}
 
-  /** A worker gets the first `count` events of these runs. */
+  /** Records that a worker gets the first `count` events of these runs. */
   received(queue: Queue, runs: readonly LeasedRun[], count: number): void {
     let left = count;
     for (const run of runs) {
@@ -46,7 +46,10 @@ export class QueueSpans {
     }
   }
 
-  /** A settlement has begun. @param results one for each offset */
+  /**
+   * Starts the spans of a settlement, and ends them when its results are known.
+   * @param results one for each offset
+   */
   settling(
     queue: Queue,
     leases: readonly LeasedOffsets[],

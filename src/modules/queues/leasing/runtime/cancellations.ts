@@ -11,7 +11,9 @@ import type { LaneLeases } from './lane-leases.js';
 import type { OwnedQueue } from './queue-lanes.js';
 import type { ReadDemand } from './read-demand.js';
 
-/** Cancels the messages of a queue: in memory, in the log, or in a `delayed` row. */
+/**
+ * Cancels a queue's jobs, wherever they wait: in memory, unread in the log, or in a `delayed` row.
+ */
 export class Cancellations {
   constructor(
     private readonly queue: OwnedQueue,
@@ -21,16 +23,18 @@ export class Cancellations {
     private readonly services: SubscriberServices,
   ) {}
 
-  /** Cancels a message, and waits until that is saved. @throws an error of the store or the log */
+  /** Cancels a job, and waits until that is saved. @throws an error of the store or the log */
   apply(job: Cancellation): Promise<CancelResult> {
     return this.queue.lanes.keepAwake(() => this.cancel(job));
   }
 
   private async cancel(job: Cancellation): Promise<CancelResult> {
-    // The reader notices only a truncation of what it has read. The offset may then get a new event.
+    // Let the partition's reader get to the event now, because it notices a truncation only of
+    // offsets that it has read. After an unnoticed one, a new event could get the cancelled offset.
     this.queue.lanes.resume(job.partition);
     const { uniqueOrderKey } = job;
-    // Otherwise a duplicate would run in its place, unless the two happen to be merged already.
+    // Read and merge a unique job's duplicates first. Otherwise one of them would run instead of
+    // it.
     if (uniqueOrderKey !== undefined) await this.reading.readAll();
     const leases = this.queue.lanes.wake(job.partition);
     if (leases && uniqueOrderKey !== undefined)
@@ -53,7 +57,10 @@ export class Cancellations {
     return isEnded && ofCopies.includes('cancelling') ? 'cancelling' : result;
   }
 
-  /** Reads the tenant and the key of an event that may wait in a flood, or get an outcome. */
+  /**
+   * Reads an event's tenant and key from the log if they are needed: to find it in an overflow
+   * range (jobs that a limit has left in the log), or for the queue's `outcomeTopic`.
+   */
   private async groupsOf(
     { lane, owned, policy }: LaneLeases,
     job: Cancellation,
@@ -98,7 +105,7 @@ const hasEnded = ({ deadLettering }: LaneLeases, delivery: QueueDelivery): boole
   delivery.state === 'dead-lettering' ||
   deadLettering.has(delivery);
 
-/** Redriven dead letters of the event from before a seek. */
+/** Manual retries of dead letters that the same event left before a seek. */
 function setAsideCopiesOf(
   { lane }: LaneLeases,
   { topicId, offset }: Cancellation,
@@ -110,7 +117,8 @@ function setAsideCopiesOf(
 }
 
 function cancelRead(leases: LaneLeases, delivery: QueueDelivery): CancelResult {
-  // A moving delivery must end in `cancelRow`, or a running search for due rows could revive it.
+  // A delivery that is moving between memory and a `delayed` row must end in `cancelRow`. Otherwise
+  // a running search for due rows could revive it.
   if (delivery.isMoving || hasEnded(leases, delivery)) return 'absent';
   return leases.lane.cancel(delivery);
 }
@@ -121,7 +129,7 @@ function cancelUnread(
   event?: GroupedEvent,
 ): CancelResult {
   if (!lane.waitsInLog(job, owned.owner.liveOffset, event)) return 'absent';
-  // The lane's filter is outdated. `MissedEvents` would bring a cancelled message back.
+  // The lane's filter is outdated, so `MissedEvents` would bring the cancelled job back.
   if (lane.position.filterRevision < job.filterRevision) return 'absent';
   lane.cancelUnread(job, event);
   return 'cancelled';

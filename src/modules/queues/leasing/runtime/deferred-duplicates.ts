@@ -5,21 +5,25 @@ import type { SubscriberServices } from '#engine/runtime/subscriber.js';
 import type { LaneLeases } from './lane-leases.js';
 import type { OwnedQueue } from './queue-lanes.js';
 
-/** Each round costs a query and two checkpoints, which the duplicates of this time share. */
+/**
+ * The time between two rounds of merging. Each round costs a query and two checkpoints, which all
+ * duplicates that arrive in this time share.
+ */
 const ROUND_EVERY_MS = 250;
 const KEYS_IN_A_ROUND = 500;
 const ROWS_IN_A_ROUND = 5 * KEYS_IN_A_ROUND;
 
 /**
- * Merges unique jobs that wait as `delayed` rows. Only jobs in memory can merge (`UniqueJobs`), so
- * this recalls the rows of a key long before their time. The job that remains is like any distant
- * one: it leaves memory again if the lane has many.
+ * Merges unique jobs that were evicted from memory and wait as `delayed` rows in Postgres. Only
+ * jobs in memory can merge (`UniqueJobs`), so this loads a key's rows long before they are due. The
+ * job that remains is treated like any other that is due much later: it is evicted again if the
+ * lane has many of those.
  *
  * A lane notes a key when it reads a duplicate. A crash loses those notes, and the rows then merge
- * when they are nearly due, or when a user cancels or retries one.
+ * when they are nearly due, or when a user cancels or retries one of the jobs.
  */
 export class DeferredDuplicates {
-  /** Monotonic. Infinity while a round runs. */
+  /** When the next round may start, in monotonic milliseconds. It is Infinity during a round. */
   private nextRoundAt = -Infinity;
 
   constructor(
@@ -74,7 +78,8 @@ export class DeferredDuplicates {
         lane.keysToMerge.delete(orderKey);
         lines.push({ ...owned.owner.name, orderKey, lane });
       }
-    // A due job would stay in memory, however many wait for a worker. The usual search recalls it.
+    // Leave a key whose first job is nearly due to the usual search for due rows. Loaded here, the
+    // job would stay in memory, however many jobs already wait for a worker.
     const isWorthIt = ([first, second]: readonly DelayedRow[]): boolean =>
       first!.blocked || (second !== undefined && first!.due! > this.delayed.now + NEAR_MS);
     const rows = Math.min(STRETCH, Math.floor(ROWS_IN_A_ROUND / lines.length));

@@ -10,21 +10,30 @@ import type { PullPolicy } from '../../domain/queue-policy.js';
 
 type Position = Pick<Delivery, 'topicId' | 'offset'>;
 
-/** The jobs of leased or ending messages whose records are not in memory. */
+/**
+ * Descriptions for the queue's `outcomeTopic` of leased or ending jobs whose records are not in
+ * memory.
+ */
 export const leasedJobs = new WeakMap<Delivery, Job>();
 
-/** A delivery's job, with its key as the log has it; undefined: that needs a read. */
+/**
+ * Describes a delivery's job, with its key as the log has it. Returns undefined if the record would
+ * have to be read first.
+ */
 export const jobIn = (owned: SubscriberLane, delivery: Delivery): Job | undefined =>
   delivery.record ? jobAt(owned, delivery, delivery.record) : leasedJobs.get(delivery);
 
-/** The job in a record. */
+/** Describes the job in a record. */
 export function jobAt({ owner }: SubscriberLane, at: Position, record: KeptRecord): Job {
   const { topic, partition } = owner.name;
   const { topicId, offset } = at;
   return jobOf(ReadEvent.at(record, { topic, partition, topicId, offset }).decodedBy(undefined));
 }
 
-/** Turns the ends in a lane into outcomes. @param now returns Unix milliseconds */
+/**
+ * Returns the function that describes the end of a lane's job for the queue's `outcomeTopic`.
+ * @param now returns Unix milliseconds
+ */
 export function describeEnds(
   owned: SubscriberLane,
   policy: () => PullPolicy,
@@ -37,7 +46,8 @@ export function describeEnds(
     const tenant = job?.tenant ?? result?.tenant ?? owned.tenant ?? delivery.tenant;
     if (tenant !== undefined && isDeleted?.(tenant)) return undefined;
     const { offset, error } = delivery;
-    // The lane may have settled an `acknowledged` message without reading it.
+    // The lane may have settled an `acknowledged` job without reading it, so its tenant may be
+    // unknown (undefined). For any other job, a missing tenant means that it has none (null).
     const none = delivery.state === 'acknowledged' ? result?.tenant : null;
     const outcome: JobOutcome = {
       id: randomUUID(),

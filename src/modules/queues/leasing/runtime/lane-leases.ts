@@ -38,9 +38,9 @@ export interface LeasedRun {
   readonly events: readonly LoggedEvent[];
   /** How often each event was delivered, including this delivery. */
   readonly deliveryCount: number;
-  /** Whether a failure makes the events dead letters. */
+  /** Whether this is the last attempt, so that a failure makes the events dead letters. */
   readonly isLast?: boolean;
-  /** JSON: the progress of their earlier deliveries. */
+  /** The progress that their earlier attempts have reported, as JSON. */
   readonly progress?: string | undefined;
   /** For each event, when its first delivery began, in Unix milliseconds. */
   readonly firstDeliveredAt: readonly number[];
@@ -51,16 +51,25 @@ export interface LeasedRun {
   readonly alone: boolean;
   /** Whether the rule `mayPrefetch` holds for all its events. */
   readonly mayPrefetch: boolean;
-  /** Whether rows have the events, as after a redrive. They then outlive the topic's retention. */
+  /**
+   * Whether Postgres has copies of the events, as for the manual retry of a dead letter. They then
+   * outlive the topic's retention.
+   */
   readonly isKept: boolean;
 }
 
 type Holder = Pick<Demand, 'worker' | 'failsByExpiry'>;
 
-/** A last delivery's lease of 0 s lasts this long, or the message would be dead before its ack. */
+/**
+ * On a job's last attempt, a lease of 0 seconds lasts this long instead. Otherwise the job would be
+ * a dead letter before its ack could arrive.
+ */
 const LAST_LEASE_MS = 1_000;
 
-/** Each partition's owner has one count, so that a lease's number rises also over a lane's sleep. */
+/**
+ * The last lease number of each partition's owner. It is kept outside the lane, so that numbers
+ * keep rising when an idle lane is dropped from memory and built again.
+ */
 const lastNumbers = new WeakMap<SubscriberLane['owner'], number>();
 
 function nextNumber(owner: SubscriberLane['owner']): number {
@@ -90,9 +99,19 @@ export const momentOf = (clock: Clock): Moment => ({
   mono: clock.monotonicMs(),
 });
 
-/** Starts and ends the leases of one lane. */
+/**
+ * Starts and ends the leases of one lane, which is one queue in one partition. `LeasingLane` holds
+ * the state and is pure. This class adds what needs the clock, the queue's policy or I/O: it loads
+ * records, groups jobs into leases, decides whether a failure leads to a retry or a dead letter,
+ * and reports each end to the metrics and the attempt log.
+ *
+ * A job must not lose an attempt through Millrace's own fault. So an expired lease counts as a
+ * failure only if its worker could have settled it: the worker had its response, this process owned
+ * the partition when the lease ran out, and checkpoints can be saved. A dead letter must contain
+ * its record, so a job whose record cannot be loaded goes back to the lane instead.
+ */
 export class LaneLeases {
-  /** Deliveries that are taken for a worker, but not leased yet. */
+  /** How many deliveries are chosen for a worker's response, but not leased yet. */
   taken = 0;
   readonly lane: LeasingLane;
   readonly results: LaneResults;
@@ -102,7 +121,10 @@ export class LaneLeases {
   private loading: Promise<unknown> = Promise.resolve();
   /** The numbers of leases that wait for a checkpoint before their worker gets the response. */
   readonly unanswered = new Set<number>();
-  /** A lane with a stored lease is built when its partition is acquired, and stays awake. */
+  /**
+   * Since when this process has owned the partition, as far as leases are concerned: a lane with a
+   * stored lease is built when its partition is acquired, and stays in memory.
+   */
   private ownedSince: number;
 
   constructor(
@@ -119,7 +141,7 @@ export class LaneLeases {
     this.ownedSince = this.moment.now;
   }
 
-  /** Whether the lane will soon have more events: the log has them already. */
+  /** Whether the lane will soon have more jobs, from events that are already in the log. */
   get catchesUp(): boolean {
     const { overflow, position, wantsMore, isInterrupted } = this.lane;
     const { liveOffset } = this.owned.owner;
@@ -151,14 +173,18 @@ export class LaneLeases {
     return timestamp + (typeof delayMs === 'number' ? delayMs : 0);
   }
 
-  /** Whether a taken delivery can be leased: it is loaded, and no late ack or gap has ended it. */
+  /**
+   * Whether a delivery that was chosen for a response can be leased: its record is loaded, and
+   * neither a late ack nor the loss of its event has ended it.
+   */
   mayGrant(delivery: QueueDelivery): boolean {
     return delivery.state === 'in-flight' && this.owned.decoding.isLoaded(delivery);
   }
 
   /**
-   * Leases taken deliveries whose records are loaded. The runs keep their order.
-   * @param followers those that must run after the one before them
+   * Leases the deliveries that were chosen for a response. Their records must be loaded. The
+   * returned runs have them in the same order.
+   * @param followers the deliveries that must run after the preceding one, which has the same key
    */
   grant(
     deliveries: readonly QueueDelivery[],
@@ -180,8 +206,9 @@ export class LaneLeases {
   }
 
   /**
-   * Loads the record of a taken delivery. If the event is gone, it becomes a gap.
-   * @returns false if it cannot be loaded now
+   * Loads the record of an `in-flight` delivery. If the log no longer has the event, the job is
+   * skipped and recorded as a gap.
+   * @returns false if the record cannot be loaded now
    */
   async load(delivery: QueueDelivery, how: 'load' | 'loadToStore' = 'load'): Promise<boolean> {
     try {
@@ -204,7 +231,8 @@ export class LaneLeases {
       if (this.lane.hasFollowers(ended))
         (lowest ??= new Map()).set(orderKey, Math.min(offset, lowest.get(orderKey) ?? offset));
       ended.noteEnd('expiry');
-      // An expiry uses up no attempt if the worker could not settle, for example without an owner.
+      // An expiry does not use up an attempt if the worker had no chance to settle the job, for
+      // example because the partition had no owner.
       const wasOwned = this.owned.mayDeliver && (ended.due ?? now) > this.ownedSince;
       if (ended.lastLease?.cancelled) this.endCancelled(ended, moment);
       else if (ended.lastLease?.stopping) this.releaseStopped(ended, moment);
@@ -241,7 +269,7 @@ export class LaneLeases {
   }
 
   /**
-   * Counts a failed attempt. The message waits for its retry, or becomes a dead letter.
+   * Counts a failed attempt. The job waits for its retry, or becomes a dead letter.
    * @param isLogged whether the attempt log and the metrics have this failure already
    */
   fail(
@@ -260,7 +288,10 @@ export class LaneLeases {
     return 'done';
   }
 
-  /** Lets a message wait for a worker that has a handler, for up to `limitMs`. That is no attempt. */
+  /**
+   * Lets a job wait for a worker that has a handler for it, without using up an attempt. After
+   * `limitMs` of such waiting, the job becomes a dead letter.
+   */
   awaitHandler(
     delivery: QueueDelivery,
     failure: Failure,
@@ -275,7 +306,7 @@ export class LaneLeases {
     );
     if (backoffMs === undefined) return this.deadLetter(delivery, failure);
     this.entryOf(delivery, moment)?.record('released');
-    // It has not run, so its tenant and key get their tokens back.
+    // The job has not run, so its tenant and key get their rate-limit tokens back.
     this.lane.limits.stop(delivery, true);
     this.lane.retryAfter(delivery, backoffMs, moment.now, failure.error, false);
     return 'done';
@@ -283,7 +314,7 @@ export class LaneLeases {
 
   /** Makes the event a dead letter, which contains its record. */
   async deadLetter(delivery: QueueDelivery, failure: Failure): Promise<SettleResult> {
-    // The brake would slow the types that have handlers.
+    // A missing handler must not slow the queue, which would also hit the types that have handlers.
     if (failure.error.code !== NO_HANDLER.code) this.brake.failed(delivery);
     this.countFailure(delivery, failure);
     this.deadLettering.add(delivery);
@@ -303,7 +334,7 @@ export class LaneLeases {
     return isLoaded ? 'done' : 'not-saved';
   }
 
-  /** A cancelled message ends with its lease, whatever its worker says. */
+  /** Ends a cancelled job when its lease ends, whatever its worker has reported. */
   endCancelled(delivery: QueueDelivery, moment: Moment): SettleResult {
     this.entryOf(delivery, moment)?.record('released');
     this.lane.endCancelled(delivery);
@@ -316,7 +347,10 @@ export class LaneLeases {
     this.lane.putBack(delivery, moment.now);
   }
 
-  /** Like `release`, but the message has run: it waits for `delayMs`, and has used its rate's tokens. */
+  /**
+   * Like `release`, but for a job that has run: it waits for `delayMs`, and its rate-limit tokens
+   * are not given back.
+   */
   snooze(delivery: QueueDelivery, delayMs: number, moment: Moment): SettleResult {
     delivery.unhandledSince = undefined;
     delivery.noteEnd('snooze');
@@ -370,7 +404,10 @@ export class LaneLeases {
     return { name, events, deliveryCount, firstDeliveredAt, endsAt, leaseMs, isKept, ...care };
   }
 
-  /** Ends leases of 0 seconds. Each uses up an attempt, but causes no pause and is no expiry. */
+  /**
+   * Ends leases of 0 seconds. Each uses up an attempt, but causes no backoff and does not count as
+   * an expired lease.
+   */
   private endAtOnce(deliveries: readonly QueueDelivery[], id: LeaseId): void {
     const { moment } = this;
     for (const delivery of deliveries) {
@@ -385,8 +422,9 @@ export class LaneLeases {
   }
 
   /**
-   * A job whose lease has expired will run again, so its followers must run again after it.
-   * @param expired the lowest such offset of each key
+   * A job whose lease has expired will run again. This releases the later jobs of its key that were
+   * leased with it, because they must run after it.
+   * @param expired for each key, the lowest offset whose lease has expired
    */
   private releaseFollowers(expired: ReadonlyMap<string | null, number>, moment: Moment): void {
     for (const follower of this.lane.leasedFollowers) {
@@ -400,13 +438,19 @@ export class LaneLeases {
     this.owned.deliveryEnded();
   }
 
-  /** Ends the lease of a worker that has announced its stop, like its own release would (ADR 327). */
+  /**
+   * Treats the expired lease of a worker that had announced its shutdown as if the worker had
+   * released the job (ADR 327).
+   */
   private releaseStopped(delivery: QueueDelivery, moment: Moment): void {
     if (delivery.progress !== undefined) delivery.expiredLeases = 0;
     this.release(delivery, moment);
   }
 
-  /** Counts an expired lease. `maxLostLeases` spares a message that ran beside others. */
+  /**
+   * Counts an expired lease. `maxLostLeases` makes a dead letter only of a job that ran alone,
+   * because otherwise another job may have crashed the worker.
+   */
   private lose(delivery: QueueDelivery, moment: Moment): void {
     const policy = this.policy();
     const { alone, failsByExpiry } = delivery.lastLease!;
@@ -417,7 +461,8 @@ export class LaneLeases {
     else {
       this.recordFailure(delivery, failure, moment);
       delivery.unhandledSince = undefined;
-      // The count makes it a retry, which the lane must know when it begins to wait.
+      // Count the expiry first. That makes the job a retry, which the lane must know to schedule
+      // it.
       delivery.expiredLeases += 1;
       const backoffMs = backoffOf(delivery, policy, Math.random());
       return this.lane.retryAfter(delivery, backoffMs, moment.now, failure.error, false);
@@ -432,13 +477,18 @@ export class LaneLeases {
     this.entryOf(delivery, moment, failure)?.record();
   }
 
-  /** A lease of 0 seconds is a way to look at messages, and says nothing about the workers. */
+  /**
+   * Counts a failure in the queue's attempt statistics, except for a lease of 0 seconds. That is a
+   * way to look at jobs, and says nothing about the workers.
+   */
   private countFailure({ hasFailed }: QueueDelivery, { error }: Failure): void {
     if (error !== NO_LEASE)
       this.services.attemptCounter?.failed(this.lane.subscriptionUid, error, !hasFailed);
   }
 
-  /** The end of a lease for the attempt log. A former owner's lease has no known duration. */
+  /**
+   * The attempt log's entry for the end of a lease. A former owner's lease has no known duration.
+   */
   private entryOf(
     delivery: QueueDelivery,
     { now: at, mono }: Moment,

@@ -21,7 +21,10 @@ export class LaneResults {
     private readonly policy: () => PullPolicy,
   ) {}
 
-  /** Notes the jobs of large records, which leave memory during their leases. */
+  /**
+   * Remembers what the queue's `outcomeTopic` needs to know about jobs with large records, because
+   * these records are evicted from memory during their leases.
+   */
   leased(deliveries: readonly Delivery[]): void {
     if (!this.policy().hasOutcomes) return;
     for (const delivery of deliveries)
@@ -29,8 +32,10 @@ export class LaneResults {
   }
 
   /**
-   * Reads the job of a redriven message that is not in memory. Its end deletes the row,
-   * which may be the only copy. @returns undefined if nothing needs a read
+   * Reads what the queue's `outcomeTopic` needs to know about a job whose record is in its row but
+   * not in memory, as after a manual retry. The job's end deletes that row, which may have the only
+   * copy.
+   * @returns undefined if nothing needs to be read
    */
   loadJob(position: Pick<Delivery, 'topicId' | 'offset'>): Promise<unknown> | undefined {
     const delivery = this.lane.find(position);
@@ -38,7 +43,11 @@ export class LaneResults {
     return this.jobInRow(delivery).then((job) => job && leasedJobs.set(delivery, job));
   }
 
-  /** Reads a job from its row; undefined: no row has the event. @throws an error of the store */
+  /**
+   * Reads a job's description from its row in `pending_records`. Returns undefined if no row has
+   * the event.
+   * @throws an error of the store
+   */
   async jobInRow(position: Pick<Delivery, 'topicId' | 'offset'>): Promise<Job | undefined> {
     try {
       return jobAt(this.owned, position, await this.records.fromRow(this.owned, position));
@@ -65,17 +74,18 @@ export class LaneResults {
   }
 
   /**
-   * Stores an ack's result with the job's times, also if it has no value. Call it in the same
+   * Stores an ack's result with the job's times, even if the ack has no value. Call it in the same
    * turn of the event loop as the ack, so that one checkpoint stores both.
    */
   acked(delivery: QueueDelivery, result: AckResult | null | undefined, now: number): void {
     const { resultSeconds: seconds, isDeleted, hasOutcomes } = this.policy();
     if (hasOutcomes) this.lane.storeSuccess(delivery, result);
     if (seconds == null) return;
-    // A row without a value has nothing of its event, so an unknown tenant is not worth a read.
+    // A result without a value holds no data of its event, so an unknown tenant is not worth a
+    // read.
     const known = delivery.progress === undefined ? undefined : this.tenantInMemory(delivery);
     const tenant = result ? result.tenant : (known ?? this.owned.tenant ?? delivery.tenant);
-    // Deleting a tenant must find the progress of its jobs.
+    // Keep the progress only if the tenant is known, because deleting a tenant must delete it too.
     const keepsProgress = known !== undefined || result?.tenant !== undefined;
     const isGone = Boolean(tenant && isDeleted?.(tenant));
     // The attempt of a late ack was already counted as a failure.
@@ -96,7 +106,7 @@ export class LaneResults {
     });
   }
 
-  /** @returns undefined if only a read can tell */
+  /** @returns null if the event has no tenant, and undefined if only reading the event can tell */
   private tenantInMemory(delivery: Delivery | undefined): string | null | undefined {
     const { owned } = this;
     if (owned.tenant !== null) return owned.tenant;

@@ -4,21 +4,21 @@ const COUNT_AGAIN_MS = 1_000;
 
 /** The services that a `LeaseCap` needs. */
 export interface LeaseCapServices extends Pick<SubscriberServices, 'clock' | 'log'> {
-  /** The running leases that are stored for each partition that has any, descending. */
+  /** The number of stored running leases of each partition that has any, in descending order. */
   readonly storedLeases: (subscriptionUid: string, now: Date) => Promise<readonly number[]>;
 }
 
 /**
- * Divides `maxOutstanding` equally among the partitions of a queue with several owners, so that a
- * partition's part moves with it. A partition may have more leases from a time with one owner, and
- * the other partitions then get less. That surplus only shrinks, so an old count is safe. Counting
- * stops once the surplus is gone.
+ * Divides `maxOutstanding` equally among the partitions of a queue that several processes own, so
+ * that a partition's share moves with it to a new owner. A partition may still have more leases
+ * than its share, from a time when one process owned all partitions. The other partitions then get
+ * less. That surplus only shrinks, so an outdated count is safe. Counting stops once it is gone.
  */
 export class LeaseCap {
-  /** The leases that each partition may have. */
+  /** How many leases each partition may have. */
   value = 0;
   isCounting = false;
-  /** Monotonic: when `refresh` has work. */
+  /** When `refresh` should count again, in monotonic milliseconds. */
   countAt = -Infinity;
   private isFailing = false;
 

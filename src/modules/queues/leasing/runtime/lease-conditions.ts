@@ -10,7 +10,10 @@ export interface LeasingQueue extends Omit<Subscriber, 'gate'> {
   readonly lacksLeases: boolean;
 }
 
-/** Everything that must hold before a lease. The first unmet one gives the timer and the reason. */
+/**
+ * The conditions that must all be met before a job is leased. The first unmet one decides when to
+ * check again, and which reason workers are given.
+ */
 export const leaseConditions: readonly Condition<LeasingQueue, QueueHold>[] = [
   { notBefore: ({ halted }) => (halted ? Infinity : AT_ONCE), why: null },
   {
@@ -32,7 +35,7 @@ export const leaseConditions: readonly Condition<LeasingQueue, QueueHold>[] = [
     notBefore: ({ saves, lacksLeases }, mono) =>
       saves && !lacksLeases ? AT_ONCE : mono + RECHECK_MS,
     why: null,
-    // `whenStored` checks both again for the leases that depend on them.
+    // `PullSubscriber.whenStored` checks both again, for the leases that must be stored first.
     stillAllows: () => true,
   },
 ];

@@ -9,18 +9,21 @@ import type { EventPosition } from '#model/deliveries/delivery-status.js';
 import type { LogRecord } from '#model/log/log-record.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 
-/** A candidate from the log. */
+/** Makes a candidate for a job list from a record in the log. */
 export const fromLog = (record: LogRecord): ReadEvent => ReadEvent.of(record);
 
-/** A candidate from its row. */
+/** Makes a candidate for a job list from the copy of its record in Postgres. */
 export const fromRow = ({ record, ...at }: EventPosition & { record: KeptRecord }): ReadEvent =>
   ReadEvent.at(record, at);
 
-/** Whether an event waits in one of these floods. */
+/**
+ * Whether an event is in one of these overflow ranges, where jobs of a limited tenant or key wait
+ * in the log.
+ */
 export const hasOverflow = (read: ReadEvent, overflow?: StoredOverflow): boolean =>
   overflow !== undefined && waitsIn(overflow, read.offset, read.grouped);
 
-/** Kafka's id of an event's topic, also for a dead letter that a seek has set aside. */
+/** Kafka's id of an event's topic, without the suffix that a seek adds to earlier dead letters. */
 export const topicIdOf = ({ record }: ReadEvent): string => withoutSeek(record.topicId);
 
 /** Returns a function that decodes a candidate, unless the queue or a list's filters exclude it. */
@@ -37,7 +40,7 @@ export function selector(
       return undefined;
     const read = await asDelivered(decoder, queue, raw);
     const isWanted = fits(type, read.event.type) && fits(key, read.event.partitionkey);
-    // A resent message need not match the filter.
+    // A job that is known from memory or a row need not match the filter: it may have been resent.
     return isWanted && (known || matcher.matches(read.record.topicId, read)) ? read : undefined;
   };
 }

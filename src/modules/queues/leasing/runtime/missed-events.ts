@@ -20,9 +20,9 @@ import type { LeasingLane } from '../core/leasing-lane.js';
 const CHECK_AGAIN_MS = 20;
 
 /**
- * Finds the events that a lane passed before it knew of a newer filter, and that only this filter
- * lets through. The lane then delivers these and repeats no others. Until then it keeps the older
- * filter's number, so the next owner searches again after a crash.
+ * Finds the events that a lane skipped before it learned of a newer filter, and that only the newer
+ * filter matches. The lane then delivers these without repeating any others. Until then it keeps
+ * the older filter's number, so that after a crash the partition's next owner searches again.
  */
 export class MissedEvents implements LoopOwner {
   private readonly loop: PartitionLoop;

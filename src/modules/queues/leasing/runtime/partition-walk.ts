@@ -1,4 +1,4 @@
-/** Finds the candidates for a queue's list, in the list's order. See ADR 276. */
+/** Finds the candidates for a queue's job list, in the list's order. See ADR 276. */
 import type { KeptRecord } from '#engine/core/checkpoint.js';
 import { rangeOf } from '#engine/core/overflow/overflow-range.js';
 import { ReadEvent } from '#engine/runtime/read-event.js';
@@ -15,11 +15,14 @@ import type { KnownJob, LaneListing } from '../core/lane-listing.js';
 import { hasOverflow } from './list-candidates.js';
 
 const RECORDS_AT_ONCE = 64;
-/** All walks share these, but each needs one. A row may have a megabyte. */
+/**
+ * How many stored records a request loads at once, divided among its partitions, but at least one
+ * for each. A record can be a megabyte in size.
+ */
 const ROWS_AT_ONCE = 16;
 const READ_MS = 10_000;
 
-/** An examined offset. Without `read`, it only moves the cursor. */
+/** An offset that the walk has examined. Without `read`, it only moves the list's cursor. */
 export interface Step {
   readonly partition: number;
   readonly offset: number;
@@ -27,26 +30,29 @@ export interface Step {
   readonly known?: KnownJob;
 }
 
-/** The three sources of one partition: its owner's memory, its rows, and the log. */
+/** The three sources of a partition's jobs: its owner's memory, `pending_records`, and the log. */
 export interface WalkSources {
   readonly address: PartitionAddress;
   readonly lane: LaneListing;
   readonly rows: readonly KnownJob[];
-  /** The offsets of the log that the list can have. */
+  /** The range of log offsets that the list may include. */
   readonly bounds: Readonly<Record<'from' | 'to', number>>;
   keptRecords(jobs: readonly KnownJob[]): Promise<readonly (KeptRecord | undefined)[]>;
 }
 
-/** Merges the known messages of one partition with its records in the log, by offset. */
+/**
+ * Walks through one partition by offset, and merges the jobs that are known from memory or from
+ * rows in Postgres with the records in the log.
+ */
 export class PartitionWalk {
-  /** The next step; undefined: this request has no further one. */
+  /** The next step, or undefined if the walk has no more for this request. */
   head: Step | undefined;
   /** Whether the partition may have more steps, which only the next request can find. */
   isCut = false;
   private readonly sign: 1 | -1;
   private readonly known: KnownJob[];
   private readonly others: Set<number>;
-  /** Memory and rows are complete up to this offset, times `sign`. */
+  /** The jobs from memory and rows are complete only up to this offset, multiplied by `sign`. */
   private readonly horizon: number;
   private readonly scans: (BoundedScan | ReverseScan)[];
   private readonly timeUp = AbortSignal.timeout(READ_MS);
@@ -70,7 +76,7 @@ export class PartitionWalk {
     this.scans = this.scansOf(lane, question);
   }
 
-  /** Moves `head` on. @throws LogUnavailable, DatabaseUnavailable */
+  /** Moves `head` to the next step. @throws LogUnavailable, DatabaseUnavailable */
   async advance(): Promise<void> {
     const { partition } = this.sources.address;
     const record = await this.peek();
@@ -111,7 +117,7 @@ export class PartitionWalk {
 
   private async peek(): Promise<LogRecord | undefined> {
     for (let scan; (scan = this.scans[0]); await this.scans.shift()!.close()) {
-      // A backlog stays unread while known messages come before it.
+      // Do not read the log yet while a known job comes before the scan's position.
       if (this.sign > 0 && (this.known[0]?.offset ?? Infinity) < scan.position) return undefined;
       try {
         const record = await scan.peek(this.timeUp);
@@ -121,14 +127,19 @@ export class PartitionWalk {
         // Without a step, the cursor would stay where it is, and a client would ask for ever.
         if (aborted && !this.head) throw new LogUnavailable('Kafka did not answer in time.');
         if (!aborted && !isLost(error)) throw error;
-        // The next request has new time, and new bounds if retention has deleted the range.
+        // The next request gets a new time limit, and new bounds if retention has deleted the
+        // range.
         this.isCut = true;
       }
     }
     return undefined;
   }
 
-  /** Among the records that the lane has read, those of a flood wait, and no others. */
+  /**
+   * Returns a log record's event if it may belong in the list: a waiting job for an oldest-first
+   * list, and any other for a newest-first one. A record waits if the lane has not read it yet, or
+   * if a limit has left it in the log, in an overflow range.
+   */
   private admit(record: LogRecord): ReadEvent | undefined {
     const { edge, overflow } = this.sources.lane;
     const read = ReadEvent.of(record);
@@ -136,7 +147,7 @@ export class PartitionWalk {
     return waits === this.sign > 0 ? read : undefined;
   }
 
-  /** @returns undefined if the event is gone. Its next attempt records the gap. */
+  /** @returns undefined if the event is gone. The job's next attempt records that gap. */
   private async load(known: KnownJob): Promise<ReadEvent | undefined> {
     const { address } = this.sources;
     const { topicId, offset } = known;
@@ -151,7 +162,8 @@ export class PartitionWalk {
     }
     if (topicId !== address.topicId) return undefined;
     const find = () => this.fetched.find((each) => each.offset === offset);
-    // A list that goes back gets its next records with the same fetch, unless they are too large.
+    // Start the fetch a little earlier, so that a newest-first list gets its next records with it.
+    // If those are so large that the fetch ends before `offset`, fetch again from there.
     const near = this.known.findLast(
       (each) => each.offset <= offset && each.offset > offset - RECORDS_AT_ONCE,
     )!;
@@ -173,7 +185,10 @@ export class PartitionWalk {
   }
 }
 
-/** The walk whose step comes next, by the time of its record; undefined: the page must end. */
+/**
+ * The walk whose step comes next, by the time of its record. Returns undefined if the page must
+ * end.
+ */
 export function nextWalk(walks: readonly PartitionWalk[], newestFirst: boolean) {
   const rank = ({ head }: PartitionWalk): number =>
     head!.read ? head!.read.timestamp * (newestFirst ? -1 : 1) : -Infinity;

@@ -25,7 +25,7 @@ const MiB = 1024 * 1024;
 const BRAKE_AFTER = 10_000;
 const REPORT_STALLS_EVERY_MS = 1_000;
 
-/** The engine's limits for queues. `maxRepeated` is 0, so that no acknowledged message returns. */
+/** The engine's limits for queues. `maxRepeated` is 0, so that no acknowledged job returns. */
 export const pullLimits: DeliveryLimits = {
   ...defaultDeliveryLimits,
   lane: {
@@ -88,7 +88,10 @@ export class PullDelivery implements DeliveryMode {
     this.engine = engine;
   }
 
-  /** Wakes a subscription's subscriber; undefined: this process has none of its partitions. */
+  /**
+   * Returns a queue's subscriber, and builds it again if it was dropped from memory while idle.
+   * Returns undefined if this process has none of the queue's partitions.
+   */
   find(subscriptionUid: string): PullSubscriber | undefined {
     return this.ifAssigned(this.engine?.subscriber(subscriptionUid));
   }
@@ -100,7 +103,7 @@ export class PullDelivery implements DeliveryMode {
 
   private reportStalls(): Promise<void> {
     const queues = [...(this.engine?.allSubscribers ?? [])].flatMap((subscriber) => {
-      // `find` would count as a use, and keep the subscriber awake for ever.
+      // `find` would count as a use, and keep an idle subscriber in memory for ever.
       const queue = this.ifAssigned(subscriber);
       return queue?.isComplete && queue.saves
         ? [{ uid: queue.state.uid, hold: queue.hold(), partitions: queue.assigned }]

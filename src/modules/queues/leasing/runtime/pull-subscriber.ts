@@ -55,32 +55,47 @@ import type { TopicEndServices } from './topic-end.js';
 export interface PullServices extends SettlingServices, TopicEndServices, LeaseCapServices {
   readonly policies: DeliveryPolicies<PullPolicy>;
   readonly counts: DeliveryCounts;
-  /** See `FailureBrake`. */
+  /** How many jobs must fail in a row before the queue is slowed. See `FailureBrake`. */
   readonly brakeAfter: number;
   /** Called when a subscription may have new stored dead letters, also those of a former owner. */
   readonly onDeadLetters?: (subscriptionUid: string) => void;
-  /** Called when a checkpoint has stored outcomes. */
+  /** Called when a checkpoint has stored events for a queue's `outcomeTopic`. */
   readonly onOutcomes?: (subscriptionUid: string) => void;
 }
 
-/** A response with at least this many events waits for `BulkPace`. */
+/** A response with at least this many jobs waits for `BulkPace`, so live events are not held up. */
 const BULK_EVENTS = 32;
 const LOAD_AGAIN_MS = 1_000;
 /** The rate limit saves tokens this long, so one poll a second gets nearly the whole rate. */
 const BURST_MS = 900;
-/** A queue is stalled if it holds messages back for this long, and hands out none meanwhile. */
+/** A queue is stalled if it holds jobs back for this long, and hands out none meanwhile. */
 const STALLED_AFTER_MS = 3_000;
-/** A worker that waits asks again each second. */
+/** After this time without a request, a queue has no worker. A waiting one asks every second. */
 const WORKER_GONE_MS = 3_000;
 /** The stats count a worker for longer, because a busy one asks only when a job has ended. */
 const WORKER_COUNTED_MS = 10_000;
 const MAX_COUNTED_WORKERS = 1_000;
 
-/** A subscription whose events workers ask for, in the partitions that this process owns. */
+/**
+ * One queue in one process. It serves workers' requests from the queue's lanes, one for each
+ * partition that this process owns, and answers counts, peeks and lists. It decides how many jobs a
+ * response has and which lanes they come from. Each lane decides which of its jobs is next.
+ *
+ * It must keep leases within `maxOutstanding` and the rate limit, and it chooses no job while
+ * checkpoints cannot be saved. With `perTenant`, `perKey` or debounce, and for unique jobs, a lease
+ * is stored before the worker gets its response, so that the partition's next owner knows of it.
+ *
+ * A response is built in two steps, because records may have to be loaded first. `take` chooses the
+ * jobs synchronously, and they count against the limits from then on, so concurrent requests cannot
+ * exceed them. `give` then loads and leases them, and puts back those that it cannot lease. Every
+ * change that could let a waiting request proceed calls `pump`, and one timer covers the rest.
+ */
 export class PullSubscriber extends Subscriber {
-  /** A stored event without a lease is due at once for the next owner. */
+  /** If a job's pending record has no lease, the partition's next owner may hand it out at once. */
   readonly attemptTimeoutMs = 0;
-  /** A lane rejoins the live reader only when the workers have taken all its events. */
+  /**
+   * With Infinity, a lane leaves catch-up reading only once workers have taken all its ready jobs.
+   */
   readonly waitsUntil = Infinity;
   readonly cancellations: Cancellations;
   readonly gate = new Gate<LeasingQueue, QueueHold>(leaseConditions, this);
@@ -91,22 +106,25 @@ export class PullSubscriber extends Subscriber {
   private readonly awake = this.all.awake;
   private readonly polls = new WaitQueue<Demand, readonly Taken[]>();
   private readonly watchers = new WaitQueue<null, boolean>();
-  /** Deliveries that are taken, but not leased yet. */
+  /** How many deliveries `take` has chosen for responses that `give` has not leased yet. */
   private taken = 0;
-  /** A lane whose next message needs a free place, or a response to itself. The next response starts there. */
+  /**
+   * A lane whose next job was left out of a response, because it cannot be prefetched or must come
+   * alone. The next response starts with this lane.
+   */
   private passedOver: LaneLeases | undefined;
   private readonly brake: FailureBrake;
   private readonly unhandled = new UnhandledBackoffs();
   private readonly settling: Settling;
   private readonly reading: ReadDemand;
   private readonly duplicates: DeferredDuplicates;
-  /** Divides `maxOutstanding` among partitions; undefined: no division is needed at present. */
+  /** Divides `maxOutstanding` among partitions. It is undefined while no division is needed. */
   private cap: LeaseCap | undefined;
-  /** Since when the queue has held messages back and handed out none, in Unix milliseconds. */
+  /** Since when the queue has held jobs back and handed out none, in Unix milliseconds. */
   private heldSince: number | undefined;
   /** When a worker last asked, in monotonic milliseconds. */
   private askedAt = -Infinity;
-  /** The same by the worker's name. */
+  /** When each worker last asked, by its name. */
   private readonly workers = new Map<string, number>();
 
   constructor(
@@ -128,7 +146,7 @@ export class PullSubscriber extends Subscriber {
     this.cancellations = new Cancellations(queue, delayed, reading, duplicates, services);
   }
 
-  /** Events that workers have. */
+  /** How many jobs are leased, or chosen for a response and about to be leased. */
   get busy(): number {
     let count = this.taken;
     for (const { lane } of this.awake.values()) count += lane.leases.size;
@@ -139,7 +157,7 @@ export class PullSubscriber extends Subscriber {
     return this.reading.until !== undefined;
   }
 
-  /** The lanes' readers stop while no worker asks. The next request starts them again. */
+  /** The lanes' catch-up reading stops while no worker asks. The next request starts it again. */
   override get mayStopReading(): boolean {
     return !this.mayRead;
   }
@@ -172,7 +190,9 @@ export class PullSubscriber extends Subscriber {
     return this.assigned.every((partition) => this.all.has(partition));
   }
 
-  /** The number of the topic's partitions, including those of other owners; 0: not known yet. */
+  /**
+   * The number of the topic's partitions, including those of other owners, or 0 if not known yet.
+   */
   get partitionCount(): number {
     return this.services.partitionCount(this.state.topic) ?? 0;
   }
@@ -189,7 +209,8 @@ export class PullSubscriber extends Subscriber {
   }
 
   override firstDue(event: DeliverableEvent): number | AttemptFault | null {
-    // A producer may set a future timestamp, which would lengthen the delay.
+    // The delay counts from the event's timestamp, but a timestamp in the future must not lengthen
+    // it.
     const since = (): number => Math.min(event.timestamp, this.now);
     const delayMs = this.policy.delayMsOf(event.event, since);
     if (typeof delayMs !== 'number') return delayMs;
@@ -225,20 +246,25 @@ export class PullSubscriber extends Subscriber {
   override detach(owned: SubscriberLane): void {
     super.detach(owned);
     this.unhandled.reset();
-    // Free the places of running leases too. A seek ends them, or the next lane restores them.
+    // Also free the `perTenant` and `perKey` slots of running leases. Either a seek ends these
+    // leases, or the lane that replaces this one restores them.
     owned.lane.limits.close(true);
     this.awake.delete(owned.owner.name.partition);
     this.all.closings += 1;
   }
 
-  /** A subscriber that slept needs no such call: a new one has no cap, and searches for due rows. */
+  /**
+   * A subscriber that was dropped from memory while idle can miss this call: its replacement starts
+   * without a cap, and searches for due rows anyway.
+   */
   override partitionGained(): void {
     super.partitionGained();
     // Count leases anew: another process may have owned all partitions, and leased without a cap.
     if (this.cap && this.all.partitions.length === 0) this.cap = undefined;
     this.delayed.lookAgain();
     this.services.onDeadLetters?.(this.state.uid);
-    // A lane that begins asleep calls no `pump`, but waiting workers may now get messages.
+    // An idle lane is not built when its partition is acquired, so it does not call `pump`. But
+    // waiting workers may now be able to get jobs.
     if (this.mayRead) this.wake(0, this.services.clock.monotonicMs());
   }
 
@@ -254,8 +280,9 @@ export class PullSubscriber extends Subscriber {
   }
 
   /**
-   * Stores the leases of lanes above their part of `maxOutstanding`, for other owners to count. It
-   * also stores followers, whose acks count only while their leases are known.
+   * Stores the leases of lanes that have more than their share of `maxOutstanding`, so that other
+   * owners can count them. It does the same for lanes with followers (jobs leased together with an
+   * earlier job of their key), whose acks count only while the owner knows their leases.
    */
   override beforeHandOver(): undefined {
     if (this.busy === 0) return;
@@ -270,7 +297,7 @@ export class PullSubscriber extends Subscriber {
   override update(state: SubscriptionState): void {
     const { ordered } = this;
     this.usePolicyOf(state);
-    // Waiting events are read again under the new order.
+    // If the ordering has changed, switch to catch-up reading, which reads waiting jobs again.
     if (ordered !== this.ordered) for (const owned of this.lanes) owned.goBehind('full');
     super.update(state);
   }
@@ -282,8 +309,9 @@ export class PullSubscriber extends Subscriber {
   }
 
   /**
-   * Leases events to a worker. Waits for the first one, and then gives all that are ready.
-   * @returns none if none came in time, the signal was aborted, or the taken ones are gone
+   * Leases jobs to a worker. Waits for the first job, and then adds as many ready ones as fit.
+   * @returns an empty list if no job came in time, the signal was aborted, or the chosen jobs could
+   *   not be leased after all
    */
   async receive(demand: Demand, signal?: AbortSignal): Promise<readonly LeasedRun[]> {
     this.askedAt = this.services.clock.monotonicMs();
@@ -312,13 +340,18 @@ export class PullSubscriber extends Subscriber {
 
   /** See `Settling.settle`. */
   settle(runs: readonly LeasedOffsets[], settlement: Settlement): Promise<readonly SettleResult[]> {
-    // A new owner may hear of a busy worker only by its extensions. See `ReadDemand`.
+    // A busy worker does not ask for jobs, so a new owner may hear of it only by its extensions.
+    // The lanes must still read, so that health knows which jobs wait for a limit. See
+    // `ReadDemand`.
     if (settlement.verb === 'extend' && this.groups.isOn && this.mayStopReading)
       this.reading.readFor(0);
     return this.all.keepAwake(() => this.settling.settle(runs, settlement));
   }
 
-  /** Saves the present state of these partitions; default: of all. @returns whether that succeeded */
+  /**
+   * Saves the current state of these partitions, by default of all that this process has.
+   * @returns whether that succeeded
+   */
   save(partitions = this.assigned): Promise<boolean> {
     const { topic } = this.state;
     return this.services.save(partitions.map((partition) => ({ topic, partition })));
@@ -338,7 +371,9 @@ export class PullSubscriber extends Subscriber {
     return { ...counts, hasWorker, workers: [...this.workers.keys()] };
   }
 
-  /** Why a worker would get nothing although messages wait; null: nothing is held back. */
+  /**
+   * Why a worker would get nothing although jobs are waiting. Returns null if none is held back.
+   */
   hold(): Hold | null {
     const { now } = this;
     const mono = this.services.clock.monotonicMs();
@@ -369,13 +404,13 @@ export class PullSubscriber extends Subscriber {
     yield* readyEventsOf([...this.awake.values()], this.services.records, this.now);
   }
 
-  /** The part of a list that the lanes know, with an entry for each partition. */
+  /** The part of a job list that the lanes have in memory, with an entry for each partition. */
   async list(question: ListQuestion): Promise<LaneListing[]> {
     await this.reading.readAll();
     return listingsOf(this.all, question, this.now);
   }
 
-  /** The status of each job; null: it is not in memory. */
+  /** The status of each job, or null for a job that is not in memory. */
   locate(jobs: readonly JobPosition[]) {
     return locate(this.all, jobs, this.reading);
   }
@@ -396,7 +431,10 @@ export class PullSubscriber extends Subscriber {
     return this.taken > taken;
   }
 
-  /** Skips the lanes that have nothing to do. Otherwise empty polls would keep them awake. */
+  /**
+   * Serves waiting workers, and lets the lanes continue. It skips lanes that have nothing to do,
+   * because otherwise empty polls would keep idle lanes in memory.
+   */
   override proceed(): void {
     this.pump();
     for (const owned of this.lanes) {
@@ -417,7 +455,10 @@ export class PullSubscriber extends Subscriber {
     this.budget.reserved = this.policy.maxOutstanding;
   }
 
-  /** Whether a lane is still missing, so that unknown leases may count against the limits. */
+  /**
+   * Whether a partition's lane is still missing, although its leases count against the queue's
+   * limits. No job may be leased until these leases are known.
+   */
   get lacksLeases(): boolean {
     return this.needsOneOwner
       ? this.all.partitions.length < this.totalPartitions
@@ -439,7 +480,7 @@ export class PullSubscriber extends Subscriber {
     return this.cap === undefined || lane.leases.size + taken < this.cap.value;
   }
 
-  /** The part of `maxOutstanding` for the partitions in this process. */
+  /** The share of `maxOutstanding` that belongs to the partitions in this process. */
   private get ownPart(): number {
     const { cap, policy, all } = this;
     return policy.maxOutstanding * (cap ? all.partitions.length / cap.partitionCount : 1);
@@ -472,7 +513,7 @@ export class PullSubscriber extends Subscriber {
     let bytes = 0;
     const { busy, policy } = this;
     const slots = Math.min(maxEvents, policy.maxOutstanding - busy);
-    // Prefetch leaves half of all leases to workers that have a free place.
+    // Prefetching leaves half of all leases to workers that have a free slot.
     let most = Math.max(slots, Math.min(slots + prefetch, Math.floor(this.ownPart / 2) - busy));
     let count = 0;
     for (const [partition, leases] of this.turns()) {
@@ -495,7 +536,8 @@ export class PullSubscriber extends Subscriber {
           break;
         }
         delivery.startedAt = mono;
-        // Without `maxDeliveries`, only retention ends a failing message, so check the log again.
+        // Without `maxDeliveries`, only retention ends a failing job. So even a retry must check
+        // that its event is still in the log.
         leases.owned.dropStaleRecord(delivery, mono, this.policy.maxDeliveries === Infinity);
         bytes += delivery.bytes || (delivery.unloaded?.bytes ?? 0);
         this.rate.started(mono);
@@ -511,7 +553,8 @@ export class PullSubscriber extends Subscriber {
       this.awake.set(partition, leases);
     }
     if (taken.length === 0) return undefined;
-    // Other keys go first. Like prefetch, followers leave half of all leases to other workers.
+    // Followers, the next jobs of the chosen jobs' keys, are added only if no job of another key is
+    // available. Like prefetching, they leave half of all leases to other workers.
     const room = Math.min(followers, Math.floor(this.ownPart / 2) - busy - count);
     const mayAdd = room > 0 && count < most && bytes < maxBytes && !this.brake.isOn;
     return mayAdd ? this.addFollowers(taken, room, now, mono) : taken;
@@ -551,7 +594,10 @@ export class PullSubscriber extends Subscriber {
     return at > 0 ? [...turns.splice(at, 1), ...turns] : turns;
   }
 
-  /** A delivery that was passed over goes first. Otherwise new ones could hold it up for ever. */
+  /**
+   * Takes a lane's next job. If the lane is `passedOver`, its due retries go first. Otherwise new
+   * jobs could keep a retry that needs its own response waiting for ever.
+   */
   private takeFrom(leases: LaneLeases, now: number, isBraked: boolean): QueueDelivery | undefined {
     if (leases !== this.passedOver) return leases.lane.take(now, isBraked);
     this.passedOver = undefined;
@@ -568,8 +614,8 @@ export class PullSubscriber extends Subscriber {
     const mustStore =
       this.hasFlowControl ||
       taken.some(({ deliveries }) => deliveries.some(({ orderKey }) => isUnique(orderKey)));
-    // For stored leases, `whenStored` waits for `BulkPace` instead. Waiting here would make the
-    // leases miss the checkpoint that stores the same request's acks.
+    // If the leases must be stored, `whenStored` waits for `BulkPace` instead. Waiting here would
+    // make the leases miss the checkpoint that stores the same request's acks.
     if (isBulk && !mustStore) await this.services.bulk.turn();
     const failed = await loadRecords(taken, maxBytes);
     const tokens = this.takeShared(count);
@@ -600,8 +646,9 @@ export class PullSubscriber extends Subscriber {
   }
 
   /**
-   * Returns new leases once they are stored, together with the ends that freed their places. If a
-   * lane was fenced meanwhile, one of these ends may be missing, so the leases are released.
+   * Returns new leases once they are stored, together with the ends of the jobs whose slots they
+   * took. If a lane was closed meanwhile, one of these ends may not be stored, so the leases are
+   * released. The same happens if saving fails, or if a lease has already expired.
    */
   private async whenStored(
     runs: readonly LeasedRun[],
@@ -628,7 +675,7 @@ export class PullSubscriber extends Subscriber {
     return answered;
   }
 
-  /** Sets a timer if only time delays the next step. All other changes call `pump`. */
+  /** Sets a timer for the next step that waits only for a time. All other changes call `pump`. */
   private planWake(now: number, mono: number): void {
     const isAsked = this.polls.size + this.watchers.size > 0;
     let inMs = (this.reading.until ?? Infinity) - mono;

@@ -1,4 +1,4 @@
-/** Counts and lists the messages of a queue, without leasing them. */
+/** Counts and lists the jobs of a queue, without leasing them. */
 import type { Delivery } from '#engine/core/delivery.js';
 import type { PendingBudget } from '#engine/core/lane/pending-budget.js';
 import { isUnique } from '#engine/core/order-key.js';
@@ -15,8 +15,8 @@ import type { LaneLeases } from './lane-leases.js';
 import type { OwnedQueue, QueueLanes } from './queue-lanes.js';
 
 /**
- * Counts the unfinished deliveries of lanes.
- * @param isFull whether new events must wait, for `maxOutstanding` or for the brake
+ * Counts the unfinished jobs of a queue's lanes, one for each partition in this process.
+ * @param isFull whether new jobs must wait, for `maxOutstanding` or for `FailureBrake`
  * @throws LogUnavailable, or an error of the store
  */
 export async function countsOf(
@@ -38,7 +38,7 @@ export async function countsOf(
     const { position, limits } = leases.lane;
     const { name } = leases.owned.owner;
     unreadFrom[name.partition] = leases.unreadFrom;
-    // `hasNext` moves due messages into the lines of their limits, so that they count as limited.
+    // `hasNext` makes due jobs queue for `perTenant` and `perKey`, so that they count as limited.
     if (limits.isOn) leases.lane.hasNext(now, false);
     const { limited } = limitWaitsOf(leases.owned.lane);
     allLimited += limited;
@@ -49,14 +49,16 @@ export async function countsOf(
     const { overflow } = leases.lane;
     const overflowing = overflow.count;
     const limitedRanges = limited - limits.size;
-    // A flood that waits for no limit waits for earlier messages, or remains from a former limit.
+    // Jobs in overflow ranges, which a limit has left in the log, count as ready if they wait for
+    // that limit, or if the limit has been removed. They count as blocked if they wait for earlier
+    // jobs, or because the storage for their failures is full.
     counts.ready += limitedRanges;
     const free = limits.isOn ? 0 : overflowing - overflow.stopped;
     counts.ready += free;
     counts.blocked += overflowing - limitedRanges - free;
     if (!isFull) counts.available += free;
     const moves = ofLane.available + ofLane.leased > 0 || position.followsLive;
-    // Unread messages behind limited ones mostly wait for the same limits.
+    // Unread jobs that come after limited ones mostly wait for the same limits.
     if (
       isFull ||
       budget.exhausted ||
@@ -66,7 +68,8 @@ export async function countsOf(
       stopped.push(name.partition);
     for (const delivery of ofLane.oldest) {
       const loading = eventOf(leases, delivery, records);
-      // A unique job may have the time of one that it has superseded, which its event does not show.
+      // A unique job may have the due time of a job that it superseded. Its event does not show
+      // that.
       if (isUnique(delivery.orderKey))
         dueTimes.push(Promise.resolve(Math.min(delivery.due || now, now)));
       dueTimes.push(loading.then((event) => (event ? leases.dueSince(event) : Infinity)));
@@ -82,7 +85,7 @@ export async function countsOf(
   };
 }
 
-/** Adds the messages that are only in `delayed` rows. */
+/** Adds the jobs that were evicted from memory, and exist only as `delayed` rows in Postgres. */
 export function withDelayedRows(
   counts: QueueCounts,
   { due, notDue, blocked, retrying }: Record<'due' | 'notDue' | 'blocked' | 'retrying', number>,
@@ -94,12 +97,12 @@ export function withDelayedRows(
     delayed: counts.delayed + notDue,
     retrying: counts.retrying + retrying,
     blocked: counts.blocked + blocked,
-    // Due rows stay in Postgres while their tenant or key has many messages that wait for a limit.
+    // Due rows stay in Postgres while their tenant or key has many jobs that wait for a limit.
     available: counts.available + (counts.limited ? 0 : due),
   };
 }
 
-/** The listings of all lanes. A sleeping one has nothing in memory. */
+/** The listings of all lanes. A sleeping lane, which is idle and not in memory, lists no jobs. */
 export const listingsOf = (
   { awake, sleepers }: QueueLanes,
   question: ListQuestion,
@@ -116,7 +119,7 @@ export const listingsOf = (
 
 const READ_NEW_JOBS_MS = 300;
 
-/** The status of each job; null: it is not in memory. */
+/** The status of each job, or null for a job that is not in memory. */
 export async function locate(
   { awake }: QueueLanes,
   jobs: readonly JobPosition[],
@@ -157,7 +160,7 @@ export async function* readyEventsOf(
 
 /**
  * Returns a delivery's event without decoding it, because counts need no schema.
- * @returns undefined if the event is gone. Its next attempt records the gap.
+ * @returns undefined if the log no longer has the event. The job's next attempt records that gap.
  */
 async function eventOf(
   { owned }: LaneLeases,
@@ -194,7 +197,8 @@ export function laneFactsOf(
   );
   const isBusy = ({ lane }: LaneLeases): boolean => lane.wantsMore || lane.isInterrupted;
   const cannotRead = unread.length > 0 && !unread.some(isBusy) && !sleepsBehind;
-  // A flood is not fed while the row budget is used up, so its messages wait without being ready.
+  // While no more pending records may be added, jobs in overflow ranges are not read. They are then
+  // waiting without being ready.
   const hasWaiting = ({ lane }: LaneLeases): boolean =>
     lane.hasReady(now) || (budget.exhausted && !lane.overflow.isEmpty);
   for (const { lane } of lanes) lane.advance(now);
@@ -204,7 +208,7 @@ export function laneFactsOf(
     cannotDebounce: unread.some(({ lane }) => lane.cannotDebounce),
     hasLimited: lanes.some(({ lane }) => lane.limits.size > 0),
     waitsForRegistry: lanes.some(({ owned }) => owned.decoding.isWaiting),
-    // Messages that are not due matter only if they keep the queue from reading others.
+    // Jobs that are not due matter only if they keep the queue from reading others.
     hasBlocked: lanes.some(({ lane }) => lane.hasBlocked(cannotRead ? Infinity : now)),
     hasFullRows: budget.exhausted,
   };

@@ -3,18 +3,27 @@ import type { GroupLimits } from '#engine/core/limits/group-limits.js';
 import type { OwnedPartition } from '#engine/runtime/subscriber.js';
 import type { LaneLeases } from './lane-leases.js';
 
-/** A lane that sleeps. Its messages, if any, are unread or `delayed` rows. */
+/** A sleeping lane. Its jobs, if it has any, are unread in the log or wait in `delayed` rows. */
 export interface Sleeper {
   readonly owner: OwnedPartition;
   /** See `LaneLeases.unreadFrom`. */
   readonly unreadFrom: number;
 }
 
-/** The lanes of one queue in this process, awake or asleep. It keeps nothing for a sleeping one. */
+/**
+ * The lanes of one queue in this process, one for each owned partition. An idle lane "sleeps": it
+ * is dropped from memory, and built again when it is needed. This class keeps nothing for such a
+ * lane.
+ */
 export class QueueLanes {
-  /** By partition, in the order of their turns. */
+  /**
+   * The lanes in memory by partition, in the round-robin order in which responses take from them.
+   */
   readonly awake = new Map<number, LaneLeases>();
-  /** Rises when a lane closes or a partition is lost. Within `keepAwake`, sleep is never the cause. */
+  /**
+   * Rises when a lane closes or a partition is lost. A lane also closes when it falls asleep, but
+   * that cannot happen during `keepAwake`.
+   */
   closings = 0;
   private calls = 0;
 
@@ -23,7 +32,10 @@ export class QueueLanes {
     private readonly owners: () => ReadonlyMap<number, OwnedPartition>,
   ) {}
 
-  /** The partitions that have a lane. One that is being acquired, or moved by a seek, has none. */
+  /**
+   * The partitions that have a lane, awake or asleep. A partition has none while it is being
+   * acquired, or while a seek replaces its lane.
+   */
   get partitions(): number[] {
     return [...this.owners().keys()].filter((partition) => this.has(partition));
   }
@@ -37,12 +49,12 @@ export class QueueLanes {
     return sleepers;
   }
 
-  /** Whether a live reader has paused, and has not reached the log's end since. */
+  /** Whether a partition's shared reader has paused, and has not reached the log's end since. */
   get missesEvents(): boolean {
     return [...this.owners().values()].some(({ pace }) => pace.isAway);
   }
 
-  /** Whether a call of `keepAwake` runs. */
+  /** Whether a call of `keepAwake` is running. */
   get isInUse(): boolean {
     return this.calls > 0;
   }
@@ -52,18 +64,21 @@ export class QueueLanes {
     return this.owners().get(partition)?.lanes.sleepsAt(this.uid) !== undefined;
   }
 
-  /** A partition's lane, which wakes if it sleeps. */
+  /** Returns a partition's lane, and wakes it if it is asleep. */
   wake(partition: number): LaneLeases | undefined {
     this.owners().get(partition)?.lanes.wake(this.uid);
     return this.awake.get(partition);
   }
 
-  /** Lets a partition's live reader read now, if it pauses. */
+  /** Lets a partition's shared reader read now, if it has paused. */
   resume(partition: number): void {
     this.owners().get(partition)?.pace.resume();
   }
 
-  /** Wakes the live readers, and the lanes that these do not serve, so that they can catch up. */
+  /**
+   * Resumes the partitions' shared readers, and wakes the lanes that read from their own positions,
+   * so that all can catch up.
+   */
   wakeBehind(): void {
     for (const { lanes, pace } of this.owners().values()) {
       pace.resume();
@@ -71,7 +86,7 @@ export class QueueLanes {
     }
   }
 
-  /** Lets no lane fall asleep during `work`, which would mistake that for the loss of the lane. */
+  /** Keeps all lanes awake during `work`, which would mistake a lane's sleep for its loss. */
   async keepAwake<Result>(work: () => Promise<Result>): Promise<Result> {
     this.calls += 1;
     try {

@@ -36,12 +36,15 @@ export interface MoverPorts {
   monotonicMs(): number;
 }
 
-/** Whether later letters of the key must wait. Only a final refusal other than 404 lets them go. */
+/**
+ * Whether later dead letters of the same key must wait after this error. They may go ahead only
+ * after a permanent refusal other than 404.
+ */
 const holdsKey = (error: unknown): boolean => !isFinal(error) || problemOf(error).status === 404;
 
 /**
  * Moves the dead letters of one queue to its dead-letter topic, oldest first. It skips letters that
- * fail, and retries them after a pause.
+ * fail to move, and retries them after a backoff.
  */
 export class QueueMover {
   private hasNews = true;
@@ -66,8 +69,8 @@ export class QueueMover {
   }
 
   /**
-   * Moves new letters, and failed ones whose pause is over. Calls must not overlap.
-   * @throws an error of the store; the next run goes on
+   * Moves new letters, and failed ones whose backoff is over. Calls must not overlap.
+   * @throws an error of the store; the next run continues the work
    */
   async run(stopped: AbortSignal): Promise<void> {
     // Start over if the partitions have changed: a new one may have letters before the cursor.
@@ -125,7 +128,8 @@ export class QueueMover {
       try {
         if (orderKey !== null && this.held.has(orderKey)) throw this.held.get(orderKey);
         if (event.status === 'rejected') throw event.reason;
-        // A redrive keeps the row's id. Without `deadAt`, its next letter would count as a repeat.
+        // A manual retry keeps the row's id. Without `deadAt` in the deduplication key, the job's
+        // next dead letter would be dropped as a duplicate.
         await this.ports.publish(event.value, `dead letter ${this.uid} ${id} ${deadAt}`);
         return event.value;
       } catch (error) {

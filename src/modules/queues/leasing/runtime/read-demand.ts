@@ -8,7 +8,7 @@ import { TopicEnd, type TopicEndServices } from './topic-end.js';
 const READ_ON_MS = 10_000;
 /** A request waits this long for lanes to read events that the log already has. */
 export const CATCH_UP_MS = 1_000;
-/** How often such a request looks at the lanes. */
+/** How often a request that waits for the lanes checks their progress. */
 export const CHECK_AGAIN_MS = 5;
 
 interface ReadingQueue extends Pick<Subscriber, 'state' | 'groups' | 'busy' | 'proceed'> {
@@ -16,15 +16,18 @@ interface ReadingQueue extends Pick<Subscriber, 'state' | 'groups' | 'busy' | 'p
   readonly isReading: boolean;
 }
 
-/** A queue's lanes read only while somebody asks. This decides for how long, and how far. */
+/**
+ * A queue's lanes (one for each partition) read their backlog only while somebody asks for jobs,
+ * counts or lists. This class decides for how long they read, and how far.
+ */
 export class ReadDemand {
-  /** Monotonic: until when lanes read; undefined: they do not. */
+  /** Until when the lanes read, in monotonic milliseconds. It is undefined while they do not. */
   until: number | undefined;
   /** Whether a poll has waited for the topic's end since lanes began to read. */
   hasBegun = false;
   /** The most events that a worker has asked for since lanes began to read. */
   private largestDemand = 0;
-  /** Calls that wait until lanes have read as far ahead as they may. */
+  /** How many calls are waiting for the lanes to read as far ahead as they may. */
   private readingAhead = 0;
   private readonly topicEnd: TopicEnd;
 
@@ -36,12 +39,15 @@ export class ReadDemand {
     this.topicEnd = new TopicEnd(queue.state.topic, services);
   }
 
-  /** A lane keeps enough for two responses, so that it can serve one while it reads again. */
+  /**
+   * How many ready jobs a lane should have: enough for two responses, so that it can serve one
+   * while it reads again.
+   */
   get wantedReady(): number {
     return this.readingAhead > 0 ? Infinity : 2 * this.largestDemand;
   }
 
-  /** A worker asks for this many events. */
+  /** Notes that a worker asks for this many jobs. */
   expect(events: number): void {
     this.largestDemand = Math.max(this.largestDemand, events);
   }
@@ -50,7 +56,7 @@ export class ReadDemand {
   async begin(): Promise<void> {
     // Otherwise, that poll would get the events of one partition only.
     if (this.until === undefined) await this.readAhead();
-    // Or it would get a unique job whose duplicate is in the log already.
+    // Otherwise, it could get a unique job whose duplicate is already in the log, but unread.
     if (!this.hasBegun) await this.readToEnd();
     this.hasBegun = this.until !== undefined;
   }
@@ -63,10 +69,13 @@ export class ReadDemand {
     this.queue.proceed();
   }
 
-  /** Without workers, waiting events stay in the log instead of in memory. */
+  /**
+   * Stops reading once nobody has asked for a while. Without workers, waiting jobs stay in the log
+   * instead of in memory.
+   */
   expire(mono: number): void {
     if (mono < (this.until ?? Infinity)) return;
-    // A busy worker asks for nothing. Health must still learn which messages wait for a limit.
+    // A busy worker asks for nothing, but health must still learn which jobs wait for a limit.
     if (this.queue.groups.isOn && this.queue.busy > 0) return void (this.until = mono + READ_ON_MS);
     this.until = undefined;
     this.hasBegun = false;
@@ -82,8 +91,9 @@ export class ReadDemand {
   }
 
   /**
-   * Waits until the lanes have read to the topic's end, unless `enough` events are ready. Otherwise
-   * a producer could miss its own event: it may get its response before the live reader reads.
+   * Waits until the lanes have read to the topic's end, unless `enough` jobs are ready. Otherwise a
+   * producer could miss its own event: its publish may return before the partition's shared reader
+   * has read the event.
    */
   async readToEnd(enough = Infinity): Promise<void> {
     const { awake } = this.lanes;
@@ -102,7 +112,10 @@ export class ReadDemand {
     while (isReading() && clock.monotonicMs() <= until) await pause(CHECK_AGAIN_MS);
   }
 
-  /** Whether to wait for lanes that are still being acquired or read. @param until monotonic */
+  /**
+   * Whether a request should keep waiting, because partitions are still being acquired or read.
+   * @param until the deadline, in monotonic milliseconds
+   */
   catchesUp(until: number): boolean {
     return this.services.clock.monotonicMs() <= until && this.queue.isReading;
   }

@@ -20,7 +20,10 @@ import type { OwnedQueue } from './queue-lanes.js';
 /** The services that settling needs. */
 export interface SettlingServices extends SubscriberServices {
   readonly deadLetters: {
-    /** Which events have a row: `dead` for a dead letter or its redrive, `ended` for any other. */
+    /**
+     * Finds the events that still have an unfinished row in `pending_records`. The result is `dead`
+     * for a dead letter, or for a manual retry without attempts so far, and otherwise `ended`.
+     */
     unfinishedAmong(
       subscriptionUid: string,
       positions: readonly EventPosition[],
@@ -28,17 +31,19 @@ export interface SettlingServices extends SubscriberServices {
   };
 }
 
-/** `not-in-memory`: the message has ended, or only its row remains. */
+/** `not-in-memory` means that the job has ended, or that it exists only as a row in Postgres. */
 type Verdict = SettleResult | 'not-in-memory';
 
-/** One message that a worker settles. Each step of `Settling.settle` may change its verdict. */
+/** One job that a worker settles. Each step of `Settling.settle` may change its verdict. */
 interface Receipt extends EventPosition {
   readonly lease: LeaseName;
-  /** The end of the message's id. It shows whether the offset still has the same event. */
+  /** The last part of the message id. It shows whether the offset still has the same event. */
   readonly mark?: string | undefined;
   readonly settlement: Settlement;
   result?: AckResult | null | undefined;
-  /** The lane of the receipt's partition; undefined: this process cannot settle the receipt. */
+  /**
+   * The lane of the receipt's partition, or undefined if this process cannot settle the receipt.
+   */
   leases: LaneLeases | undefined;
   verdict: Verdict;
 }
@@ -50,7 +55,7 @@ const compare = (one: LeaseId, other: LeaseId): number =>
 const isEndOf = ({ lease }: Receipt, ended: EndedLease | null | undefined): ended is EndedLease =>
   ended?.id.seek === lease.seek && compare(ended.id, lease) === 0;
 
-/** Applies what workers say about their messages: ack, nack, reject, extend or release. */
+/** Settles jobs: applies a worker's ack, nack, reject, extend or release. */
 export class Settling {
   constructor(
     private readonly queue: OwnedQueue & { lacksLeases(): boolean },
@@ -70,7 +75,8 @@ export class Settling {
     const receipts: Receipt[] = [];
     for (const run of runs)
       receipts.push(...receiptsOf(run, settlement, this.laneOf(run, settlement)));
-    // Any other verb can end a message, at least a cancelled one.
+    // Every verb except `extend` can end a job (at least a cancelled one), and so may cause an
+    // event for the queue's `outcomeTopic`.
     const hasOutcomes =
       settlement.verb !== 'extend' && receipts.some(({ leases }) => leases?.policy().hasOutcomes);
     const jobs = hasOutcomes
@@ -83,11 +89,12 @@ export class Settling {
     await this.save(receipts);
     const absent = receipts.filter(({ verdict }) => verdict === 'not-in-memory');
     if (absent.length > 0) await this.settleRows(absent, settlement);
-    // A message that is still `not-in-memory` has left memory again. `not-saved` asks for a retry.
+    // A job that is still `not-in-memory` was evicted again. `not-saved` makes the worker try
+    // again.
     return receipts.map(({ verdict }) => (verdict === 'not-in-memory' ? 'not-saved' : verdict));
   }
 
-  /** Releases a run that never reached its worker. The next checkpoint saves that. */
+  /** Releases leased jobs that never reached their worker. The next checkpoint saves that. */
   takeBack({ name, events }: LeasedRun, leases: LaneLeases | undefined, moment: Moment): void {
     const run = { lease: name, offsets: events.map(({ offset }) => offset), marks: [] };
     // A release loads nothing, so there is nothing to wait for.
@@ -98,13 +105,17 @@ export class Settling {
   private laneOf({ lease, offsets }: LeasedOffsets, { verb }: Settlement): LaneLeases | undefined {
     const leases = this.queue.lanes.wake(lease.partition);
     if (verb !== 'extend' || !this.queue.lacksLeases()) return leases;
-    // A late `extend` revives a lease, which could exceed the limits while some leases are unknown.
+    // A late `extend` revives a lease. While some lanes are missing, their leases are unknown, so
+    // that could exceed the limits.
     const isRunning = (offset: number) =>
       leases?.lane.find({ topicId: lease.topicId, offset })?.lease;
     return offsets.every(isRunning) ? leases : undefined;
   }
 
-  /** Adds the event's tenant to each result. Lanes can change meanwhile, so it finds them again. */
+  /**
+   * Adds the event's tenant to each result. Lanes can be replaced while it waits, so it then looks
+   * up each receipt's lane again.
+   */
   private async addTenants(receipts: readonly Receipt[]): Promise<void> {
     for (const receipt of receipts) {
       const { leases, result } = receipt;
@@ -114,7 +125,10 @@ export class Settling {
       receipt.leases &&= this.queue.lanes.awake.get(receipt.partition);
   }
 
-  /** Waits for a checkpoint, and withdraws each verdict whose change may not be stored. */
+  /**
+   * Waits for a checkpoint. If a receipt's change may not have been stored, its verdict becomes
+   * `not-saved` or `elsewhere`.
+   */
   private async save(receipts: readonly Receipt[]): Promise<void> {
     const lanes = [...new Set(receipts.map((each) => each.leases))];
     for (const leases of lanes) leases?.owned.deliveryEnded();
@@ -130,7 +144,10 @@ export class Settling {
     }
   }
 
-  /** Decides about messages that are not in memory by their rows. It recalls `delayed` ones. */
+  /**
+   * Decides about jobs that are not in memory, from their rows in Postgres. A job with a `delayed`
+   * row is brought back into memory and settled there.
+   */
   private async settleRows(receipts: readonly Receipt[], settlement: Settlement): Promise<void> {
     const isAck = settlement.verb === 'ack';
     const rows = await this.services.deadLetters.unfinishedAmong(this.queue.uid, receipts);
@@ -139,7 +156,7 @@ export class Settling {
       receipt.verdict = isAck ? (rows.get(receipt) ?? 'done') : 'ended';
     if (waiting.length === 0) return;
     for (const receipt of waiting) receipt.verdict = 'not-saved';
-    // A request may name a message twice, and its row must be recalled only once.
+    // A request may name a job twice, but its row must be brought into memory only once.
     const verdicts = new Map<string, Verdict | Promise<Verdict>>();
     const nameOf = ({ topicId, partition, offset }: Receipt) => `${topicId}/${partition}/${offset}`;
     await this.delayed.withRows(waiting, (receipt, row) => {
@@ -152,7 +169,7 @@ export class Settling {
     await this.save(waiting);
   }
 
-  /** Applies a late `nack` or `extend` to a retry that has left memory. */
+  /** Applies a late `nack` or `extend` to a retry that was evicted from memory. */
   private changeRow(receipt: Receipt, row: DelayedRow | undefined): Verdict | Promise<Verdict> {
     const { leases } = receipt;
     if (!leases?.owned.mayDeliver) return 'elsewhere';
@@ -200,7 +217,7 @@ function applyAll(receipts: readonly Receipt[], moment: Moment): Promise<unknown
   const loading: Promise<unknown>[] = [];
   let checked: LeaseName | undefined;
   let refusal: Verdict | undefined;
-  // Each released message goes to the front of its lane, so going backwards keeps their order.
+  // Each released job goes to the front of its lane, so going backwards keeps their order.
   const isRelease = receipts[0]?.settlement.verb === 'release';
   for (const receipt of isRelease ? receipts.toReversed() : receipts) {
     // The check reads the clock, so the receipts of one lease share it.
@@ -214,7 +231,7 @@ function applyAll(receipts: readonly Receipt[], moment: Moment): Promise<unknown
   return loading;
 }
 
-/** Why the lane takes no receipt of this lease; undefined: it does. */
+/** Why the lane refuses all receipts of this lease. Returns undefined if it accepts them. */
 function refusalOf({ leases, lease }: Receipt): Verdict | undefined {
   if (!leases?.owned.mayDeliver) return 'elsewhere';
   const { owner, lane } = leases.owned;
@@ -275,7 +292,8 @@ function change(
       return id.cancelled ? 'cancelled' : 'done';
     }
     case 'release':
-      // The job has run and its worker is alive, so the crashes of a long life must not add up.
+      // The job has run and its worker is alive. Reset the count, so that unrelated crashes do not
+      // add up over the life of a long job.
       if ((settlement.delayMs ?? settlement.progress) !== undefined) delivery.expiredLeases = 0;
       if (settlement.delayMs !== undefined)
         return leases.snooze(delivery, settlement.delayMs, moment);
@@ -292,24 +310,28 @@ function mayChangeLate(
   settlement: Settlement,
   now: number,
 ): boolean {
-  // Otherwise the message is blocked behind its key, on its way to a worker, or ending.
+  // In any other state, the job waits for its key, is on its way to a worker, or is ending.
   if (state !== 'retrying' && state !== 'ready') return false;
   if (by === 'snooze') return false;
   const { verb } = settlement;
-  // Only Millrace may reject late: a lease of 0 seconds has ended before a transform can fail.
+  // Only Millrace itself may reject late. It does so when a transform fails, and by then a lease of
+  // 0 seconds has already ended.
   if (verb === 'reject') return settlement.ownCode !== undefined;
-  // An extension that a nack has overtaken must not replace the pause.
+  // An extension that arrives after the worker's own nack must not cancel the backoff.
   if (verb === 'extend') return by !== 'nack' || (due ?? 0) <= now;
-  // Millrace releases messages that do not fit into the response. That must use up no attempt, even
-  // if their lease of 0 seconds has ended.
+  // Millrace releases jobs that do not fit into the response. That must not use up an attempt, even
+  // if their lease of 0 seconds has already ended.
   return verb === 'nack' || (verb === 'release' && by === 'receive');
 }
 
 /**
- * Decides every late ack. It counts unless the message is dead, or another worker has had it since.
- * A follower's never counts: the job before it may have run again, and must not be the last to run.
- * @param event the message's tenant and key, if `needsEvent` asked for them
- * @param isRecalled whether the caller has recalled the message, while no search runs
+ * Decides about every ack whose lease has ended or is unknown. The ack counts unless the job is a
+ * dead letter, or has been leased again since. It never counts for a follower, a job that was
+ * leased together with an earlier one of its key: the earlier job may have run again, and must not
+ * be the last to run.
+ * @param event the job's tenant and key, if `needsEvent` asked for them
+ * @param isRecalled whether the caller has brought the job back from its `delayed` row, while no
+ *   search for due rows is running
  */
 function ackLate(
   leases: LaneLeases,
@@ -326,7 +348,8 @@ function ackLate(
     return 'done';
   }
   if (delivery.state === 'acknowledged') return 'done';
-  // A running search for due rows could bring the message back, so `settleRows` must end it.
+  // The job is moving between memory and a `delayed` row. A running search for due rows could bring
+  // it back after its end, so `settleRows` must end it.
   if (delivery.isMoving && !isRecalled) return 'not-in-memory';
   if (delivery.state === 'dead-lettering' || leases.deadLettering.has(delivery)) return 'dead';
   if (delivery.lastLease && compare(delivery.lastLease, receipt.lease) > 0) return 'leased-again';
@@ -335,8 +358,9 @@ function ackLate(
 }
 
 /**
- * Whether a late ack must read its event first. A truncation since a former owner's lease may have
- * given the offset to another event. Also, only tenant and key show if an event is in a flood.
+ * Whether a late ack must read its event first. If the lease is a former owner's, the log may have
+ * been truncated since, and the offset given to another event. Also, only the event's tenant and
+ * key show whether it is in an overflow range, still waiting in the log because of a limit.
  */
 function needsEvent({ lane, owned: { owner } }: LaneLeases, receipt: Receipt): boolean {
   if (receipt.topicId !== owner.topicId) return false;

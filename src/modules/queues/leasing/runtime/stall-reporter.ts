@@ -2,10 +2,10 @@ import type { Hold } from '#model/deliveries/lease-shapes.js';
 import type { Stall } from '#model/deliveries/stall.js';
 import type { StallReport } from '../../persistence/stall.store.js';
 
-/** A stall is stored again after this many reports, so that readers know that it goes on. */
+/** A stall is stored again after this many reports, so that readers know that it still lasts. */
 const RENEW_AFTER = 20;
 
-/** An owned queue. */
+/** A queue with partitions in this process, and why it hands out nothing, if that is so. */
 export interface ReportedQueue extends Pick<StallReport, 'partitions'> {
   readonly uid: string;
   readonly hold: Hold | null;
@@ -16,7 +16,7 @@ function stallOf(hold: Hold | null): Stall | null {
     return null;
   // `DecodingReports` reports waits for the registry, in the same way for all delivery kinds.
   if (hold.reason === 'registry-unavailable') return null;
-  // Health reads the shares itself, also while no worker asks.
+  // Health checks the storage for failures itself, even while no worker asks.
   if (hold.reason === 'storage-full') return null;
   return { reason: hold.reason, message: hold.message, since: hold.stalledSince };
 }

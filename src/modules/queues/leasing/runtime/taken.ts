@@ -3,18 +3,18 @@ import type { QueueDelivery } from '../core/queue-delivery.js';
 import { comesAlone, mayPrefetch } from '../core/redelivery.js';
 import type { LaneLeases } from './lane-leases.js';
 
-/** Deliveries that were taken out of one lane for a worker. */
+/** Deliveries that were chosen from one lane for a worker's response, but are not leased yet. */
 export interface Taken {
   readonly leases: LaneLeases;
   readonly deliveries: readonly QueueDelivery[];
-  /** Those of them that must run after the one before them. */
+  /** The deliveries that must run after the preceding one in the list, which has the same key. */
   readonly followers?: ReadonlySet<QueueDelivery>;
 }
 
 /**
- * Adds the deliveries that wait behind the taken ones, and puts each line directly after its first.
- * Otherwise each job of a key would wait for the saved ack of the last (ADR 331).
- * @param most how many it may add. The lines share that number.
+ * Adds followers: the next jobs of each taken job's key, listed directly after that job. Otherwise
+ * each job of a key would have to wait until the ack of the previous one is saved (ADR 331).
+ * @param most how many followers it may add, for all keys together
  */
 export function withFollowers(
   taken: readonly Taken[],
@@ -40,7 +40,7 @@ export function withFollowers(
   });
 }
 
-/** The taken deliveries that can be leased. A follower can only if the one before it can. */
+/** The taken deliveries that can be leased. A follower needs the job before it to be leased too. */
 export function grantable({ leases, deliveries, followers }: Taken): QueueDelivery[] {
   let mayFollow = false;
   return deliveries.filter((each) => {
@@ -49,7 +49,10 @@ export function grantable({ leases, deliveries, followers }: Taken): QueueDelive
   });
 }
 
-/** Loads missing records until there are enough bytes. @returns the lanes in which that failed */
+/**
+ * Loads the records that are not in memory, until the response has `maxBytes`.
+ * @returns the lanes in which a load failed
+ */
 export async function loadRecords(
   taken: readonly Taken[],
   maxBytes: number,
@@ -68,10 +71,10 @@ export async function loadRecords(
 }
 
 /**
- * Reads the options of the loaded deliveries. They may forbid what the queue's settings allowed
- * when the deliveries were taken.
- * @param slots the worker's free places
- * @returns how many of the first ones the response may have
+ * Reads the retry options set on the loaded events. These may forbid prefetching a job or sharing
+ * its response, although the queue's settings allowed that when it was taken.
+ * @param slots how many jobs the worker can start at once
+ * @returns how many of the deliveries, from the first on, the response may have
  */
 export function applyOptions(taken: readonly Taken[], slots: number): number {
   let count = 0;
@@ -83,7 +86,7 @@ export function applyOptions(taken: readonly Taken[], slots: number): number {
       delivery.retry ??= retryOptionsOf(leases.owned.eventOf(delivery).event);
       if (delivery.retry && !mayPrefetch(delivery, policy))
         most = Math.min(most, comesAlone(delivery, policy) ? 1 : slots);
-      // A follower waits in the worker, even if that has a free place.
+      // A follower always waits in the worker like a prefetched job, even if a slot is free.
       if (most < Infinity && followers?.has(delivery)) return count;
       if (count >= most) return count;
       count += 1;

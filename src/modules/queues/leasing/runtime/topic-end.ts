@@ -12,7 +12,9 @@ export interface TopicEndServices {
   readonly log: DeliveryLog;
 }
 
-/** Asks Kafka where a topic ends. Concurrent callers share a lookup, so they cannot flood it. */
+/**
+ * Asks Kafka where a topic ends. Concurrent callers share a lookup, so as not to overload Kafka.
+ */
 export class TopicEnd {
   private readonly lookups = new GroupCommit(() =>
     this.services.admin.offsetsOfTopics([this.topic], 'latest'),
@@ -24,7 +26,10 @@ export class TopicEnd {
     private readonly services: TopicEndServices,
   ) {}
 
-  /** The topic's readable end after this call; undefined: Kafka fails or is late. Never rejects. */
+  /**
+   * The topic's readable end, from a lookup that starts no earlier than this call. Returns
+   * undefined if Kafka fails or does not answer in time. Never rejects.
+   */
   async find(withinMs: number): Promise<TopicOffsets | undefined> {
     // While Kafka fails, only one caller waits for it. Otherwise every short poll would be delayed.
     if (this.isFailing && !this.lookups.isIdle) return undefined;

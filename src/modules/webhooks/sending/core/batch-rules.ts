@@ -21,7 +21,7 @@ export class BatchFill {
     return this.events >= this.limits.maxEvents || this.bytes >= this.limits.maxBytes;
   }
 
-  /** @returns whether the event fits. The first one always does. */
+  /** Counts an event. @returns whether it fits into the batch. The first event always does. */
   add(size: number): boolean {
     if (this.isFull) return false;
     this.bytes += size;
@@ -31,7 +31,7 @@ export class BatchFill {
   }
 }
 
-/** After this many failures, Millrace looks for the cause among the events. */
+/** After this many failures of a batch, Millrace starts to search it for a bad event. */
 const REPEATED = 2;
 const SHORTEST_LAST_BACKOFF_MS = 1_000;
 
@@ -41,15 +41,20 @@ interface BatchFailure {
   readonly blamesEvents: boolean;
   /** Whether the receiver has accepted a request since the batch's previous failure. */
   readonly receiverWorks: boolean;
-  /** Whether waiting batches are about to fill `maxPending`. Only single events can leave memory. */
+  /**
+   * Whether pending records already use half of `maxPending`. Batches must then be split soon,
+   * because only the retries of single events can be evicted from memory.
+   */
   readonly isCrowded: boolean;
 }
 
 /**
- * Decides how a failed batch continues. `wait`: the batch is sent again after a pause. `sample`:
- * the same, but one event goes ahead alone, and its success halves the batch. `halve`: both halves
- * are sent at once.
- * @param batch its `failures` include this one
+ * Decides how a failed batch continues.
+ * - `wait`: the batch is sent again after a backoff.
+ * - `sample`: the same, but one of its events is first sent alone. If that succeeds, the receiver
+ *   works, and the rest of the batch is halved.
+ * - `halve`: the batch is split, and both halves are sent at once.
+ * @param batch its `failures` already include this failure
  */
 export function stepAfter(
   { failures, suspected }: Pick<StoredBatch, 'failures' | 'suspected'>,
@@ -64,8 +69,9 @@ export function stepAfter(
 }
 
 /**
- * A schedule with only the pause after a batch's last failure. The last pause repeats, because only
- * single events become dead letters.
+ * Returns a schedule with a single entry: the backoff after the batch's latest failure. Once the
+ * webhook's schedule is used up, its last backoff repeats, because only single events can become
+ * dead letters.
  */
 export const nextBackoffOf = (
   { backoffsMs, jitter }: RetrySchedule,

@@ -4,10 +4,10 @@ import { Delivery } from '#engine/core/delivery.js';
 /** A webhook's delivery, which may be sent in a batch. */
 export class BatchMember extends Delivery {
   batch: Batch | undefined = undefined;
-  /** The bytes that the event adds to a batch; 0: not measured yet. */
+  /** The bytes that the event adds to a batch, or 0 if it has not been measured yet. */
   batchBytes = 0;
 
-  /** A batch's failure leaves `attempts` unchanged, so a member's pause also shows a failure. */
+  /** A batch's failure leaves `attempts` unchanged, so a member with a backoff has failed too. */
   override get hasFailed(): boolean {
     return this.attempts > 0 || (this.backoff !== null && this.batch !== undefined);
   }
@@ -19,9 +19,15 @@ export class BatchMember extends Delivery {
   }
 }
 
-/** Events of one lane that are sent in one request, the same ones at each attempt. */
+/**
+ * Events of one lane (one subscription in one partition) that are sent in one request. Each attempt
+ * has the same events.
+ */
 export class Batch {
-  /** By ascending offset. Undefined, or a `finished` delivery: the lane must read it again. */
+  /**
+   * The members by ascending offset. If a value is undefined or a `finished` delivery, the lane
+   * must read that event from the log again.
+   */
   readonly members = new Map<number, BatchMember | undefined>();
   /** The batch's failed attempts. They use up no attempts of its events. */
   failures = 0;
@@ -29,7 +35,10 @@ export class Batch {
   suspected = false;
   /** Whether a checkpoint has stored the batch with its present members. */
   saved = false;
-  /** How many requests the receiver had accepted at the last failure. Infinity: unknown. */
+  /**
+   * How many requests the receiver had accepted when this batch last failed, or Infinity if that is
+   * unknown. A higher count later shows that the receiver works.
+   */
   acceptedBefore = Infinity;
   /** The member that is sent alone next, to show whether the receiver works. */
   sample: BatchMember | undefined;

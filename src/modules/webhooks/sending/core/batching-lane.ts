@@ -9,10 +9,13 @@ import type { AttemptFault } from '#model/deliveries/delivery-shapes.js';
 import { BatchFill, nextBackoffOf, type BatchLimits } from './batch-rules.js';
 import { Batch, BatchMember } from './batch.js';
 
-/** The unfinished batches of a lane. Each change is stored with the lane's row. Pure. */
+/**
+ * The unfinished batches of a lane. Checkpoints store them in the lane's row in Postgres, so that a
+ * batch keeps its events after a crash. Pure.
+ */
 class LaneBatches implements LaneRule {
   private batches: Batch[];
-  /** No batch has a higher offset, so new events need no search. */
+  /** No batch has a higher offset than this, so new events need not be looked up in the batches. */
   private highest = -1;
 
   constructor(
@@ -28,7 +31,7 @@ class LaneBatches implements LaneRule {
     return this.batches;
   }
 
-  /** Returns a delivery that was read again or restored to its batch, if it has one. */
+  /** Puts a delivery back into its batch, if it has one, after it was read again or restored. */
   entered(delivery: BatchMember): void {
     const { offset, topicId } = delivery;
     if (offset > this.highest) return;
@@ -59,7 +62,7 @@ class LaneBatches implements LaneRule {
     this.journal.rowMoved();
   }
 
-  /** An event that fails by itself leaves its batch. */
+  /** An event leaves its batch once a failure uses up one of its own attempts. */
   failed(delivery: BatchMember, counts: boolean): void {
     if (counts) this.remove(delivery);
   }
@@ -76,13 +79,18 @@ class LaneBatches implements LaneRule {
   }
 }
 
-/** The shared parts of a lane return a `Delivery`, but this kind creates only the subclass. */
+/**
+ * The engine's code returns the type `Delivery`, but in these lanes it is always a `BatchMember`.
+ */
 const batchingKind: LaneKind = { ...pushKind, createDelivery: (origin) => new BatchMember(origin) };
 
-/** How long a batch waits for members that are read again. The log may have lost them. */
+/**
+ * How long a batch waits for members that must be read from the log again. The wait is limited
+ * because the log may no longer have them.
+ */
 const REREAD_MS = 5_000;
 
-/** The limits of batches, and the measure of their events. */
+/** The limits of a webhook's batches, and how to measure an event against them. */
 export interface BatchRules {
   readonly limits: BatchLimits;
   /** The event's bytes in a batch. Its record must be in memory. */
@@ -96,7 +104,10 @@ interface NextBatch {
   readonly waitMs: number;
 }
 
-/** The batch that `first` belongs to, or a new one. @param ready oldest first */
+/**
+ * Returns the batch that `first` belongs to, or else collects the members for a new batch.
+ * @param ready the lane's deliveries that may be sent, oldest first
+ */
 function nextBatch(first: BatchMember, ready: Iterable<BatchMember>, rules: BatchRules): NextBatch {
   if (first.batch !== undefined) {
     const { waiting, members } = first.batch;
@@ -106,20 +117,29 @@ function nextBatch(first: BatchMember, ready: Iterable<BatchMember>, rules: Batc
   const members: BatchMember[] = [];
   for (const each of ready) {
     if (each.batch !== undefined || each.topicId !== first.topicId) continue;
-    // Do not mix deliveries with and without rows. Going behind would drop only part of the batch.
+    // Do not mix deliveries with and without pending records. A switch to catch-up reading drops
+    // those without one from memory, which would leave only part of the batch.
     if ((each.rowState === 'none') !== (first.rowState === 'none')) continue;
-    // An unloaded record counts as 0 bytes. `BatchRequest.load` cuts the batch to its limit later.
+    // An event whose record is not in memory counts as 0 bytes. `BatchRequest.load` cuts the batch
+    // to its limit later.
     if (!fill.add(each.record === undefined ? 0 : rules.sizeOf(each))) break;
     members.push(each);
   }
   return { members, waitMs: fill.isFull || first.rowState !== 'none' ? 0 : rules.limits.maxWaitMs };
 }
 
-/** A batching lane goes behind after this time. A held floor could pause the live reader. */
+/**
+ * Once an event has waited this long for its batch or for the response, the lane switches to
+ * catch-up reading. Waiting longer would hold back the partition's floor (its lowest unsettled
+ * offset), which can stop the reader that all subscriptions share.
+ */
 const HOLDS_FLOOR_MS = 100;
-/** How much later a batch is due if its sample has no result yet. */
+/** How long a batch is postponed if its sample (the one event sent ahead) has no result yet. */
 const SAMPLE_MS = 250;
-/** A lane may always read this many events for probes, so that one bad event hides no others. */
+/**
+ * While the breaker is open, a lane may read this many events as candidates for probes even if the
+ * look-ahead quota is used up. Otherwise one bad event could hide all the good ones.
+ */
 const FEWEST_CANDIDATES = 4;
 
 /** The present state of a lane's subscription. */
@@ -139,13 +159,16 @@ export interface BatchMoment {
 }
 
 /**
- * A lane that can send its events in batches. Events that wait for a batch or its response get no
- * rows: the lane goes behind and keeps them in memory. Without `batchLimits` it is a plain lane,
- * except that it reads further ahead and stays behind while the breaker is open. Pure.
+ * A lane (one subscription in one partition) that can send its events in batches. Events that wait
+ * for a batch or for its response get no pending records. Instead the lane keeps them in memory and
+ * switches to catch-up reading, where its own stored position covers them.
+ *
+ * Without `batchLimits` it acts as a plain lane, except while the breaker is open: it then reads
+ * further ahead to find events for probes, and stays in catch-up reading. Pure.
  */
 export class BatchingLane extends Lane {
   readonly batches: LaneBatches;
-  /** When the open batch closes, Unix milliseconds. */
+  /** When the batch that is being filled stops waiting for events, in Unix milliseconds. */
   private closesAt: number | undefined;
 
   constructor(
@@ -174,7 +197,10 @@ export class BatchingLane extends Lane {
     return Math.max(super.lookAheadBytes, this.probeBytes);
   }
 
-  /** The events that it holds only as candidates for probes. Thousands of receivers may be down. */
+  /**
+   * The memory of the events that the lane keeps only as candidates for the breaker's probes. It
+   * counts against the look-ahead quota, because thousands of receivers may be down at once.
+   */
   private get probeBytes(): number {
     const { batchLimits, breakerClosed } = this.subscription;
     if (breakerClosed || batchLimits !== undefined) return 0;
@@ -196,7 +222,9 @@ export class BatchingLane extends Lane {
     return this.order.hasNext(moment.now, true) || this.readyBatch(rules, moment).length > 0;
   }
 
-  /** Takes the deliveries of the next request, by ascending offset; none: nothing is due. */
+  /**
+   * Takes the deliveries of the next request, by ascending offset. Returns none if nothing is due.
+   */
   takeBatch(rules: BatchRules, moment: BatchMoment): readonly BatchMember[] {
     this.closesAt = undefined;
     this.advance(moment.now);
@@ -220,8 +248,9 @@ export class BatchingLane extends Lane {
   }
 
   /**
-   * Lets the members of a failed batch wait. They keep their attempts. Without room for rows, they
-   * wait in the log until there is room.
+   * Schedules the retry of a failed batch, without using up attempts of its members. If no more
+   * pending records are allowed, members without one are put back as if they had not been sent, and
+   * rely on the log until there is capacity again.
    */
   retryTogether(
     members: readonly BatchMember[],
@@ -271,7 +300,8 @@ export class BatchingLane extends Lane {
     if (batchLimits === undefined) return reading.canRejoin(liveOffset, readBefore);
     if (!reading.hasCaughtUp(liveOffset)) return false;
     const { reason } = position;
-    // A lane with waiting events soon goes behind again. It rejoins to clear an outdated reason.
+    // A lane with waiting events would soon return to catch-up reading. It rejoins the shared
+    // reader anyway if that clears an outdated reason for catching up (any other than `batch`).
     return contents.withoutRow.size === 0 || (reason !== 'batch' && this.hasRoomToCatchUp);
   }
 
@@ -319,7 +349,7 @@ export class BatchingLane extends Lane {
       rules,
     );
     const leftMs = atOnce && first.batch === undefined ? 0 : first.readAt + waitMs - mono;
-    // A crowded lane reads no more, so waiting would add nothing.
+    // A lane with this many waiting events stops reading, so waiting would not fill the batch.
     if (leftMs > 0 && !this.isCrowded(rules.limits)) {
       this.closesAt = now + leftMs;
       return [];
@@ -327,7 +357,7 @@ export class BatchingLane extends Lane {
     return members;
   }
 
-  /** Makes the deliveries a batch, unless they are a whole one already. */
+  /** Sorts the deliveries and makes them a batch, unless they already are one complete batch. */
   private formed(taken: readonly BatchMember[]): readonly BatchMember[] {
     const members = taken.toSorted((one, other) => one.offset - other.offset);
     const batch = members[0]?.batch;

@@ -16,8 +16,8 @@ const defaultBreakerOptions: BreakerOptions = {
 };
 
 /**
- * With these statuses, a receiver that is up refuses one event. Others can mean an outage: a proxy
- * without a route answers 404, and a receiver with the wrong secret often 400.
+ * With these statuses, a receiver that is up refuses one particular event. Other statuses can mean
+ * an outage: a proxy without a route answers 404, and a receiver with the wrong secret often 400.
  */
 export const refusalStatuses: ReadonlySet<unknown> = new Set([409, 413, 422]);
 
@@ -25,9 +25,10 @@ export const refusalStatuses: ReadonlySet<unknown> = new Set([409, 413, 422]);
 export type BreakerState = 'closed' | 'open' | 'probing';
 
 /**
- * A subscription's circuit breaker. It opens after several failures in a row and allows one probe
- * after a pause. A successful probe closes it; a failed one doubles the pause. Failures while it is
- * not closed use up no attempts. Pure: the caller passes monotonic milliseconds.
+ * A subscription's circuit breaker. It opens after several failures in a row. After a backoff it
+ * allows one probe: a single attempt that tests the receiver. A successful probe closes the
+ * breaker, and a failed one doubles the backoff. Failures while the breaker is not closed use up
+ * none of an event's attempts. Pure: the caller passes monotonic milliseconds.
  */
 export class Breaker {
   private failures = 0;
@@ -37,7 +38,9 @@ export class Breaker {
   private hasSucceeded = false;
   private refusals = 0;
 
-  /** @param mostRefusals so many refusals in a row do not count as failures */
+  /**
+   * @param mostRefusals how many refusals in a row (see `refusalStatuses`) do not count as failures
+   */
   constructor(
     private readonly options: BreakerOptions = defaultBreakerOptions,
     private readonly mostRefusals = 0,
@@ -49,12 +52,12 @@ export class Breaker {
     return this.current;
   }
 
-  /** Whether it is closed, and has counted no failure since the last success. */
+  /** Whether the breaker is closed, and has counted no failure since the last success. */
   get isClear(): boolean {
     return this.current === 'closed' && this.failures === 0;
   }
 
-  /** When the next probe may start; undefined unless open. */
+  /** When the next probe may start. Undefined unless the breaker is open. */
   get nextProbeAt(): number | undefined {
     return this.current === 'open' ? this.probeAt : undefined;
   }
@@ -78,14 +81,18 @@ export class Breaker {
     if (this.current === 'probing') this.current = 'open';
   }
 
-  /** Opens because a former owner's breaker was open, unless this one has seen a success. */
+  /**
+   * Opens the breaker because that of a partition's former owner was open, unless this breaker has
+   * already seen a success.
+   */
   restoreOpen(): void {
     if (this.current === 'closed' && !this.hasSucceeded) this.current = 'open';
   }
 
   /**
-   * Closes for further refused events in a row, because good ones may wait behind them. The pause
-   * keeps growing, so a receiver that refuses everything is still slowed down.
+   * Closes the breaker and allows another series of refused events, because good events may wait
+   * behind them. The backoff is not reset, so a receiver that refuses everything is still slowed
+   * down.
    */
   tolerate(): void {
     this.refusals = 0;
@@ -100,7 +107,7 @@ export class Breaker {
     this.current = 'closed';
   }
 
-  /** Whether the breaker would be open after `failed`. */
+  /** Whether the breaker would be open if `failed` were called now. */
   opensAt(isRefusal: boolean): boolean {
     if (this.current !== 'closed') return true;
     return !this.tolerates(isRefusal) && this.failures + 1 >= this.options.failures;
@@ -128,16 +135,23 @@ export class Breaker {
 const MOST_TENANTS = 1_000;
 
 /**
- * Helps a breaker to tell bad events from a receiver that is down (docs/design/engine.md). Pure.
+ * Helps a breaker to tell bad events from a receiver that is down. Only an accepted event shows the
+ * difference, so this class picks new events as probes, and tracks whether the receiver has
+ * accepted anything since an event failed (docs/design/engine.md). Pure.
  */
 export class ProbeSearch {
   private accepted = 0;
   private newestTurn = true;
   /** How many events the receiver had accepted when each delivery first failed. */
   private readonly acceptedBefore = new WeakMap<Delivery, number>();
-  /** The offset of each lane's last probe with its newest event, to avoid choosing it twice. */
+  /**
+   * For each lane, the offset of the newest event last used as a probe, so it is not used twice.
+   */
   private readonly tried = new WeakMap<Lane, number>();
-  /** Each tenant's failures in a row, and the accepted events when they could open the breaker. */
+  /**
+   * For each tenant: its failures in a row, and how many events the receiver had accepted when
+   * those failures became enough to open the breaker.
+   */
   private tenants: Map<string | undefined, { failures: number; accepted: number }> | undefined;
 
   succeeded(tenant?: string): void {
@@ -148,8 +162,8 @@ export class ProbeSearch {
 
   /**
    * Records a failure.
-   * @returns whether an event was accepted since this delivery first failed, or since its tenant has
-   *   only failures
+   * @returns whether the receiver has accepted an event since this delivery first failed, or since
+   *   its tenant reached enough failures in a row to open the breaker
    */
   failed(delivery: Delivery): boolean {
     if (delivery.attempts === 0) this.acceptedBefore.set(delivery, this.accepted);
@@ -172,8 +186,9 @@ export class ProbeSearch {
   }
 
   /**
-   * Takes a lane's newest event as the next probe; undefined: the lanes take turns as usual. At
-   * most every second probe is a newest event, because the new events may be the bad ones.
+   * Takes the newest event of a random lane as the next probe. Returns undefined if the probe
+   * should be chosen in the usual round-robin among the lanes. At most every second probe is a
+   * newest event, because the new events may be the bad ones.
    * @param random 0 to 1
    */
   takeNewest<Owned extends { readonly lane: Lane; readonly mayDeliver: boolean }>(

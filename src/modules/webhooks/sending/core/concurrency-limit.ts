@@ -9,26 +9,27 @@ export interface EndedAttempt {
   readonly heldBack: boolean;
 }
 
-/** The rate of attempts at the full limit, measured over some rounds. */
+/** The throughput with all slots of a limit in use, measured over several rounds of attempts. */
 interface Measured {
   readonly limit: number;
   /** Deliveries per millisecond. */
   readonly rate: number;
 }
 
-/** A measurement lasts at least this long, so that one pause of this process does not decide it. */
+/** A measurement lasts at least this long, so that one stall of this process does not decide it. */
 const MEASURED_MS = 250;
 const MEASURED_ROUNDS = 2;
-/** A doubled limit must raise the rate by this factor. Otherwise requests only wait elsewhere. */
+/** A doubled limit must raise the rate by this factor. Otherwise requests just queue elsewhere. */
 const WORTHWHILE = 1.25;
-/** The longest pause between two trials that changed nothing, in measurements. */
+/** The longest backoff after a trial that changed nothing, as a number of measurements. */
 const LONGEST_BACKOFF = 64;
 
 /**
- * Finds the limit that a receiver can use, by trials: it doubles or halves the limit, and keeps the
- * higher one only if that delivers clearly more per second. Comparing response times would mislead,
- * because a busy process would take its own delay for a slow receiver. The rate follows from the
- * duration of attempts (Little's law), so idle times do not count. Pure.
+ * Finds the concurrency limit that a receiver can make use of. Each trial doubles or halves the
+ * limit, and the higher of the two limits is kept only if it delivers clearly more per second.
+ * Comparing response times would mislead, because a busy process would mistake its own delay for a
+ * slow receiver. The rate is derived from the duration of attempts (Little's law), so idle times do
+ * not count. Pure.
  */
 class LimitSearch {
   private attempts = 0;
@@ -47,7 +48,7 @@ class LimitSearch {
   next(limit: number, attempt: EndedAttempt): number {
     const { among, heldBack } = attempt;
     const { from, to } = this.range;
-    // Only an attempt that started at the full present limit shows what that limit does.
+    // Only an attempt that took the last free slot of the present limit shows what that limit does.
     if (from === to || among !== Math.floor(limit)) return limit;
     if (attempt.tookMs * 2 > attempt.timeoutMs && limit > from) {
       this.interrupt();
@@ -65,7 +66,7 @@ class LimitSearch {
     return best.limit === limit ? this.tryAnother(best, isSlow) : best.limit;
   }
 
-  /** Ends the trial and pauses the search, because the limit was lowered for another reason. */
+  /** Ends the trial and delays the next one, because the limit was lowered for another reason. */
   interrupt(): void {
     this.forget();
     this.before = undefined;
@@ -81,7 +82,7 @@ class LimitSearch {
     this.nextBackoff = Math.min(LONGEST_BACKOFF, this.nextBackoff * 2);
   }
 
-  /** Ends a trial. @returns the better one of both limits */
+  /** Ends the trial, if one is running. @returns the measurement of the better of the two limits */
   private conclude(now: Measured): Measured {
     const { before } = this;
     if (before === undefined) return now;
@@ -90,7 +91,7 @@ class LimitSearch {
     const best = high.rate >= low.rate * WORTHWHILE ? high : low;
     const { from, to } = this.range;
     if (best === now && best.limit > from && best.limit < to) {
-      // The trial was better, so try a further step in the same direction without a pause.
+      // The tried limit was better, so try a further step in that direction without a backoff.
       this.backoff = 0;
       this.nextBackoff = 1;
     } else {
@@ -117,15 +118,16 @@ class LimitSearch {
 
 /** The bounds of a subscription's concurrent attempts. If both are equal, the limit never grows. */
 export interface LimitRange {
-  /** Where the limit begins. Only requests to slow down take it lower. */
+  /** The initial limit. The limit falls below it only if the receiver asks to slow down. */
   readonly from: number;
   readonly to: number;
 }
 
 /**
- * Limits a subscription's concurrent attempts. The limit halves whenever the receiver asks for less
- * (429, 502, 504), and rises by one per round of successes until it is back where it began. Above
- * that, it rises as long as that delivers more: see LimitSearch. Pure.
+ * Limits a subscription's concurrent attempts. The limit halves whenever the receiver asks for
+ * fewer requests (429, 502, 504, or 503 with Retry-After). It then rises by one for each round of
+ * successes (as many as the limit) until it is back at its initial value. Above that value it rises
+ * as long as the throughput rises too: see `LimitSearch`. Pure.
  */
 export class ConcurrencyLimit {
   private limit: number;

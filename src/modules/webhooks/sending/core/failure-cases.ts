@@ -18,7 +18,7 @@ export interface FailureFacts {
 export interface Consequences {
   /** Whether the breaker counts the failure. */
   readonly blamesReceiver: boolean;
-  /** Whether it counts against the event's attempts. */
+  /** Whether the failure uses up one of the event's attempts. */
   readonly usesAttempt: boolean;
   /** Set if the breaker is open afterwards, so that the lanes stop. */
   readonly outage?: Outage;
@@ -26,13 +26,22 @@ export interface Consequences {
 
 /** Tells the subscriber how to go on if the failure leaves the breaker open. */
 export interface Outage {
-  /** Whether the breaker has just opened. Then even lanes that are behind read their events again. */
+  /**
+   * Whether the breaker has just opened. Then even lanes that are already in catch-up reading drop
+   * their waiting events and read them again.
+   */
   readonly isNew?: true;
-  /** Whether all requested retries end. Otherwise they do only if the attempt was one of them. */
+  /**
+   * Whether all retries that users have requested are cancelled. If this is not set, they are
+   * cancelled only if the failed attempt was one of them.
+   */
   readonly endsRequestedRetries?: true;
-  /** Whether waiting retries of an ordered webhook may serve as probes. */
+  /** Whether an ordered webhook's retries may be sent before they are due, to serve as probes. */
   readonly retriesEarly?: true;
-  /** Whether rejected events may become rows, because good ones may wait behind them. */
+  /**
+   * Whether rejected events may get pending records, so that a full lane can read on to good events
+   * that may lie behind them.
+   */
   readonly mayHideGoodEvents?: true;
   /** Whether the breaker closes after all if there are events that were never sent. */
   readonly yieldsToUntried?: true;
@@ -40,7 +49,7 @@ export interface Outage {
 
 const PROBE: Outage = { endsRequestedRetries: true, retriesEarly: true };
 
-/** The cases, and their consequences. */
+/** The kinds of failure, and the consequences of each. */
 export const failureCases = {
   /** The receiver works, and rejects this event. */
   'bad event': { blamesReceiver: false, usesAttempt: true },
@@ -50,7 +59,10 @@ export const failureCases = {
     usesAttempt: true,
     outage: { isNew: true, retriesEarly: true },
   },
-  /** It began before the breaker opened, so it says nothing about the receiver's present state. */
+  /**
+   * The attempt began before the breaker opened, so it says nothing about the receiver's present
+   * state.
+   */
   'late failure': { blamesReceiver: false, usesAttempt: false, outage: {} },
   'failed probe': { blamesReceiver: true, usesAttempt: false, outage: PROBE },
   'rejected probe': {
@@ -65,7 +77,7 @@ export const failureCases = {
   },
 } as const satisfies Record<string, Consequences>;
 
-/** The case of a failure. A probe that ends after the breaker has closed is an ordinary attempt. */
+/** Classifies a failure. A probe that ends after the breaker has closed is an ordinary attempt. */
 export function failureCaseOf(facts: FailureFacts): keyof typeof failureCases {
   if (facts.isBreakerClosed) {
     if (facts.isRejected && facts.acceptsOthers) return 'bad event';

@@ -1,14 +1,18 @@
 import type { Delivery } from '#engine/core/delivery.js';
 import type { Lane } from '#engine/core/lane.js';
 
-/** More failures in a row open the breaker, unless they are known bad events. */
+/**
+ * How many failed deliveries are remembered. More failures in a row would have opened the breaker,
+ * unless they are known bad events.
+ */
 const MOST_SUSPECTS = 100;
-/** A retry that is due this soon needs no early one. */
+/** A retry that is due within this time is not brought forward. */
 const SOON_MS = 10_000;
 
 /**
- * The retries of an ordered webhook that have failed since its last success, perhaps only because
- * the receiver was down. They stay in memory, as probes and for an early retry. Pure.
+ * The deliveries of an ordered webhook that have failed since its last success, perhaps only
+ * because the receiver was down. They stay in memory, so that they can serve as probes for the
+ * breaker, and can be retried before they are due once the receiver works again. Pure.
  */
 export class OutageSuspects<Owned extends { readonly lane: Lane }> {
   private readonly all = new Map<Delivery, { owned: Owned; isRefused: boolean }>();
@@ -24,12 +28,16 @@ export class OutageSuspects<Owned extends { readonly lane: Lane }> {
     if (this.all.size > MOST_SUSPECTS) this.all.delete(this.all.keys().next().value!);
   }
 
-  /** Forgets those of a lane that has closed. */
+  /** Forgets the deliveries of a lane that has closed. */
   removeLane(closed: Owned): void {
     for (const [delivery, { owned }] of this.all) if (owned === closed) this.all.delete(delivery);
   }
 
-  /** The receiver works, so each waiting key gets one early retry. @returns the changed lanes */
+  /**
+   * Call this when the receiver works again. Each delivery gets one retry before it is due, unless
+   * the receiver had refused it or it is due soon anyway.
+   * @returns the lanes of all remembered deliveries
+   */
   release(now: number): ReadonlySet<Owned> {
     const changed = new Set<Owned>();
     for (const [delivery, { owned, isRefused }] of this.all) {

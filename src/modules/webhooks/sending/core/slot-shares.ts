@@ -1,25 +1,29 @@
-/** Divides a webhook's `maxInFlight` among its owners (ADR 252). Pure. Times are milliseconds. */
+/**
+ * Divides a webhook's `maxInFlight` among the processes that own its partitions (ADR 252). A slot
+ * allows one concurrent request, and a holder is a process that leases slots. Pure. Times are
+ * milliseconds.
+ */
 
-/** A holder that waits for a place claims at least this often. */
+/** A holder that waits for a slot repeats its claim at least this often. */
 export const LONGEST_POLL_MS = 1_000;
-/** A holder that has not claimed for this long wants no further places. */
+/** A holder that has made no claim for this long is assumed to want no further slots. */
 const WANTS_FOR_MS = 3 * LONGEST_POLL_MS;
 
-/** Replaces a holder's former claim to the places of a subscription. */
+/** A holder's request for slots of a subscription. It replaces the holder's previous claim. */
 export interface SlotClaim {
   readonly uid: string;
   readonly holder: string;
-  /** The places of all holders together. */
+  /** The number of slots for all holders together. */
   readonly limit: number;
-  /** The holder keeps the places of its running requests in any case. */
+  /** The holder's running requests. It keeps their slots in any case. */
   readonly running: number;
-  /** Includes the running requests. 0: the holder starts no more. */
+  /** The slots wanted, including those of running requests. 0 if the holder starts no more. */
   readonly wanted: number;
-  /** The places become free after this time, in case the holder has died. */
+  /** The slots become free after this time, in case the holder has died. */
   readonly leaseMs: number;
 }
 
-/** The places that a holder has and wants. The store keeps these field names. */
+/** The slots that a holder has and wants. These field names are stored in the database. */
 interface Holding {
   readonly held: number;
   readonly wanted: number;
@@ -27,17 +31,17 @@ interface Holding {
   readonly at: number;
   /** The end of its lease. */
   readonly until: number;
-  /** The time of its last grant, or else of its first claim. */
+  /** When it was last granted slots, or else the time of its first claim. */
   readonly since: number;
 }
 
-/** The holders of one subscription's places, by their ids. */
+/** The holders of one subscription's slots, by their ids. */
 export type Holders = Readonly<Record<string, Holding>>;
 
 /**
- * Applies a claim. Each other holder keeps what it holds, and up to an equal part of the limit if it
- * wants that. The part is rounded up for those that have waited longer than the claimant, so holders
- * take turns even at one place.
+ * Applies a claim. Every other holder keeps the slots that it has, and up to an equal share of the
+ * limit is reserved for it if it wants that many. The share is rounded up for holders that have
+ * waited longer than the claimant, so holders alternate even if there is only one slot.
  * @returns up to how many requests the claimant may run, and all holders afterwards
  */
 export function applyClaim(

@@ -2,9 +2,9 @@ import { RECHECK_MS } from '#engine/runtime/subscriber.js';
 import type { Quota } from '#lib/quota/quota.js';
 
 /**
- * Thousands of new connections at once would stall this thread, even without TLS. A limit for each
- * turn of the event loop follows the processor's speed, and a slow host holds no part of it.
- * `Handshakes` paces those with TLS further.
+ * How many connections may start to open in one iteration of the event loop. Thousands at once
+ * would stall this thread, even without TLS. A limit per iteration adapts to the processor's speed,
+ * and a slow host cannot use it up. `Handshakes` paces connections with TLS further.
  */
 export const CONNECTS_PER_TURN = 64;
 
@@ -13,8 +13,8 @@ interface Waiter {
 }
 
 /**
- * The subscribers that wait until the process has room for a request, longest wait first. A burst
- * makes thousands of them wait, so they must not poll.
+ * The subscribers that wait until the process has capacity for another request, longest wait first.
+ * A burst of events makes thousands of them wait, so they are woken instead of polling.
  */
 export class Admission {
   private readonly urgent = new Set<Waiter>();
@@ -40,13 +40,17 @@ export class Admission {
     });
   }
 
-  /** @param isUrgent whether it holds something that soon expires: a place, or a turn for a handshake */
+  /**
+   * Adds a subscriber to those that wait.
+   * @param isUrgent whether it goes first because it has something that soon expires: a leased slot
+   *   of a shared `maxInFlight`, or permission for a TLS handshake
+   */
   join(waiter: Waiter, isUrgent: boolean): void {
     (isUrgent ? this.urgent : this.waiting).add(waiter);
     this.watch();
   }
 
-  /** Offers the free room to the waiting subscribers. */
+  /** Offers the free capacity to the waiting subscribers. */
   serve(): void {
     this.serveFrom(this.urgent);
     this.serveFrom(this.waiting);
@@ -60,7 +64,7 @@ export class Admission {
     }
   }
 
-  /** A test event gives its part of the quota back without calling `serve`. */
+  /** Checks again soon, because a user's test request frees its quota without calling `serve`. */
   private watch(): void {
     this.timer ??= setTimeout(() => {
       this.timer = undefined;

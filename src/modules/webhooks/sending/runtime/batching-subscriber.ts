@@ -10,7 +10,7 @@ import { refusalStatuses } from '../core/breaker.js';
 import type { AttemptOutcome, BatchTarget, DeliveredOutcome, FailedOutcome } from './ports.js';
 import { PushSubscriber } from './push-subscriber.js';
 
-/** Records load in groups of this size. That bounds what is loaded beyond a batch's limit. */
+/** A batch's records are loaded this many at a time, so few are loaded beyond its size limit. */
 const LOADED_AT_ONCE = 16;
 
 /** The subscription's state at the end of a request. */
@@ -32,7 +32,9 @@ const rulesOf = (owned: SubscriberLane, target: BatchTarget): BatchRules => ({
 /** One attempt of a batched subscription: a whole batch, or one event that is sent alone. */
 class BatchRequest {
   readonly batch: Batch | undefined;
-  /** Whether its one event tests the receiver for the rest of the batch. */
+  /**
+   * Whether this request is a sample: one event of a failed batch, sent alone to test the receiver.
+   */
   readonly isSample: boolean;
   private readonly lane: BatchingLane;
 
@@ -53,7 +55,7 @@ class BatchRequest {
   }
 
   /**
-   * Loads the records. Events beyond the present limits become a batch of their own.
+   * Loads the members' records. Events that exceed the present limits become a batch of their own.
    * @throws LogUnavailable, RegistryUnavailable, or an error of the store
    */
   async load(records: RecordLoader, now: number): Promise<void> {
@@ -82,14 +84,19 @@ class BatchRequest {
     this.putBack(now);
   }
 
-  /** Halves the rest of the batch and retries it: the receiver works, so an event is to blame. */
+  /**
+   * The sample's success shows that the receiver works, so another event is to blame. Halves the
+   * rest of the batch, and retries both halves at once.
+   */
   sampleAccepted({ now, accepted }: RequestEnd): void {
     const rest = this.batch?.waiting ?? [];
     this.halveSuspects(rest, accepted);
     for (const member of rest) this.lane.setDue(member, now);
   }
 
-  /** The sample waits with its batch again. Its Retry-After applies to the whole batch. */
+  /**
+   * Lets the failed sample wait with its batch again. Its Retry-After applies to the whole batch.
+   */
   sampleFailed({ error, retryAfterMs = 0 }: FailedOutcome, now: number): void {
     const batch = this.batch!;
     batch.sample = undefined;
@@ -110,7 +117,9 @@ class BatchRequest {
     const { members, lane } = this;
     const batch = this.batch!;
     const blamesEvents = this.target.causeOf(error) !== 'receiver';
-    // While many halves are refused in a row, a sample could be a bad event, and end the search.
+    // A refused half of a split batch shows that the receiver works, so it is halved again without
+    // a sample. If many halves are refused in a row, a sample could be a bad event itself, which
+    // would end the search.
     const isRefusedHalf = batch.suspected && refusalStatuses.has(error.status);
     const receiverWorks = isRefusedHalf || accepted > batch.acceptedBefore;
     batch.failures += 1;
@@ -123,7 +132,7 @@ class BatchRequest {
     if (step === 'halve') this.halveSuspects(members, accepted);
     if (step !== 'sample') return;
     batch.sample = members[Math.floor(Math.random() * members.length)]!;
-    // The sample must be due before its batch, even if the schedule has no pause.
+    // The sample must be due before its batch, even if the schedule's backoff is zero.
     lane.setDue(batch.sample, Math.min(soon, backoff.due - 1));
   }
 
@@ -154,8 +163,9 @@ class BatchRequest {
 }
 
 /**
- * Sends batches if the subscription asks for them. The breaker and the limits see a request as one
- * attempt of its first delivery. This class applies each step to the batch's other deliveries.
+ * A `PushSubscriber` that sends batches if the subscription asks for them. The breaker and the
+ * limits see a batch's request as one attempt of its first delivery. This class applies each step
+ * of that attempt to the batch's other deliveries too.
  */
 export class BatchingSubscriber extends PushSubscriber {
   /** Running requests by their first deliveries. Undefined until the first batch. */
@@ -168,7 +178,7 @@ export class BatchingSubscriber extends PushSubscriber {
     return this.target.batches?.limits;
   }
 
-  /** Tenants take no turns with batches, because a batch has its events in the order of offsets. */
+  /** Batches have no round-robin among tenants, because a batch has its events in offset order. */
   override get takesTurns(): boolean {
     return super.takesTurns && this.target.batches === undefined;
   }
@@ -285,7 +295,10 @@ export class BatchingSubscriber extends PushSubscriber {
     return { now: this.now, accepted, schedule, isCrowded };
   }
 
-  /** Loads a batch, and stores it unless Postgres is down, so that a crash keeps its members. */
+  /**
+   * Loads a batch's records, and waits for a checkpoint to store the batch, so that it has the same
+   * members after a crash. If Postgres is down, the batch is sent without being stored.
+   */
   private async loadAndSave(owned: SubscriberLane, request: BatchRequest): Promise<void> {
     const now = this.services.clock.monotonicMs();
     for (const member of request.members) owned.dropStaleRecord(member, now);
@@ -305,7 +318,8 @@ export class BatchingSubscriber extends PushSubscriber {
     this.succeeded();
     request.members.forEach((member, index) => {
       if (rejected?.indexes.has(index) !== true) return owned.lane.outcomes.delivered(member);
-      // A rejected event is retried alone from now on, even after a requested retry of its batch.
+      // From now on the rejected event is retried alone, even if this request was a retry that a
+      // user had requested.
       (owned.lane as BatchingLane).batches.remove(member);
       const failed = { outcome: 'failed', error: rejected.error, slowDown: false } as const;
       super.waitAgain(owned, member, failed, true);

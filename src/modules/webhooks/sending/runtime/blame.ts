@@ -5,7 +5,10 @@ import type { AttemptOutcome, DeliveryTarget, FailedOutcome } from './ports.js';
 /** The deliveries whose last attempt did not count, because its connection may have been dead. */
 const excused = new WeakSet<Delivery>();
 
-/** A timeout on a connection that may have been dead earns one repeat that does not count (ADR 75). */
+/**
+ * Whether an attempt is repeated without counting as a failure. That is so after a timeout on a
+ * connection that may already have been dead, but not twice in a row (ADR 75).
+ */
 export function isExcused(delivery: Delivery, outcome: AttemptOutcome): boolean {
   if (outcome.outcome !== 'failed' || excused.delete(delivery)) return false;
   if (outcome.isConnectionSuspect) excused.add(delivery);

@@ -4,13 +4,22 @@ import type { Clock } from '#lib/time/clock.js';
 import { HandshakePace } from '../core/handshake-pace.js';
 import type { TargetOrigin } from './ports.js';
 
-/** The longest time for which events wait for a busy connection, before they ask for another. */
+/**
+ * The longest time for which events wait for a busy connection to become free, before their
+ * subscriber asks to open another one.
+ */
 const LONGEST_PATIENCE_MS = 1_000;
-/** While the process is full, further connections open at this distance. */
+/** While the process is fully loaded, additional connections open at this interval. */
 export const FURTHER_GAP_MS = 50;
-/** This many first connections go before each further one, however slowly handshakes start. */
+/**
+ * While subscribers wait for their origin's first connection, this many of them go before each
+ * additional connection, however slowly handshakes start.
+ */
 export const FIRST_PER_FURTHER = 15;
-/** How long a turn lasts while its subscriber waits for something else. Turns must not pile up. */
+/**
+ * How long a turn (the permission for one handshake) stays valid while its subscriber waits for
+ * something else. It expires so that unused turns cannot pile up.
+ */
 export const TURN_MS = 500;
 
 /** A subscriber that can wait for a connection. */
@@ -19,14 +28,14 @@ interface Waiter {
   pump(): unknown;
 }
 
-/** A subscriber's wait. It lasts until none of its events lacks a connection. */
+/** A subscriber's wait for a connection. It lasts until none of its events lacks one. */
 interface Wait {
   readonly waiter: Waiter;
   readonly originId: string;
   since: number;
-  /** Undefined: it does not wait for a turn. */
+  /** The queue in which the subscriber waits for a turn, or undefined if it is in none. */
   line: Line | undefined;
-  /** It may start one handshake before this time. */
+  /** The subscriber may start one handshake before this time. */
   turnEndsAt: number;
 }
 
@@ -36,7 +45,9 @@ interface OriginUse {
   waits: Set<Wait> | undefined;
 }
 
-/** Tenants take turns, and the subscribers of one tenant go in the order in which they came. */
+/**
+ * A queue of waiting subscribers: round-robin among tenants, and in order of arrival within one.
+ */
 class Line {
   private readonly byTenant = new Map<string | null, Set<Wait>>();
 
@@ -58,7 +69,7 @@ class Line {
     wait.line = undefined;
   }
 
-  /** Removes the next one. The line must not be empty. */
+  /** Removes and returns the next wait. The queue must not be empty. */
   shift(): Wait {
     const [tenant, waits] = this.byTenant.entries().next().value!;
     const wait = waits.values().next().value!;
@@ -80,17 +91,20 @@ function loopUtilization(): () => number {
 
 /**
  * Decides when an attempt may open a TLS connection, which costs a hundred times as much as a
- * request on an open one (ADR 300). A subscriber waits here before its attempt starts, so the wait
- * uses no timeout and no quota, and holds up no endpoint that has a free connection. Meanwhile it
- * takes any connection of its origin that becomes free. Times are monotonic.
+ * request on an open one (ADR 300). A subscriber waits here for its turn before its attempt starts.
+ * So the wait uses up no timeout and no quota, and delays no endpoint that has a free connection.
+ * While it waits, the subscriber takes any connection to its origin that becomes free. Times are
+ * monotonic.
  */
 export class Handshakes {
   private readonly origins = new Map<string, OriginUse>();
   private readonly waits = new Map<Waiter, Wait>();
-  /** For an origin's first connection. The two lines take turns. */
+  /**
+   * The queues for an origin's first connection. The operator's and the tenants' queue alternate.
+   */
   private readonly first = { operator: new Line(), tenants: new Line() };
   private isOperatorNext = true;
-  /** For further connections. */
+  /** The queue for additional connections to an origin whose connections are all busy. */
   private readonly further = new Line();
   private furtherAt = -Infinity;
   private firstSinceFurther = Infinity;
@@ -113,8 +127,9 @@ export class Handshakes {
   }
 
   /**
-   * Asks for a handshake. Call `leave` when no event waits for one any more.
-   * @returns when to ask again, or `now` if it may start; Infinity: its turn will pump the waiter
+   * Asks for permission to start a handshake. Call `leave` when no event waits for one any more.
+   * @returns `now` if the handshake may start, or else when to ask again. Infinity means that the
+   *   waiter's `pump` will be called when its turn comes.
    */
   ask(waiter: Waiter, origin: TargetOrigin, now: number): number {
     const wait = this.waitOf(waiter, origin, now);
@@ -123,7 +138,7 @@ export class Handshakes {
     (use.waits ??= new Set()).add(wait);
     const handshakeMs = origin.handshakeMs();
     const isFurther = use.running > 0 && handshakeMs !== undefined;
-    // The connection that it had may have ended meanwhile.
+    // The origin's connection may have ended meanwhile, so the subscriber needs a first one again.
     if (wait.line === this.further && !isFurther) this.further.remove(wait);
     if (wait.line !== undefined) return Infinity;
     // A busy connection may be free sooner than a new one is open.
@@ -138,19 +153,22 @@ export class Handshakes {
     return now < wait.turnEndsAt ? now : Infinity;
   }
 
-  /** Whether a subscriber has a turn that it has not used yet. */
+  /** Whether a subscriber has permission for a handshake that it has not used yet. */
   hasTurn(waiter: Waiter, now: number): boolean {
     return now < (this.waits.get(waiter)?.turnEndsAt ?? -Infinity);
   }
 
-  /** Counts an attempt. One that opens a connection uses up its subscriber's turn. */
+  /**
+   * Counts an attempt that starts. If it opens a TLS connection, it uses up its subscriber's turn.
+   */
   started(waiter: Waiter, origin: TargetOrigin, now: number): void {
     const use = this.useOf(origin);
     if (origin.isSecure && use.running >= origin.connections()) {
       const wait = this.waits.get(waiter);
       if (wait !== undefined && now < wait.turnEndsAt) wait.turnEndsAt = -Infinity;
       else this.pace.take(now);
-      // Its other events have not waited for this connection yet.
+      // This is the origin's first connection, so the subscriber's other events only now begin to
+      // wait for it to become free.
       if (wait !== undefined && use.running === 0) wait.since = now;
     }
     use.running += 1;
@@ -168,7 +186,8 @@ export class Handshakes {
     if (use?.waits === undefined) return;
     for (const wait of use.waits) {
       if (this.lacksConnection(origin)) break;
-      // It returns at the end if it asks again. One that waits for a quota must not block the rest.
+      // A subscriber that asks again is added at the end. One that now waits for a quota stays out,
+      // so that it does not block the others.
       use.waits.delete(wait);
       wait.waiter.pump();
     }
@@ -189,7 +208,7 @@ export class Handshakes {
   private waitOf(waiter: Waiter, { id: originId }: TargetOrigin, now: number): Wait {
     const known = this.waits.get(waiter);
     if (known?.originId === originId) return known;
-    // Its URL may have changed.
+    // An existing wait is for another origin, because the webhook's URL has changed.
     this.leave(waiter);
     const wait: Wait = { waiter, originId, since: now, line: undefined, turnEndsAt: -Infinity };
     this.waits.set(waiter, wait);
@@ -207,11 +226,11 @@ export class Handshakes {
     if (use?.running === 0 && !use.waits?.size) this.origins.delete(id);
   }
 
-  /** The line whose turn it is. Undefined: nobody waits, or nobody may start yet. */
+  /** The queue to serve next. Returns undefined if nobody waits, or no handshake may start yet. */
   private nextLine(now: number): Line | undefined {
     if (!this.hasLines || !this.pace.allows(now, this.waiting)) return undefined;
     const { operator, tenants } = this.first;
-    // In a full process, requests wait for the processor. More connections would not help them.
+    // In a fully loaded process, requests wait for the processor. More connections would not help.
     const mayGoFurther =
       operator.isEmpty && tenants.isEmpty
         ? !this.pace.isProcessFull || now >= this.furtherAt

@@ -9,15 +9,18 @@ import type { LimitRange } from '../core/concurrency-limit.js';
 export interface PushPolicy extends DeliveryPolicy {
   /** Concurrent attempts. */
   readonly inFlight: LimitRange;
-  /** The limit of all processes together; null: each finds its own. */
+  /**
+   * The limit on concurrent attempts of all processes together. If it is null, each process finds
+   * its own limit.
+   */
   readonly maxInFlight?: number | null;
   /** The longest time that one attempt can take. */
   readonly attemptTimeoutMs: number;
 }
 
 /**
- * The result of one attempt. `gone`: the receiver wants no events any more. `refused`: further
- * attempts are pointless, so the event becomes a dead letter.
+ * The result of one attempt. `gone` means that the receiver wants no more events. `refused` means
+ * that further attempts are pointless, so the event becomes a dead letter.
  */
 export type AttemptOutcome =
   | { readonly outcome: 'delivered'; readonly status?: number; readonly rejected?: RejectedEvents }
@@ -54,7 +57,10 @@ export interface TargetOrigin {
   readonly isSecure: boolean;
   /** How many connections are open or opening. Each running attempt needs one of its own. */
   connections(): number;
-  /** How long a new connection takes to open. Undefined: its connections cannot be reused. */
+  /**
+   * How long a new connection takes to open. Returns undefined if connections to this origin cannot
+   * be reused.
+   */
   handshakeMs(): number | undefined;
 }
 
@@ -63,9 +69,9 @@ export interface DeliveryTarget {
   readonly policy: PushPolicy;
   /** When the URL changes, an open breaker allows a probe at once. */
   readonly url?: string;
-  /** Undefined: it opens no connections. */
+  /** Undefined if the target opens no connections. */
   readonly origin?: TargetOrigin | undefined;
-  /** Whether it keeps an access token that is still of use. */
+  /** Whether the target has an OAuth access token that is still usable. */
   readonly hasToken?: boolean;
   /** Set if the subscription asks for batches. */
   readonly batches?: BatchTarget | undefined;
@@ -81,7 +87,10 @@ export interface DeliveryTargets extends DeliveryPolicies<PushPolicy> {
 
 /** The engine tells this listener about attempts, and about receivers that are gone. */
 export interface DeliveryListener {
-  /** An attempt ended. @param heldMs how long the breaker or the receiver now stops all requests */
+  /**
+   * Reports an attempt that has ended.
+   * @param heldMs for how long the breaker or the receiver's Retry-After now stops all requests
+   */
   attempted(subscription: SubscriptionState, outcome: AttemptOutcome, heldMs: number): void;
   /** Disables the subscription, whose receiver is gone. If this rejects, the engine calls again. */
   gone(subscription: SubscriptionState): Promise<void>;

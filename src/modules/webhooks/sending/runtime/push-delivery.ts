@@ -59,7 +59,8 @@ export class PushDelivery implements DeliveryMode, DeliveryListener {
       attemptCounter: this.attemptCounter,
       targets,
       listener: this,
-      // V8 gives an object that begins with a spread a shape of its own, which is slow and large.
+      // Do not put the spread first: V8 would give each such object a hidden class of its own,
+      // which is slow and large.
       ...services,
       countsOf: (topic) => this.metrics.of(topic),
       attempts: quotas.of('webhook_requests'),

@@ -28,43 +28,68 @@ interface Taken {
   readonly delivery: Delivery;
 }
 
-/** The longest time for which one response of a receiver can stop the whole subscription. */
+/** The longest time for which one Retry-After of a receiver can stop the whole subscription. */
 const LONGEST_HOLD_MS = 300_000;
-/** An attempt that fails or takes longer passes its place in the quota to another subscriber. */
+/**
+ * If an attempt fails or takes longer than this, its slot in the tenant's request quota is offered
+ * to the tenant's other waiting subscribers first.
+ */
 const LONGEST_TURN_MS = 1_000;
 const LOAD_AGAIN_MS = 1_000;
 const MOVE_LANES_MS = 60_000;
 const WARN_EVERY_MS = 10_000;
 const REPORT_AGAIN_MS = 1_000;
 
-/** A subscription whose events this process sends to its receiver. */
+/**
+ * One webhook subscription in this process. It takes deliveries round-robin from its lanes (one for
+ * each partition that the process owns), sends them to the receiver, and turns each result into a
+ * success, a retry or a dead letter. It has what these lanes share: the circuit breaker, the
+ * concurrency and rate limits, and the receiver's Retry-After.
+ *
+ * An attempt starts only in `pump`, and only if all `sendConditions` are met. It may then have to
+ * wait, for example for its record, so it is checked again before it is sent. However it ends, it
+ * must free its slots and quotas. An outage must not turn events into dead letters: while the
+ * breaker is open, only single test attempts (probes) are sent, their failures use up no attempts,
+ * and the lanes switch to catch-up reading, so that the backlog stays in the log.
+ *
+ * The lanes decide which delivery goes next, and the rules for the breaker, the limit and failures
+ * are pure code in `../core`. This class connects them to clocks and requests. Its protected
+ * methods let `BatchingSubscriber` send a whole batch as one attempt.
+ */
 export class PushSubscriber extends Subscriber implements Sender {
   readonly gate: Gate<Sender>;
   readonly breaker = new Breaker(undefined, this.budget.maximum / 2);
   private readonly probeSearch = new ProbeSearch();
-  /** Undefined until an ordered event fails, and again after the next success. */
+  /**
+   * The ordered events that have failed since the last success, perhaps only because of an outage.
+   * Undefined until such an event fails, and again after the next success.
+   */
   private suspects: OutageSuspects<SubscriberLane> | undefined;
   readonly limit: ConcurrencyLimit;
   protected running = new AbortController();
   private hasEnded = false;
   target: DeliveryTarget;
   readonly holder: Holder;
-  /** Whether no attempt runs, and the next one waits for a condition that is not a limit. */
+  /**
+   * Whether no attempt runs, and the next one waits for a condition other than a capacity limit.
+   */
   private isStopped = false;
-  /** Undefined until it shares its `maxInFlight` with another process. */
+  /** Undefined until the webhook's `maxInFlight` has to be shared with another process. */
   slots: SharedSlots | undefined;
   busy = 0;
   /** The number of running attempts above the initial concurrency limit. */
   private extra = 0;
   /** The delivery that tests the receiver while the breaker is open. */
   probe: Delivery | undefined;
-  /** Monotonic: the receiver wants no request before this time. */
+  /** The receiver has asked for no requests before this monotonic time. */
   holdUntil = 0;
-  /** Monotonic: no attempt starts before this time, because a record could not be loaded. */
+  /** No attempt starts before this monotonic time, because a record could not be loaded. */
   loadAgainAt = 0;
-  /** Monotonic: failures to load a record are not logged before this time. */
+  /** Failures to load a record are not logged before this monotonic time. */
   private quietUntil = 0;
-  /** Whether the receiver said that it is gone. A change of status resets this. */
+  /**
+   * Whether the receiver said that it is gone. A change of the subscription's status resets this.
+   */
   gone = false;
 
   constructor(
@@ -79,7 +104,9 @@ export class PushSubscriber extends Subscriber implements Sender {
     this.target = services.targets.prepare(state);
     this.limit = new ConcurrencyLimit(this.target.policy.inFlight);
     this.useLimits();
-    // It sleeps only with a full bucket. Since then, only a partition's former owner can have sent.
+    // A subscriber is evicted from memory only while its token bucket is full. Since then, only a
+    // partition's former owner can have used the rate, so tokens accrue from the time when this
+    // process last acquired a partition.
     const times = [...this.topics.keys()].flatMap((each) => services.acquiredAt?.(each) ?? []);
     if (times.length > 0) this.rate.empty(Math.max(...times));
   }
@@ -103,12 +130,18 @@ export class PushSubscriber extends Subscriber implements Sender {
     return Math.max(this.holdUntil, this.loadAgainAt, this.nextOfRate(mono));
   }
 
-  /** A new subscriber would ask for a new access token, and providers limit or bill those. */
+  /**
+   * A subscriber with an access token stays in memory, because its successor would ask for a new
+   * token, and providers limit or bill those.
+   */
   override get maySleep(): boolean {
     return super.maySleep && !this.target.hasToken && !this.limitWatch.hasWarned;
   }
 
-  /** Debounce and the limits of tenants and keys change lanes without reporting it. */
+  /**
+   * Checkpoints may skip an idle lane only if they are told when it changes. Debounce, `perTenant`
+   * and `perKey` change lanes without reporting that.
+   */
   override get wakesLanes(): boolean {
     return !this.hasFlowControl;
   }
@@ -121,7 +154,10 @@ export class PushSubscriber extends Subscriber implements Sender {
     return this.isStopped || this.isDown;
   }
 
-  /** The next owner learns of an open breaker from the rows of its lanes. */
+  /**
+   * The next owner of a partition learns of an open breaker from the stored lanes, so lanes that
+   * were evicted from memory must be loaded again to store it.
+   */
   override get wakesForHandOver(): boolean {
     return this.breaker.state !== 'closed';
   }
@@ -141,7 +177,7 @@ export class PushSubscriber extends Subscriber implements Sender {
     this.retryNow();
   }
 
-  /** Allows a probe at once, and ends the pause that the receiver has asked for. */
+  /** Allows a probe at once, and ends the wait that the receiver has asked for with Retry-After. */
   retryNow(): void {
     this.holdUntil = 0;
     this.loadAgainAt = 0;
@@ -151,11 +187,14 @@ export class PushSubscriber extends Subscriber implements Sender {
     this.proceed();
   }
 
-  /** Reopens a former owner's breaker, or each restart in an outage would use up attempts. */
+  /**
+   * Opens the breaker if the lane's former owner had it open. Otherwise each restart during an
+   * outage would use up attempts.
+   */
   override restored(owned: SubscriberLane): void {
     if (owned.lane.position.reason === 'breaker') this.breaker.restoreOpen();
     const isOpen = this.breaker.state !== 'closed';
-    // A lane that slept did not go behind with the others.
+    // A lane that was evicted from memory did not switch to catch-up reading with the others.
     if (owned.lane.position.followsLive && (isOpen || this.gone))
       owned.goBehind(this.gone ? 'halted' : 'breaker');
     if (isOpen) this.retryEarly([owned]);
@@ -176,21 +215,28 @@ export class PushSubscriber extends Subscriber implements Sender {
       (this.suspects ??= new OutageSuspects()).add(owned, delivery, isRefused);
   }
 
-  /** Lets an ordered or debounced webhook probe with retries, because they may block all other events. */
+  /**
+   * Lets an ordered or debounced webhook send its retries before they are due, as probes. These
+   * retries may block all its other events, which would leave nothing to probe with.
+   */
   private retryEarly(lanes: Iterable<SubscriberLane>): void {
     if (!this.ordered) return;
     const { now } = this;
     for (const { lane } of lanes) lane.outcomes.retryEarly(now);
   }
 
-  /** The next owner must leave room for the requests that go on here. */
+  /**
+   * Stores how many requests still run here, because a partition's next owner must leave their
+   * slots of `maxInFlight` free.
+   */
   override beforeHandOver(): Promise<void> | undefined {
     return this.sharedSlots()?.report();
   }
 
   /**
-   * Under a concurrency limit, it aborts its requests when it loses its last lane. A sole next owner
-   * uses the whole limit, so requests that kept running would exceed that limit.
+   * Aborts the running requests if the webhook has lost its last lane here and has a limit that
+   * holds across processes. A next owner that has all partitions uses the whole limit, so requests
+   * that kept running here would exceed it.
    */
   override partitionLost(topic: string): void {
     super.partitionLost(topic);
@@ -251,7 +297,9 @@ export class PushSubscriber extends Subscriber implements Sender {
     return mono + Math.max(1, due - now);
   }
 
-  /** Undefined: the subscription has no `maxInFlight`, or this process may use all of it. */
+  /**
+   * Returns undefined if the subscription has no `maxInFlight`, or this process may use all of it.
+   */
   sharedSlots(): SharedSlots | undefined {
     if (this.policy.maxInFlight == null || !this.isShared) return undefined;
     return (this.slots ??= new SharedSlots(this, this.services));
@@ -267,7 +315,7 @@ export class PushSubscriber extends Subscriber implements Sender {
       }
   }
 
-  /** Lanes take turns: a lane that returned a delivery moves to the end. */
+  /** Takes the next delivery round-robin: a lane that returns one moves to the end of the list. */
   private nextOf(now: number): Taken | undefined {
     const probe = this.breaker.state === 'closed' ? undefined : Math.random();
     const searches = probe !== undefined && this.target.batches === undefined;
@@ -308,7 +356,8 @@ export class PushSubscriber extends Subscriber implements Sender {
         return this.cancelAttempt(owned, delivery);
       const { accepts, bulk } = this.services;
       if (accepts.pause !== undefined || this.isBulk(owned)) {
-        // The wait counts as time of the attempt, so the limit does not rise because of it.
+        // This wait counts as part of the attempt's duration, so that it does not make the
+        // concurrency limit rise.
         if (this.isBulk(owned)) await bulk.turn();
         if (accepts.pause !== undefined) await accepts.pause;
         if (!this.maySendNow(owned, delivery)) return this.cancelAttempt(owned, delivery);
@@ -350,7 +399,10 @@ export class PushSubscriber extends Subscriber implements Sender {
     return position.isBefore(owner.liveOffset) && this.policy.maxPerSecond === null;
   }
 
-  /** Whether `take` would return a delivery. Putting one back instead would cost its tenant a turn. */
+  /**
+   * Whether `take` would return a delivery. Taking one and putting it back would cost its tenant a
+   * turn in the round-robin.
+   */
   protected canTake(owned: SubscriberLane, now: number): boolean {
     return owned.lane.canTake(now);
   }
@@ -383,7 +435,10 @@ export class PushSubscriber extends Subscriber implements Sender {
     this.extra = extra;
   }
 
-  /** While an attempt waited, its lane may have moved, or its decoding or a condition changed. */
+  /**
+   * Checks an attempt again after it has waited. Meanwhile its partition may have moved, or its
+   * decoding or a send condition may have changed.
+   */
   protected maySendNow(owned: SubscriberLane, delivery: Delivery): boolean {
     if (!owned.mayDeliver) return false;
     for (const each of this.membersOf(delivery)) if (!owned.decoding.isLoaded(each)) return false;
@@ -401,7 +456,7 @@ export class PushSubscriber extends Subscriber implements Sender {
     this.putBack(owned, delivery, delivery.due ?? this.now);
   }
 
-  /** The deliveries that the request of a taken delivery contains. */
+  /** The deliveries that are sent in the same request as this one, including itself. */
   protected membersOf(delivery: Delivery): readonly Delivery[] {
     return [delivery];
   }
@@ -436,7 +491,11 @@ export class PushSubscriber extends Subscriber implements Sender {
     if (wasOpen) for (const owned of this.lanes) this.recover(owned);
   }
 
-  /** Old records must be read again. One reader does that for all lanes, instead of a fetch for each. */
+  /**
+   * Lets a lane continue after an outage. Records that have been in memory for long must be read
+   * again, because Kafka may have erased them. Catch-up reading does that with one reader for all
+   * lanes of a partition, instead of a fetch for each record.
+   */
   private recover(owned: SubscriberLane): void {
     const mono = this.services.clock.monotonicMs();
     const { deliveries, position } = owned.lane;
@@ -473,10 +532,11 @@ export class PushSubscriber extends Subscriber implements Sender {
   }
 
   private stopLanes(outage: Outage, wasRequested: boolean): void {
-    // Return to the initial concurrency, because a recovering receiver may bear less than before.
+    // Return to the initial concurrency, because a recovering receiver may handle less than before.
     this.limit.restrict(0);
     for (const each of this.lanes) {
-      // Going behind at each probe would read the whole outage again.
+      // `goBehind` drops the lane's waiting events. Calling it after each failed probe would read
+      // the outage's events again and again.
       if (outage.isNew || each.lane.position.reason !== 'breaker') each.goBehind('breaker');
       else each.progressed();
     }
@@ -485,7 +545,11 @@ export class PushSubscriber extends Subscriber implements Sender {
     if (outage.retriesEarly) this.retryEarly(this.lanes);
   }
 
-  /** A refused new batch counts for the breaker, because each of its events then needs a row. */
+  /**
+   * Whether the request is a batch that has not failed before, nor been split from a failed one.
+   * Its refusal counts as a failure for the breaker, because each of its events then needs a
+   * pending record.
+   */
   protected isNewBatch(_first: Delivery): boolean {
     return false;
   }
@@ -499,8 +563,9 @@ export class PushSubscriber extends Subscriber implements Sender {
   }
 
   /**
-   * While the breaker is open, waiting events normally get no rows. But rejected events can fill a
-   * lane's memory, so that it never reads a good one. They may then use half of the row budget.
+   * While the breaker is open, waiting events normally get no pending records. But rejected events
+   * can fill a lane's memory, so that the lane never reads a good event. In that case they may use
+   * half of `maxPending`.
    */
   private makeRoom(owned: SubscriberLane, delivery: Delivery, outage: Outage): void {
     const mayHide = outage.mayHideGoodEvents && [...this.lanes].some(({ lane }) => lane.overflows);
@@ -508,7 +573,12 @@ export class PushSubscriber extends Subscriber implements Sender {
     owned.lane.setAside(delivery);
   }
 
-  /** @param counts whether the failure uses up an attempt; a requested or early retry never does */
+  /**
+   * Lets a failed delivery wait for its next attempt, or makes it a dead letter if it has none
+   * left.
+   * @param counts whether the failure uses up an attempt. It never does for a retry that a user
+   *   requested, or that was sent before it was due.
+   */
   protected waitAgain(
     owned: SubscriberLane,
     delivery: Delivery,
@@ -542,7 +612,9 @@ export class PushSubscriber extends Subscriber implements Sender {
     this.holdUntil = Math.max(this.holdUntil, this.services.clock.monotonicMs() + hold);
   }
 
-  /** Stops sending, and reports the gone receiver until the listener accepts that. */
+  /**
+   * Stops sending, and reports that the receiver is gone. The report is repeated until it succeeds.
+   */
   private onGone(): void {
     if (this.gone) return;
     this.gone = true;
@@ -560,7 +632,10 @@ export class PushSubscriber extends Subscriber implements Sender {
     report();
   }
 
-  /** Handles an attempt that threw. A lost record becomes a gap; all else is tried again soon. */
+  /**
+   * Handles an attempt that threw. An event whose record no longer exists is recorded as a gap.
+   * After any other error, the delivery is tried again soon.
+   */
   private onAttemptError(owned: SubscriberLane, delivery: Delivery, error: unknown): void {
     if (this.hasEnded) return;
     if (error instanceof RecordMissing)
@@ -585,7 +660,8 @@ export class PushSubscriber extends Subscriber implements Sender {
     let at = this.gate.unmet && this.lanes.size > 0 ? this.gate.until : this.nextDueAt(mono, now);
     const { recallAt } = this.delayed;
     if (recallAt > now) at = Math.min(at, mono + recallAt - now);
-    // Even without a probe, the lanes must pass other tenants' events before those expire.
+    // Even if no probe is due, the lanes must move their positions past other tenants' events
+    // before those expire from the log.
     if (this.isDown) at = Math.min(at, mono + MOVE_LANES_MS);
     for (const owned of this.lanes) if (!owned.mayDeliver) at = Math.min(at, mono + RECHECK_MS);
     this.wake(at, mono);

@@ -9,8 +9,8 @@ import type { PushServices } from './push-services.js';
 const NO_ENTRIES: readonly AttemptEntry[] = [];
 
 /**
- * Counts a request for metrics and health. Call it before the outcome changes the deliveries.
- * @returns the entries of the attempt log, to be recorded after that change
+ * Counts a request for metrics and health. Call it before its result is applied to the deliveries.
+ * @returns the entries for the attempt log, which the caller records after applying the result
  */
 export function reportRequest(
   { recorder, clock, countsOf, attemptCounter }: PushServices,
@@ -63,7 +63,9 @@ function countRequest(
   }
 }
 
-/** A request counts once. It has failed if the receiver has rejected most of its events. */
+/**
+ * Counts a request once for health. A batch has failed if the receiver rejected most of its events.
+ */
 function countAttempt(
   counter: AttemptCounter,
   uid: string,
@@ -71,7 +73,7 @@ function countAttempt(
   outcome: AttemptOutcome,
 ): void {
   const first = members[0]!;
-  // The failure of a batch uses up no attempt, but leaves a pause.
+  // The failure of a batch does not raise `attempts`, but it leaves a backoff.
   const isFirst = first.attempts === 0 && first.backoff === null;
   if (outcome.outcome !== 'delivered') return counter.failed(uid, outcome.error, isFirst);
   const { rejected } = outcome;

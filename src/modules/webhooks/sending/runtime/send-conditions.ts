@@ -2,7 +2,10 @@ import { AT_ONCE } from '#engine/core/gate.js';
 import { RECHECK_MS } from '#engine/runtime/subscriber.js';
 import type { SendCondition, Sender } from './sender.js';
 
-/** An attempt that loads for longer is cancelled under a rate limit, or late ones would burst. */
+/**
+ * Under a rate limit, an attempt is cancelled if it waits longer than this before it is sent, for
+ * example for its record. Otherwise delayed attempts would be sent in a burst.
+ */
 export const LONGEST_LOAD_MS = 100;
 
 const stall = (message: string) => () => ({ message, stalls: true });
@@ -45,13 +48,15 @@ const concurrency: SendCondition = {
   isLimit: true,
 };
 
-/** Room for a request in the process, and in the tenant's share of it. */
+/**
+ * Needs free capacity for a request, both in the process and in the tenant's share of the quota.
+ */
 const room: SendCondition = {
   notBefore(sender, mono) {
     const { busy, holder, target } = sender;
     const { attempts, admission, handshakes, shareQueues } = sender.services;
     const hasShare = attempts.allows(holder);
-    // The quota is the real limit now. A trial of any higher limit would measure nothing.
+    // The quota is the real limit now, so trying a higher concurrency limit would measure nothing.
     if (!hasShare) sender.limit.restrict(busy);
     if (!admission.allows(handshakes.lacksConnection(target.origin))) {
       admission.join(sender, sender.slots?.allows(busy, mono) || handshakes.hasTurn(sender, mono));
@@ -66,7 +71,7 @@ const room: SendCondition = {
   isLimit: true,
 };
 
-/** Room for a request beyond the initial concurrency limit. */
+/** A request beyond the initial concurrency limit also needs the quota `webhook_growth`. */
 const growth: SendCondition = {
   notBefore({ busy, holder, target, limit, services }) {
     if (busy < target.policy.inFlight.from || services.extraAttempts.allows(holder)) return AT_ONCE;
@@ -84,7 +89,7 @@ const maxPerSecond: SendCondition = {
   // Attempts that all waited for a slow database would otherwise exceed the rate together.
   stillAllows: ({ target }, mono, delivery) =>
     target.policy.maxPerSecond === null || mono - delivery!.startedAt <= LONGEST_LOAD_MS,
-  // Sleep would also refill the buckets of `perTenant` and `perKey`.
+  // Evicting the subscriber from memory would also refill the buckets of `perTenant` and `perKey`.
   keepsAwake: ({ rate, groups }, mono) => !rate.isFull(mono) || !groups.isAtRest(mono),
 };
 
@@ -102,7 +107,7 @@ const handshake: SendCondition = {
 const lacksSlot = (sender: Sender, mono: number): boolean =>
   sender.sharedSlots()?.allows(sender.busy, mono) === false;
 
-/** Claiming a place costs a transaction, so a webhook without one first waits for a due event. */
+/** Claiming a slot costs a transaction, so a webhook without one first waits for a due event. */
 const worthASlot: SendCondition = {
   notBefore: (sender, mono, now) =>
     lacksSlot(sender, mono) && !sender.hasDue(now) ? sender.nextDueAt(mono, now) : AT_ONCE,
@@ -110,7 +115,10 @@ const worthASlot: SendCondition = {
   isLimit: true,
 };
 
-/** A place of a `maxInFlight` that several processes share. `pump` claims one while this is unmet. */
+/**
+ * Needs a slot of a `maxInFlight` that several processes share. `pump` claims one while this
+ * condition is unmet.
+ */
 export const sharedSlot: SendCondition = {
   notBefore: (sender, mono) => (lacksSlot(sender, mono) ? Infinity : AT_ONCE),
   why: null,
@@ -119,10 +127,16 @@ export const sharedSlot: SendCondition = {
   keepsAwake: ({ slots }) => slots?.isIdle === false,
 };
 
-/** A webhook keeps its turn for a handshake while it waits for these. It needs all three at once. */
+/**
+ * While a webhook waits for one of these conditions, it keeps its position in the queue for a TLS
+ * handshake, or its permission for one. It needs all three to be met at the same time.
+ */
 export const keepHandshake: ReadonlySet<unknown> = new Set([room, handshake, sharedSlot]);
 
-/** Everything that must hold before a request. The first unmet one gives the timer and the reason. */
+/**
+ * Everything that must hold before a request. The first unmet condition decides when to check
+ * again, and which reason is reported.
+ */
 export const sendConditions: readonly SendCondition[] = [
   active,
   allPartitions,

@@ -1,4 +1,4 @@
-/** A subscriber that can wait for room. */
+/** A subscriber that can wait for its tenant's quota. */
 interface Waiter {
   readonly state: { readonly tenant: string | null };
   /** @returns whether it started an attempt */
@@ -6,13 +6,14 @@ interface Waiter {
 }
 
 /**
- * The subscribers that wait for their tenant's share of attempts, longest wait first. Without this
- * order, a subscriber would take back each place that it frees, and starve the others.
+ * The subscribers that wait because their tenant's share of the request quota is used up, longest
+ * wait first. Without this order, a subscriber would take back each slot that it frees, and starve
+ * the others.
  */
 export class ShareQueues {
   private readonly byTenant = new Map<string | null, Set<Waiter>>();
 
-  /** Adds a subscriber at the end, unless it waits already. */
+  /** Adds a subscriber at the end of its tenant's queue, unless it waits already. */
   join(waiter: Waiter): void {
     const { tenant } = waiter.state;
     this.byTenant.set(tenant, (this.byTenant.get(tenant) ?? new Set<Waiter>()).add(waiter));
@@ -25,7 +26,7 @@ export class ShareQueues {
     if (queue?.size === 0) this.byTenant.delete(tenant);
   }
 
-  /** Offers a freed place to the first waiting subscriber of the same tenant that can use it. */
+  /** Offers a freed slot to the first waiting subscriber of the same tenant that can use it. */
   passOn(from: Waiter): void {
     const queue = this.byTenant.get(from.state.tenant);
     if (queue === undefined) return;

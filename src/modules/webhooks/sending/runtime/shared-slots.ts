@@ -5,13 +5,13 @@ import type { Clock } from '#lib/time/clock.js';
 import { LONGEST_POLL_MS, type SlotClaim } from '../core/slot-shares.js';
 import type { DeliveryTarget } from './ports.js';
 
-/** The places for requests that all processes share. */
+/** The store from which all processes lease slots. A slot allows one concurrent request. */
 export interface SlotLeases {
   /** @returns up to how many requests the holder may run now @throws an error of the store */
   claim(claim: SlotClaim): Promise<number>;
 }
 
-/** The subscriber that uses the places. */
+/** The subscriber that uses the slots. */
 interface SlotUser {
   readonly state: { readonly uid: string };
   readonly target: DeliveryTarget;
@@ -20,21 +20,27 @@ interface SlotUser {
   proceed(): void;
 }
 
-/** How long a grant lets attempts start. Then other processes get their turn. */
+/**
+ * For how long attempts may start on granted slots. Then the process must claim them again, which
+ * gives other processes their chance.
+ */
 const TURN_MS = 200;
-/** A request may be sent for this long after a claim. The lease lasts one timeout longer. */
+/**
+ * A request may be sent for this long after a claim. The lease lasts one attempt timeout longer.
+ */
 const SEND_WITHIN_MS = 5_000;
 const SHORTEST_POLL_MS = 20;
 
 /**
- * The `maxInFlight` of a webhook with several owners (ADR 252). Each leases places while it has
- * something to send, and gives them back afterwards. Times are monotonic.
+ * Enforces the `maxInFlight` of a webhook whose partitions are spread over several processes (ADR
+ * 252). Each process leases slots while it has something to send, and gives them back afterwards.
+ * Times are monotonic.
  */
 export class SharedSlots {
   private readonly holder = randomUUID();
   private claiming: Promise<void> | undefined;
   private granted = 0;
-  /** The places that the store counts for this holder. */
+  /** The number of slots that the store counts for this process. */
   private held = 0;
   private turnEndsAt = -Infinity;
   private sendBefore = -Infinity;
@@ -66,8 +72,8 @@ export class SharedSlots {
   }
 
   /**
-   * Asks for places or gives them back, if it is time for that.
-   * @param lacks whether a delivery waits for a place
+   * Asks for slots or gives them back, if it is time for that.
+   * @param lacks whether a delivery waits for a slot
    * @returns when to call again, unless something changes before
    */
   adjust(lacks: boolean, now: number): number {
@@ -79,20 +85,23 @@ export class SharedSlots {
     return Infinity;
   }
 
-  /** Makes the store count the running requests, also those of a sole owner. Never rejects. */
+  /**
+   * Makes the store count the running requests, including those that started without a lease while
+   * this process owned all partitions. Never rejects.
+   */
   async report(): Promise<void> {
     await this.claiming;
     if (this.claiming === undefined && this.held !== this.running) this.claim(false);
     await this.claiming;
   }
 
-  /** A process that has become the sole owner gives all places back. */
+  /** The requests that need slots. None do once this process owns all partitions. */
   private get running(): number {
     return this.user.sharedSlots() ? this.user.busy : 0;
   }
 
   private claim(lacks: boolean): void {
-    // Nothing starts meanwhile, because the store may give the unused places to another process.
+    // No attempt starts during a claim, because the store may give unused slots to another process.
     this.granted = 0;
     this.claiming = this.ask(lacks).finally(() => {
       this.claiming = undefined;
@@ -106,7 +115,7 @@ export class SharedSlots {
     const { uid } = this.user.state;
     const { inFlight, attemptTimeoutMs } = this.user.target.policy;
     const limit = inFlight.to;
-    // One event takes one place, and a backlog reaches any limit with a few claims.
+    // A single event asks for one slot. By doubling, a backlog reaches any limit in a few claims.
     const wanted = lacks ? Math.min(limit, 2 * running + 1) : 0;
     const sendBefore = clock.monotonicMs() + SEND_WITHIN_MS;
     const leaseMs = SEND_WITHIN_MS + attemptTimeoutMs;
@@ -125,7 +134,7 @@ export class SharedSlots {
       this.turnEndsAt = Math.min(now + TURN_MS, sendBefore);
       this.refusedSince =
         lacks && this.granted <= running ? Math.min(this.refusedSince, now) : Infinity;
-      // The longer the others keep their places, the less often this process asks.
+      // The longer other processes keep their slots, the less often this process asks.
       const pollMs = Math.max(SHORTEST_POLL_MS, (now - this.refusedSince) / 8);
       const pauseMs = this.granted > 0 ? Math.max(TURN_MS, pollMs) : pollMs;
       this.askAt = this.granted < wanted ? now + Math.min(pauseMs, LONGEST_POLL_MS) : now;

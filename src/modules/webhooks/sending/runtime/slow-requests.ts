@@ -1,30 +1,36 @@
 import type { PushSubscriber } from './push-subscriber.js';
 
-/** A request that takes this long has a row anyway. Quicker ones cost nothing. */
+/**
+ * Only requests that take this long are marked as running. Their events get pending records anyway,
+ * and quicker requests cause no write.
+ */
 export const SLOW_MS = 1_000;
 
-/** Says that the request of a pending record is in flight. */
+/** A mark on a pending record, which says that its event's request is in flight. */
 export interface RequestMark {
   readonly uid: string;
   readonly topicId: string;
   readonly partition: number;
   readonly offset: number;
-  /** The failed attempts before it. Null removes the mark. */
+  /** The number of failed attempts before this request. Null removes the mark. */
   readonly attempts: number | null;
   readonly ageMs: number;
   /** If this process dies, the mark ends with the request's timeout. */
   readonly timeoutMs: number;
 }
 
-/** Stores marks. */
+/** Stores the marks of running requests. */
 export interface RequestMarks {
-  /** @returns those that it has skipped, because their rows are locked */
+  /** @returns the marks that were skipped because their pending records are locked */
   put<Mark extends RequestMark>(marks: readonly Mark[]): Promise<ReadonlySet<Mark>>;
 }
 
 type KnownMark = RequestMark & { readonly startedAt: number };
 
-/** Lets every process see which deliveries are `running`. It only observes them (ADR 313). */
+/**
+ * Marks the pending records of slow requests, so that every process can report those deliveries as
+ * `running`. It only observes deliveries, and has no effect on them (ADR 313).
+ */
 export class SlowRequests {
   private readonly stored = new Map<string, KnownMark>();
 

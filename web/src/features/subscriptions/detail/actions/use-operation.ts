@@ -23,7 +23,10 @@ export function useOperation<Input = void>(
 export const isOutdated = (error: unknown): boolean =>
   error instanceof MillraceError && error.code === 'SUBSCRIPTIONS.CONFIRMATION_OUTDATED';
 
-/** Ends the pauses of the chosen retries, or of all. Without `dryRun`, the response is an operation. */
+/**
+ * Ends the backoffs of the chosen retries, or of all. Without `dryRun`, the response is an
+ * operation.
+ */
 export const retryNow = (
   id: string,
   choice: Pick<Schemas['RetryChoiceBody'], 'ids' | 'partition' | 'offset' | 'group'>,

@@ -83,7 +83,10 @@ function LetterActions({ letter }: { letter: Letter }) {
   );
 }
 
-/** One dead letter with its event and its error. `id` is its message id, perhaps with `~` and its place. */
+/**
+ * One dead letter with its event and its error. `id` is its message id, perhaps with `~` and its
+ * log position.
+ */
 export function LetterPanel(props: Closable & { id: string }) {
   const { id, uid, kind } = useSubscription();
   const { one } = nounsOf(kind);
