@@ -40,7 +40,7 @@ function print(name, type, indent = '') {
   }
 }
 
-console.log('# The surface of @millrace/client. `npm run client:surface` writes this file.');
+console.log('# The surface of @millrace/client. `npm run generate` writes this file.');
 for (const entry of ENTRIES.client) {
   console.log(`\n## ${entry}\n`);
   const module = checker.getSymbolAtLocation(program.getSourceFile(fileOf(entry)));

@@ -1,4 +1,4 @@
-/** `npm run client:types` starts a Millrace, and writes the client's types from its OpenAPI document. */
+/** A part of `npm run generate`: it starts a Millrace, and writes the client's types from its OpenAPI document. */
 import { createHash } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -11,7 +11,7 @@ const document = await readDocument();
 // test/e2e/openapi.quick.test.ts compares this hash with the document of the present code.
 const source = JSON.stringify([document.paths, document.components]);
 const header = `/**
- * \`npm run client:types\` generates this file from the OpenAPI document. Do not edit it.
+ * \`npm run generate\` generates this file from the OpenAPI document. Do not edit it.
  * Source: ${createHash('sha256').update(source).digest('hex')}
  */
 `;

@@ -41,7 +41,7 @@ export async function contractTypes({ publicCommands, domainEvents }) {
   });
   const options = { defaultNonNullable: false, emptyObjectsUnknown: true, immutable: true };
   return `/**
- * \`npm run nest:types\` generates this file from the public contracts. Do not edit it.
+ * \`npm run generate\` generates this file from the public contracts. Do not edit it.
  */
 export const commandNames = ${namesOf(publicCommands)} as const;
 export const domainEventNames = ${namesOf(domainEvents)} as const;

@@ -1,4 +1,4 @@
-/** `npm run nest:types` writes the types of `@millrace/nest/kafka` from the public contracts. */
+/** A part of `npm run generate`: it writes the types of `@millrace/nest/kafka` from the public contracts. */
 import { writeFile } from 'node:fs/promises';
 import { contractTypes, TARGET } from './contract-types.mjs';
 import { getReadyToRun } from './ready-to-run.mjs';

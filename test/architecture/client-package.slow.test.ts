@@ -60,7 +60,7 @@ describe('@millrace/client', () => {
     expect(code.length).toBeLessThan(MAX_PAGE_BYTES);
   });
 
-  it('exports what its report says; `npm run client:surface` updates it', () => {
+  it('exports what its report says; `npm run generate` updates it', () => {
     const surface = execFileSync(process.execPath, ['scripts/client-surface.mjs'], { cwd: root });
     expect(surface.toString()).toBe(read('packages/client/surface.txt'));
   });

@@ -101,13 +101,13 @@ const fileSchema = s.closed({
 });
 
 const generated = `/**
- * \`npm run cli:schema\` generates this file from the bodies of the API. Do not edit it.
+ * \`npm run generate\` generates this file from the bodies of the API. Do not edit it.
  */
 export const fileSchema: object = ${JSON.stringify(fileSchema, null, 2)};
 `;
 
 describe('the schema of the files of millrace apply', () => {
-  it('has the fields of the API; `npm run cli:schema` updates it', () => {
+  it('has the fields of the API; `npm run generate` updates it', () => {
     if (process.env['UPDATE_SNAPSHOT']) writeFileSync(TARGET, generated);
     expect(readFileSync(TARGET, 'utf8')).toBe(generated);
   });

@@ -46,8 +46,7 @@ describe('the public contracts', () => {
     // This check comes first, so the update cannot save a breaking change.
     expect(breakingChanges(saved(), present)).toEqual([]);
     if (process.env['UPDATE_SNAPSHOT']) writeFileSync(join(root, SNAPSHOT), text);
-    const advice =
-      'The change is compatible. Run `npm run contracts:snapshot`, and commit the file.';
+    const advice = 'The change is compatible. Run `npm run generate`, and commit the file.';
     expect(isDeepStrictEqual(saved(), present) ? '' : advice).toBe('');
   });
 

@@ -145,7 +145,7 @@ describe('the OpenAPI document of a whole process', () => {
     expect(valid).toBe(true);
   });
 
-  it("is the source of the client's types; if not, run `npm run client:types`", () => {
+  it("is the source of the client's types; if not, run `npm run generate`", () => {
     const types = new URL('../../packages/client/src/openapi.generated.ts', import.meta.url);
     const source = JSON.stringify([document.paths, document.components]);
     const [, hash] = /Source: (\w+)/.exec(readFileSync(types, 'utf8')) ?? [];

@@ -1,5 +1,5 @@
 /**
- * `npm run client:types` generates this file from the OpenAPI document. Do not edit it.
+ * `npm run generate` generates this file from the OpenAPI document. Do not edit it.
  * Source: 386dbb3793381c24f4f93be82791c4901453b36a92980e4933bcbb67e96458e5
  */
 export interface paths {

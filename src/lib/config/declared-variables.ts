@@ -1,6 +1,6 @@
 /**
  * Every environment variable of the server. The namespaces take their defaults from here, and
- * `npm run docs:reference` writes docs/reference/settings.md from it.
+ * `npm run generate` writes docs/reference/settings.md from it.
  */
 
 interface Variable {

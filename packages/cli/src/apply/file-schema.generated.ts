@@ -1,5 +1,5 @@
 /**
- * `npm run cli:schema` generates this file from the bodies of the API. Do not edit it.
+ * `npm run generate` generates this file from the bodies of the API. Do not edit it.
  */
 export const fileSchema: object = {
   "type": "object",

@@ -1,5 +1,5 @@
 /**
- * `npm run nest:types` generates this file from the public contracts. Do not edit it.
+ * `npm run generate` generates this file from the public contracts. Do not edit it.
  */
 export const commandNames = [
     "access.key.revoke.v1",
