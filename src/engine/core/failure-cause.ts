@@ -2,14 +2,14 @@
 import type { AttemptFault } from '#model/deliveries/delivery-shapes.js';
 
 /**
- * Failures of one event type form a group if their causes are equal. `place` has the stack frames
+ * Failures of one event type form a group if their causes are equal. `frame` has the stack frames
  * where the error was thrown, and only the operator may see it.
  */
 export type FailureCause = readonly [
   code: string,
   status: number | null,
   pattern: string,
-  place?: string,
+  frame?: string,
 ];
 
 const MESSAGE_LENGTH = 1_000;

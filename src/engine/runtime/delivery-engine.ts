@@ -573,9 +573,7 @@ export class DeliveryEngine implements PartitionGroupListener {
       else this.retried = new Set();
     } catch (error) {
       if (this.checkpointers.healthy) {
-        this.options.log.warn(
-          `Requested redrives, retries and seeks cannot be read: ${String(error)}`,
-        );
+        this.options.log.warn(`Requested retries and seeks cannot be read: ${String(error)}`);
       }
     } finally {
       this.polling = false;

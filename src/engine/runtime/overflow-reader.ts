@@ -96,7 +96,7 @@ export class OverflowReader implements LoopOwner {
   onFailure(error: unknown, failures: number): void {
     if (failures > 1) return;
     const { lane, owner } = this.owned;
-    const what = `a flood of ${lane.subscriptionUid} in ${nameOf(owner.name)}`;
+    const what = `an overflow range of ${lane.subscriptionUid} in ${nameOf(owner.name)}`;
     owner.services.log.warn(`Reading ${what} failed, will retry: ${String(error)}`, {
       id: lane.subscriptionUid,
       did: 'could not read events',

@@ -91,7 +91,7 @@ export class DeliverAgain {
   ) {
     let pauseMs = PAUSES_MS.none;
     this.steps = tasks.add({
-      name: `Continuing redrives and retries of ${options.kind}s`,
+      name: `Continuing manual retries of ${options.kind}s`,
       run: async () => {
         pauseMs = Math.min(PAUSES_MS[await manualRetries.step()], PAUSES_MS[await retries.step()]);
         if (pauseMs > PAUSES_MS.applied && !options.hasDelays) await retries.failBlocked();

@@ -10,7 +10,7 @@ const BACKOFF_SECONDS = 'backoffseconds';
 export const CAPPED = 'millracecapped';
 
 /** As in `queueLimits`. */
-const retryLimits = { attempts: 1_000, pauses: 32 } as const;
+const retryLimits = { attempts: 1_000, backoffs: 32 } as const;
 
 /** A job's own options. The queue's settings apply to the missing ones. Rows store this form. */
 export interface RetryOptions {
@@ -29,14 +29,14 @@ function attemptsIn({ extensions }: CloudEvent): number | undefined {
 }
 
 /** @returns a text for invalid backoffs: the end of a sentence that begins with their name */
-function pausesIn({ extensions }: CloudEvent, retentionSeconds?: number): number[] | string {
-  const most = retryLimits.pauses;
-  const pauses = String(extensions[BACKOFF_SECONDS])
+function backoffsIn({ extensions }: CloudEvent, retentionSeconds?: number): number[] | string {
+  const most = retryLimits.backoffs;
+  const backoffs = String(extensions[BACKOFF_SECONDS])
     .split(',', most + 1)
     .map(wholeNumberIn);
-  if (pauses.length > most || pauses.some(Number.isNaN))
+  if (backoffs.length > most || backoffs.some(Number.isNaN))
     return `must be 1 to ${most} whole numbers of seconds, such as 5 or 1,2,4.`;
-  return delayProblem(Math.max(...pauses), retentionSeconds) ?? pauses;
+  return delayProblem(Math.max(...backoffs), retentionSeconds) ?? backoffs;
 }
 
 function hasRetryOptions(event: CloudEvent): boolean {
@@ -47,10 +47,10 @@ function hasRetryOptions(event: CloudEvent): boolean {
 /** An event's options. It leaves out invalid ones, which another Kafka producer may have written. */
 export function retryOptionsOf(event: CloudEvent): RetryOptions | undefined {
   if (!hasRetryOptions(event)) return undefined;
-  const pauses = pausesIn(event);
+  const backoffs = backoffsIn(event);
   return {
     maxAttempts: attemptsIn(event),
-    backoffSeconds: typeof pauses === 'string' ? undefined : pauses,
+    backoffSeconds: typeof backoffs === 'string' ? undefined : backoffs,
     isCapped: event.extensions[CAPPED] !== undefined || undefined,
   };
 }
@@ -67,9 +67,9 @@ export function checkRetryOptions(event: CloudEvent, retentionSeconds: number | 
       { attribute: MAX_ATTEMPTS },
     );
   if (event.extensions[BACKOFF_SECONDS] === undefined) return;
-  const pauses = pausesIn(event, retentionSeconds);
-  if (typeof pauses === 'string')
-    throw new AttributeInvalid(`\`backoffSeconds\` ${pauses}`, { attribute: BACKOFF_SECONDS });
+  const backoffs = backoffsIn(event, retentionSeconds);
+  if (typeof backoffs === 'string')
+    throw new AttributeInvalid(`\`backoffSeconds\` ${backoffs}`, { attribute: BACKOFF_SECONDS });
 }
 
 /** Adds `CAPPED` where it is needed, or returns the same event. @param keyTenant null: the operator */

@@ -5,7 +5,7 @@ import { nounsOf } from '../subscriptions/kinds';
 import { SubscriptionTitle } from '../subscriptions/title';
 import { CancelButton } from './cancel-button';
 import { meaningOf, STATES } from './delivery-words';
-import { placeText } from './event-name';
+import { positionText } from './event-name';
 import { MatchReason } from './match-reason';
 import type { EventPosition, EventDelivery } from './queries';
 import { ResendButton } from './resend-button';
@@ -41,7 +41,7 @@ function Causes({ row, messageId, position }: RowProps) {
           params={params}
           search={{
             state: 'dead',
-            letter: messageId ? `${messageId}~${placeText(position)}` : undefined,
+            letter: messageId ? `${messageId}~${positionText(position)}` : undefined,
           }}
         >
           Open the dead {one}

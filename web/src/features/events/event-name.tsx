@@ -40,7 +40,7 @@ export interface Place {
 }
 
 /** A log position (partition and offset) as the value of a search parameter. */
-export const placeText = ({ partition, offset }: Place): string => `${partition}.${offset}`;
+export const positionText = ({ partition, offset }: Place): string => `${partition}.${offset}`;
 
 /** The log position at the start of a text, if it has one. */
 export function readPlace(text = ''): Place | undefined {

@@ -11,7 +11,7 @@ import { CancelButton } from './cancel-button';
 import { WorkerValue } from './delivery-row';
 import { isMatch, meaningOf, STATES, summaryOf } from './delivery-words';
 import { EventDetails, StoredPayload, titleOf, useStoredEvent } from './event-content';
-import { EventName, PanelLink, placeText, readPlace, usePanel, type Place } from './event-name';
+import { EventName, PanelLink, positionText, readPlace, usePanel, type Place } from './event-name';
 import { MatchReason } from './match-reason';
 import {
   deliveriesQuery,
@@ -175,7 +175,7 @@ export function EventPanel({ position, known, subscription, onClose, children }:
 /** Names an event in a list of one topic, and opens it in that list's `OpenedEvent`. */
 export function EventCell({ type, id, ...place }: Place & { type: string; id?: string }) {
   return (
-    <PanelLink param="event" value={placeText(place)}>
+    <PanelLink param="event" value={positionText(place)}>
       <EventName type={type} id={id} />
     </PanelLink>
   );

@@ -16,7 +16,7 @@ import { plural } from '../../lib/format';
 import { Hidden } from '../session/needs-scope';
 import { useSession } from '../session/session';
 import { keyTextOf } from './event-key';
-import { EventName, PanelLink, placeText } from './event-name';
+import { EventName, PanelLink, positionText } from './event-name';
 import { Deliveries, OpenEventButton, TimelineButton } from './event-panel';
 import { rowsOf, searchQuery, type Search, type SearchPage } from './queries';
 
@@ -27,7 +27,7 @@ const RUN = { requests: 30, rows: 50 };
 /** Below so few matches, the screen has room for the deliveries of the newest. */
 const FEW_ROWS = 5;
 
-const keyOf = (row: Row) => `${placeText(row)}.${row.topic}`;
+const keyOf = (row: Row) => `${positionText(row)}.${row.topic}`;
 
 const COLUMNS: Column<Row>[] = [
   {

@@ -3,7 +3,7 @@ import { Chip, EventLink, Time } from '../../components';
 import { formatSeconds, formatTime, plural } from '../../lib/format';
 import { GroupLines } from '../groups/group-lines';
 import { meaningOf, STATES, STEPS } from './delivery-words';
-import { PanelLink, placeText } from './event-name';
+import { PanelLink, positionText } from './event-name';
 import type { Timeline } from './queries';
 import type { TimeAxis } from './time-axis';
 import { marksOf } from './track';
@@ -83,7 +83,7 @@ export function TimelineRow({
           <div className="row">
             <strong>
               {position ? (
-                <PanelLink param="event" value={`${placeText(position)}.${topic}`}>
+                <PanelLink param="event" value={`${positionText(position)}.${topic}`}>
                   {type}
                 </PanelLink>
               ) : (

@@ -1,7 +1,7 @@
 import type { ReactNode } from 'react';
 import { Table, Time, type Column } from '../../components';
 import { useParam } from '../../hooks/use-param';
-import { placeText } from '../events/event-name';
+import { positionText } from '../events/event-name';
 import { EventCell } from '../events/event-panel';
 import { useSession } from '../session/session';
 import type { EventRow } from './event-page';
@@ -35,7 +35,13 @@ export function EventTable(props: { rows: readonly EventRow[]; empty: ReactNode 
   const columns = COLUMNS.filter(({ header }) => isShown[header] ?? true);
   return (
     <div className="event-table">
-      <Table label="Events" columns={columns} rowKey={placeText} selectedKey={opened} {...props} />
+      <Table
+        label="Events"
+        columns={columns}
+        rowKey={positionText}
+        selectedKey={opened}
+        {...props}
+      />
     </div>
   );
 }

@@ -3,9 +3,9 @@ import type { AttemptFault } from '#model/deliveries/delivery-shapes.js';
 import type { Settlement } from '#model/deliveries/lease-shapes.js';
 
 /**
- * In dead letters. The worker did not settle the message before its lease ended. The error's
+ * In dead letters. The worker did not settle the job before its lease ended. The error's
  * message says so if that also happened when it [ran alone](docs/jobs/timeouts.md).
- * @remedy Check whether the message crashes workers, or raise `leaseSeconds`.
+ * @remedy Check whether the job crashes workers, or raise `leaseSeconds`.
  */
 export const EXPIRED: AttemptFault = {
   code: 'QUEUES.LEASE_EXPIRED',
@@ -34,7 +34,7 @@ export const NO_HANDLER: AttemptFault = {
   message: 'The worker has no handler for the message.',
 };
 /**
- * In dead letters. The worker returned the message with `nack`. The error's message is the worker's
+ * In dead letters. The worker returned the job with `nack`. The error's message is the worker's
  * `reason`, if it gave one.
  * @remedy Fix the cause, then retry it.
  */
@@ -43,7 +43,7 @@ const RETURNED: AttemptFault = {
   message: 'The worker returned the message.',
 };
 /**
- * In dead letters. The worker rejected the message; the text is its `reason`.
+ * In dead letters. The worker rejected the job; the text is its `reason`.
  * @remedy Fix the cause and retry it, or delete it.
  */
 const REJECTED = 'QUEUES.REJECTED';

@@ -143,7 +143,7 @@ export class SharedSlots {
       if (!this.isFailing)
         log.warn(`${uid} waits for its concurrency: ${String(error)}`, {
           id: uid,
-          did: 'could not lease a place of its concurrency',
+          did: 'could not lease a slot of its concurrency',
         });
       this.isFailing = true;
       this.askAt = this.turnEndsAt = clock.monotonicMs() + LONGEST_POLL_MS;

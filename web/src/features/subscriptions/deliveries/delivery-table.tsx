@@ -6,7 +6,7 @@ import { ATTEMPTS } from '../../events/delivery-words';
 import {
   EventName,
   PanelLink,
-  placeText,
+  positionText,
   readPlace,
   usePanel,
   withTopic,
@@ -23,7 +23,7 @@ export const attemptKey = (attempt: Attempt): string =>
   [
     attempt.subscription,
     attempt.topic,
-    placeText(attempt),
+    positionText(attempt),
     attempt.at,
     attempt.number,
     attempt.status,
@@ -35,7 +35,7 @@ const EVENT: Column<Attempt> = {
   cell: (attempt) => (
     <PanelLink
       param="delivery"
-      value={withTopic(`${placeText(attempt)}.${attempt.subscription}`, attempt.topic)}
+      value={withTopic(`${positionText(attempt)}.${attempt.subscription}`, attempt.topic)}
     >
       <EventName type={attempt.type} id={attempt.eventId} />
     </PanelLink>
@@ -86,7 +86,7 @@ export function OpenedDelivery() {
   const [opened = '', close] = usePanel('delivery');
   const [text = '', topic, messageId] = opened.split('~');
   const place = readPlace(text);
-  const id = place && text.slice(placeText(place).length + 1);
+  const id = place && text.slice(positionText(place).length + 1);
   return (
     place &&
     id && (

@@ -2,7 +2,7 @@ import { Time, type Column } from '../../../../components';
 import { compactJson } from '../../../../lib/json';
 import { meaningOf } from '../../../events/delivery-words';
 import { keyTextOf } from '../../../events/event-key';
-import { EventName, PanelLink, placeText } from '../../../events/event-name';
+import { EventName, PanelLink, positionText } from '../../../events/event-name';
 import { durationOf, StateChip, type WorkRecord } from '../../deliveries/record';
 import { FaultCell } from '../fault';
 import { useSubscription } from '../use-subscription';
@@ -36,7 +36,7 @@ const progressOf = ({ progress }: WorkRecord) =>
 /** The reason and the error stand below the name, because a column would cut them off. */
 function Title({ record }: { record: WorkRecord }) {
   const { id, kind, topics } = useSubscription();
-  const place = placeText(record);
+  const place = positionText(record);
   const panel =
     kind === 'queue'
       ? { param: 'event', value: place }
@@ -47,7 +47,7 @@ function Title({ record }: { record: WorkRecord }) {
       <div className="record-title">
         <PanelLink
           {...(isKeptDead(record)
-            ? { param: 'letter', value: `${record.id}~${placeText(record)}` }
+            ? { param: 'letter', value: `${record.id}~${positionText(record)}` }
             : panel)}
         >
           <EventName type={record.type || null} id={record.eventId} />

@@ -2,7 +2,7 @@ import { api } from '../../../../api/client';
 import { Button, DialogButton, Empty, Notice, SearchField } from '../../../../components';
 import { useDebounced } from '../../../../hooks/use-debounced';
 import { useParam } from '../../../../hooks/use-param';
-import { placeText, readPlace, usePanel } from '../../../events/event-name';
+import { positionText, readPlace, usePanel } from '../../../events/event-name';
 import { EventPanel } from '../../../events/event-panel';
 import { HiddenContents } from '../../../session/needs-scope';
 import { useSession } from '../../../session/session';
@@ -27,7 +27,7 @@ function Opened({ rows }: { rows: readonly WorkRecord[] }) {
   if (letter) return <LetterPanel key={letter} id={letter} onClose={closeLetter} />;
   const place = readPlace(opened);
   if (!place) return null;
-  const job = rows.find((each) => placeText(each) === opened);
+  const job = rows.find((each) => positionText(each) === opened);
   return (
     <EventPanel
       key={opened}
@@ -57,7 +57,8 @@ function useRecords(state?: State) {
             query: { ...query, ...only },
           }),
     // After a replay, one event can be dead twice. Only these lists have both rows.
-    (row) => [row.topic, placeText(row), (state === 'dead' || only.group) && row.finishedAt].join(),
+    (row) =>
+      [row.topic, positionText(row), (state === 'dead' || only.group) && row.finishedAt].join(),
   );
   // Running ones change too quickly to be held.
   if (state === 'running' && list.changed) list.update();
