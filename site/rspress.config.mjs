@@ -1,4 +1,7 @@
-/** The site that `npm run docs` builds. ADR 228 gives the reasons. */
+/**
+ * The site that `npm run docs` builds. docs/design/foundations.md#the-manual-and-the-site gives the
+ * reasons.
+ */
 import { join } from 'node:path';
 
 import { sidebar, writePages } from './pages.mjs';

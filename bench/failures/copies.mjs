@@ -1,6 +1,6 @@
 /** Multiplies the rows of real failures by SQL, because millions of real ones take too long. */
 import { startEmbeddedPostgres } from '../../dist/platform/postgres/embedded-postgres.js';
-import { slotOf } from '../../dist/engine/core/order-key.js';
+import { keyHashOf } from '../../dist/engine/core/order-key.js';
 import { connect } from '../support/embedded-database.mjs';
 import { keyOf, publish } from './flow.mjs';
 
@@ -21,7 +21,7 @@ export async function fillLog(platform, topic, flow, count) {
     const stored = await publish(platform, topic, all);
     const rows = stored.map(({ partition, offset }, at) => {
       const key = keyOf(all[at]);
-      return { n: all[at].n, partition, offset, key, slot: slotOf(key) };
+      return { n: all[at].n, partition, offset, key, slot: keyHashOf(key) };
     });
     places.push(JSON.stringify(rows));
   });

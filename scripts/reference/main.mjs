@@ -1,6 +1,7 @@
 /**
  * `node scripts/reference/main.mjs [--check] [PART…]` writes the generated pages of docs/reference/
- * (ADR 322). With `--check` it writes nothing, and fails if a page is stale.
+ * (docs/design/foundations.md#the-manual-and-the-site). With `--check` it writes nothing, and fails
+ * if a page is stale.
  */
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';

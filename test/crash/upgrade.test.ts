@@ -1,4 +1,7 @@
-/** Each build starts on the backup of each release (ADR 255). `npm run release:backup` adds one. */
+/**
+ * Each build starts on the backup of each release (docs/design/tests.md#upgrades). `npm run
+ * release:backup` adds one.
+ */
 import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync } from 'node:fs';

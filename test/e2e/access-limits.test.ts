@@ -39,7 +39,10 @@ const CLOSED = [
 /** The number of another tenant's events. No setting or limit is a multiple of it. */
 const FOREIGN = 493;
 
-/** Durations, and offsets that say where something is, count no events (ADR 185). */
+/**
+ * Durations, and offsets that say where something is, count no events
+ * (docs/design/access.md#topics-and-tenants).
+ */
 const NO_COUNTS = /(Ms|Seconds|\.(toOffset|to|from|startOffsets\.0))$/;
 
 /** The paths of the numbers in a response that count the foreign events, once or several times. */

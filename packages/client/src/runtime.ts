@@ -1,4 +1,7 @@
-/** The differences between the runtimes of JavaScript (ADR 260). */
+/**
+ * The differences between the runtimes of JavaScript
+ * (docs/design/node-client.md#publishing-and-reading).
+ */
 
 /** Whether this is workerd or Next.js's edge runtime, where work can end with its incoming request. */
 export const isEdge = 'WebSocketPair' in globalThis || 'EdgeRuntime' in globalThis;

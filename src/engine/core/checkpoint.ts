@@ -234,7 +234,7 @@ export interface OutcomeWrite {
 
 /**
  * A marker that says that a lane's position is the partition's floor. Such a lane is "covered", and
- * needs no row of its own (ADR 265).
+ * needs no row of its own (docs/design/engine.md#lanes-that-sleep).
  */
 export type CoveredLane = Pick<LaneRow, 'subscriptionUid' | 'filterRevision'>;
 

@@ -1,4 +1,7 @@
-/** Names the cause of a failure, by which Millrace groups failures (ADR 295). Pure. */
+/**
+ * Names the cause of a failure, by which Millrace groups failures
+ * (docs/design/engine.md#failure-groups). Pure.
+ */
 import type { AttemptFault } from '#model/deliveries/delivery-shapes.js';
 
 /**

@@ -15,8 +15,9 @@ export interface Why {
 }
 
 /**
- * Something that must hold before a webhook's request or a queue's lease (ADR 310). All subscribers
- * share the object, so it keeps no state. `mono` is monotonic, and `now` is Unix milliseconds.
+ * Something that must hold before a webhook's request or a queue's lease
+ * (docs/design/engine.md#conditions). All subscribers share the object, so it keeps no state.
+ * `mono` is monotonic, and `now` is Unix milliseconds.
  */
 export interface Condition<Subject, Reason extends Why = Why> {
   /**

@@ -338,8 +338,9 @@ export class Lane {
   }
 
   /**
-   * Restarts the waits that began before the clock went back (ADR 291). A job's delay ends at a
-   * fixed time, so it does not change.
+   * Restarts the waits that began before the clock went back
+   * (docs/design/engine.md#a-clock-that-goes-back). A job's delay ends at a fixed time, so it does
+   * not change.
    */
   followClock(now: number): void {
     this.debounce.followClock(now);

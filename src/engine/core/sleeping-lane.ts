@@ -1,6 +1,6 @@
 /**
  * Decides when an idle lane may sleep, which means that it is evicted from memory, and when it
- * needs no stored row either (ADRs 262 and 265). Pure.
+ * needs no stored row either (docs/design/engine.md#lanes-that-sleep). Pure.
  */
 import type { LaneRow } from './checkpoint.js';
 

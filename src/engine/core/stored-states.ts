@@ -44,7 +44,7 @@ export const WAITS_IN_MEMORY = `${IS_LOADED} AND state <> 'done'`;
 
 /**
  * SQL: a webhook's request for the row `e` is in flight. This becomes false as soon as a failure
- * raises the row's `attempts` (ADR 313).
+ * raises the row's `attempts` (docs/design/activity.md#a-webhooks-deliveries).
  */
 export const IS_SENDING = `(${stateIn('retrying', 'e.state')} AND e.sent_attempts = e.attempts AND e.sent_until > now())`;
 

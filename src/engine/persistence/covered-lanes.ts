@@ -1,7 +1,8 @@
 /**
  * A lane (one subscription in one partition) is covered if its position is simply the partition's
  * floor. It then needs no row in `lanes`, only an entry in `covered_lanes` as proof that the floor
- * applies to it (ADR 265). If it has a row in `lanes` anyway, that row wins.
+ * applies to it (docs/design/engine.md#lanes-that-sleep). If it has a row in `lanes` anyway, that
+ * row wins.
  */
 import type { EntityManager } from 'typeorm';
 

@@ -52,7 +52,7 @@ function causeOfRow({ cause, former }: GroupRow): FailureCause {
 
 /**
  * Lists retries and dead letters, grouped by the cause of their failure. A trigger gives each row
- * its group (ADR 271, 295).
+ * its group (docs/design/engine.md#failure-groups).
  */
 export class FailureGroupStore {
   constructor(private readonly dataSource: DataSource) {}

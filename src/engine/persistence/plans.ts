@@ -1,7 +1,8 @@
 /**
- * Helpers that keep query plans independent of statistics (ADR 288). The engine's tables grow from
- * empty to large in seconds. Until they are analyzed, Postgres expects one row from almost every
- * index, and may choose any of them.
+ * Helpers that keep query plans independent of statistics
+ * (docs/design/engine.md#statements-and-statistics). The engine's tables grow from empty to large
+ * in seconds. Until they are analyzed, Postgres expects one row from almost every index, and may
+ * choose any of them.
  */
 
 /**

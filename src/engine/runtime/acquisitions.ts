@@ -67,7 +67,8 @@ const isLoaded = ({ acquired, pages }: Acquisition): boolean =>
 const isSmall = (each: Acquisition): boolean => each.pages.length === 1 && isLoaded(each);
 
 /**
- * Makes this process the owner of partitions, in steps of bounded size (ADR 256):
+ * Makes this process the owner of partitions, in steps of bounded size
+ * (docs/design/start.md#work-in-bounded-steps):
  *
  * 1. It raises the partition's owner epoch, so the store rejects further writes of former owners.
  * 2. It loads the stored state in pages. After a failure, it keeps the pages that it has, and asks

@@ -64,7 +64,7 @@ export interface BehindLane {
  * Reads for all lanes of a partition that are in catch-up reading, which means that they read from
  * their own positions. (A lane is one subscription in one partition.) It never reads past the live
  * reader, which serves all other lanes. A slice serves each lane whose offset lies in it, and a
- * tenant's lane sees only that tenant's events (ADR 267).
+ * tenant's lane sees only that tenant's events (docs/design/engine.md#lanes-that-are-behind).
  */
 export class CatchUpReader implements LoopOwner {
   /** The lanes that want events. The first one has waited longest. */

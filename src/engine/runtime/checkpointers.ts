@@ -67,12 +67,12 @@ export interface CheckpointServices {
 }
 
 /**
- * Keeps a partition whose checkpoints fail from holding up the others (ADR 289). Normally all
- * partitions share one `Checkpointer`, and so one transaction. If that write fails although the
- * store is available, each of its partitions tries once alone, with a `Checkpointer` of its own. A
- * partition that fails again is dropped, and acquired again from its stored state. It then writes
- * alone for a while, with smaller checkpoints. A partition also writes alone while its checkpoints
- * are large.
+ * Keeps a partition whose checkpoints fail from holding up the others
+ * (docs/design/engine.md#a-checkpoint-that-fails). Normally all partitions share one
+ * `Checkpointer`, and so one transaction. If that write fails although the store is available, each
+ * of its partitions tries once alone, with a `Checkpointer` of its own. A partition that fails
+ * again is dropped, and acquired again from its stored state. It then writes alone for a while,
+ * with smaller checkpoints. A partition also writes alone while its checkpoints are large.
  */
 export class Checkpointers {
   private readonly shared: Checkpointer;

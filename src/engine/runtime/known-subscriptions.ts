@@ -15,7 +15,7 @@ export interface SubscriberSource extends Pick<DeliveryKind, 'isPulled'> {
 
 /**
  * A subscription's definition. Its `Subscriber` is in memory ("awake") only while it is needed
- * (ADR 262).
+ * (docs/design/engine.md#lanes-that-sleep).
  */
 export class KnownSubscription {
   /** Its subscriber, or undefined while none is in memory. */

@@ -43,13 +43,13 @@ interface StoredLane {
 /**
  * The lanes of an owned partition, one for each subscription. A lane without unfinished events is
  * evicted from memory: it "sleeps". It "wakes", which means that it is built again, when an event
- * or a request concerns it (ADR 262).
+ * or a request concerns it (docs/design/engine.md#lanes-that-sleep).
  *
  * Most sleeping lanes are "covered": their position is the partition's floor (its lowest unsettled
  * offset), and they have applied their subscription's present filter. A covered lane is in none of
  * the collections here, and has no row in `lanes`. The store keeps only a "proof" for it: an entry
  * in `covered_lanes` which says that the floor applies to this lane, and with which filter
- * (ADR 265).
+ * (docs/design/engine.md#lanes-that-sleep).
  */
 export class PartitionLanes {
   /** The lanes that may have events or changes. Checkpoints skip all other lanes. */

@@ -8,7 +8,10 @@ const schema = s.closed({
 /** The amounts that one process has spent since its last note, by the id of each rate. */
 export type RateNote = s.Infer<typeof schema>;
 
-/** The common part of the broadcasts with which processes share rates (ADR 253). Nobody replies. */
+/**
+ * The common part of the broadcasts with which processes share rates
+ * (docs/design/access.md#a-tenants-rate). Nobody replies.
+ */
 export const rateNote = {
   access: 'internal',
   schema,

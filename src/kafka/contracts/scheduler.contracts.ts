@@ -54,7 +54,10 @@ export const scheduleEvents = defineCommand({
   },
 });
 
-/** DELETE /v1/topics/{topic}/scheduled-events/{id} as a command. See ADR 227. */
+/**
+ * DELETE /v1/topics/{topic}/scheduled-events/{id} as a command. See
+ * docs/design/publishing.md#scheduling-over-kafka.
+ */
 export const cancelScheduledEvent = defineChange({
   name: 'scheduler.event.cancel.v1',
   owner: 'scheduler',

@@ -1,4 +1,7 @@
-/** The broadcasts with which a process waits for delivery statuses (ADR 273). Nobody replies. */
+/**
+ * The broadcasts with which a process waits for delivery statuses
+ * (docs/design/activity.md#waiting-for-an-event). Nobody replies.
+ */
 import * as s from '#lib/json/schema.js';
 import type { ModuleName } from '#model/module-names.js';
 import { defineRequest } from './contract.js';

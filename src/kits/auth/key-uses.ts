@@ -16,8 +16,8 @@ const SEND_EVERY_MS = 2_000;
 const DRAIN_MS = 500;
 
 /**
- * Tells `access` which keys are in use (ADR 165). A request only reads a map; a timer sends the
- * news. There is no timer while there is nothing to send.
+ * Tells `access` which keys are in use (docs/design/access.md#keys-that-expire). A request only
+ * reads a map; a timer sends the news. There is no timer while there is nothing to send.
  */
 @Injectable()
 export class KeyUses {

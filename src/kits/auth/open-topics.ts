@@ -9,7 +9,8 @@ import type { Principal } from './principal.js';
 
 /**
  * Gives a tenant's key without `topics` the topics that have `openToTenants`, as if it named them
- * (ADR 215). Until then such a key has no topic, so code that omits this step denies access.
+ * (docs/design/access.md#topics-and-tenants). Until then such a key has no topic, so code that
+ * omits this step denies access.
  */
 @Injectable()
 export class OpenTopics {

@@ -92,7 +92,10 @@ export function requireSubscription({ subscriptions }: Principal, id: string): v
 export const seesTenant = (principal: Principal, tenant: string | null): boolean =>
   principal.tenant === null || principal.tenant === tenant;
 
-/** Whether a key may see counts of offsets, such as lag: they include all tenants' events (ADR 185). */
+/**
+ * Whether a key may see counts of offsets, such as lag: they include all tenants' events
+ * (docs/design/access.md#topics-and-tenants).
+ */
 export const seesTopicFigures = ({ tenant }: Principal): boolean => tenant === null;
 
 /**

@@ -9,7 +9,10 @@ import { newUid } from '#lib/entities/ids.js';
 /** The other processes learn of a use this much later. */
 const SEND_EVERY_MS = 100;
 
-/** Broadcasts this process's use of rates, so that the others charge their allowances (ADR 253). */
+/**
+ * Broadcasts this process's use of rates, so that the others charge their allowances
+ * (docs/design/access.md#a-tenants-rate).
+ */
 export class SharedRates {
   private readonly processId = newUid();
   private readonly unsent = new Map<string, number>();

@@ -42,8 +42,10 @@ function lookupOf({ entry, event: { specversion, source, id, tenant } }: Call): 
 }
 
 /**
- * Sends events to `ingest`, or straight to their topic (ADR 231). A payload enters Kafka only after
- * the disk, the topic's rules and the tenant's rate have admitted it (ADR 214).
+ * Sends events to `ingest`, or straight to their topic
+ * (docs/design/publishing.md#publishing-from-another-module). A payload enters Kafka only after the
+ * disk, the topic's rules and the tenant's rate have admitted it
+ * (docs/design/publishing.md#publishing-from-another-module).
  */
 export class StoreSender {
   constructor(

@@ -4,7 +4,7 @@ import { messageOf } from '#lib/errors/message-of.js';
 import { SettingInvalid } from './start-refused.js';
 import { required, Variables, type Environment } from './variables.js';
 
-/** Eight that the modules share, and two spare ones (ADR 305). */
+/** Eight that the modules share, and two spare ones (docs/design/foundations.md#few-connections). */
 export const MIN_DATABASE_CONNECTIONS = 10;
 
 /** How the modules of a process use its connections. */

@@ -44,7 +44,7 @@ function warningsOf(text: string, parsed: Readonly<Record<string, string>>): str
 
 /**
  * Adds Millrace's variables from `.env` to `process.env`, where the real environment wins. Call it
- * once for each program, before `loadSettings`. See ADR 140.
+ * once for each program, before `loadSettings`. See docs/design/foundations.md#settings.
  * @returns undefined if there is no such file, or if `MILLRACE_IGNORE_ENV_FILE` is true
  * @throws StartRefused if it exists and cannot be read
  */

@@ -16,7 +16,10 @@ export interface KafkaRestore {
   readonly shift: number;
 }
 
-/** A partition that `millrace migrate` has copied from another Kafka, with its offsets (ADR 250). */
+/**
+ * A partition that `millrace migrate` has copied from another Kafka, with its offsets
+ * (docs/design/kafka-client.md#a-log-that-has-moved).
+ */
 export interface MovedPartition {
   /** The topic's id in this Kafka. */
   readonly topicId: string;

@@ -20,7 +20,8 @@ interface Statement {
 
 /**
  * Tells the polls of a process's modules whether their tables have rows. It uses one connection of
- * one module, so the other modules need none while they have no work (ADR 234).
+ * one module, so the other modules need none while they have no work
+ * (docs/design/foundations.md#polls).
  */
 export class RowProbe {
   private readonly logger = new Logger('Database');

@@ -5,7 +5,10 @@ import { explainRejection } from './explain-rejection.js';
 import { noteIfWritten } from './failover/writes.js';
 import { FORMAT } from './format-mark.js';
 
-/** Says which tables this build understands. Triggers refuse some writes of older builds (ADR 265). */
+/**
+ * Says which tables this build understands. Triggers refuse some writes of older builds
+ * (docs/design/engine.md#lanes-that-sleep).
+ */
 export const DATA_FORMAT = `SET millrace.data_format = ${FORMAT}`;
 
 /**

@@ -24,8 +24,9 @@ interface Idle {
 }
 
 /**
- * The connections of a process's modules (ADR 305). A module gets one that it has used last, or else
- * a new one. Only at the limit does it take over another module's, which costs a round trip.
+ * The connections of a process's modules (docs/design/foundations.md#few-connections). A module
+ * gets one that it has used last, or else a new one. Only at the limit does it take over another
+ * module's, which costs a round trip.
  */
 export class SharedConnections {
   /**

@@ -87,7 +87,8 @@ export class RouteNotFound extends errorClass('REQUEST.ROUTE_NOT_FOUND', 'not-fo
   constructor() {
     super(
       'No route has this path. /openapi.json lists the routes of the modules that this process runs (MILLRACE_MODULES).',
-      // With it, a client can tell a missing module from an old server (ADR 284).
+      // With it, a client can tell a missing module from an old server
+      // (docs/design/node-client.md#publishing-and-reading).
       { apiRevision: 2 },
     );
   }

@@ -1,4 +1,7 @@
-/** The correlation extension of CloudEvents, which links an event to its cause (ADR 278). */
+/**
+ * The correlation extension of CloudEvents, which links an event to its cause
+ * (docs/design/node-client.md#causes).
+ */
 import type { CloudEvent } from './cloud-event.js';
 
 /** The extension that all events of a chain share. The first event needs none. */
@@ -17,7 +20,7 @@ export const CORRELATION_EXTENSIONS: readonly string[] = [
 
 /**
  * The record headers that link a record to its cause without making it a CloudEvent, and their
- * extensions. Any `ce_` header would change how the record is read (ADR 332).
+ * extensions. Any `ce_` header would change how the record is read (docs/design/node-client.md#causes).
  */
 export const CAUSE_HEADERS: ReadonlyMap<string, string> = new Map(
   CORRELATION_EXTENSIONS.map((name) => [`millrace-${name}`, name]),

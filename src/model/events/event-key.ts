@@ -1,6 +1,7 @@
 /**
  * An event's key, and the mark of a tombstone. `partitionkey` holds only text, so two extensions
- * carry the rest through every format of CloudEvents. See ADR 193.
+ * carry the rest through every format of CloudEvents. See
+ * docs/design/topics.md#binary-keys-and-tombstones.
  */
 import { Fragment, type JsonWriter } from '#lib/json/json-writer.js';
 import { ByteRange } from './byte-range.js';

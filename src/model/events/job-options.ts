@@ -1,4 +1,7 @@
-/** The options with which an event overrides the settings of queues (ADR 317). */
+/**
+ * The options with which an event overrides the settings of queues
+ * (docs/design/engine.md#a-jobs-options).
+ */
 import { CAPPED } from './retry-options.js';
 
 const OPTIONS = ['delaySeconds', 'runAt', 'maxAttempts', 'backoffSeconds', 'uniqueKey'];

@@ -1,4 +1,7 @@
-/** The attempts and the backoff that an event asks of its queues (ADR 316). Pure. */
+/**
+ * The attempts and the backoff that an event asks of its queues
+ * (docs/design/engine.md#a-jobs-options). Pure.
+ */
 import { plainEvent, type CloudEvent } from './cloud-event.js';
 import { storedExtensionsOf } from './codec/event-view.js';
 import { delayProblem } from './delay.js';

@@ -1,4 +1,4 @@
-/** The rule of a topic with `requireTenant` (ADR 185). Pure. */
+/** The rule of a topic with `requireTenant` (docs/design/access.md#topics-and-tenants). Pure. */
 import { errorClass } from '#lib/errors/millrace-error.js';
 import { eventErrorClass } from './event.errors.js';
 

@@ -1,6 +1,6 @@
 /**
  * The URLs of a webhook in Postgres and Kafka. A path or a query may hold a token, so only the
- * origin is readable (ADR 217).
+ * origin is readable (docs/design/access.md#a-webhooks-secrets).
  */
 import * as s from '#lib/json/schema.js';
 

@@ -28,7 +28,8 @@ async function settingOf(session: Session, name: string): Promise<string | undef
 
 /**
  * Checks that Pgpool-II, if it is the peer, lets the primary answer each read. A trial read would
- * not show that, because Pgpool-II draws a server for each session (ADR 292).
+ * not show that, because Pgpool-II draws a server for each session
+ * (docs/design/foundations.md#reads-must-reach-the-primary).
  * @throws StartRefused
  */
 export async function requirePgpoolOnPrimary(databaseUrl: string, session: Session): Promise<void> {

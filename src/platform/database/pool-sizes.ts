@@ -96,7 +96,7 @@ function requireEnough(limits: ConnectionLimits, modules: number): void {
  * Divides the connections among all modules, also among those of other processes, so that no layout
  * exceeds the limit. A server, database or user whose limit is too low for that can only be this
  * process's own. If the process may not open all shares of its modules, they share what it may open
- * (ADR 305). By default, that leaves room for a second such process.
+ * (docs/design/foundations.md#few-connections). By default, that leaves room for a second such process.
  * @throws StartRefused if there are too few
  */
 export function planPools(limits: ConnectionLimits): PoolPlan {

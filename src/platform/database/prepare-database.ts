@@ -65,8 +65,9 @@ async function isReadOnly(session: Session): Promise<boolean> {
 }
 
 /**
- * Checks that reads reach the primary (ADR 292). A pooler that sends them to a replica keeps
- * transactions on the primary. An address of a replica alone is an outage, and passes.
+ * Checks that reads reach the primary (docs/design/foundations.md#reads-must-reach-the-primary). A
+ * pooler that sends them to a replica keeps transactions on the primary. An address of a replica
+ * alone is an outage, and passes.
  * @throws StartRefused
  */
 async function requireReadsOnPrimary(databaseUrl: string, session: Session): Promise<void> {

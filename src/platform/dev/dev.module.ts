@@ -10,7 +10,10 @@ import type { SubscriptionState } from '#model/subscriptions/subscription-state.
 import { ConsoleLinksController } from './console-links.controller.js';
 import { DevTopics } from './dev-topics.js';
 
-/** The server's part of `millrace dev` (ADR 222). It sends each failed attempt to that command. */
+/**
+ * The server's part of `millrace dev` (docs/design/start.md#the-development-server). It sends each
+ * failed attempt to that command.
+ */
 @Global()
 @Module({
   controllers: [ConsoleLinksController],

@@ -7,7 +7,8 @@ import { withSession, type Session } from '#lib/database/session.js';
 
 /**
  * Keeps Millrace from starting on a server that has half of a move. A closed gate also shows that
- * the data behind it belongs to that move, which may therefore replace it (ADR 249).
+ * the data behind it belongs to that move, which may therefore replace it
+ * (docs/design/start.md#moving-to-other-servers).
  */
 export interface Gate {
   /** The id of the move that has closed it; undefined: it is open. */

@@ -48,8 +48,9 @@ async function describeMove(
 
 /**
  * Stores the source's topic ids and leader epochs in the target's topic `installation`, so that
- * every position from before the move stays valid (ADR 250). Call it after all topics are copied
- * with their offsets. It can be repeated until Millrace starts on the target.
+ * every position from before the move stays valid
+ * (docs/design/kafka-client.md#a-log-that-has-moved). Call it after all topics are copied with
+ * their offsets. It can be repeated until Millrace starts on the target.
  * @throws StartRefused if a Kafka fails for a minute
  */
 export async function keepIdentity(

@@ -85,8 +85,9 @@ async function moveOf(dataDir: string, targets: files.Targets, next: NextSetting
 }
 
 /**
- * Moves a stopped installation from its embedded servers to others (ADR 249). After a failure or a
- * kill at any point, the same call finishes the move.
+ * Moves a stopped installation from its embedded servers to others
+ * (docs/design/start.md#moving-to-other-servers). After a failure or a kill at any point, the same
+ * call finishes the move.
  * @param env the variables of a start: they name a server that has moved earlier, and the sign-in
  * @returns the targets, without passwords
  * @throws MigrationFailed, StartRefused, and the errors of Kafka and `pg`

@@ -1,4 +1,7 @@
-/** The files in which a data directory remembers a move to other servers (ADR 249). */
+/**
+ * The files in which a data directory remembers a move to other servers
+ * (docs/design/start.md#moving-to-other-servers).
+ */
 import { existsSync, renameSync, writeFileSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';

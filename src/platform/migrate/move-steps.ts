@@ -43,7 +43,10 @@ interface Part {
 const schemasAt = (url: string) =>
   withSession(url, (session) => schemasIn(session, { modules: modulesWithSchema }));
 
-/** One run of `millrace migrate`. ADR 249 explains the order of its steps. */
+/**
+ * One run of `millrace migrate`. docs/design/start.md#moving-to-other-servers explains the order of
+ * its steps.
+ */
 export class MoveSteps {
   private readonly source: InstallationTopic;
   private readonly target: InstallationTopic;

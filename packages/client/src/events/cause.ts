@@ -1,4 +1,7 @@
-/** Links each event to the message whose handler has published it (ADR 278). */
+/**
+ * Links each event to the message whose handler has published it
+ * (docs/design/node-client.md#causes).
+ */
 import type { AsyncLocalStorage } from 'node:async_hooks';
 
 import { hostProcess } from '../runtime.js';

@@ -1,4 +1,7 @@
-/** The options with which one event overrides the settings of queues (ADR 317). */
+/**
+ * The options with which one event overrides the settings of queues
+ * (docs/design/engine.md#a-jobs-options).
+ */
 
 /** Every queue of the topic obeys these. Streams, webhooks and batches ignore them. */
 export interface QueueOptions {

@@ -1,4 +1,7 @@
-/** Schedules and cancels events through the outbox. ADR 279 explains how they stay in order. */
+/**
+ * Schedules and cancels events through the outbox.
+ * docs/design/node-client.md#reminders-in-the-outbox explains how they stay in order.
+ */
 import type { Query } from '../database.js';
 import { requireThat, type MillraceError } from '../errors.js';
 import type { NewEvent } from '../events/events.js';

@@ -21,7 +21,8 @@ const LONGEST_PAUSE_MS = 3_600_000;
 
 /**
  * Decides how many jobs a worker may lease beyond its concurrency: as many as quick handlers have
- * finished in the last `LATELY_MS` (ADR 272). Times are those of `performance.now()`.
+ * finished in the last `LATELY_MS` (docs/design/node-client.md#prefetch). Times are those of
+ * `performance.now()`.
  */
 export class Prefetch {
   readonly #most: number;

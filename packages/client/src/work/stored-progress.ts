@@ -1,7 +1,7 @@
 /**
  * What `progress()` returns: a promise that notices whether the handler awaits it, because only
- * then is an immediate request worthwhile (ADR 318). This works because `await` calls the `then`
- * method of a Promise subclass. The promise never rejects.
+ * then is an immediate request worthwhile (docs/design/node-client.md#a-worker-that-stops). This
+ * works because `await` calls the `then` method of a Promise subclass. The promise never rejects.
  */
 export class StoredProgress extends Promise<boolean> {
   static override get [Symbol.species](): PromiseConstructor {

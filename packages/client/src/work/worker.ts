@@ -55,8 +55,9 @@ const keepsOrder = <Data>({ next, message }: Job<Data>): boolean =>
  * Implements one call of `Millrace.work`: it leases jobs from one or more queues, runs their
  * handlers, extends their leases, and reports each result to Millrace. `concurrency` is a number of
  * slots, and a job takes a slot from the start of its handler until it has a result. With quick
- * handlers, the worker also leases jobs that wait for a slot (prefetch, ADR 272). It may also lease
- * followers: later jobs of a key, each of which starts when the one before it has succeeded.
+ * handlers, the worker also leases jobs that wait for a slot (prefetch,
+ * docs/design/node-client.md#prefetch). It may also lease followers: later jobs of a key, each of
+ * which starts when the one before it has succeeded.
  *
  * Only a job's first result counts, and the job stays in `#jobs` until that result is saved,
  * refused or abandoned. No handler starts on a lease that may have run out. A stopping worker

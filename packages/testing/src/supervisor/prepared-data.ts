@@ -1,6 +1,7 @@
 /**
  * The data folder of a Millrace that has started once, kept for each build. It is one file, so a
- * rename publishes all of it, and no cleaner of temporary files can remove a part (ADR 225).
+ * rename publishes all of it, and no cleaner of temporary files can remove a part
+ * (docs/design/tests.md#the-test-kit).
  */
 import { createHash } from 'node:crypto';
 import * as fs from 'node:fs';

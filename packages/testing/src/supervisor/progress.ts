@@ -12,7 +12,10 @@ const WAIT_SECONDS = 1;
 const SHOWN_LINES = 20;
 const IDS_PER_RETRY = 1_000;
 
-/** One call of `idle` or `makeDue`. ADR 226 says why it cannot return early. */
+/**
+ * One call of `idle` or `makeDue`. docs/design/tests.md#the-test-kit says why it cannot return
+ * early.
+ */
 export class Progress {
   private readonly began = performance.now();
   private readonly options: WaitOptions & { readonly timeoutSeconds: number };

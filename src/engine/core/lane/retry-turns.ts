@@ -42,10 +42,11 @@ const isOlder = ({ first }: Backlog, retry: Delivery): boolean =>
 /**
  * Holds the deliveries that wait for a due time, and divides a lane's attempts between them and the
  * backlog of new events. Each `Kind` of waiting delivery gets its own turns, so retries that keep
- * failing hold up no other kind (ADR 328).
+ * failing hold up no other kind (docs/design/engine.md#the-cost-of-a-retry).
  *
  * Each time a retry fails, one more new event may go before each retry of a failing tenant. A
- * successful retry resets that number (ADR 309). Times are Unix milliseconds. Pure.
+ * successful retry resets that number (docs/design/engine.md#the-cost-of-a-retry). Times are Unix
+ * milliseconds. Pure.
  */
 export class RetryTurns {
   /**

@@ -4,8 +4,9 @@ import type { MigrationInterface, QueryRunner } from 'typeorm';
 const IS_OLDER = `coalesce(current_setting('millrace.data_format', true), '') = ''`;
 
 /**
- * Lanes at their floor share one row for each subscription and topic (ADR 265). The owners of the
- * partitions move the existing rows there, in steps.
+ * Lanes at their floor share one row for each subscription and topic
+ * (docs/design/engine.md#lanes-that-sleep). The owners of the partitions move the existing rows
+ * there, in steps.
  */
 export class CreateCoveredLanes1798588800025 implements MigrationInterface {
   readonly name = 'CreateCoveredLanes1798588800025';

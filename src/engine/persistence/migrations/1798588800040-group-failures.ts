@@ -3,7 +3,10 @@ import type { MigrationInterface, QueryRunner } from 'typeorm';
 /** An email address, a word with a digit, an id such as `cus_NffrFeUf`, or a hash without digits. */
 const VARIABLE = String.raw`[\w.+-]+@[\w.-]*\w|[\w-]*\d([\w.:,-]*\w)?|\m[a-z]+_[a-z]*[A-Z]\w*|\m[a-f]{8,}\M`;
 
-/** Each failed row gets the id of its failure group, and its times in that group (ADR 271). */
+/**
+ * Each failed row gets the id of its failure group, and its times in that group
+ * (docs/design/engine.md#failure-groups).
+ */
 export class GroupFailures1798588800040 implements MigrationInterface {
   readonly name = 'GroupFailures1798588800040';
 

@@ -1,6 +1,9 @@
 import type { MigrationInterface, QueryRunner } from 'typeorm';
 
-/** The outcomes that queues have yet to publish. Their bytes count as failures (ADR 277). */
+/**
+ * The outcomes that queues have yet to publish. Their bytes count as failures
+ * (docs/design/engine.md#outcomes).
+ */
 export class CreateOutcomes1798588800048 implements MigrationInterface {
   readonly name = 'CreateOutcomes1798588800048';
 

@@ -22,7 +22,10 @@ const groupFailure = (group: string, isChanged: string, onEnd = ''): string => `
 const FORMER_GROUP = 'failure_group(NEW.summary, NEW.error)';
 const ERROR_CHANGED = 'NEW.error::text <> OLD.error::text';
 
-/** The writer of an error names its cause. A row without one keeps the rule of 0.2.0 (ADR 295). */
+/**
+ * The writer of an error names its cause. A row without one keeps the rule of 0.2.0
+ * (docs/design/engine.md#failure-groups).
+ */
 export class StoreFailureCauses1798588800095 implements MigrationInterface {
   readonly name = 'StoreFailureCauses1798588800095';
 

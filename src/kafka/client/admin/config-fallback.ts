@@ -25,7 +25,8 @@ export interface ConfigRules {
 
 /**
  * Like `LogAdmin`, but leaves out the preferred configs that Kafka refuses, and warns once of each
- * (ADR 258). Each method throws LogRequestInvalid if Kafka also refuses the required ones.
+ * (docs/design/topics.md#configs-that-kafka-refuses). Each method throws LogRequestInvalid if Kafka
+ * also refuses the required ones.
  */
 export class ConfigFallback {
   private readonly warned = new Set<string>();

@@ -9,7 +9,8 @@ const OFFSETS_END = batchLayout.lastOffsetDelta + 4;
 /**
  * Keeps the leader epochs of one partition unique, although a restored Kafka repeats them (ADR 136).
  * Users of the client see only shifted epochs, and Kafka sees only its own. -1 stays -1.
- * After a move, copied batches keep their former epochs, and all others lie above those (ADR 250).
+ * After a move, copied batches keep their former epochs, and all others lie above those
+ * (docs/design/kafka-client.md#a-log-that-has-moved).
  */
 export class EpochShifts {
   /** Kafka's epochs above `after` get the shift of the last such step. */

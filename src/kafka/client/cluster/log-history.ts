@@ -4,8 +4,8 @@ import { EpochShifts } from './epoch-shifts.js';
 
 /**
  * Translates topic ids and leader epochs, so that stored positions outlast a restore of Kafka
- * (ADR 136) and a move to another one (ADR 250). Users of the client see a moved topic's former id.
- * An id keeps its form, with or without dashes.
+ * (ADR 136) and a move to another one (docs/design/kafka-client.md#a-log-that-has-moved). Users of
+ * the client see a moved topic's former id. An id keeps its form, with or without dashes.
  */
 export class LogHistory {
   /** Nothing needs translating. */

@@ -25,7 +25,8 @@ export const isBeingDeleted = (refusalOfCreation?: string | null): boolean =>
 
 /**
  * Detects a broker whose metadata is behind, as after its start. Readers skip the events of a topic
- * that seems deleted, and keys move if a topic seems to have fewer partitions. See ADR 257.
+ * that seems deleted, and keys move if a topic seems to have fewer partitions. See
+ * docs/design/kafka-client.md#a-topic-that-seems-deleted.
  */
 export class SeenTopics {
   private readonly seen = new Map<string, { id: string; count: number; fewerSince?: number }>();

@@ -18,7 +18,10 @@ export interface ClusterOptions extends SignInSettings {
   readonly restores?: readonly KafkaRestore[];
   /** See `LogHistory`. Default: none. */
   readonly moved?: readonly MovedPartition[];
-  /** A topic that should exist. A broker that denies it may be behind (ADR 257). */
+  /**
+   * A topic that should exist. A broker that denies it may be behind
+   * (docs/design/kafka-client.md#a-topic-that-seems-deleted).
+   */
   readonly witness?: string;
   /** Also reads records of open and aborted transactions. */
   readonly readsUncommitted?: boolean;

@@ -17,7 +17,10 @@ import { PublishCall } from './publish-call.js';
 
 const SEED = 0x9747b28c;
 
-/** Murmur2 as in Kafka's Java client (`Utils.murmur2`): a signed 32-bit number. See ADR 110. */
+/**
+ * Murmur2 as in Kafka's Java client (`Utils.murmur2`): a signed 32-bit number. See
+ * docs/design/foundations.md#waiting-and-repeating.
+ */
 export const murmur2 = (data: Buffer): number => murmurhash.v2(data, SEED) | 0;
 
 /** The choice of Kafka's default partitioner for these key bytes. */

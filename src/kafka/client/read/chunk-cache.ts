@@ -27,7 +27,7 @@ export const PASSED_BYTES = 1024 * 1024;
 /**
  * A chunk's place in the cache, which is emptied when the chunk leaves. A Map often replaces its
  * table, and V8 frees a former table only in a full collection. With chunks as keys, those tables
- * would keep each of Kafka's responses until then (ADR 307).
+ * would keep each of Kafka's responses until then (docs/design/start.md#memory).
  */
 interface Slot {
   chunk: Chunk;

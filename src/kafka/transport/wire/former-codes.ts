@@ -1,4 +1,7 @@
-/** Commands keep the error codes that their version has documented (ADR 315). Pure. */
+/**
+ * Commands keep the error codes that their version has documented
+ * (docs/design/foundations.md#error-codes). Pure.
+ */
 
 /** Each with its code in REST, or with the paths of the fields that REST calls `REQUEST.INVALID`. */
 export const formerCodes: Readonly<Record<string, string | RegExp>> = {

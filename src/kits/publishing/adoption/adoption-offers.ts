@@ -18,7 +18,10 @@ const REPEATS_PER_WINDOW = 5;
 /** The offer is not worth a slow response. */
 const WAIT_MS = 1_000;
 
-/** Tells an operator that a topic which the catalog lacks exists in Kafka (ADR 199). */
+/**
+ * Tells an operator that a topic which the catalog lacks exists in Kafka
+ * (docs/design/topics.md#adoption).
+ */
 @Injectable()
 export class AdoptionOffers {
   private readonly logger = new Logger('Adoption');

@@ -52,7 +52,10 @@ export const healthLimits = {
   heldLostAfterMs: 30_000,
   /** With more subscriptions than this, a kind does not read its quiet ones. Fewer fit one page. */
   quietAbove: 250,
-  /** How many tenants' webhooks are read without a sign of their own trouble: see ADR 264. */
+  /**
+   * How many tenants' webhooks are read without a sign of their own trouble: see
+   * docs/design/activity.md#quiet-subscriptions.
+   */
   sampleSize: 1_000,
 };
 export type HealthLimits = typeof healthLimits;

@@ -1,4 +1,7 @@
-/** Whether most attempts of a webhook or a queue fail (ADR 290). Times are Unix milliseconds. Pure. */
+/**
+ * Whether most attempts of a webhook or a queue fail (docs/design/activity.md#health). Times are
+ * Unix milliseconds. Pure.
+ */
 import type { HealthReport } from '#model/subscriptions/health.js';
 
 /** A round needs this many events that have failed for the first time, or this many successes. */

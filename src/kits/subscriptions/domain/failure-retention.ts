@@ -1,4 +1,7 @@
-/** How long dead letters and failed scheduled events stay (ADR 321). Pure. */
+/**
+ * How long dead letters and failed scheduled events stay (docs/design/engine.md#failure-groups).
+ * Pure.
+ */
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 
 /**

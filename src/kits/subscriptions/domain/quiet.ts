@@ -1,4 +1,7 @@
-/** When the floors of its topics say everything about a subscription (ADR 264). Pure. */
+/**
+ * When the floors of its topics say everything about a subscription
+ * (docs/design/activity.md#quiet-subscriptions). Pure.
+ */
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import type { BacklogFacts, TopicBounds, TopicReading } from './backlog.js';
 

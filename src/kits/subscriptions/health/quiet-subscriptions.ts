@@ -28,7 +28,8 @@ const hasWarning = (health: DeliveryHealth | undefined): boolean =>
 
 /**
  * Knows which subscriptions need no reading: the healthy ones that only follow the floors of their
- * topics. It watches these floors for them, and wakes them at the first sign of trouble (ADR 264).
+ * topics. It watches these floors for them, and wakes them at the first sign of trouble
+ * (docs/design/activity.md#quiet-subscriptions).
  */
 @Injectable()
 export class QuietSubscriptions {

@@ -15,8 +15,8 @@ const MIN_USES = 20;
 const CHECK_EVERY_MS = 2_000;
 
 /**
- * Warns the operator of transforms with a near miss, or with a path that never matches (ADR 259).
- * It does not look at idle subscriptions.
+ * Warns the operator of transforms with a near miss, or with a path that never matches
+ * (docs/design/topics.md#a-path-that-nearly-matches). It does not look at idle subscriptions.
  */
 @Injectable()
 export class TransformWatch {

@@ -1,8 +1,9 @@
 /**
  * An event has succeeded if its subscription has read past it since its start or its newest seek.
  * The table `offset_history` has the exceptions to this rule, in at most one row per subscription
- * and partition (ADR 224). A set that outgrows its row continues in `offset_history_pages` (ADR 297).
- * Record each change in the transaction of its cause, after `keepSubscriptions`.
+ * and partition (ADR 224). A set that outgrows its row continues in `offset_history_pages`
+ * (docs/design/activity.md#exceptions-to-a-success). Record each change in the transaction of its
+ * cause, after `keepSubscriptions`.
  */
 import type { EntityManager } from 'typeorm';
 

@@ -44,7 +44,10 @@ export const isHeldUp = ({ state, facts, stored }: BacklogReading): boolean =>
 const lagIn = (reading: BacklogReading): number =>
   reading.facts.isOnlyWatched ? 0 : lagOf(reading);
 
-/** Counts the own undelivered events of subscriptions, from their stored state and the log (ADR 244). */
+/**
+ * Counts the own undelivered events of subscriptions, from their stored state and the log
+ * (docs/design/activity.md#undelivered-events).
+ */
 @Injectable()
 export class CountUndelivered {
   private readonly warn = throttledWarning(new Logger('Health'), this.clock);

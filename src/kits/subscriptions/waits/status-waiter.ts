@@ -36,8 +36,9 @@ interface Entry extends Pick<SubscriptionState, 'kind'> {
 }
 
 /**
- * Waits for delivery statuses, whichever process stores them (ADR 273). The slow check repeats all
- * waits in turn. That covers lost messages, new processes, and ends without a hint, such as seeks.
+ * Waits for delivery statuses, whichever process stores them
+ * (docs/design/activity.md#waiting-for-an-event). The slow check repeats all waits in turn. That
+ * covers lost messages, new processes, and ends without a hint, such as seeks.
  */
 export class StatusWaiter implements OnModuleDestroy {
   private readonly logger = new Logger(StatusWaiter.name);

@@ -35,7 +35,10 @@ import {
  * process's numbers recent: with old ones, it could take a restored snapshot for complete.
  */
 const IDLE_CHECK_MS = 5_000;
-/** Without writes, a heartbeat only bounds the window of a later failover (ADR 306). */
+/**
+ * Without writes, a heartbeat only bounds the window of a later failover
+ * (docs/design/foundations.md#polls).
+ */
 const IDLE_BEAT_MS = 3_600_000;
 /** Also at each start, which usually follows a kill. */
 const ROLL_CALL_EVERY_MS = 3_600_000;

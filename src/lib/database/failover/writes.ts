@@ -1,4 +1,7 @@
-/** Decides which statements a heartbeat must follow (ADR 306). In doubt, one does. */
+/**
+ * Decides which statements a heartbeat must follow (docs/design/foundations.md#polls). In doubt,
+ * one does.
+ */
 import type { QueryResult } from 'pg';
 
 const WRITES = /\b(?:INSERT|UPDATE|DELETE)\b/;

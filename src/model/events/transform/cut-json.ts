@@ -188,7 +188,8 @@ class Cut {
 
 /**
  * Prepares the removal of these paths, or of all others. A name that repeats counts each time.
- * A cut marks the selectors that match. Only `omit` reads a star as a wildcard (ADR 259).
+ * A cut marks the selectors that match. Only `omit` reads a star as a wildcard
+ * (docs/design/topics.md#a-path-that-nearly-matches).
  * @returns a function for data that `isDocument`. It returns its argument if there is nothing to
  * remove, and undefined if the data is nested too deep.
  */

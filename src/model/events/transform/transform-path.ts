@@ -40,7 +40,10 @@ export const cutFaultOf = (text: string): string | undefined =>
     ? `"${text}" begins with "data", but paths begin inside the data. Leave that step out. If the data has a field "data", write "/${text.replaceAll('.', '/')}".`
     : undefined);
 
-/** The paths that the author of a faulty one probably meant. Only 0.1.0 stored those (ADR 259). */
+/**
+ * The paths that the author of a faulty one probably meant. Only 0.1.0 stored those
+ * (docs/design/topics.md#a-path-that-nearly-matches).
+ */
 export function intendedPaths(text: string): DataPath[] {
   if (cutFaultOf(text) === undefined) return [];
   return text

@@ -36,7 +36,8 @@ function putLast<Key, Value>(map: Map<Key, Value>, key: Key, value: Value): void
 
 /**
  * Samples the newest records of topics for signs of copied headers. It reads by itself, so it costs
- * deliveries nothing, and warns before a topic has its first subscription (ADR 294).
+ * deliveries nothing, and warns before a topic has its first subscription
+ * (docs/design/topics.md#copied-headers).
  */
 @Injectable()
 export class FindCopiedHeaders {

@@ -14,8 +14,9 @@ import type { CloudEvent } from '#model/events/cloud-event.js';
 
 /**
  * Holds each tenant to its `eventsPerSecond`, over all topics and processes. Each process has a copy
- * of the tenant's allowance, and also charges it with the events that the others admit (ADR 253).
- * Refused events cost nothing, so a publisher that keeps trying gets the whole rate.
+ * of the tenant's allowance, and also charges it with the events that the others admit
+ * (docs/design/access.md#a-tenants-rate). Refused events cost nothing, so a publisher that keeps
+ * trying gets the whole rate.
  */
 @Injectable()
 export class LimitTenantRates {

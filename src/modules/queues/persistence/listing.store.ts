@@ -42,7 +42,7 @@ const stored = (condition: string, order?: string): Source => ({
  * The sources for `delayed` rows that are due, or not yet due. If there are only a few, they come
  * from `side`, because a scan by offset might have to skip a million others to find them. Otherwise
  * they are read by offset. The BETWEEN ensures that only `pending_records_listed` provides that
- * order, whatever the statistics say (ADR 288).
+ * order, whatever the statistics say (docs/design/engine.md#statements-and-statistics).
  */
 const deferred = (failed: boolean, due: '<=' | '>'): Source[] => [
   { rows: `side WHERE ${FAILED} = ${failed} AND (SELECT count(*) FROM side) < ${FEW}` },

@@ -19,7 +19,10 @@ const ANSWER_WITHIN_MS = 1_000;
 /** For each job that was asked for; null: it is not in memory. */
 type Answers = (LiveStatus | null)[];
 
-/** Completes the stored statuses of unfinished jobs from the memory of their owners (ADR 312). */
+/**
+ * Completes the stored statuses of unfinished jobs from the memory of their owners
+ * (docs/design/engine.md#what-users-see-of-a-job).
+ */
 @Injectable()
 export class AskOwners implements LiveStatuses {
   private readonly logger = new Logger(AskOwners.name);

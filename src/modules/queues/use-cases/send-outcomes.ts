@@ -67,7 +67,10 @@ function withJob(
 const explain = (error: unknown): string =>
   `Outcomes cannot be published: ${error instanceof OutcomeTopicInvalid ? error.message : problemOf(error).body.code}`;
 
-/** Publishes a page of stored outcomes in their order, without a reservation for each (ADR 277). */
+/**
+ * Publishes a page of stored outcomes in their order, without a reservation for each
+ * (docs/design/engine.md#outcomes).
+ */
 @Injectable()
 export class SendOutcomes {
   private readonly topics: StateIndex<TopicState>;

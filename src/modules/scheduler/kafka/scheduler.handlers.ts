@@ -38,7 +38,10 @@ import { PutSchedule } from '../use-cases/put-schedule.js';
 import { ScheduleEvents } from '../use-cases/schedule-events.js';
 import { isAccepted } from '../use-cases/store-scheduled-events.js';
 
-/** The scheduler's commands over Kafka. ADR 227 explains their order and their repeats. */
+/**
+ * The scheduler's commands over Kafka. docs/design/publishing.md#scheduling-over-kafka explains
+ * their order and their repeats.
+ */
 @Controller()
 export class SchedulerHandlers {
   private readonly earlierScheduling: CommandBarrier;

@@ -9,7 +9,8 @@ import { ScheduleStore } from '../persistence/schedule.store.js';
 
 /**
  * Names what will fail when a topic has got `requireTenant`, because it may not be due for months.
- * The catalog does not know schedules, so it cannot refuse the change (ADR 185).
+ * The catalog does not know schedules, so it cannot refuse the change
+ * (docs/design/access.md#topics-and-tenants).
  */
 @Injectable()
 export class WarnOfMissingTenants implements OnApplicationBootstrap {

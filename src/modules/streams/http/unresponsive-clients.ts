@@ -17,7 +17,8 @@ const SILENT_FOR_MS = 15_000;
 
 /**
  * Closes connections to clients whose machine has disappeared, so that others get its partitions.
- * The kernel alone would take a quarter of an hour: heartbeats fit into its buffer (ADR 81).
+ * The kernel alone would take a quarter of an hour: heartbeats fit into its buffer
+ * (docs/design/topics.md#a-reader-that-vanishes).
  */
 @Injectable()
 export class UnresponsiveClients {

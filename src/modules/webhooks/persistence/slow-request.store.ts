@@ -11,7 +11,7 @@ import type { RequestMark, RequestMarks } from '../sending/runtime/slow-requests
 const MARK = expendable(`
   WITH asked AS MATERIALIZED (
     SELECT m.*, e.id FROM unnest($1::uuid[], $2::text[], $3::int[], $4::bigint[], $5::int[], $6::float8[], $7::float8[])
-      WITH ORDINALITY AS m (uid, topic_id, partition, "offset", attempts, age, timeout, number), LATERAL (
+      WITH ORDINALITY AS m (uid, topic_id, partition, "offset", attempts, age, timeout, ordinal), LATERAL (
       SELECT id FROM pending_records WHERE subscription_uid = m.uid AND topic_id = m.topic_id
         AND partition = m.partition AND "offset" = m."offset" OFFSET 0) AS e
   ), free AS MATERIALIZED (
@@ -22,17 +22,17 @@ const MARK = expendable(`
       sent_until = now() + (timeout - age) * interval '1 ms'
     FROM free WHERE e.id = free.id
   )
-  SELECT number::int FROM asked EXCEPT SELECT number::int FROM free`);
+  SELECT ordinal::int FROM asked EXCEPT SELECT ordinal::int FROM free`);
 
 /** Marks the pending records whose requests are in flight. */
 export class SlowRequestStore implements RequestMarks {
   constructor(private readonly dataSource: DataSource) {}
 
   async put<Mark extends RequestMark>(marks: readonly Mark[]): Promise<ReadonlySet<Mark>> {
-    const locked = await this.dataSource.query<{ number: number }[]>(
+    const locked = await this.dataSource.query<{ ordinal: number }[]>(
       MARK,
       columnsOf(marks, 'uid', 'topicId', 'partition', 'offset', 'attempts', 'ageMs', 'timeoutMs'),
     );
-    return new Set(locked.map(({ number }) => marks[number - 1]!));
+    return new Set(locked.map(({ ordinal }) => marks[ordinal - 1]!));
   }
 }

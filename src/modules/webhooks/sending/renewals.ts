@@ -15,10 +15,10 @@ interface Renewal {
 }
 
 /**
- * Decides when a failure leads to a renewal, which replaces an origin's connections (ADR 326). A
- * reused connection stays with one server, whereas a load balancer may give a new connection to a
- * server that works. The backoff between renewals grows, so an origin that is down causes few
- * handshakes.
+ * Decides when a failure leads to a renewal, which replaces an origin's connections
+ * (docs/design/engine.md#sending-to-an-endpoint). A reused connection stays with one server,
+ * whereas a load balancer may give a new connection to a server that works. The backoff between
+ * renewals grows, so an origin that is down causes few handshakes.
  */
 export class Renewals {
   /** How many renewals there have been, at any origin. A connection notes this when it opens. */

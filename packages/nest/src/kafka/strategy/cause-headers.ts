@@ -1,4 +1,7 @@
-/** Lets Nest's own `ClientKafka.emit` name the job in whose handler it is called (ADR 332). */
+/**
+ * Lets Nest's own `ClientKafka.emit` name the job in whose handler it is called
+ * (docs/design/node-client.md#causes).
+ */
 import { currentCause, withChain, type Cause } from '@millrace/client';
 import { ClientKafka, type Serializer } from '@nestjs/microservices';
 

@@ -69,8 +69,9 @@ export function namesOf(topic: string, event: CloudEvent): Names {
 }
 
 /**
- * Finds the event of a delivery (ADR 313). A match, a pending record or an attempt must prove that
- * the subscription may have it. The caller checks the right to the subscription.
+ * Finds the event of a delivery (docs/design/activity.md#a-webhooks-deliveries). A match, a pending
+ * record or an attempt must prove that the subscription may have it. The caller checks the right to
+ * the subscription.
  */
 @Injectable()
 export class FindDeliveries {

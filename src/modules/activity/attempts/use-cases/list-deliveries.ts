@@ -65,7 +65,10 @@ interface Seen {
   first?: WaitingPage;
 }
 
-/** Lists the deliveries of a webhook or a customer, also those that have had no attempt (ADR 313). */
+/**
+ * Lists the deliveries of a webhook or a customer, also those that have had no attempt
+ * (docs/design/activity.md#a-webhooks-deliveries).
+ */
 @Injectable()
 export class ListDeliveries {
   constructor(

@@ -57,7 +57,10 @@ const READS_PER_RESPONSE = 5;
 interface Asked extends Partial<ChosenEvent> {
   readonly id: string;
   readonly messageId?: string;
-  /** The scheduler knows an event with `replace` under this other message id (ADR 240). */
+  /**
+   * The scheduler knows an event with `replace` under this other message id
+   * (docs/design/publishing.md#scheduled-events).
+   */
   readonly name?: string | undefined;
 }
 
@@ -110,7 +113,10 @@ async function alone(entry: Entry, work: () => unknown): Promise<void> {
   }
 }
 
-/** Waits for many events, and returns as soon as some are finished (ADR 273). */
+/**
+ * Waits for many events, and returns as soon as some are finished
+ * (docs/design/activity.md#waiting-for-an-event).
+ */
 @Injectable()
 export class AwaitEvents {
   /** By the wait's id. This only saves work: any process can open the wait again. */
@@ -308,7 +314,10 @@ export class AwaitEvents {
     for (const [job, status] of await this.modules.statusList(jobs, new Set())) job.correct(status);
   }
 
-  /** Reads large results together (ADR 298). It omits the waits whose results must come later. */
+  /**
+   * Reads large results together (docs/design/activity.md#waiting-for-an-event). It omits the waits
+   * whose results must come later.
+   */
   private async outcomesFromStatuses({ principal, gone }: WaitsRequest, entries: readonly Entry[]) {
     const reads: { bytes: number; cut: CutStatus[] }[] = [];
     const chosen = entries.filter(({ wait }) => {

@@ -96,7 +96,10 @@ function surveyOf(chain: Chain, tree: ReturnType<typeof treeOf>, checks: Map<Ent
 const weightOf = (all: readonly Work[]): number =>
   all.reduce((sum, { chain }) => sum + chain.weight + chain.searched.size + KEPT.weightPerChain, 0);
 
-/** Surveys chains in steps. Only requests drive the work, and memory keeps it in between (ADR 280). */
+/**
+ * Surveys chains in steps. Only requests drive the work, and memory keeps it in between
+ * (docs/design/activity.md#timelines).
+ */
 @Injectable()
 export class SurveyChains {
   private readonly kept = new Set<Work>();

@@ -7,9 +7,9 @@ const LONGEST_MS = 300_000;
 const SPACING_MS = 10;
 
 /**
- * Chooses the backoffs of a queue's jobs for which the worker had no handler (ADR 275). A backoff
- * grows with the time that the job has waited, and jobs are spaced out so that they do not all
- * return at once. Pure.
+ * Chooses the backoffs of a queue's jobs for which the worker had no handler
+ * (docs/design/engine.md#jobs-without-a-handler). A backoff grows with the time that the job has
+ * waited, and jobs are spaced out so that they do not all return at once. Pure.
  */
 export class UnhandledBackoffs {
   private nextTurnAt = -Infinity;

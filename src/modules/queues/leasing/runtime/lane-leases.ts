@@ -440,7 +440,7 @@ export class LaneLeases {
 
   /**
    * Treats the expired lease of a worker that had announced its shutdown as if the worker had
-   * released the job (ADR 327).
+   * released the job (docs/design/node-client.md#a-worker-that-stops).
    */
   private releaseStopped(delivery: QueueDelivery, moment: Moment): void {
     if (delivery.progress !== undefined) delivery.expiredLeases = 0;

@@ -12,7 +12,10 @@ import { jobAt, jobIn, leasedJobs } from './describe-ends.js';
 const EVENT_GONE = 'The topic had lost the event before its ack, so its result was not kept.';
 const TENANT_GONE = "The event's tenant is deleted, so its result was not kept.";
 
-/** Adds the results of a lane's acks to the checkpoints that store these acks (ADR 241). */
+/**
+ * Adds the results of a lane's acks to the checkpoints that store these acks
+ * (docs/design/engine.md#how-a-queue-differs).
+ */
 export class LaneResults {
   constructor(
     private readonly owned: SubscriberLane,

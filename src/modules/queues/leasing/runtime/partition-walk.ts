@@ -1,4 +1,7 @@
-/** Finds the candidates for a queue's job list, in the list's order. See ADR 276. */
+/**
+ * Finds the candidates for a queue's job list, in the list's order. See
+ * docs/design/engine.md#what-users-see-of-a-job.
+ */
 import type { KeptRecord } from '#engine/core/checkpoint.js';
 import { rangeOf } from '#engine/core/overflow/overflow-range.js';
 import { ReadEvent } from '#engine/runtime/read-event.js';

@@ -21,7 +21,7 @@ const TABLES = `
     publish_at timestamptz(3) NOT NULL,
     created_at timestamptz(3) NOT NULL DEFAULT now(),
     sweep_at timestamptz NOT NULL,
-    -- An event that was scheduled with replace has another id in its topic (ADR 240).
+    -- An event that was scheduled with replace has another id in its topic (docs/design/publishing.md#scheduled-events).
     event_id text
   );
   CREATE INDEX scheduled_events_by_id ON scheduled_events (topic, id, tenant);

@@ -1,6 +1,9 @@
 import type { MigrationInterface, QueryRunner } from 'typeorm';
 
-/** Lists and searches read only the rows that they show. `pg_trgm` may be missing (ADR 268). */
+/**
+ * Lists and searches read only the rows that they show. `pg_trgm` may be missing
+ * (docs/design/activity.md#counters).
+ */
 export class IndexSubscriptionLists1798588800026 implements MigrationInterface {
   readonly name = 'IndexSubscriptionLists1798588800026';
 

@@ -7,7 +7,8 @@ const excused = new WeakSet<Delivery>();
 
 /**
  * Whether an attempt is repeated without counting as a failure. That is so after a timeout on a
- * connection that may already have been dead, but not twice in a row (ADR 75).
+ * connection that may already have been dead, but not twice in a row
+ * (docs/design/engine.md#sending-to-an-endpoint).
  */
 export function isExcused(delivery: Delivery, outcome: AttemptOutcome): boolean {
   if (outcome.outcome !== 'failed' || excused.delete(delivery)) return false;

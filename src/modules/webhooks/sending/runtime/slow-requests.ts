@@ -29,7 +29,8 @@ type KnownMark = RequestMark & { readonly startedAt: number };
 
 /**
  * Marks the pending records of slow requests, so that every process can report those deliveries as
- * `running`. It only observes deliveries, and has no effect on them (ADR 313).
+ * `running`. It only observes deliveries, and has no effect on them
+ * (docs/design/activity.md#a-webhooks-deliveries).
  */
 export class SlowRequests {
   private readonly stored = new Map<string, KnownMark>();
