@@ -7,7 +7,7 @@ type Factory = (env: Environment, overrides?: object) => object;
 
 /**
  * Provides every namespace to all modules:
- * `@Inject(kafkaConfig.KEY) kafka: ConfigType<typeof kafkaConfig>`. See docs/adr/0140.
+ * `@Inject(kafkaConfig.KEY) kafka: ConfigType<typeof kafkaConfig>`. See docs/design/foundations.md#settings.
  */
 @Module({})
 export class ConfigurationModule {

@@ -1,6 +1,6 @@
 /**
  * Millrace's own member of `tracestate`. It stores a sampling decision that a reader could not
- * derive from `traceparent`, so the publisher's context stays as it is. See docs/adr/0171.
+ * derive from `traceparent`, so the publisher's context stays as it is. See docs/design/activity.md#traces.
  */
 const MEMBER = /(?:^|,)\s*millrace=([^,]*)/;
 /** W3C Trace Context, section 3.3.1.1. */

@@ -57,7 +57,7 @@ export const tracedEvent = (event: CloudEvent, messageId: string): TracedEvent =
   attributes: { 'messaging.message.id': messageId, 'cloudevents.event_type': typeOf(event) },
 });
 
-/** Makes the spans of events, by OpenTelemetry's messaging conventions. See docs/adr/0171. */
+/** Makes the spans of events, by OpenTelemetry's messaging conventions. See docs/design/activity.md#traces. */
 @Injectable()
 export class EventTracer {
   constructor(private readonly tracer: Tracer) {}
