@@ -12,7 +12,10 @@ import type { DeliveryKind } from './runtime/subscriber.js';
 
 /** Runs the subscribers of a kind. */
 export interface DeliveryMode extends DeliveryKind {
-  /** Called once, before the engine starts. */
+  /**
+   * Gives the kind its engine, for example to register metrics. Called once, before the engine
+   * starts.
+   */
   watch(engine: DeliveryEngine): void;
   /** Called after the engine has stopped. */
   close?(): Promise<void>;
@@ -27,10 +30,14 @@ export interface StatsSource {
   ): Promise<object>;
 }
 
-/** A kind that merges events provides this, so that the retry of a merged one reaches its successor. */
+/**
+ * A delivery kind that merges duplicate events provides this. If a user retries an event that was
+ * merged, the retry then goes to its successor: the event that replaced it.
+ */
 export abstract class Successors {
   /**
-   * @param at the event's position; without it, the newest event with the message id counts
+   * Finds the event that replaced a merged event.
+   * @param at the merged event's position; without it, the newest event with the message id counts
    * @returns undefined if the event was not merged
    */
   abstract successorOf(

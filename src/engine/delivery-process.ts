@@ -70,7 +70,11 @@ export class DeliveryProcess implements OnApplicationBootstrap, OnModuleDestroy 
     });
   }
 
-  /** Starts when all subscriptions are known, because the floor passes events of unknown ones. */
+  /**
+   * Starts the engine in the background, once all subscriptions have been loaded. If it started
+   * earlier, the partitions' stored offsets would move past the events of subscriptions that it
+   * does not know yet.
+   */
   onApplicationBootstrap(): void {
     this.begin().catch((error: unknown) => {
       this.logger.error(`Delivery cannot start: ${String(error)}`);
@@ -78,8 +82,11 @@ export class DeliveryProcess implements OnApplicationBootstrap, OnModuleDestroy 
   }
 
   /**
-   * Makes the engine look for the work of an operation now. Other processes look every second.
-   * @param operation as stored; undefined or another subscription's: this one was deleted
+   * Call this after storing a user's operation, such as a seek or a retry. It makes this process's
+   * engine poll for the operation's work at once. Other processes find it at their next poll,
+   * within a second.
+   * @param operation what the store returned. If that is undefined or belongs to another
+   *   subscription, the subscription `subscriptionUid` has been deleted.
    * @throws SubscriptionNotFound
    */
   carryOut(subscriptionUid: string, operation: OperationState | undefined): OperationState {
@@ -89,7 +96,10 @@ export class DeliveryProcess implements OnApplicationBootstrap, OnModuleDestroy 
     return operation;
   }
 
-  /** See `DeliveryEngine.saveResults`. */
+  /**
+   * Stores these events' unsaved results now, so that a request for their status finds them in
+   * Postgres. See `DeliveryEngine.saveResults`.
+   */
   saveResults(events: readonly StatusAddress[]): Promise<void> {
     return this.engine.saveResults(events);
   }

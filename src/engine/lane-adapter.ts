@@ -76,8 +76,9 @@ export class LaneAdapter implements KindAdapter<LaneStatusRow> {
   }
 
   /**
-   * Asks the partitions' owners to move the subscription to new offsets. `awaitsSeeks` says when
-   * this waits for them.
+   * Asks the processes that own the partitions to move the subscription to new offsets. With the
+   * option `awaitsSeeks`, or if the subscription is not active, this waits up to `SEEK_WAIT_MS` for
+   * them. The returned operation may still be running.
    */
   async seek({ uid, topic, status }: SubscriptionState, seek: Seek): Promise<OperationState> {
     const { operationId: id, type, onStart } = seek;
@@ -127,7 +128,8 @@ export class LaneAdapter implements KindAdapter<LaneStatusRow> {
   }
 
   /**
-   * Checks whether an event waits in an overflow range, and if so for which limit. Returns
+   * Checks, for an event's delivery status, whether the event was left in the log because its
+   * tenant or key is at a limit (it is in an "overflow range"), and which limit that is. Returns
    * undefined if it is in no such range. A range holds only the events of one tenant or key, so
    * this has to read the event from the log.
    * @throws LogUnavailable, DatabaseUnavailable

@@ -470,7 +470,8 @@ export interface CheckpointStore {
   write(checkpoints: readonly PartitionCheckpoint[]): Promise<readonly PartitionName[]>;
   /**
    * Whether a write has failed because the store accepts none at present, and not because of its
-   * content. Never rejects.
+   * content. Never rejects. In an outage the engine just repeats the write. Otherwise it searches
+   * for the partition that is at fault.
    */
   isOutage(error: unknown): Promise<boolean>;
   /**
@@ -483,18 +484,24 @@ export interface CheckpointStore {
   ): Promise<readonly (KeptRecord | undefined)[]>;
   /**
    * A cheap check of whether any partition may have open requests from users: manual retries of
-   * dead letters, retries outside the schedule, or seeks.
+   * dead letters, retries outside the schedule, or seeks. The engine polls this, and runs the more
+   * expensive queries only if it is true.
    */
   hasRequests(): Promise<boolean>;
   /**
-   * Takes all resent rows of these partitions, and as many manual retries as `roomOf` allows, in
-   * the order of their offsets.
+   * Hands the `redrive` rows of these partitions to their owner, which then sends their events: all
+   * resends, and as many manual retries of dead letters as `roomOf` allows, in the order of their
+   * offsets.
    */
   takeManualRetries(
     partitions: readonly PartitionName[],
     roomOf: ManualRetryRoom,
   ): Promise<readonly PendingRecord[]>;
-  /** Operations with unfinished requested retries in these partitions. */
+  /**
+   * The ids of the operations in which a user has asked to retry waiting events now, and that are
+   * unfinished in these partitions. The engine loads `requestedRetries` only for ids that are new
+   * to it.
+   */
   retryOperations(partitions: readonly PartitionName[]): Promise<readonly string[]>;
   /** The requested retries of these operations in these partitions, in the order of offsets. */
   requestedRetries(

@@ -149,7 +149,11 @@ export class Delivery extends ListLinks<Delivery> {
     return this.#state === 'ready' || this.#state === 'blocked' || this.#state === 'retrying';
   }
 
-  /** Whether the delivery waits for a checkpoint that moves it out of memory or back into it. */
+  /**
+   * Whether the delivery waits for a checkpoint that moves it out of memory or back into it. Its
+   * row is changing to or from `delayed`, so an ack or a cancellation must not simply end it in
+   * memory: a running search for due rows could bring it back.
+   */
   get isMoving(): boolean {
     return this.#state === 'deferring' || this.#state === 'recalling';
   }
@@ -193,17 +197,27 @@ export class Delivery extends ListLinks<Delivery> {
     return typeof this.earlyAt === 'number' ? Math.min(this.earlyAt, due) : due;
   }
 
-  /** Whether the running attempt is a requested retry, whose failure uses up no attempt. */
+  /**
+   * Whether the running attempt is an extra retry that a user requested after an earlier failure.
+   * If it fails, it uses up none of the delivery's attempts.
+   */
   get isRequestedAttempt(): boolean {
     return this.requestedRetry?.state === 'running' && this.hasFailed;
   }
 
-  /** Whether the record in memory only caches the log: no row has it, and no attempt has failed. */
+  /**
+   * Whether the Kafka record in memory is only a cached copy of the log: no pending record stores
+   * it, and no attempt has failed. Kafka may have erased the event since, so an old copy is read
+   * again before it is used.
+   */
   get hasCachedRecord(): boolean {
     return this.record !== undefined && !this.rowHasRecord && !this.hasFailed;
   }
 
-  /** Whether the delivery must go after the earlier events of its key in the log. */
+  /**
+   * Whether the delivery must go after the earlier events of its key in the log. That is false for
+   * unordered deliveries, for manual retries and resends, and for events of a former topic id.
+   */
   get keepsOrder(): boolean {
     return this.orderKey !== null && this.operationId === null && !this.ofFormerTopic;
   }
@@ -292,8 +306,9 @@ export class Delivery extends ListLinks<Delivery> {
   }
 
   /**
-   * Gives the delivery a due time that has already come, so that it is sorted among the scheduled
-   * deliveries.
+   * Gives the delivery a due time that has already come. It then need not wait, but is sorted by
+   * that time among the retries and delayed jobs. A `delayed` row needs such a time to be found
+   * again.
    */
   makeDueSince(time: number): void {
     this.#due = this.#timedAt = time;
@@ -360,12 +375,15 @@ export class Delivery extends ListLinks<Delivery> {
     this.summary = summary;
   }
 
-  /** Whether an attempt at this time is an early retry, whose failure uses up no attempt. */
+  /**
+   * Whether an attempt at this time is an early retry: an extra attempt before the backoff has
+   * ended, which `LaneOutcomes.retryEarly` has allowed. Its failure uses up no attempt.
+   */
   isEarly(now: number): boolean {
     return typeof this.earlyAt === 'number' && now < (this.due ?? 0);
   }
 
-  /** Changes the state of the requested retry, if there is one. */
+  /** Changes the state of the retry that a user has requested, if there is one. */
   setRetryState(state: RequestedRetry['state']): void {
     if (this.requestedRetry !== null) this.requestedRetry = { ...this.requestedRetry, state };
   }
@@ -375,6 +393,9 @@ export class Delivery extends ListLinks<Delivery> {
   }
 }
 
-/** A delivery's topic id, without the suffix `#seek<n>` that a seek adds to dead letters. */
+/**
+ * A delivery's topic id, without the suffix `#seek<n>` that a seek adds to dead letters. This is
+ * the id under which the event's offset is valid in Kafka.
+ */
 export const topicIdOf = ({ topicId, ofFormerTopic }: Delivery): string =>
   ofFormerTopic ? withoutSeek(topicId) : topicId;

@@ -89,7 +89,12 @@ function statusIn(text: string): number | null {
   return found && Number(found[1]);
 }
 
-/** The HTTP status and the pattern of a message: its outermost class and its innermost cause. */
+/**
+ * Returns the HTTP status of an error message, and its pattern: the outermost error class and the
+ * innermost cause, with values such as ids replaced by `*`. Failures that differ only in such
+ * values therefore form one group.
+ * @param given the status, if it is known. Otherwise it is looked for in the message.
+ */
 export function patternOf(message: string, given?: number): [status: number | null, string] {
   const chain = message.slice(0, MESSAGE_LENGTH).split(CAUSED_BY);
   const outer = chain.length > 1 ? CLASS.exec(chain[0]!)?.[0] : undefined;

@@ -69,7 +69,8 @@ export function divideFailures(
         ({ bytes }) =>
           bytes >= Math.max(few * part, shareOf(limit, taken - counted(bytes), inner.length)),
       );
-      // Many small users together can also fill the share. Then it applies to whole subscriptions.
+      // Many small users together can also fill the share. Then whole subscriptions are warned or
+      // stopped, instead of only the large users.
       return held - sumOf(large) < limit ? large : bySubscription(all);
     };
     const wasStopped = ({ uid, tenant }: FailureUse) =>

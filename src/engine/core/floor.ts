@@ -36,7 +36,10 @@ export class Floor {
     return offsets;
   }
 
-  /** The offset after the highest settled one; at least the floor. */
+  /**
+   * The offset after the highest settled one, or the floor if that is higher. Nothing is settled
+   * from here on, so a stored list of settled offsets can end here.
+   */
   get settledUntil(): number {
     return Math.max(this.highestSettled + 1, this.value);
   }
@@ -56,7 +59,10 @@ export class Floor {
     this.position = offset + 1;
   }
 
-  /** Records that the log has no more records before `offset`. */
+  /**
+   * Records that the reader has reached `offset`. The floor does not wait for earlier offsets that
+   * were not passed to `read`.
+   */
   passTo(offset: number): void {
     this.position = Math.max(this.position, offset);
   }

@@ -63,7 +63,11 @@ export class Gate<Subject, Reason extends Why = Why> {
     return this.unmet?.why?.(this.subject);
   }
 
-  /** Whether an attempt may start. */
+  /**
+   * Whether all conditions are met, so that an attempt may start. If not, `unmet` and `until` say
+   * which condition to wait for, and how long.
+   * @param mono monotonic milliseconds, while `now` is Unix milliseconds
+   */
   allows(mono: number, now: number): boolean {
     for (const condition of this.conditions) {
       const until = condition.notBefore(this.subject, mono, now);
@@ -77,7 +81,10 @@ export class Gate<Subject, Reason extends Why = Why> {
     return true;
   }
 
-  /** Whether an attempt that has started, and then waited, may go on. */
+  /**
+   * Checks the conditions again for an attempt that has started but then had to wait, for example
+   * for its Kafka record. If this returns false, the attempt is not made and does not count.
+   */
   stillAllows(mono: number, now: number, delivery?: Delivery): boolean {
     for (const condition of this.conditions) {
       const allows =

@@ -125,7 +125,10 @@ export class Lane {
     return this.reading.overflows;
   }
 
-  /** The memory that counts against the quota `look_ahead_bytes`. */
+  /**
+   * The estimated memory that the lane uses to read far ahead of its deliveries, or to debounce
+   * many keys. It counts against the quota `look_ahead_bytes`.
+   */
   get lookAheadBytes(): number {
     return Math.max(this.reading.lookAheadBytes, this.debounce.bursts.lookAheadBytes);
   }
@@ -161,7 +164,8 @@ export class Lane {
   }
 
   /**
-   * Loads a `delayed` row that is nearly due back into memory.
+   * Loads a `delayed` row back into memory. Such a row stands for an event that was evicted for a
+   * long delay or backoff, and is now nearly due.
    * @returns false if its event is still in memory
    */
   recall(stored: PendingRecord, readAt: number): boolean {
@@ -202,14 +206,21 @@ export class Lane {
     this.journal.rowMoved();
   }
 
-  /** Reads again from `offset`. Settled events before `settledBefore` are not delivered again. */
+  /**
+   * Goes back in the log and reads again from `offset`, after a change of the filter or a
+   * truncation of the log. Settled events before `settledBefore` are not delivered again, but later
+   * ones may be.
+   */
   jump(offset: number, reason: BehindReason, settledBefore: number): void {
     this.overflow.cut(settledBefore);
     if (settledBefore < Infinity) this.delays.readsAgain(settledBefore);
     this.reading.jump(offset, reason, settledBefore);
   }
 
-  /** Applies a newer filter that begins at `from`. If the lane has read further, call `jump`. */
+  /**
+   * Notes that a newer filter applies from the offset `from` on. If the lane has already read
+   * beyond that offset, also call `jump`, so that the new filter sees those events.
+   */
   useFilter(filterRevision: number, from: number, liveOffset: number): void {
     if (filterRevision === this.position.filterRevision) return;
     this.position.filterRevision = filterRevision;
@@ -221,14 +232,20 @@ export class Lane {
 
   // Delivering
 
-  /** When the next delivery that waits for a time is due. */
+  /**
+   * When the next backoff, delay or debounce ends, in Unix milliseconds. Undefined if no delivery
+   * waits for one.
+   */
   get nextDue(): number | undefined {
     const quietAt = this.debounce.nextDue;
     const due = this.order.nextDue;
     return quietAt === undefined ? due : Math.min(quietAt, due ?? Infinity);
   }
 
-  /** Whether a delivery is ready or due. */
+  /**
+   * Whether a delivery is ready, or its backoff or delay has ended. Health reports use this to tell
+   * whether work is waiting. Unlike `canTake`, it changes nothing and ignores `maxPending`.
+   */
   hasReady(now: number): boolean {
     return this.order.size > 0 || (this.order.nextDue ?? Infinity) <= now;
   }
@@ -254,19 +271,28 @@ export class Lane {
     return this.order.next(now, probe);
   }
 
-  /** The offset of the delivery that `takeNewest` would take. */
+  /**
+   * The offset of the delivery that `takeNewest` would take. The search for a probe uses it to
+   * avoid trying the same event twice in a row.
+   */
   get newestOffset(): number | undefined {
     return this.order.newest?.offset;
   }
 
-  /** Takes the delivery that became ready last, to probe a receiver. */
+  /**
+   * Starts the delivery that became ready last, as a probe while the breaker is open. If the
+   * receiver rejects only the older events, a new one shows that it is not down.
+   */
   takeNewest(): Delivery | undefined {
     const { newest } = this.order;
     if (newest !== undefined) this.order.takeAll([newest]);
     return newest;
   }
 
-  /** If the lane is full, gives a running delivery a row, so that the lane can read further. */
+  /**
+   * If the lane is full, gives a running delivery a pending record. Otherwise events that the
+   * receiver rejects could fill the lane's memory, and it would never read one that succeeds.
+   */
   setAside(delivery: Delivery): void {
     if (this.overflows) this.rows.setAside(delivery);
   }
@@ -284,8 +310,8 @@ export class Lane {
   }
 
   /**
-   * Returns the lane's row if a new lane built from that row alone would behave like this one, so
-   * that this one can be evicted from memory. Otherwise returns undefined.
+   * Returns the lane's row if a new lane built from that row alone would behave like this lane, so
+   * that this lane can be evicted from memory. Otherwise returns undefined.
    * @param floor the partition's stored floor
    */
   wholeRow(floor: number): LaneRow | undefined {
@@ -297,7 +323,10 @@ export class Lane {
 
   // Requests of users
 
-  /** Whether the lane has already applied this requested retry. */
+  /**
+   * Whether the lane has already applied a user's request to retry this event now. The owner may
+   * load the same request more than once, and must apply it only once.
+   */
   knowsRetry(position: Pick<Delivery, 'topicId' | 'offset'>, operationId: string): boolean {
     return this.contents.deliveries.find(position)?.requestedRetry?.operationId === operationId;
   }
@@ -358,7 +387,7 @@ export class Lane {
     this.rows.update(delivery);
   }
 
-  /** Creates the delivery of an event, unless the lane knows it. */
+  /** Creates the delivery of an event, unless the event already has one or is settled. */
   protected add(offer: Offer, readAt: number): void {
     this.contents.offer(offer, readAt);
   }
@@ -373,8 +402,8 @@ export class Lane {
     const mayFollow = delays.keys.mayHave(recordKey) && contents.isOrdered(recordKey);
     const mayLeave =
       (mayFollow || due !== null || fault !== undefined) && !contents.deliveries.at(offset);
-    // The delivery may leave again at once. A due time keeps it out of the ready list, where
-    // removing it would be slow.
+    // The delivery may be evicted to a `delayed` row or be refused at once. A due time keeps it out
+    // of the ready list, where removing it would be slow.
     this.add(mayLeave ? { ...offer, due: due ?? 0 } : offer, readAt);
     const delivery = mayLeave ? contents.deliveries.at(offset) : undefined;
     if (delivery?.isWaiting) {

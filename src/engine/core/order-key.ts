@@ -29,7 +29,10 @@ export const UNIQUE = `${END}unique${MARK}`;
 export const uniqueOrderKey = (orderKey: string, type: string): string =>
   orderKey + END + Buffer.from(type).toString('latin1') + UNIQUE;
 
-/** Whether an order key comes from `uniqueOrderKey`. */
+/**
+ * Whether this is the order key of a unique job, which is merged with its waiting duplicates. See
+ * `uniqueOrderKey`.
+ */
 export const isUnique = (orderKey: string | null): boolean =>
   orderKey !== null && orderKey.endsWith(UNIQUE);
 
@@ -46,7 +49,10 @@ const PARTITION = `${END}partition${MARK}`;
 export const partitionOrderKey = (tenant: string | undefined): string =>
   orderKeyOf(Buffer.from(PARTITION, 'latin1'), tenant)!;
 
-/** Whether an order key comes from `partitionOrderKey`. */
+/**
+ * Whether an order key stands for a whole partition instead of one record key. See
+ * `partitionOrderKey`.
+ */
 export const isPartition = (orderKey: string): boolean => orderKey.endsWith(PARTITION);
 
 /** An order key as a row stores it. */
@@ -59,7 +65,10 @@ export function tenantOf(orderKey: string | null): string | undefined {
   return end > 1 ? Buffer.from(orderKey!.slice(1, end), 'latin1').toString() : undefined;
 }
 
-/** The record's key in an order key, as latin1. */
+/**
+ * Extracts the Kafka record's own key from an order key, as latin1, so that it can be shown to
+ * users.
+ */
 export function keyOf(orderKey: string): string {
   const key = orderKey.startsWith(MARK) ? orderKey.slice(orderKey.indexOf(END) + 1) : orderKey;
   return isUnique(key) ? key.slice(0, key.indexOf(END)) : key;

@@ -36,7 +36,10 @@ export class ReadWindow {
     this.bytes += slice.bytes;
   }
 
-  /** Removes the slices (the records of one read) that lie wholly before the floor. */
+  /**
+   * Call it when a new floor is stored. Stops counting the slices (the records of one read) that
+   * lie wholly before it, which lets the reader go on.
+   */
   passed(floor: number): void {
     const kept = this.slices.findIndex(({ nextOffset }) => nextOffset > floor);
     const gone = this.slices.splice(0, kept === -1 ? this.slices.length : kept);

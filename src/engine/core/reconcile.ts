@@ -81,7 +81,10 @@ function recreated({ stored, lanes, covered, pending }: Known): ReconciledState 
   };
 }
 
-/** First offset that former owners had not read, as far as the stored state shows. */
+/**
+ * First offset that former owners had not read, as far as the stored state shows. If the log now
+ * ends before this offset, it was truncated.
+ */
 function readEnd({ stored, lanes, pending }: Known): number {
   let end = stored.floor;
   for (const { fromOffset, putAt, settled } of lanes) {
@@ -133,8 +136,9 @@ function truncated(
 }
 
 /**
- * Records gaps if the log starts after the floor. Lanes that read from their own position detect
- * their gaps themselves.
+ * If retention has deleted events from the floor on, moves the floor to the start of the log and
+ * records the lost events as gaps. Lanes that read from their own position detect their gaps
+ * themselves.
  */
 function expired(
   reconciled: ReconciledState,

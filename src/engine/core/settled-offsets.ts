@@ -39,13 +39,21 @@ export class FormerlySettled {
     return new FormerlySettled(settledBefore(this.stored, end));
   }
 
-  /** Returns a copy in which the given offsets are unsettled. */
+  /**
+   * Returns a copy in which the given offsets are unsettled. The lane will then deliver their
+   * events when it reads them again.
+   */
   without(offsets: readonly number[]): FormerlySettled {
     const except = [...new Set([...this.except, ...offsets])].sort((one, other) => one - other);
     return new FormerlySettled(settledOffsets(this.until, except));
   }
 
-  /** Merges the lane's own state before the offset `read` with the former state from there on. */
+  /**
+   * Merges these offsets with those that the lane has settled since, so that a checkpoint stores
+   * both.
+   * @param ownUntil the lane has settled everything before this offset, except `unsettled`
+   * @param read the lane's next offset to read. From there on, the former state still applies.
+   */
   and(ownUntil: number, unsettled: readonly number[], read: number): SettledOffsets {
     const left = this.stored.except.filter((offset) => offset >= read);
     return settledOffsets(Math.max(ownUntil, this.until), [...unsettled, ...left]);

@@ -29,15 +29,16 @@ export const coveredRow = (
 });
 
 /**
- * Whether the lane's row reflects the definition. If not, the lane must wake up to pause, to
- * resume, or to read again for a new filter.
+ * Whether the lane's stored row already reflects the subscription's definition. If not, the lane
+ * cannot stay evicted from memory: it must be loaded to pause, to resume, or to read again for a
+ * new filter.
  */
 export const obeys = (row: LaneRow, { halted, filterRevision }: Definition): boolean =>
   row.filterRevision === filterRevision && (row.haltedAt !== null) === halted;
 
 /**
- * Whether a lane without deliveries and pending records may sleep, because it has nothing to read
- * or to remember.
+ * Whether a lane without deliveries and pending records may sleep (be evicted from memory), because
+ * it has nothing to read or to remember.
  * @param floor the partition's stored floor
  * @param mayStopReading whether the lane belongs to a queue that nobody asks for jobs, and so need
  *   not catch up
@@ -55,7 +56,8 @@ export function maySleep(row: LaneRow, floor: number, mayStopReading = false): b
 }
 
 /**
- * Whether a sleeping lane must keep its row: it reads from its own position, or has had a seek.
- * Receipts and early ends (cancelled or superseded events) refer to the number of that seek.
+ * Whether a lane that is evicted from memory must keep its row in Postgres, instead of only a
+ * `CoveredLane` marker. It must if it reads from its own position, or has had a seek: receipts and
+ * the stored ends of cancelled or superseded events refer to the number of that seek.
  */
 export const needsRow = ({ fromOffset, seek }: LaneRow): boolean => fromOffset !== null || seek > 0;

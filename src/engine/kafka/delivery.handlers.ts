@@ -30,8 +30,9 @@ import { ListWaitingEvents } from '../use-cases/list-waiting-events.js';
 import { ManageDeadLetters } from '../use-cases/manage-dead-letters.js';
 
 /**
- * Creates the controller that answers the requests about dead letters and waiting events.
- * /v1/subscriptions returns the replies.
+ * Creates the controller that answers requests about dead letters and waiting events. They arrive
+ * over Kafka, on behalf of the HTTP API under /v1/subscriptions, which passes the replies on to its
+ * callers.
  */
 export function deliveryHandlers(requests: DeliveryRequests): Type {
   @Controller()

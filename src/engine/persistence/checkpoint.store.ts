@@ -108,17 +108,19 @@ export class PostgresCheckpointStore implements CheckpointStore {
   nextPage(acquired: AcquiredPartition, rows: number): Promise<LanePage | undefined> {
     const { topic, partition, nextCursor: after } = acquired;
     return this.dataSource.transaction(async (manager) => {
-      // Reading a page marks manual retries as taken. A former owner must not do that, because the
-      // current owner would then never get them.
+      // Reading a page also claims the manual retries in it. A former owner of the partition must
+      // not do that, because the current owner would then never get them.
       if ((await lockFloor(manager, acquired)) !== acquired.ownerEpoch) return undefined;
       return (await readPages(manager, [{ topic, partition, after }], rows)).get(nameOf(acquired));
     });
   }
 
   /**
-   * Uses one transaction, or just one statement for the usual acks and nacks. A checkpoint's
-   * `shifts` postpone only the retries that were stored before it. Writing the same checkpoint
-   * again changes nothing.
+   * Stores the checkpoints in one transaction, or in just one statement for the usual acks and
+   * nacks. A checkpoint's `shifts`, which postpone retries after a subscription was paused, apply
+   * only to the retries that were stored before it. Writing the same checkpoint again changes
+   * nothing.
+   * @returns the partitions that were not written, for example because they have a newer owner
    */
   async write(checkpoints: readonly PartitionCheckpoint[]): Promise<readonly PartitionName[]> {
     const also = allWithFloors(checkpoints);
@@ -131,8 +133,10 @@ export class PostgresCheckpointStore implements CheckpointStore {
   }
 
   /**
-   * If the error alone does not show an outage, this tests whether the table locks that checkpoints
-   * need can be taken within `PROBE_MS`.
+   * Whether a checkpoint failed because Postgres accepts no writes at present, and not because of
+   * its content. In an outage the caller just repeats the write; otherwise it looks for the
+   * partition at fault. If the error alone does not show an outage, this tests whether the table
+   * locks that checkpoints need can be taken within `PROBE_MS`.
    */
   async isOutage(failure: unknown): Promise<boolean> {
     if (meansDatabaseUnavailable(failure) && !MAY_BE_CONTENT.has(errorCode(failure))) return true;
@@ -159,9 +163,10 @@ export class PostgresCheckpointStore implements CheckpointStore {
   }
 
   /**
-   * Returns nothing for partitions that another store has acquired since. After a failed call, it
-   * also returns the `redrive` rows that are already marked as taken, because the caller may never
-   * have received them.
+   * Claims waiting manual retries and resends (`redrive` rows), so that the partitions' owner can
+   * send them. Returns nothing for partitions that another store has acquired since. After a failed
+   * call, it also returns the rows that are already claimed, because the caller may never have
+   * received them.
    */
   async takeManualRetries(
     partitions: readonly PartitionName[],
@@ -271,8 +276,10 @@ async function writeAll(
 }
 
 /**
- * Removes the shifts and operation steps that a checkpoint up to the sequence number `before` has
- * already applied. A checkpoint that is repeated after a lost response would add them twice.
+ * Removes the changes that must be applied only once (postponements of retries, and progress of
+ * operations) if they are already stored. A checkpoint that is repeated after a lost response would
+ * otherwise add them twice.
+ * @param before the sequence number of the partition's last stored checkpoint
  */
 function onlyUncounted(checkpoint: PartitionCheckpoint, before: number): PartitionCheckpoint {
   const isNew = ({ since }: CountedOnce): boolean => since > before;
@@ -280,7 +287,10 @@ function onlyUncounted(checkpoint: PartitionCheckpoint, before: number): Partiti
   return { ...checkpoint, shifts: shifts.filter(isNew), operations: operations.filter(isNew) };
 }
 
-/** Reads a page of each partition, by `nameOf`. The transaction must have locked their floors. */
+/**
+ * Loads one page of each partition's lanes and pending records for its new owner, keyed by
+ * `nameOf`. The transaction must have locked the partitions' floors.
+ */
 async function readPages(
   manager: EntityManager,
   from: readonly PageRange[],

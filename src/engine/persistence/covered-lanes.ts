@@ -37,9 +37,10 @@ const COVER = `
     updated_at = clock_timestamp()`;
 
 /**
- * Marks the checkpoints' covered lanes in `covered_lanes`, and deletes their rows in `lanes`. The
- * owners of all partitions of a topic write to the same rows of `covered_lanes`. To avoid
- * deadlocks, they all lock these rows last, and in the same order.
+ * Records in `covered_lanes` which lanes are simply at their partition's floor, and deletes their
+ * rows in `lanes`, which they no longer need unless they have pending records. The owners of all
+ * partitions of a topic write to the same rows of `covered_lanes`. To avoid deadlocks, they all
+ * lock these rows last, and in the same order.
  */
 export async function coverLanes(
   manager: EntityManager,
@@ -55,7 +56,11 @@ export async function coverLanes(
   }
 }
 
-/** Reads the covered lanes in these ranges, including those that a row in `lanes` overrides. */
+/**
+ * Tells a partition's new owner which subscriptions in these ranges simply continue at the floor.
+ * The result includes lanes that also have a row in `lanes`. That row wins, so the caller must
+ * leave them out.
+ */
 export async function coveredIn(
   manager: EntityManager,
   ranges: readonly PageRange[],

@@ -27,7 +27,10 @@ import { SETTLED } from './pending-records.js';
 import { writeResults } from './results.js';
 import { IS_NAMED, MESSAGE_ID } from './waiting.store.js';
 
-/** Whether a text from outside can be the id of a row. */
+/**
+ * Whether a text from a request is a well-formed id of a row in `pending_records`. Check this
+ * before a query, where a malformed id would fail the cast to bigint.
+ */
 export const isRowId = (text: string): boolean => /^[1-9]\d{0,17}$/.test(text);
 
 /** A dead letter and its event. */
@@ -59,7 +62,11 @@ export const FIRST_DEAD: DeadLetterPosition = { deadAt: new Date(0), id: '0' };
 export class DeadLetterStore {
   constructor(private readonly dataSource: DataSource) {}
 
-  /** A page of a subscription's dead letters, oldest first, without their events. */
+  /**
+   * A page of a subscription's dead letters, oldest first, without their events.
+   * @param namesTopics whether to include each one's topic, for a subscription with a list of
+   *   topics
+   */
   async list(
     subscriptionUid: string,
     limit: number,
@@ -77,7 +84,9 @@ export class DeadLetterStore {
   }
 
   /**
-   * Like `list`, with the events. The page ends with the dead letter that reaches `limit.bytes`.
+   * Reads the next page of dead letters with their events, oldest first, so that they can be moved
+   * to a dead-letter topic. The page ends with the dead letter that reaches `limit.bytes`.
+   * @param partitions only dead letters of these partitions are read
    */
   async listWithRecords(
     subscriptionUid: string,
@@ -101,9 +110,11 @@ export class DeadLetterStore {
   }
 
   /**
-   * Finds the events among `names` that have a pending record other than `done`. `dead` means that
-   * the event is a dead letter, or was one until a manual retry just now. `ended` means that its
-   * last attempt is over, and it waits for another one.
+   * Looks up jobs that a worker settles (with an ack, for example) when they are no longer in
+   * memory, so that the worker can be told what became of them. `dead` means that the job is a dead
+   * letter, or was one until a manual retry just now. `ended` means that its latest attempt is
+   * over, and it waits for another one. Jobs without a pending record, or with a `done` one, are
+   * left out.
    */
   async unfinishedAmong<Name extends Pick<RecordPosition, 'topicId' | 'partition' | 'offset'>>(
     subscriptionUid: string,
@@ -135,7 +146,11 @@ export class DeadLetterStore {
     return (await this.named(subscriptionUid, messageIds, at)).map(({ id }) => id);
   }
 
-  /** Like `rowIds`, but each id must name one event. @throws DeadLetterAmbiguous */
+  /**
+   * Like `rowIds`, but throws if a message id matches dead letters at several positions. A deletion
+   * cannot be undone, so it must not guess which one is meant.
+   * @throws DeadLetterAmbiguous
+   */
   async exactRowIds(uid: string, messageIds: readonly string[], at?: ChosenEvent) {
     const rows = await this.named(uid, messageIds, at);
     const shared = rows.find(({ isShared }) => isShared);
@@ -156,7 +171,10 @@ export class DeadLetterStore {
     );
   }
 
-  /** One of a subscription's dead letters. */
+  /**
+   * Reads a dead letter with its event and debug details.
+   * @param id its row id, not its message id
+   */
   async find(subscriptionUid: string, id: string): Promise<StoredDeadLetter | undefined> {
     if (!isRowId(id)) return undefined;
     const [row] = await this.dataSource.query<DeadLetterRow[]>(
@@ -170,7 +188,9 @@ export class DeadLetterStore {
   /**
    * Deletes a dead letter for good. If its event might be read again, a row that marks it as
    * settled remains until `sweepDone`.
-   * @returns false if there is none
+   * @param id its row id
+   * @param onRemoved runs in the same transaction, to write the audit entry
+   * @returns false if there is no such dead letter
    */
   async remove(subscriptionUid: string, id: string, onRemoved?: InTransaction): Promise<boolean> {
     if (!isRowId(id)) return false;
@@ -182,8 +202,8 @@ export class DeadLetterStore {
   }
 
   /**
-   * Like `remove`, for dead letters that were moved to a dead-letter topic. It removes only those
-   * that have stayed dead since they were read.
+   * Deletes dead letters once they have been published to a dead-letter topic. It skips those that
+   * were manually retried since they were read, even if they have become dead letters again.
    * @param seconds how long the status of each event still shows its last error
    */
   async removeMoved(uid: string, letters: readonly MovedLetter[], seconds: number): Promise<void> {
@@ -218,8 +238,10 @@ export class DeadLetterStore {
 type RemovedRow = SubscriptionOffset & { readonly id: string };
 
 /**
- * Removes dead letters, and notes that in the offset history, so that their events do not look
- * delivered.
+ * Removes dead letters, and notes that in the offset history. Without the note their events would
+ * look delivered, because a success leaves no row either.
+ * @param condition SQL that selects the rows `e` by their ids
+ * @param values the condition's parameters, from $2 on
  */
 export async function removeDead(
   manager: EntityManager,
@@ -237,8 +259,9 @@ export async function removeDead(
 
 /**
  * The statement that removes the dead letters `e` of the subscription $1 that meet a condition on
- * their ids. The IS TRUE keeps Postgres from using the other indexes: with stale statistics, it
- * would read all the subscription's dead letters.
+ * their ids. A row whose event may be read from the log again is kept as `done`, so that the event
+ * is skipped then. The IS TRUE keeps Postgres from using the other indexes: with stale statistics,
+ * it would read all the subscription's dead letters.
  */
 const removing = (condition: string): string => `
   WITH target AS (

@@ -54,8 +54,9 @@ const SINGLE_GAPS = 100;
 
 /**
  * SQL: the waiting pending records `e` of a partition that its owner has in memory, and that store
- * no copy of their event. Each state gets its own subquery, because before Postgres 17 a single
- * scan for several states may also walk through the rows of all other states.
+ * no copy of their event, so that the event is lost when it expires from the log. Each state gets
+ * its own subquery, because before Postgres 17 a single scan for several states may also walk
+ * through the rows of all other states.
  */
 const relyingOnLog = (topic: string, partition: string): string => {
   const rowsIn = (state: string): string => `(SELECT * FROM pending_records
@@ -68,7 +69,10 @@ const NAME = `subscription_uid AS "subscriptionUid", topic_id AS "topicId", "off
 /** Pending records may contain large events, so one statement deletes only a few. */
 const DELETED_AT_ONCE = 1_000;
 
-/** Deletes a part of a subscription's pending records. @returns whether more may remain */
+/**
+ * Deletes one chunk of the pending records of a subscription that is deleted.
+ * @returns whether more may remain
+ */
 export async function removePending(manager: EntityManager, uid: string): Promise<boolean> {
   const [, removed] = await manager.query<[unknown[], number]>(
     `DELETE FROM pending_records WHERE id = ANY (ARRAY(
@@ -80,10 +84,11 @@ export async function removePending(manager: EntityManager, uid: string): Promis
 }
 
 /**
- * The `delayed` rows of an ordered key are all `blocked`, except the first one once it may be
- * loaded. This updates those flags for keys that were freed (see `FreedKey`) or have new rows. It
- * reads only two rows of each key, however many the key has. The caller must have locked the
- * partitions' floors.
+ * Keeps the order of keys whose events wait in Postgres. Searches for due events skip `blocked`
+ * rows, so all `delayed` rows of an ordered key are blocked, except the first one once it may be
+ * loaded. This updates those flags for keys that have new rows, or no earlier event left (see
+ * `FreedKey`). It reads only two rows of each key, however many the key has. The caller must have
+ * locked the partitions' floors.
  */
 export async function unblockFirstRows(
   manager: EntityManager,
@@ -331,6 +336,10 @@ export class DelayedStore implements DelayedRows {
     return counts;
   }
 
+  /**
+   * The partitions that the sweep for expired events must check, because they have rows that refer
+   * to events in the log.
+   */
   async partitions(): Promise<readonly DelayedPartition[]> {
     if (!(await mayHaveRows(this.dataSource, 'partition_floors'))) return [];
     return this.dataSource.query<DelayedPartition[]>(
@@ -348,9 +357,10 @@ export class DelayedStore implements DelayedRows {
 
   /**
    * Finds events in the owner's memory that have expired from the log and have no stored copy. The
-   * owner will notice these gaps only when it tries to send them. An event is left out until 30 s
-   * after its row last changed or its backoff ended, because the owner may still have its record in
-   * memory and send that.
+   * partition's owner would notice the loss only when it tries to send them, so this lets health
+   * report it earlier. The events are returned as gaps, which are ranges of lost offsets. An event
+   * is left out until 30 s after its row last changed or its backoff ended, because the owner may
+   * still have its record in memory and send that.
    */
   async gapsAhead(
     { topic, partition, topicId }: DelayedPartition,
@@ -367,8 +377,10 @@ export class DelayedStore implements DelayedRows {
   }
 
   /**
-   * Replaces `delayed` rows whose events have expired from the log with gaps, one chunk per
-   * transaction. Also deletes the early ends and offset history pages of expired events.
+   * Deletes the `delayed` rows whose events have expired from the log and have no stored copy, one
+   * chunk per transaction, and records these events as lost (as gaps). Also deletes what
+   * `early_ends` and the offset history's pages say about expired events.
+   * @param startOffset the first offset that the log still has
    */
   async expire(partition: DelayedPartition, startOffset: number): Promise<void> {
     while (await this.dataSource.transaction((each) => expirePart(each, partition, startOffset)));
@@ -415,7 +427,11 @@ function gapsOf(expired: readonly PendingName[], topicId: string): readonly Lane
   );
 }
 
-/** @returns whether more may remain */
+/**
+ * Deletes one chunk of the `delayed` rows whose events have expired from the log and have no stored
+ * copy, records the events as lost, and lets the next events of their keys proceed.
+ * @returns whether more may remain
+ */
 async function expirePart(
   manager: EntityManager,
   { topic, partition, topicId }: DelayedPartition,

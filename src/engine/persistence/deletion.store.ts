@@ -31,8 +31,10 @@ export class DeletionStore {
   constructor(private readonly dataSource: DataSource) {}
 
   /**
-   * Counts the chosen dead letters that are at least `seconds` old. It first waits for running
-   * checkpoints, so that no dead letter with a time before `deadBefore` can appear later.
+   * Prepares a deletion: counts the chosen dead letters that are at least `seconds` old, and fixes
+   * the cutoff time `deadBefore`, so that the deletion removes none that were not counted. It first
+   * waits for running checkpoints, so that no dead letter with a time before `deadBefore` can
+   * appear later.
    */
   async count(
     uid: string,
@@ -53,7 +55,11 @@ export class DeletionStore {
     return { ...letters, total };
   }
 
-  /** Starts a deletion with its first step. @returns like `runOnce` */
+  /**
+   * Starts a deletion, and deletes the first chunk of dead letters at once. `step` deletes the
+   * rest.
+   * @returns the operation's state, or undefined if the subscription was deleted
+   */
   start(operation: NewOperation, letters: CountedDeletion): Promise<OperationState | undefined> {
     const { id, subscriptionUid: uid } = operation;
     return runOnce(this.dataSource, operation, async (manager) => {
@@ -66,7 +72,10 @@ export class DeletionStore {
     });
   }
 
-  /** Continues the deletion that has waited longest. @returns false if there is none */
+  /**
+   * Deletes the next chunk for the running deletion that has waited longest.
+   * @returns false if no deletion is waiting
+   */
   async step(): Promise<boolean> {
     if (!(await mayHaveRows(this.dataSource, 'dead_letter_deletions'))) return false;
     return this.dataSource.transaction(async (manager) => {
@@ -86,7 +95,8 @@ export class DeletionStore {
    * Finds the subscriptions whose oldest dead letter has exceeded its retention, and that have no
    * running deletion. It allows a margin of a tenth of the retention, at most an hour. Otherwise
    * steady failures would fill the audit log with small deletions.
-   * @returns each subscription's uid and `oldest`, a UUID derived from its oldest dead letter
+   * @returns each subscription's uid and `oldest`, a UUID derived from its oldest dead letter. All
+   *   processes make the same operation id from it, so only one starts the deletion.
    */
   async overdue(
     subscriptions: readonly Pick<SubscriptionState, 'uid' | 'deadLetterRetentionSeconds'>[],

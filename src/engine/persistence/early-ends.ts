@@ -53,8 +53,10 @@ const blockOf = (offset: number): number => Math.floor(offset / BLOCK);
 type StoredEnd = PendingName & PartitionName & { readonly cause: EarlyCause };
 
 /**
- * See `KindTables.successors`. One call follows at most `SUCCESSORS_AT_ONCE` links of a chain, so a
- * longer chain takes several calls.
+ * For each event, finds the offset of the newest event that has superseded it, directly or through
+ * others, so that a status can point to the event that runs instead. An event that was not
+ * superseded gets its own offset. One call follows at most `SUCCESSORS_AT_ONCE` links of a chain,
+ * so a longer chain takes several calls. Implements `KindTables.successors`.
  */
 export async function successors(
   manager: EntityManager,
@@ -77,8 +79,9 @@ export async function successors(
 }
 
 /**
- * Stores the early ends of these checkpoints. Call it after their lanes are stored, and before
- * `endPending` removes their pending records.
+ * Stores which events of these checkpoints were cancelled or superseded, so that they do not look
+ * delivered. Call it after the checkpoints' lanes are stored, and before `endPending` removes the
+ * events' pending records.
  */
 export async function storeEarlyEnds(
   manager: EntityManager,
@@ -162,7 +165,10 @@ export async function lastingEnds(
   return Array.from(causes, ([offset, cause]) => ({ ...seek, offset, cause }));
 }
 
-/** Stores `lastingEnds` for the moved lane, with `done` rows that make it skip their events. */
+/**
+ * After a seek, stores the cancelled and superseded events from `lastingEnds` again, so that they
+ * stay ended. Each also gets a `done` row, which makes the lane skip it when it rereads the log.
+ */
 export async function restoreEnds(
   manager: EntityManager,
   ends: readonly StoredEnd[],
@@ -179,7 +185,10 @@ export async function restoreEnds(
   }
 }
 
-/** Forgets the early ends that a log truncation has cut off. Other events now get their offsets. */
+/**
+ * After a log truncation, forgets which of the lost events were cancelled or superseded. New events
+ * get the same offsets, and must not inherit those marks.
+ */
 async function forgetTruncated(
   manager: EntityManager,
   { topicId, partition, retire }: PartitionCheckpoint,
@@ -193,7 +202,10 @@ async function forgetTruncated(
   );
 }
 
-/** Forgets an event's early end once a resend has succeeded, so that it counts as delivered. */
+/**
+ * Forgets that an event was cancelled or superseded once a resend has succeeded, so that it counts
+ * as delivered.
+ */
 async function forgetResent(
   manager: EntityManager,
   { partition, ends, operations }: PartitionCheckpoint,
@@ -226,11 +238,14 @@ async function removeSome(
   return removed === REMOVED_AT_ONCE;
 }
 
-/** Deletes some rows of a subscription. @returns whether more may remain */
+/**
+ * Deletes one chunk of the rows in `early_ends` of a subscription that is deleted.
+ * @returns whether more may remain
+ */
 export const removeEarlyEnds = (manager: EntityManager, uid: string): Promise<boolean> =>
   removeSome(manager, `early_ends x WHERE subscription_uid = $1`, [uid]);
 
-/** Deletes the rows whose events lie before the start of the log. */
+/** Deletes the rows in `early_ends` whose events have all expired from the log. */
 export async function expireEarlyEnds(
   manager: EntityManager,
   { topic, partition }: PartitionName,

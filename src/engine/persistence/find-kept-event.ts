@@ -7,7 +7,8 @@ import { MESSAGE_ID } from './waiting.store.js';
 
 /**
  * Finds the newest event with this message id or position whose pending record stores a copy of it,
- * as a dead letter's does. Returns undefined if there is none.
+ * as a dead letter's does. Returns undefined if there is none. A queue can read a job from that
+ * copy even after the log has lost it.
  */
 export async function findKeptEvent(manager: EntityManager, uid: string, by: string | ChosenEvent) {
   const isId = typeof by === 'string';

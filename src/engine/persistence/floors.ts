@@ -138,7 +138,11 @@ export async function raiseEpochs(
 
 type EpochRow = Omit<RaisedEpoch, 'stored'> & { readonly stored: RaisedEpoch['stored'] | null };
 
-/** Blocks writes by owners and new acquisitions of these partitions until the transaction ends. */
+/**
+ * Takes a shared lock on the partitions' rows in `partition_floors`. That waits for running
+ * checkpoints and seeks, and holds off new ones and changes of owner until the transaction ends.
+ * Code outside a partition's owner needs it to change pending records without racing the owner.
+ */
 export async function shareFloors(
   manager: EntityManager,
   partitions: readonly PartitionName[],
@@ -151,15 +155,19 @@ export async function shareFloors(
   );
 }
 
-/** Like `shareFloors`, for the partitions of a subscription. */
+/**
+ * Holds off checkpoints, seeks and changes of owner in a subscription's partitions until the
+ * transaction ends, after waiting for running ones. See `shareFloors`.
+ */
 export async function shareFloorsOfLanes(manager: EntityManager, uid: string): Promise<void> {
   const sql = `SELECT topic, partition FROM ${ALL_LANES} l WHERE subscription_uid = $1`;
   await shareFloors(manager, await manager.query<PartitionName[]>(sql, [uid]));
 }
 
 /**
- * Locks a floor like a checkpoint does, so the caller may change rows that only owners change.
- * @returns its owner epoch
+ * Locks a partition's row in `partition_floors` as a checkpoint does, so that the caller may change
+ * rows that otherwise only the partition's owner changes.
+ * @returns the current owner epoch, or undefined if the partition has no such row
  */
 export async function lockFloor(
   manager: EntityManager,
@@ -173,7 +181,10 @@ export async function lockFloor(
   return row?.epoch;
 }
 
-/** Like `shareFloors`, for all partitions of topics. */
+/**
+ * Holds off checkpoints, seeks and changes of owner in all partitions of these topics until the
+ * transaction ends, after waiting for running ones. See `shareFloors`.
+ */
 export async function shareFloorsOf(
   manager: EntityManager,
   topics: readonly string[],

@@ -142,9 +142,10 @@ export async function keptRecords(
 const RECORDS_PER_READ = 32;
 
 /**
- * Like `keptRecords`, but concurrent callers share a query, and all use one connection. Each retry
- * reads its record. With a query for each, a thousand failing endpoints would keep the pool's queue
- * full, and checkpoints and stats would wait behind them.
+ * Returns a function that reads the Kafka records stored in pending records, like `keptRecords`.
+ * Concurrent callers share a query, and all use one connection. Each retry reads its record. With a
+ * query for each, a thousand failing endpoints would keep the pool's queue full, and checkpoints
+ * and stats would wait behind them.
  */
 export function sharedRecordReads(
   manager: EntityManager,

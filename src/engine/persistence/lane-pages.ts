@@ -53,8 +53,9 @@ export const PENDING_IN_RANGE = inRange(
 );
 
 /**
- * Limits each range to one page: it ends with the subscription at which it reaches `rows` lanes or
- * pending records, or an equivalent number of rows in `covered_lanes`.
+ * Sets each range's `until`, so that a partition's new owner loads a bounded amount at a time. A
+ * page ends with the subscription at which it reaches `rows` lanes or pending records, or an
+ * equivalent number of rows in `covered_lanes`. `until` is null on the last page.
  */
 export function limitRanges(
   manager: EntityManager,

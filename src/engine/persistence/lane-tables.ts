@@ -140,8 +140,9 @@ const UNTRIED = `state = 'retry' AND attempts = 0 AND lease IS NULL`;
 const IN_LANE = `e.subscription_uid = uid AND e.topic_id = l.topic_id AND e.partition = l.partition`;
 
 /**
- * SQL: the lane's lowest `delayed` row of a `PendingClass` that stores no copy of its event. The
- * class is tested with BETWEEN, so that only one index provides this order.
+ * SQL: the lane's lowest `delayed` row of a `PendingClass` that stores no copy of its event, and so
+ * the first that the log's retention would lose. The class is tested with BETWEEN, so that only one
+ * index provides this order.
  */
 const lowestOf = (name: PendingClass): string => `(
   SELECT "offset", due FROM pending_records e

@@ -189,8 +189,9 @@ const HAS_KEY_HASHES = `SELECT true FROM pending_records e
 export const HASHES_AT_ONCE = 20_000;
 
 /**
- * Counts the lane's `delayed` rows by the hash of their key. The IS TRUE keeps Postgres from
- * choosing an index with which it would have to read the table too.
+ * Counts the lane's `delayed` rows by the hash of their key. From these counts, a new owner knows
+ * without a query whether a new event may have to wait for earlier ones of its key in Postgres. The
+ * IS TRUE keeps Postgres from choosing an index with which it would have to read the table too.
  */
 async function countKeyHashes(
   manager: EntityManager,

@@ -38,8 +38,9 @@ export const LIMIT_FACTS = `
 
 /**
  * Returns a fingerprint of a report in which no event waits for a tenant's or key's limit. Such a
- * report is not written again until its fingerprint changes, which one with `heldBy` does
- * periodically. Returns an empty string for other reports, which are always written.
+ * report is not written again until its fingerprint changes, which happens periodically if it has
+ * `heldBy` (the reason why the subscription may not send at all), because that reason expires
+ * unless it is renewed. Returns an empty string for other reports, which are always written.
  */
 function idleText(report: LimitReport): string {
   if (report.limited > 0) return '';
@@ -68,12 +69,18 @@ export class LimitReportStore {
 
   constructor(private readonly dataSource: DataSource) {}
 
-  /** Whether a subscription needs another report, even if it has no limits any more. */
+  /**
+   * Whether this process last reported that events of the subscription wait for a limit. If so, it
+   * must report again even if the limits have been removed, to clear those waits.
+   */
   hasWaitsOf(uid: string): boolean {
     return this.uids.has(uid);
   }
 
-  /** Replaces the reports of these lanes, also those of a former owner. */
+  /**
+   * Stores what waits for which limit in each lane, replacing the lane's previous report even if a
+   * former owner wrote it. An unchanged report without such waits is not written again.
+   */
   async put(reports: readonly LimitReport[]): Promise<void> {
     const idle = reports.map(idleText);
     const rows = reports.filter((_, at) => !this.idle.has(idle[at]!)).map(rowOf);
@@ -85,7 +92,9 @@ export class LimitReportStore {
   }
 
   /**
-   * Reads the stats for the limits and debounce that are set. If none is set, it makes no query.
+   * Reads the part of a subscription's stats about `perTenant`, `perKey` and `debounce`: what waits
+   * for a limit, and when an event last lacked the tenant or key that a setting needs. If none of
+   * the three is set, it makes no query.
    */
   async stats(uid: string, { perTenant, perKey, debounce }: FlowSettings): Promise<LimitStats> {
     if (!(perTenant || perKey || debounce)) return {};
@@ -107,7 +116,11 @@ export class LimitReportStore {
     };
   }
 
-  /** The tenants and keys with the most events waiting for a limit in one partition. */
+  /**
+   * The tenants and keys with the most events waiting for a limit in one partition. The status of
+   * an event that is still in the log uses them to name its limit, because reports list only the
+   * offsets of events in memory.
+   */
   async groups(uid: string, { topic, partition }: PartitionName): Promise<readonly LimitedGroup[]> {
     const [row] = await this.dataSource.query<Pick<LimitReport, 'groups'>[]>(
       `SELECT groups FROM limit_reports r

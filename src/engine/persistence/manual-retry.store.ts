@@ -85,7 +85,10 @@ export class ManualRetryStore {
     return this.retryCounted(operation);
   }
 
-  /** Counts dead letters, and remembers them for a `retryCounted` with the same operation. */
+  /**
+   * The dry run of a manual retry: counts the selected dead letters and stores their list, so that
+   * a later `retryCounted` with the same operation retries no others.
+   */
   async count(operation: NewOperation, selection: DeadLetterSelection): Promise<number> {
     await this.list(operation, 'counted', selection);
     const counts = `operation_parts WHERE subscription_uid = $1 AND state = 'counted'`;
@@ -100,7 +103,8 @@ export class ManualRetryStore {
 
   /**
    * Retries the dead letters that `count` has listed, if they have stayed dead since.
-   * @returns undefined also if that list is no longer stored
+   * @returns the operation's state, or undefined if the subscription was deleted, or if the list
+   *   was dropped before the operation started
    */
   async retryCounted(operation: NewOperation): Promise<OperationState | undefined> {
     const { manager } = this.dataSource;
@@ -109,14 +113,18 @@ export class ManualRetryStore {
     return runOnce(this.dataSource, operation, (each) => startParts(each, operation, reviveDead));
   }
 
-  /** Applies the next part of a large manual retry. */
+  /**
+   * Retries the next chunk of dead letters of a manual retry that was too large for one
+   * transaction. Any process may call it.
+   */
   step(): Promise<PartOutcome> {
     return applyNextPart(this.dataSource, 'redrive', reviveDead);
   }
 
   /**
    * Makes the partition's owner load an event's manual retries at its next poll, even if it has no
-   * free capacity for them.
+   * free capacity for them. Cancelling a job needs this, because the owner can cancel a manual
+   * retry only after loading it.
    * @returns whether any were still waiting to be loaded
    */
   async hurry(
@@ -132,8 +140,8 @@ export class ManualRetryStore {
   }
 
   /**
-   * Resends events, whether they were delivered or not. Events that are still to be sent stay as
-   * they are and do not count.
+   * Resends events, whether they were delivered or not. Events whose pending record still waits to
+   * be sent stay as they are, and do not count in the operation's total.
    */
   async resend(
     operation: NewOperation,
@@ -153,8 +161,9 @@ export class ManualRetryStore {
   }
 
   /**
-   * Lists the selected dead letters as parts of the operation. A row keeps its id when its event is
-   * dead-lettered again, so `dead_at` serves as its version.
+   * Stores the ids of the selected dead letters in `operation_parts`, to be retried chunk by chunk.
+   * A row keeps its id when its event is dead-lettered again, so `dead_at` serves as its version.
+   * @param state `counted` for a dry run, otherwise `listed`
    */
   private async list(
     operation: NewOperation,
@@ -180,7 +189,10 @@ export class ManualRetryStore {
     return { ids: selection?.filter(isRowId) ?? null };
   }
 
-  /** Applies the filter before the transaction, which a long list would otherwise make long. */
+  /**
+   * Returns the row ids of the dead letters that `isMeant` selects. It runs before the operation's
+   * transaction, which would otherwise stay open while every dead letter is read and tested.
+   */
   private async matching(
     subscriptionUid: string,
     isMeant: DeadLetterPredicate,
@@ -240,7 +252,7 @@ interface Revived {
  */
 const reviveDead: ApplyPart = async (manager, part) => {
   // Wait for running seeks, which lock these floors. A seek also locks dead letters, but they stay
-  // dead and so must not be skipped.
+  // dead, so the SKIP LOCKED below must not miss them.
   await shareFloorsOfLanes(manager, part[0]);
   const [, revived] = await manager.query<[unknown[], number]>(
     `UPDATE pending_records SET state = 'redrive', taken = false, attempts = 0, due = $5,

@@ -12,9 +12,10 @@ const DUE = `SELECT DISTINCT subscription_uid
   WHERE a.at IS NULL OR ${IS_OLD} ORDER BY subscription_uid LIMIT 1000`;
 
 /**
- * Extends a statement that writes pending records, so that it also counts its new dead letters. A
- * row that was dead before keeps its `dead_at`, so a repeated checkpoint counts nothing. The
- * statement only appends, and waits for no further lock.
+ * Extends a statement that writes pending records, so that it also counts its new dead letters in
+ * `new_dead_letters`, from where a domain event later announces them. A row that was dead before
+ * keeps its `dead_at`, so a repeated checkpoint counts nothing. The statement only appends, and
+ * waits for no further lock.
  */
 export const notingDeadLetters = (write: string): string => `
   WITH written AS (${write} RETURNING subscription_uid, dead_at)
@@ -26,13 +27,20 @@ export const notingDeadLetters = (write: string): string => `
 export class NewDeadLetters {
   constructor(private readonly dataSource: DataSource) {}
 
-  /** Whether `take` would return something. */
+  /**
+   * Whether any subscription has new dead letters that may be announced now. This cheap check saves
+   * the frequent poll from opening a transaction for `take`.
+   */
   async areDue(): Promise<boolean> {
     if (!(await mayHaveRows(this.dataSource, 'new_dead_letters'))) return false;
     return (await this.dataSource.query<unknown[]>(DUE)).length > 0;
   }
 
-  /** Removes and returns the counts of subscriptions that had no announcement for a minute. */
+  /**
+   * Removes and returns the numbers of new dead letters, for the subscriptions that had no
+   * announcement in the last minute. The caller must publish the announcements in the same
+   * transaction, or they are lost.
+   */
   async take(manager: EntityManager): Promise<readonly DeadLettersAdded[]> {
     await keepSubscriptions(manager);
     const rows = await manager.query<{ subscriptionUid: string; count: number; at: Date }[]>(

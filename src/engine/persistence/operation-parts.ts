@@ -41,7 +41,10 @@ export const LISTED = `unnest($3::bigint[], $4::timestamptz[]) AS listed (row_id
   LATERAL (SELECT * FROM pending_records WHERE id = row_id OFFSET 0) AS e`;
 
 /**
- * Lists and stores the parts of an operation, unless it already has parts or has started.
+ * Stores the ids of the pending records that an operation will change, in chunks ("parts") that are
+ * each applied in one short transaction. It does nothing if the operation already has parts or has
+ * started.
+ * @param state `counted` for a dry run, otherwise `listed`
  * @param sql must end with a WHERE clause, and select each row's `id`, `partition` and `offset`,
  *   and as `version` a timestamp that changes when the row changes
  * @param parameters must begin with the subscription's uid
@@ -108,7 +111,8 @@ export async function listedRows(
 
 /**
  * Applies an operation's first part, and makes the others available to `applyNextPart`.
- * @returns the operation's total: the listed rows, minus those that the first part left out
+ * @returns the operation's total: the listed rows, minus those of the first part that were skipped
+ *   because they changed after being listed
  */
 export async function startParts(
   manager: EntityManager,
@@ -121,7 +125,11 @@ export async function startParts(
   return total === null ? 0 : total - (await applyPart(manager, [...name, 0], apply));
 }
 
-/** @returns how many of the part's rows were left out, because they changed after being listed */
+/**
+ * Applies an operation to one of its stored chunks of pending records, and deletes that chunk's
+ * list.
+ * @returns how many of the rows were left out, because they changed after being listed
+ */
 async function applyPart(
   manager: EntityManager,
   name: [subscriptionUid: string, operationId: string, number: number],
@@ -141,7 +149,9 @@ async function applyPart(
 export type PartOutcome = 'applied' | 'waiting' | 'none';
 
 /**
- * Applies one part of an operation of this type, preferring the one that has applied the fewest.
+ * Continues a large operation of this type by one part (a stored chunk of its pending records). It
+ * prefers the operation that has applied the fewest parts, so that a huge one does not hold up the
+ * others.
  */
 export async function applyNextPart(
   dataSource: DataSource,

@@ -26,7 +26,10 @@ const ADD_OWNED = `
     AS w (uid, topic, partition, tenant, since, count, start, size)
   JOIN owned USING (topic, partition) WHERE since > before ORDER BY start`;
 
-/** Divides outcomes into rows. Each tenant's outcomes keep their order. */
+/**
+ * Groups the events for a queue's `outcomeTopic` into rows of the table `outcomes`, each for one
+ * subscription and tenant and of limited size. Each tenant's outcomes keep their order.
+ */
 function partsOf(outcomes: readonly OutcomeWrite[]): OutcomeWrite[][] {
   const parts: OutcomeWrite[][] = [];
   for (const ofTenant of groupBy(outcomes, ({ tenant }) => tenant).values()) {
@@ -49,8 +52,9 @@ function partsOf(outcomes: readonly OutcomeWrite[]): OutcomeWrite[][] {
 }
 
 /**
- * Returns statements that store the outcomes in the same round trip as `storeFloors`. A repeated
- * checkpoint stores no outcome twice.
+ * Returns statements that store the checkpoints' outcomes (events for a queue's `outcomeTopic`, to
+ * be published later) in the same round trip as `storeFloors`. A repeated checkpoint stores no
+ * outcome twice.
  */
 export function outcomesWithFloors(checkpoints: readonly PartitionCheckpoint[]): Statement[] {
   if (!checkpoints.some(({ outcomes }) => outcomes?.length)) return [];
@@ -72,7 +76,11 @@ export function outcomesWithFloors(checkpoints: readonly PartitionCheckpoint[]):
   return [{ name: 'outcomes', sql: ADD_OWNED, parameters }];
 }
 
-/** SQL that stores an outcome for each range of offsets. @param ranges rows like those of `gaps` */
+/**
+ * SQL that stores one event for a queue's `outcomeTopic` for each range of offsets whose jobs ended
+ * together, as through a seek or a loss in the log.
+ * @param ranges a relation with the columns of the table `gaps`
+ */
 export const addRanges = (ranges: string): string => `
   INSERT INTO outcomes (subscription_uid, partition, lines)
   SELECT subscription_uid, partition, json_build_object(
@@ -95,8 +103,9 @@ const ADD_CANCELLED = `
     AND state = 'retry' AND taken AND operation_id IS NULL AND lease ->> 'cancelled' = 'true'`;
 
 /**
- * Stores the outcomes for a seek or a purge. Call it before the lane's pending records are deleted.
- * The reported range begins at offset 0, because a seek also ends delayed jobs of any age.
+ * Stores the events that tell a queue's `outcomeTopic` which jobs a seek or a purge has ended. Call
+ * it before the lane's pending records are deleted. The reported range begins at offset 0, because
+ * a seek also ends delayed jobs of any age.
  */
 export async function announceSeek(
   manager: EntityManager,
@@ -124,7 +133,11 @@ const UNSENT = `
     ORDER BY refused_at, id LIMIT 5000) AS head
   LEFT JOIN regexp_matches(CASE WHEN searched THEN lines END, '"offset" ?: ?([0-9]+)', 'g') AS found ON true`;
 
-/** See `KindTables.owedOutcomes`. */
+/**
+ * For each job, whether an event about its end may still wait to be published to the queue's
+ * `outcomeTopic`. With a long backlog of such events, the answer is true for all jobs of the queue.
+ * Implements `KindTables.owedOutcomes`.
+ */
 export async function owedOutcomes(manager: EntityManager, addresses: readonly StatusAddress[]) {
   const uids = [...new Set(addresses.map(({ subscriptionUid }) => subscriptionUid))];
   const rows = await manager.query<{ key: string }[]>(UNSENT, [uids]);

@@ -9,7 +9,10 @@
 const BITS = 52;
 const VALUE_OF_BIT = Array.from({ length: BITS }, (_, bit) => 2 ** bit);
 
-/** Packs ascending offsets. */
+/**
+ * Compresses ascending offsets for storage. Offsets that closely follow an entry become one
+ * negative bitmap entry: 7, 8, 10 and 90 give `[7, -5, 90]`.
+ */
 export function packOffsets(offsets: readonly number[]): number[] {
   const entries: number[] = [];
   for (let at = 0; at < offsets.length;) {
@@ -24,7 +27,7 @@ export function packOffsets(offsets: readonly number[]): number[] {
   return entries;
 }
 
-/** The offsets of packed entries, ascending. */
+/** Reverses `packOffsets`. A negative entry is a bitmap of the offsets after the previous entry. */
 export const unpackOffsets = (entries: readonly number[]): number[] =>
   entries.flatMap((entry, at) =>
     entry >= 0

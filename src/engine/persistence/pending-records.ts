@@ -56,9 +56,10 @@ const fromFloor = (state: string): string => `(
 /**
  * Returns the pending records that a new owner needs: those that belong in memory, and those whose
  * events it will read again, from the floor or from their lane's offset on. A manual retry that
- * waits for free capacity is returned as `dead`, because it would otherwise overtake manual retries
- * with lower offsets. The other `redrive` rows are marked as taken. The caller's lock on the floors
- * keeps new manual retries out meanwhile.
+ * waits for free capacity is returned as `dead`, so that the owner skips its event for now. It
+ * would otherwise overtake manual retries with lower offsets. The other `redrive` rows are marked
+ * as taken, which means claimed by the owner. The caller's lock on the floors keeps new manual
+ * retries out meanwhile.
  */
 export async function takePending(
   manager: EntityManager,
@@ -97,7 +98,8 @@ export async function takePending(
 }
 
 /**
- * SQL: marks pending records `e` as taken. It skips those that a deletion has locked.
+ * SQL: marks manual retries `e` as taken, so that the owner's polls do not load them again. It
+ * skips those that a deletion has locked.
  * @param ids an SQL expression for an array of row ids
  */
 export const taking = (ids: string): string => `
@@ -110,7 +112,10 @@ const REQUESTS = [
   'seeks',
 ];
 
-/** Whether any manual retry waits to be taken, or a user has requested any retry or seek. */
+/**
+ * Whether a user's request waits for any partition's owner: a manual retry or resend that is not
+ * loaded yet, an immediate retry, or a seek. If not, the owners' poll can skip its other queries.
+ */
 export async function hasRequests(source: DataSource): Promise<boolean> {
   const possible = await Promise.all(REQUESTS.map((rows) => mayHaveRows(source, rows)));
   if (!possible.includes(true)) return false;
@@ -120,7 +125,10 @@ export async function hasRequests(source: DataSource): Promise<boolean> {
   return row?.found === true;
 }
 
-/** The waiting and `done` pending records of one lane, except those that wait to be taken. */
+/**
+ * Reads the pending records with which a lane is rebuilt after a seek: those that belong in memory,
+ * including `done` ones. Manual retries that the owner has not claimed yet are left out.
+ */
 export async function pendingOf(
   manager: EntityManager,
   subscriptionUid: string,
@@ -150,9 +158,10 @@ interface Portion extends OwnedPartition {
 }
 
 /**
- * Divides each subscription's free capacity for manual retries among its lanes that have some
- * waiting. The query skips through the index from one lane to the next. A lane that is about to
- * seek gets no portion, because the seek changes those rows.
+ * Decides how many waiting manual retries each lane may load into memory now, by dividing its
+ * subscription's free capacity (`roomOf`) among the lanes that have some. The query skips through
+ * the index from one lane to the next. A lane that is about to seek gets no portion, because the
+ * seek changes those rows.
  */
 export async function portionsOf(
   dataSource: DataSource,
@@ -178,9 +187,11 @@ export async function portionsOf(
 const OF_PORTION = `SELECT id FROM ${UNTAKEN} AND subscription_uid = p.uid`;
 
 /**
- * Marks `redrive` rows as taken and returns them, in the order of their offsets. A former owner
- * gets none: the statement checks the owner epoch, and locks it against new acquisitions.
- * @param again the partitions whose `redrive` rows are returned even if they were taken before
+ * Claims manual retries and resends (`redrive` rows) for their partition's owner, and returns them
+ * in the order of their offsets. A former owner gets none: the statement checks the owner epoch,
+ * and locks it against new acquisitions.
+ * @param again the partitions whose `redrive` rows are returned even if they were claimed before,
+ *   because the response to an earlier call may have been lost
  */
 export async function takeManualRetries(
   manager: EntityManager,
@@ -304,8 +315,8 @@ const NAMED = `WHERE id = ANY (ARRAY(
   AND ${NOT_TO_BE_TAKEN}`;
 
 /**
- * Ends the pending records of finished events. It deletes those that the checkpoint calls
- * `covered`, and keeps the others as `done`, so that a new owner skips their events. Missing rows
+ * Ends the pending records of finished events. It deletes those whose events will not be read again
+ * (`covered`), and keeps the others as `done`, so that a new owner skips their events. Missing rows
  * are ignored.
  */
 export async function endPending(
@@ -324,10 +335,11 @@ export async function endPending(
 }
 
 /**
- * Runs `change`, and records a success for each ended event that the offset history lists as
- * something else, such as a skipped event that has now been resent. The SELECT sees the rows as
- * they were before the change. It ignores those that were already `done`, because such a row may
- * stand for a removed dead letter.
+ * Runs `change`, the SQL that deletes these pending records or marks them as `done`. It then
+ * records a success for each ended event that the offset history lists as something else, such as a
+ * skipped event that has now been resent. The SELECT sees the rows as they were before the change.
+ * It ignores those that were already `done`, because such a row may stand for a removed dead
+ * letter.
  */
 async function endRows(
   manager: EntityManager,

@@ -49,7 +49,10 @@ const folding = (table: string, key: string): string => `
 export class PendingTotals {
   constructor(private readonly dataSource: DataSource) {}
 
-  /** False if `fold` would find no change. */
+  /**
+   * Whether changes may be waiting for `fold` to add them to the totals. It is a cheap check that
+   * lets an idle server skip the fold. False is certain, but true is not.
+   */
   async mayHaveChanged(): Promise<boolean> {
     const changes = Object.keys(KEYS).map((table) => `${table} WHERE is_sum IS NULL`);
     const found = await Promise.all(changes.map((rows) => mayHaveRows(this.dataSource, rows)));
@@ -75,7 +78,9 @@ export class PendingTotals {
   /**
    * Adds the appended changes to their sums, and recomputes the failure shares. No other code locks
    * these rows.
-   * @param quietBytes while all failures together take fewer bytes, nobody counts as using a share
+   * @param quietBytes while all failures together take fewer bytes, the storage is far from full,
+   *   so `divide` gets an empty list of uses
+   * @param divide computes the new shares from the bytes that each subscription and tenant uses
    * @returns the new and changed shares, or undefined if another process is folding right now
    */
   fold(

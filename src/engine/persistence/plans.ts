@@ -37,10 +37,16 @@ function lookUp(table: string, key: readonly string[], of: string): string {
 
 const EVENT = ['subscription_uid', 'topic_id', 'partition', '"offset"'];
 
-/** `lookUp` of an event's pending record. */
+/**
+ * SQL: a subquery for the pending record of the event that the outer row `of` names. It always uses
+ * the unique index, whatever the statistics say (see `lookUp`).
+ */
 export const pendingAt = (of: string): string => lookUp('pending_records', EVENT, of);
 
-/** `lookUp` of a subscription's lanes by partition number. The caller must check the topic. */
+/**
+ * SQL: a subquery for the lanes with the same subscription and partition number as the outer row
+ * `of` (see `lookUp`). A subscription may have several topics, so the caller must check the topic.
+ */
 export const lanesAt = (of: string): string =>
   lookUp('lanes', ['subscription_uid', 'partition'], of);
 

@@ -11,7 +11,8 @@ export class ProgressQueries {
 
   /**
    * Counts a queue's running leases that have a pending record. Returns one count for each
-   * partition that has any, the largest first.
+   * partition that has any, the largest first. `LeaseCap` needs them to keep a queue within
+   * `maxOutstanding` when several processes own its partitions.
    */
   async leases(subscriptionUid: string, now: Date): Promise<readonly number[]> {
     const rows = await this.dataSource.query<{ count: number }[]>(
@@ -25,8 +26,10 @@ export class ProgressQueries {
 
   /**
    * Returns the lowest offset of an unfinished pending record in each partition, and whether a seek
-   * is waiting to be carried out. Resent and manually retried events are left out of these offsets,
-   * because they may be of any age. `requested` is the number of those events.
+   * is waiting to be carried out. It helps to find the offsets from which a Kafka consumer group
+   * could take over a queue's work without losing a job. Resent and manually retried events are
+   * left out of these offsets, because they may be of any age. `requested` is the number of those
+   * events.
    */
   async lowestPending(subscriptionUid: string, topicId: string) {
     const [found] = await this.dataSource.query<

@@ -38,7 +38,10 @@ import { pendingAt } from './plans.js';
 export const SAME_EVENT = `r.subscription_uid = e.subscription_uid AND r.topic_id = e.topic_id
   AND r.partition = e.partition AND r."offset" = e."offset"`;
 
-/** Operations that request retries in these partitions. */
+/**
+ * The ids of users' "retry now" operations that still have open requests in these partitions. The
+ * partitions' owner polls for them, and reads their events with `requestedRetries`.
+ */
 export async function retryOperations(
   manager: EntityManager,
   partitions: readonly PartitionName[],
@@ -52,8 +55,9 @@ export async function retryOperations(
 }
 
 /**
- * The retries that these operations request in these partitions. It leaves out those of `delayed`
- * rows, which `DelayedStore.dueUntil` finds.
+ * The events in these partitions that users want retried now, ahead of their schedule, through
+ * these operations. It leaves out events with `delayed` rows, which are not in memory.
+ * `DelayedStore.dueUntil` finds those.
  */
 export async function requestedRetries(
   manager: EntityManager,
@@ -112,9 +116,9 @@ function endsOf({
 }
 
 /**
- * Ends the requested retries of events that are settled, or whose requested attempt has failed. A
- * retry that was requested while the event's end was being stored ends too. If the event was a
- * unique job that a duplicate has superseded, the request moves to that duplicate instead.
+ * Closes users' "retry now" requests for events that are settled, or whose requested attempt has
+ * failed. A retry that was requested while the event's end was being stored ends too. If the event
+ * was a unique job that a duplicate has superseded, the request moves to that duplicate instead.
  * @returns the progress that the requests' operations made
  */
 export function endRequestedRetries(
@@ -124,7 +128,10 @@ export function endRequestedRetries(
   return endRetries(manager, checkpoints.flatMap(endsOf));
 }
 
-/** Ends the requested retries of events that are lost. @returns like `endRequestedRetries` */
+/**
+ * Closes users' "retry now" requests for events that have expired from the log, as failures.
+ * @returns the progress that the requests' operations made
+ */
 export function failRequestedRetries(
   manager: EntityManager,
   partition: number,
@@ -201,7 +208,10 @@ export interface EndedRetry {
   readonly delivered: boolean;
 }
 
-/** The progress that ended retries mean for their operations. */
+/**
+ * Counts, for each operation, how many of its ended "retry now" requests were delivered and how
+ * many failed. A request for a whole lane (`OF_LANE`) is not an event, so it counts as neither.
+ */
 export function stepsOf(rows: readonly EndedRetry[]): readonly OperationStep[] {
   return [...groupBy(rows, ({ operationId }) => operationId)].map(([operationId, ended]) => {
     const events = ended.filter(({ offset }) => Number(offset) !== OF_LANE.offset);
@@ -222,8 +232,8 @@ export class RequestedRetryStore {
 
   /**
    * Requests retries of the events that are waiting now. An event that an earlier operation has
-   * already requested stays with that operation. If that leaves no events for this one, the earlier
-   * operation is returned.
+   * already requested stays with that operation. If that leaves no events for the new operation,
+   * the earlier operation is returned.
    * @param rowIds the chosen events, or null for all. Earlier events of the same key that they wait
    *   for are added.
    * @param onlyFailed if true, an event that has never failed is included only if `rowIds` names
@@ -255,7 +265,10 @@ export class RequestedRetryStore {
     return joinsEarlier ? ((await this.running(operation)) ?? state) : state;
   }
 
-  /** Continues a request for many retries. */
+  /**
+   * Requests the next chunk of retries of an operation that was too large for one transaction. Any
+   * process may call it.
+   */
   step(): Promise<PartOutcome> {
     return applyNextPart(this.dataSource, 'retry', askForPart);
   }
@@ -280,7 +293,8 @@ export class RequestedRetryStore {
   }
 
   /**
-   * Lists the matching `delayed` rows as parts of the operation.
+   * For a request that names no events, stores the ids of the matching `delayed` rows in
+   * `operation_parts`. There may be millions, so their retries are requested chunk by chunk.
    * @returns the row ids of the retries that are in memory now. The caller must request these by
    *   id, because they may become `delayed` too late to be in the list.
    */
@@ -374,8 +388,9 @@ const ASK_FOR_EVENTS = `
       AND (c."offset" > w."offset" OR c.topic_id <> w.topic_id))))`)}`;
 
 /**
- * Adds a request for each lane as a whole (`OF_LANE`). A lane in catch-up reading has no pending
- * records for the events that it has not read yet, so these cannot be requested one by one.
+ * Adds a request for each lane as a whole (`OF_LANE`), which makes it send at once in spite of the
+ * breaker or a `Retry-After`. A lane in catch-up reading has no pending records for the events that
+ * it has not read yet, so these cannot be requested one by one.
  */
 async function askForLanes(
   manager: EntityManager,

@@ -73,8 +73,8 @@ export class RowSweep {
   }
 
   /**
-   * Deletes the listed parts of operations that never started, such as dry runs that nobody
-   * confirmed. By then, the confirmation has long expired.
+   * Deletes the stored lists of rows of operations that did not start within an hour, such as dry
+   * runs of a manual retry that nobody confirmed. By then, it is too late to confirm them.
    */
   async sweepCounts(): Promise<void> {
     await this.dataSource.query(
@@ -133,7 +133,7 @@ export class RowSweep {
     );
   }
 
-  /** Deletes all rows of a missing subscription. */
+  /** Deletes all rows of a subscription that no longer exists, as found by `findOrphans`. */
   async removeRows(uid: string): Promise<void> {
     while (await removePending(this.dataSource.manager, uid));
     while (await removeEarlyEnds(this.dataSource.manager, uid));

@@ -46,7 +46,10 @@ export const failedStep = (operationId: string): OperationStep => ({
   failed: 1,
 });
 
-/** Requested seeks in these partitions. */
+/**
+ * The seeks that users have requested in these partitions, and that the partitions' owner has yet
+ * to carry out, oldest first.
+ */
 export async function requestedSeeks(
   manager: EntityManager,
   partitions: readonly PartitionName[],
@@ -123,7 +126,10 @@ async function isOwner(
 const THE_SEEK = `subscription_uid = $1 AND partition = $2 AND number = $3`;
 const keyOf = (seek: StoredSeek) => [seek.subscriptionUid, seek.partition, seek.number];
 
-/** @returns the operations that wait for the seek, or undefined if a newer seek replaced it */
+/**
+ * Locks a requested seek, so that no newer one replaces it while it is carried out.
+ * @returns the operations that wait for the seek, or undefined if a newer seek has replaced it
+ */
 async function lockSeek(manager: EntityManager, seek: StoredSeek): Promise<string[] | undefined> {
   const [found] = await manager.query<{ ids: string[] }[]>(
     `SELECT operation_ids AS ids FROM seeks WHERE ${THE_SEEK} FOR UPDATE`,
@@ -134,7 +140,8 @@ async function lockSeek(manager: EntityManager, seek: StoredSeek): Promise<strin
 
 /**
  * If one of the given operations is a purge, finds all unfinished operations of its subscription
- * that started before it.
+ * that started before it. Their manual retries and resends would survive a plain seek, but a purge
+ * must end them too.
  */
 async function purgedBy(
   manager: EntityManager,
@@ -171,9 +178,12 @@ async function endWaiting(
 }
 
 /**
- * Ends or sets aside (see `SET_ASIDE`) the pending records that are not kept in memory, of which a
- * lane may have millions. It is safe to commit part of this work before the lane moves, because the
- * seek stays requested until it, or a newer one, is carried out.
+ * For a seek, clears away the pending records that are not kept in memory, of which a lane may have
+ * millions. Waiting events are ended. Dead letters from the seek's offset on get another topic id,
+ * so that their events can be delivered again (see `SET_ASIDE`). It is safe to commit part of this
+ * work before the lane moves, because the seek stays requested until it, or a newer one, is carried
+ * out.
+ * @param purged the operations whose manual retries and resends a purge ends too
  * @returns true if no such rows remain
  */
 async function clearOutsideMemory(
@@ -290,7 +300,8 @@ export class SeekStore {
 
   /**
    * Requests a seek. It replaces earlier seeks that have not been carried out yet, whose operations
-   * then finish together with this one. If the operation's id already exists, nothing changes.
+   * then finish together with the new operation. If the operation's id already exists, nothing
+   * changes.
    * @returns undefined if the subscription was deleted
    */
   async ask(operation: NewOperation, seek: WantedSeek): Promise<OperationState | undefined> {

@@ -63,7 +63,11 @@ export const MESSAGE_ID = `split_part(split_part(summary::text, '"messageId":"',
 export class WaitingStore {
   constructor(private readonly dataSource: DataSource) {}
 
-  /** A page of waiting events, by partition and offset. */
+  /**
+   * A page of a subscription's pending records for the API, ordered by partition and offset.
+   * @param only narrows the list by state, failure group or message id. If it is given, dead
+   *   letters can be listed too.
+   */
   async list(
     subscriptionUid: string,
     limit: number,
@@ -92,9 +96,9 @@ export class WaitingStore {
   }
 
   /**
-   * Reads what decides the time of the subscription's next retry. The retry schedule may have
-   * changed since the due times were stored, so this returns the earliest pending record for each
-   * number of attempts.
+   * Reads what a webhook's stats need to show the time of its next retry (see `nextRequestOf`). The
+   * retry schedule may have changed since the due times were stored, so this returns the earliest
+   * pending record for each number of attempts.
    */
   async retryPlan(subscriptionUid: string): Promise<RetryPlan> {
     const [{ heldUntil }] = await this.dataSource.query<[Pick<RetryPlan, 'heldUntil'>]>(
@@ -123,7 +127,10 @@ export class WaitingStore {
     return { heldUntil, records };
   }
 
-  /** The rows of the waiting events with these message ids. */
+  /**
+   * The row ids of the waiting events with these message ids, for a request to retry them now.
+   * @param at if given, only the event at this partition and offset
+   */
   async rowIds(
     subscriptionUid: string,
     messageIds: ReadonlySet<string>,

@@ -88,7 +88,10 @@ export class Acquisitions {
     private readonly limits: AcquireLimits,
   ) {}
 
-  /** The partitions that are not acquired yet, with their progress. */
+  /**
+   * The partitions that are not acquired yet, each with its progress and last error, so that the
+   * log can tell operators why their events are not being delivered.
+   */
   get unserved(): readonly UnservedPartition[] {
     return Array.from(this.wanted.values(), ({ name, pages, error }) => {
       const lists = pages.flatMap((page) => [page.lanes, ...page.covered.map(({ uids }) => uids)]);
@@ -158,7 +161,10 @@ export class Acquisitions {
     }
   }
 
-  /** Raises the owner epochs, and loads the first pages. */
+  /**
+   * The first step of an acquisition. Raises the partitions' owner epochs, which makes the store
+   * reject writes of former owners, and loads the first page of each one's stored state.
+   */
   private readonly begin = async (group: readonly Acquisition[]): Promise<void> => {
     const rows = Math.ceil(group[0]!.rows / group.length);
     const byName = new Map(group.map((each) => [nameOf(each.name), each]));
@@ -183,11 +189,15 @@ export class Acquisitions {
     }
   }
 
-  /** Checks loaded partitions against the log, and starts them. */
+  /**
+   * The last step of an acquisition. Corrects the loaded state if the log was truncated, has
+   * expired or was recreated, proves that this process is still in the consumer group, stores the
+   * corrections, and starts the partitions.
+   */
   private readonly finish = async (group: readonly Acquisition[]): Promise<void> => {
     const { eventLog, store, commit, knows, own } = this.services;
-    // Read the bounds after raising the epochs. A former owner may have stored progress until then,
-    // and an older end of the log would look like a truncation.
+    // Read the log's first and end offsets only after raising the owner epochs. A former owner may
+    // have stored progress until then, and an older end of the log would look like a truncation.
     const bounds = await logBoundsOf(
       eventLog,
       group.map(({ acquired }) => acquired!),
@@ -274,8 +284,10 @@ const differs = (lane: LaneRow, loaded: LaneRow | undefined): boolean =>
   (Object.keys(lane) as (keyof LaneRow)[]).some((field) => lane[field] !== loaded?.[field]);
 
 /**
- * Builds an owner's first checkpoint. It includes only the lanes that differ from the lane at the
- * same index of `loaded`.
+ * Builds a new owner's first checkpoint, which stores what has changed while the partition was
+ * acquired.
+ * @param loaded the lanes as the store returned them. A lane is written only if it differs from the
+ *   lane at the same index here.
  */
 const firstCheckpoint = (
   {

@@ -100,8 +100,8 @@ export class AttemptEntry {
 }
 
 /**
- * Counts an event that has reached its receiver or was acknowledged. If a former owner of the
- * partition leased the event, its size and timestamp may be unknown.
+ * Counts, for metrics, an event that has reached its receiver or was acknowledged. If a former
+ * owner of the partition leased the event, its size and timestamp may be unknown.
  * @param now Unix milliseconds
  */
 export function countDelivered(counts: DeliveryCounts, delivery: Delivery, now: number): void {

@@ -35,7 +35,10 @@ export class BulkPace {
 
   constructor(private readonly clock: Pick<Clock, 'monotonicMs'>) {}
 
-  /** Resolves when the caller may run a step, in call order. A step lasts until it awaits I/O. */
+  /**
+   * Await this before each step of work on a backlog, so that newly published events go first.
+   * Callers continue in the order of their calls. A step lasts until the caller next awaits I/O.
+   */
   turn(): Promise<void> {
     if (!this.isRunning) void this.run();
     return new Promise((resolve) => this.waiting.push(resolve));
@@ -57,7 +60,11 @@ export class BulkPace {
     this.isRunning = false;
   }
 
-  /** Runs at least one step. @returns whether the time ran out */
+  /**
+   * Lets waiting callers of `turn` continue one after the other, at least one of them.
+   * @param until the monotonic time after which no further caller continues
+   * @returns whether the time ran out
+   */
   private async runSteps(until: number): Promise<boolean> {
     // Run only the steps that wait now. Steps that are added meanwhile wait for the next turn.
     for (let left = this.waiting.length; left > 0; left -= 1) {

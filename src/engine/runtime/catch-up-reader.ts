@@ -42,18 +42,21 @@ export interface BehindLane {
   /** The next offset that the lane needs. */
   readonly offset: number;
   /**
-   * Tells the lane that its tenant has no event before `until`.
+   * Tells the lane that its tenant has no event before `until`, so that it can pass these offsets
+   * without the cost of storing a new position.
    * @returns false if the lane needs a call of `take` instead, to move its position
    */
   skip(until: number): boolean;
   /**
+   * Gives the lane the events of a slice, and moves its position on, at most to `until`.
    * @param events all events of the lane's tenant in the slice, up to `until`. They may begin
    *   before the lane's offset.
    */
   take(events: readonly ReadEvent[], until: number): void;
   lose(gap: Gap): void;
   /**
-   * Tells the lane that the live reader may have passed events of its tenant from this offset on.
+   * Tells a lane that had caught up with the live reader that this reader may have passed events of
+   * its tenant from this offset on. The lane must read those itself.
    */
   overtaken(offset: number): void;
   /** Makes the lane decide again whether it wants to read. */
@@ -83,7 +86,9 @@ export class CatchUpReader implements LoopOwner {
     this.loop = new PartitionLoop(owner.services.eventLog, this);
   }
 
-  /** Gives a lane slices until `leave` is called for it. */
+  /**
+   * Gives a lane slices (batches of records) from its offset on, until `leave` is called for it.
+   */
   read(lane: BehindLane): void {
     if (this.reading.has(lane)) return;
     this.reading.add(lane);
@@ -95,12 +100,19 @@ export class CatchUpReader implements LoopOwner {
     return this.reading.has(lane);
   }
 
-  /** @returns whether the lane was reading */
+  /**
+   * Stops giving a lane slices.
+   * @returns whether the lane was reading
+   */
   leave(lane: BehindLane): boolean {
     return this.reading.delete(lane);
   }
 
-  /** Calls a lane's `overtaken` and `begin` once, at the next live event of its tenant. */
+  /**
+   * Calls a lane's `overtaken` and `begin` once, when the live reader next reads an event of its
+   * tenant. A lane that has caught up but cannot send uses this to stay idle while only other
+   * tenants' events arrive.
+   */
   watch(lane: BehindLane): void {
     this.atLive.set(lane.tenant, (this.atLive.get(lane.tenant) ?? new Set()).add(lane));
   }
@@ -111,7 +123,9 @@ export class CatchUpReader implements LoopOwner {
   }
 
   /**
-   * Notifies the watching lanes. Call this as soon as the live reader's offset has advanced.
+   * Notifies the lanes that were passed to `watch` and may want one of the new events. Call this as
+   * soon as the live reader's offset has advanced.
+   * @param from the live reader's offset before it advanced
    * @param events the events that it has read, or undefined if it has skipped a gap
    */
   liveMoved(from: number, events?: readonly ReadEvent[]): void {
@@ -128,9 +142,10 @@ export class CatchUpReader implements LoopOwner {
   }
 
   /**
-   * Asks Kafka where a leader epoch ends. Concurrent callers share the next request, never one that
-   * is already running. That one's answer could lie before their offset merely because the log has
-   * grown since, which would look like a truncation.
+   * Asks Kafka where a leader epoch ends, so that a lane can check whether the log was truncated
+   * below its offset. Concurrent callers share the next request, never one that is already running.
+   * A running request's answer could lie before their offset merely because the log has grown
+   * since, which would look like a truncation.
    * @throws LogUnavailable, LogTopicGone
    */
   epochEnd(epoch: number): Promise<EpochEnd | undefined> {
@@ -143,8 +158,8 @@ export class CatchUpReader implements LoopOwner {
 
   get next(): ReadFrom {
     const { owner, offset } = this;
-    // Pass the leader epoch: the loop forgets its own when it jumps ahead, and would miss a
-    // truncation.
+    // Pass the leader epoch: the loop forgets the epoch that it last saw when it jumps ahead, and
+    // would miss a truncation.
     return { ...sliceAt(owner, offset), leaderEpoch: owner.leaderEpochOf(offset) };
   }
 
@@ -170,7 +185,10 @@ export class CatchUpReader implements LoopOwner {
     return true;
   }
 
-  /** Hands the slice to the lanes in steps, and lets live events go first between the steps. */
+  /**
+   * Hands the slice to each lane whose offset lies in it. This works in steps, and lets newly
+   * published events go first between them. It is done here because `take` cannot await.
+   */
   async beforeTake({ records, nextOffset }: LogSlice): Promise<void> {
     if (records.length >= BULK_RECORDS) await this.owner.services.bulk.turn();
     const { liveOffset, recentEvents, services } = this.owner;
@@ -204,7 +222,12 @@ export class CatchUpReader implements LoopOwner {
     // `beforeTake` has handed the slice out, and `ready` chooses the next offset.
   }
 
-  /** Records gaps for lost or unreadable events. The next acquisition handles a truncated log. */
+  /**
+   * Called when the log no longer has the offset to read, or cannot be read there. Each affected
+   * lane records the missing range as a gap, and skips it.
+   * @returns false if skipping does not help, as after a truncation. That is repaired when the
+   *   partition is next acquired.
+   */
   onLost(error: PositionLost): boolean {
     const { topicId, liveOffset } = this.owner;
     const gap = skippedAfter(error, { topicId, offset: this.offset });

@@ -21,7 +21,7 @@ export interface CatchUpLane extends DecodingLane {
   readonly lane: Lane;
   readonly owner: LaneOwner;
   readonly subscriber: {
-    /** Whether an event may be sent soon. */
+    /** Whether reading is worthwhile, because an event may be sent soon. */
     readonly mayRead: boolean;
     /** Whether nothing needs to be read before the next call of `begin`. */
     readonly mayStopReading: boolean;
@@ -75,7 +75,10 @@ export class CatchUp implements BehindLane {
     return Math.max(nextOffset, Math.min(empty.until, this.owned.owner.liveOffset));
   }
 
-  /** Whether the lane waits for a slice. */
+  /**
+   * Whether the lane is waiting for the catch-up reader to give it more records. That reader will
+   * report any change, so checkpoints may skip the lane meanwhile.
+   */
   get isReading(): boolean {
     return this.reader.isReading(this);
   }
@@ -91,8 +94,9 @@ export class CatchUp implements BehindLane {
       return this.leave();
     const { putEpoch } = position;
     if (putEpoch !== undefined && !this.isPutChecked) {
-      // If the live reader has read up to the lane's start or seek offset in the same leader epoch,
-      // it notices a truncation itself, and we need not ask Kafka.
+      // `putAt` is the offset at which a start or a seek has put the lane, and `putEpoch` is the
+      // leader epoch of that time. If the live reader has read up to that offset in the same leader
+      // epoch, it notices a truncation itself, and we need not ask Kafka.
       const isCovered =
         position.putAt === 0 || owner.leaderEpochOf(position.putAt - 1) === putEpoch;
       if (!isCovered) return this.ask(() => this.checkPut(putEpoch));
@@ -107,8 +111,8 @@ export class CatchUp implements BehindLane {
     this.leave();
     if (offset > position.nextOffset && !(subscriber.sendsNothing && this.mayLag)) {
       this.passTo(offset);
-      // Pump later: the caller may be in the middle of applying an attempt's result or of a
-      // checkpoint.
+      // Start deliveries only in a microtask: the caller may be in the middle of applying an
+      // attempt's result or of a checkpoint.
       queueMicrotask(() => subscriber.pump());
     }
     if (this.mayRejoin()) {
@@ -181,15 +185,15 @@ export class CatchUp implements BehindLane {
 
   private moveTo(offset: number): void {
     this.passTo(offset);
-    // Pump even without new events: after a filter change, deliveries may be waiting for the lane
-    // to read these offsets again.
+    // Try to start deliveries even without new events: after a filter change, deliveries may be
+    // waiting for the lane to read these offsets again.
     this.owned.subscriber.pump();
     this.begin();
   }
 
   /**
-   * Takes the lane out of the catch-up reader until a request to Kafka or to the schema registry
-   * has succeeded.
+   * Repeats a request to Kafka or to the schema registry until it succeeds. The lane leaves the
+   * catch-up reader meanwhile, so that the other lanes of that reader need not wait for the answer.
    */
   private ask(request: (signal: AbortSignal) => Promise<void>): void {
     const { lane, owner } = this.owned;

@@ -104,7 +104,8 @@ export class Checkpointer {
   }
 
   /**
-   * Saves the present state. All callers that arrive during one write share the next write.
+   * Writes a checkpoint without waiting for the timer, for callers that need their changes stored
+   * before they go on. All callers that arrive during one write share the next write.
    * @returns whether that succeeded
    */
   save(): Promise<boolean> {
@@ -144,12 +145,18 @@ export class Checkpointer {
     clearTimeout(this.timer);
   }
 
-  /** The running write, if there is one. Never rejects. */
+  /**
+   * The running write, if there is one, for callers whose changes it may already contain. Never
+   * rejects.
+   */
   get underWay(): Promise<unknown> | undefined {
     return this.running;
   }
 
-  /** How long the running write has lasted, or 0 if there is none. */
+  /**
+   * How long the running write has lasted, or 0 if there is none. This tells whether a write hangs,
+   * and is not worth waiting for.
+   */
   get runningMs(): number {
     return this.running === undefined ? 0 : performance.now() - this.writtenAt;
   }
@@ -195,8 +202,9 @@ export class Checkpointer {
   }
 
   /**
-   * Removes large checkpoints from this write, and passes their partitions to `onLarge`. During an
-   * outage of the store, all partitions stay together.
+   * Removes large checkpoints from this write, so that they do not delay the other partitions, and
+   * passes their partitions to `onLarge`, which writes them separately. During an outage of the
+   * store, all partitions stay together.
    * @returns whether any checkpoint is large
    */
   private passOnLarge(taken: Map<PartitionOwner, OwnedCheckpoint>): boolean {
@@ -230,8 +238,8 @@ export class Checkpointer {
   }
 
   /**
-   * Finds the finished events whose results somebody is waiting for, and returns them. It makes the
-   * next checkpoint store those results, even if a slower, earlier event holds back the floor.
+   * Returns the finished events for whose results an API request is waiting. It makes the next
+   * checkpoint store those results, even if a slower, earlier event holds back the floor.
    */
   private includeAwaitedEnds() {
     if (this.awaited.isEmpty) return [];

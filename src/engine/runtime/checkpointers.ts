@@ -99,7 +99,10 @@ export class Checkpointers {
     return [this.shared, ...this.alone.values()].every(({ healthy }) => healthy);
   }
 
-  /** The running write of a partition, if there is one. Never rejects. */
+  /**
+   * The running write of a partition, if there is one, for callers whose changes it may already
+   * contain. Never rejects.
+   */
   underWay(owner: PartitionOwner | undefined): Promise<unknown> | undefined {
     return this.writerOf(owner).underWay;
   }
@@ -133,8 +136,8 @@ export class Checkpointers {
   }
 
   /**
-   * Call this for each new owner, before `add`. If its partition has failed before, it writes
-   * alone.
+   * Call this for each new owner, before `add`. If its partition's checkpoints have failed before,
+   * it gets a transaction of its own, so that another failure does not affect the other partitions.
    */
   acquired(owner: PartitionOwner): void {
     const trouble = this.troubles.get(nameOf(owner.name));
@@ -176,8 +179,9 @@ export class Checkpointers {
   }
 
   /**
-   * Like `Checkpointer.between`, for all partitions. It does not wait for a partition that writes
-   * alone and whose write hangs.
+   * Runs `work` while no checkpoint is being written, so that seeks and manual retries can change
+   * rows without an older checkpoint undoing that. It does not wait for a partition that has a
+   * `Checkpointer` of its own and whose write hangs.
    * @param work must skip the partitions for which `isFree` is false, because they may be writing
    */
   async between(work: (isFree: (name: PartitionName) => boolean) => Promise<void>): Promise<void> {
@@ -216,8 +220,10 @@ export class Checkpointers {
   }
 
   /**
-   * How many of the partition's failures still count. The result is negative if it never failed, or
-   * has since run for `FORGIVE_MS` with its full window.
+   * How many of the partition's checkpoint failures still count. Each of them shrinks how far it
+   * may read ahead, and one stops counting every `FORGIVE_MS`. The result is negative if the
+   * partition never failed, or has run for another `FORGIVE_MS` after reaching 0. Only then may it
+   * share a transaction with other partitions.
    */
   private failuresOf(name: PartitionName): number {
     const trouble = this.troubles.get(nameOf(name));
@@ -227,8 +233,9 @@ export class Checkpointers {
   }
 
   /**
-   * Makes each partition of a failed write try alone. The smallest checkpoints go first, because
-   * the cause is probably a large one.
+   * Makes each partition of a failed write try again in a transaction of its own, to find out which
+   * partition causes the failure. The smallest checkpoints go first, because the cause is probably
+   * a large one.
    */
   private readonly separate = (error: unknown, smallestFirst: readonly PartitionOwner[]): void => {
     this.services.log.warn(

@@ -23,7 +23,11 @@ export const PATIENTLY_MS = 3_000;
 /** A wait for the registry counts as over if no request has failed for this long. */
 const WAITS_FOR_MS = 2 * PATIENTLY_MS;
 
-/** Finds the schemas of records. @throws RegistryUnavailable, also after `withinMs` */
+/**
+ * Loads the schemas of these records into the decoder's cache, so that decoding them needs no
+ * waiting.
+ * @throws RegistryUnavailable, also after `withinMs`
+ */
 async function resolve(
   decoder: Decoder,
   records: readonly ReadRecord[],
@@ -49,7 +53,10 @@ export async function succeeds(work: Promise<unknown>): Promise<boolean> {
   }
 }
 
-/** Looks up the schemas of records. @returns false if the registry fails or is too slow */
+/**
+ * Loads the schemas of records into the decoder's cache, for readers that go on even without them.
+ * @returns false if the registry fails or is too slow
+ */
 export const tryToResolve = (...args: Parameters<typeof resolve>): Promise<boolean> =>
   succeeds(resolve(...args));
 
@@ -96,17 +103,29 @@ export class SubscriptionDecoding {
     return decodesFor(decoder, this.subscriber.state) ? decoder : undefined;
   }
 
-  /** Whether events of the subscription wait for the schema registry. */
+  /**
+   * Whether events of the subscription cannot be decoded because the schema registry is
+   * unavailable. A queue then reports that as its reason for a stall, and its requests do not wait
+   * for the lane to read on.
+   */
   get isWaiting(): boolean {
     return this.failed !== undefined && this.now - this.failedAt < WAITS_FOR_MS;
   }
 
-  /** Whether a delivery's record is in memory, in the form that the subscription gets now. */
+  /**
+   * Whether a delivery's record is in memory, in the form that the subscription gets now: decoded
+   * or raw. If not, the record must be loaded before the delivery is sent.
+   */
   isLoaded({ record }: Pick<Delivery, 'record'>): boolean {
     return record !== undefined && (record.isDecoded === true) === (this.decoder !== undefined);
   }
 
-  /** Like `asDelivered`, and reports waits. @param waiter pass the same object with each retry */
+  /**
+   * Returns an event decoded or raw, as the subscription wants it. If the registry is unavailable,
+   * this reports that to the subscription's health, and throws `RegistryUnavailable`.
+   * @param waiter identifies the caller, such as a delivery. Pass the same object with each retry:
+   *   its success shows that the outage is over.
+   */
   async of(read: ReadEvent, waiter: object): Promise<ReadEvent> {
     const { decoder, decodingListener } = this.services;
     const { state } = this.subscriber;
@@ -124,7 +143,10 @@ export class SubscriptionDecoding {
     }
   }
 
-  /** Ends the wait, because the registry has answered or is no longer needed. */
+  /**
+   * Reports that the subscription no longer waits for the schema registry, because the registry has
+   * answered or is no longer needed.
+   */
   goOn(): void {
     if (this.failed === undefined) return;
     this.failed = undefined;
@@ -132,7 +154,8 @@ export class SubscriptionDecoding {
   }
 
   /**
-   * Call this when a receiver or a worker gets a record. Reports the record if it is undecodable.
+   * Call this when a receiver or a worker gets a record. If the record could not be decoded, that
+   * is reported to the subscription's health.
    */
   handedOut(record: KeptRecord | undefined): void {
     if (record?.isUndecodable)

@@ -66,7 +66,10 @@ const namesOf = ({ tenants, keys }: SkippedGroups): string[] => [
   ...keys.map((name) => `k${name}`),
 ];
 
-/** Whether a row is a unique job that merges with its duplicates, whatever their times. */
+/**
+ * Whether a row is a unique job that merges with its duplicates, whatever their due times. Such a
+ * duplicate is loaded even if it is not nearly due, because merging happens in memory.
+ */
 const merges = ({ orderKey, burst, operationId }: PendingRecord): boolean =>
   !burst && operationId === null && isUnique(orderKey?.toString('latin1') ?? null);
 
@@ -177,7 +180,10 @@ export class DelayedEvents implements DelayKeeper {
     return this.running !== undefined;
   }
 
-  /** Whether a row is known to be due. */
+  /**
+   * Whether an event that exists only as a `delayed` row is known to be due. A queue counts it as a
+   * waiting job when it decides whether it is stalled.
+   */
   get hasDue(): boolean {
     return this.earliest > -Infinity && this.earliest <= this.now;
   }
@@ -203,7 +209,9 @@ export class DelayedEvents implements DelayKeeper {
   }
 
   /**
-   * Makes a running search discard its result, because a lane has closed or a partition is lost.
+   * Makes a running search for `delayed` rows discard its result. Call it when a lane has closed or
+   * a partition is lost, because a seek or another owner may then delete the rows that the search
+   * has read.
    */
   outdate(): void {
     this.isOutdated = true;
@@ -222,8 +230,9 @@ export class DelayedEvents implements DelayKeeper {
   }
 
   /**
-   * Called when the wall clock has gone back. Forgets the times that were noted before, and
-   * searches again for the rows that were stored before.
+   * Called when the wall clock has gone back. The noted times of earlier searches now lie in the
+   * future and would postpone the next search, so this forgets them, and forces a search if there
+   * are `delayed` rows.
    */
   followClock(): void {
     if (this.hasRows) this.lookAgain();
@@ -231,7 +240,11 @@ export class DelayedEvents implements DelayKeeper {
     this.untriedAt = this.otherTenantsAt = -Infinity;
   }
 
-  /** Starts a search if some rows are nearly due and there is free capacity for them. */
+  /**
+   * Starts loading delayed events from the store back into their lanes, if some are nearly due and
+   * memory has capacity for them.
+   * @param now Unix milliseconds
+   */
   recall(now: number): void {
     if (this.isRecalling) return;
     if (now >= this.checkSharesAt) this.checkShares(now);
@@ -245,8 +258,10 @@ export class DelayedEvents implements DelayKeeper {
   }
 
   /**
-   * Lets `end` finish jobs that may exist only as `delayed` rows. No search runs meanwhile. The
-   * caller must save the result. `end` is not called if the present state cannot be saved first.
+   * Lets `end` apply a late ack, another settlement or a cancellation to jobs that have left
+   * memory, and may exist only as `delayed` rows. No search for due rows runs meanwhile, so no row
+   * is loaded twice. The caller must save the result. `end` is not called if the present state
+   * cannot be saved first.
    * @param end gets each job with its `delayed` row, if it has one
    * @throws an error of the store
    */
@@ -265,8 +280,8 @@ export class DelayedEvents implements DelayKeeper {
   }
 
   /**
-   * Recalls the first rows of these unique jobs' keys, whether or not they are due, so that their
-   * lanes can merge the duplicates.
+   * Loads ("recalls") the first `delayed` rows of these unique jobs' keys back into memory, whether
+   * or not they are due, so that their lanes can merge the duplicates.
    * @param limit the most rows to recall for each key
    * @param isWanted decides from a key's rows whether to recall them
    * @returns the keys for which `limit` rows were recalled, and which may therefore have more; or
@@ -296,8 +311,9 @@ export class DelayedEvents implements DelayKeeper {
   }
 
   /**
-   * Manual retries may use a quarter of `maxPending`. If over half of that is used, this evicts the
-   * ones that wait for a limited tenant or key, so that others can be loaded.
+   * Call this before loading the dead letters that a user wants retried. Such manual retries may
+   * use a quarter of `maxPending`. If over half of that is used, this evicts from memory those
+   * whose tenant or key is at its limit, so that others can be loaded.
    * @returns how many more manual retries may be loaded into memory
    */
   makeRoomForManualRetries(): number {
@@ -320,7 +336,8 @@ export class DelayedEvents implements DelayKeeper {
   }
 
   /**
-   * Counts the `delayed` rows in the partitions of this process.
+   * Counts the `delayed` rows in the partitions of this process. A queue adds them to its counts of
+   * the jobs in memory.
    * @throws an error of the store
    */
   async count(): Promise<DelayedCounts> {
@@ -348,9 +365,9 @@ export class DelayedEvents implements DelayKeeper {
   }
 
   /**
-   * How many rows to recall now. This is 0 until half of `mostRecalled` is free. With `perTenant`
-   * or `perKey`, a tenth is enough, because events that wait for such a limit stay in memory for
-   * long.
+   * How many `delayed` rows may be loaded back into memory now. This is 0 until half of the limit
+   * `mostRecalled` is free, so that rows are loaded in batches. With `perTenant` or `perKey`, a
+   * tenth is enough, because events that wait for such a limit stay in memory for long.
    */
   private get room(): number {
     const { groups } = this.subscriber;
@@ -362,10 +379,11 @@ export class DelayedEvents implements DelayKeeper {
   }
 
   /**
-   * Chooses a search to run although the capacity for recalled events is used up. Retries that keep
-   * failing get few attempts, so they can occupy that capacity for hours. Events without any
-   * attempt yet then get an extra tenth of it, and so do the retries of the other tenants. Each
-   * call also sets the time of the next search of its kind.
+   * Chooses a search for due rows to run although the memory for events loaded from such rows
+   * ("recalled" events) is used up. Retries that keep failing get few attempts, so they can occupy
+   * that capacity for hours. Events without any attempt yet then get an extra tenth of it, and so
+   * do the retries of the other tenants. Each call also sets the time of the next search of its
+   * kind.
    */
   private extraSearch(now: number): Search | undefined {
     if (now < Math.min(this.untriedAt, this.otherTenantsAt)) return undefined;
@@ -395,7 +413,10 @@ export class DelayedEvents implements DelayKeeper {
     return shares;
   }
 
-  /** Schedules a search if a tenant or key that was skipped has free capacity again. */
+  /**
+   * The last search for due rows left out the tenants and keys that had used up their share of
+   * memory. This schedules a new search once one of them has free capacity again.
+   */
   private checkShares(now: number): void {
     const crowded = new Set(namesOf(this.shares.crowded));
     if (namesOf(this.skipped!).some((name) => !crowded.has(name))) this.deferred(now);
@@ -415,14 +436,16 @@ export class DelayedEvents implements DelayKeeper {
     } finally {
       this.running = undefined;
       end();
-      // Pump later, so that a waiting `withRows` call runs before the next search can start.
+      // Start deliveries only in a microtask, so that a waiting `withRows` call runs before the
+      // next search can start.
       queueMicrotask(() => this.subscriber.pump());
     }
   }
 
   private async recallRows(search: Search): Promise<void> {
     try {
-      // The checkpoint comes first. Otherwise the row of a finished event could be recalled again.
+      // First store that the rows of the last search are in memory now. Otherwise this search could
+      // load them again, even after their events have finished.
       await this.save();
       await this.learnOffsets();
       await this.takeRows(search);
@@ -466,8 +489,9 @@ export class DelayedEvents implements DelayKeeper {
     const until = this.now + NEAR_MS;
     this.skipped = namesOf(crowded).length > 0 ? crowded : undefined;
     this.checkSharesAt = this.skipped ? this.now + CHECK_SHARES_MS : Infinity;
-    // Reset before the await, so that rows deferred during the search can lower `earliest` again.
-    // An extra search skips some due retries, so it must not reset their time.
+    // Reset before the await, so that events evicted to `delayed` rows during the search can lower
+    // `earliest` again. A search from `extraSearch` skips some due retries, so it must not forget
+    // that they are due.
     if (!onlyUntried && !withoutTenants) this.earliest = Infinity;
     this.isOutdated = false;
     for (const { lane } of this.lanes) {
@@ -507,8 +531,9 @@ export class DelayedEvents implements DelayKeeper {
   }
 
   /**
-   * Loads the rows that wait behind these rows in their keys, but only behind events without a
-   * failed attempt. The rows behind a retry stay in the store, because it will probably fail again.
+   * For each of these due rows, loads the next rows of the same key, so that a key's events do not
+   * need one search each. It does so only for events without a failed attempt. The rows behind a
+   * retry stay in the store, because the retry will probably fail again.
    */
   private async followersOf(
     records: readonly PendingRecord[],
@@ -539,7 +564,7 @@ export class DelayedEvents implements DelayKeeper {
   }
 
   /**
-   * Hands a row to its lane.
+   * Hands a `delayed` row to its lane, which makes it a delivery in memory again.
    * @returns false if the lane cannot take it yet
    */
   private take(record: PendingRecord): boolean {

@@ -212,8 +212,8 @@ export class DeliveryEngine implements PartitionGroupListener {
   }
 
   /**
-   * How many partitions this process owns, and how many events it has read beyond their stored
-   * floors. A floor is the lowest offset of a partition that is not settled.
+   * For metrics: how many partitions this process owns, and how many events it has read beyond
+   * their stored floors. A floor is the lowest offset of a partition that is not settled.
    */
   get owned(): { readonly partitions: number; readonly beyondFloor: number } {
     let beyondFloor = 0;
@@ -221,13 +221,19 @@ export class DeliveryEngine implements PartitionGroupListener {
     return { partitions: this.owners.size, beyondFloor };
   }
 
-  /** Describes the engine's current problem, or is undefined if there is none. */
+  /**
+   * The engine's current problem with the store or the consumer group, which makes the process
+   * unready in `/readyz`. Undefined if there is none.
+   */
   get error(): string | undefined {
     if (!this.checkpointers.healthy) return 'Delivery progress cannot be saved.';
     return this.group?.error?.message;
   }
 
-  /** The partitions whose new events this process should deliver, but does not. */
+  /**
+   * The partitions whose new events this process should deliver, but does not, each with the
+   * reason. The log lists them, and `/readyz` and a metric count them.
+   */
   get unserved(): readonly UnservedPartition[] {
     if (!this.isMember()) return outsideGroup(this.wantedTopics(), this.options.eventLog);
     const owned = Array.from(this.owners.values(), ({ name, unservedReason: reason }) => ({
@@ -249,7 +255,10 @@ export class DeliveryEngine implements PartitionGroupListener {
     return this.known.subscribers;
   }
 
-  /** Whether a partition of the topic is assigned to this process. It may not be acquired yet. */
+  /**
+   * Whether a partition of the topic is assigned to this process, even if it is not acquired yet.
+   * Only then does this process serve the topic's queues itself.
+   */
   isAssigned(topic: string): boolean {
     return this.assigned.of(topic).length > 0 && this.isMember();
   }
@@ -310,8 +319,9 @@ export class DeliveryEngine implements PartitionGroupListener {
   }
 
   /**
-   * Writes a checkpoint now if one of these events has finished and its result is not stored yet.
-   * Never rejects.
+   * Writes a checkpoint now if one of these events has finished and its result is not stored yet. A
+   * request for the events' status reads Postgres, and would otherwise not see those results until
+   * the next regular checkpoint. Never rejects.
    */
   async saveResults(events: readonly StatusAddress[]): Promise<void> {
     const { checkpointers } = this;
@@ -319,7 +329,7 @@ export class DeliveryEngine implements PartitionGroupListener {
       const owner = this.owners.get(nameOf(event));
       const isDue = owner?.lanes.ifAwake(event.subscriptionUid)?.savesEnd(event.offset);
       if (!checkpointers.healthy) return undefined;
-      // A running checkpoint may already contain the event's result, so wait for that one.
+      // A running checkpoint may already contain the event's result, so wait for that checkpoint.
       return isDue ? checkpointers.save(owner) : checkpointers.underWay(owner);
     });
     await Promise.all(writes);
@@ -617,7 +627,8 @@ export class DeliveryEngine implements PartitionGroupListener {
       });
     }
     if (again.length === 0) return;
-    // A seek waits until the lane's changes are stored. Frequent polls could delay that checkpoint.
+    // A seek cannot proceed until the lane's changes are stored. Store them now, because each poll
+    // holds off checkpoints, and frequent polls could keep delaying that write.
     await this.save(again);
     this.pollSoon();
   }
@@ -639,7 +650,10 @@ export class DeliveryEngine implements PartitionGroupListener {
     return false;
   }
 
-  /** Passes requested retries to the lanes. A lane added meanwhile gets them at the next poll. */
+  /**
+   * Reads users' requests to retry waiting events now, and passes the new ones to the lanes. If a
+   * lane is added meanwhile, `retried` is replaced, and the next poll reads all requests again.
+   */
   private async takeRetries(): Promise<void> {
     const { store } = this.options;
     const known = this.retried;

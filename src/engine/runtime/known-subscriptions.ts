@@ -51,7 +51,8 @@ export class KnownSubscription {
   }
 
   /**
-   * Whether it needs new events without delay. If no subscription does, the reader may slow down.
+   * Whether the subscription needs new events without delay. If no subscription of a topic does,
+   * the partitions' shared readers may read less often, which saves fetches from Kafka.
    */
   get awaitsEvents(): boolean {
     // Debounce ends a burst only after reading to the log's end, so it must know the current end.
@@ -64,8 +65,9 @@ export class KnownSubscription {
 }
 
 /**
- * The pause state and the filter revision that a subscription's lanes in a topic must apply. This
- * avoids the cost of building `topicViews`.
+ * The pause state and the filter revision that a subscription's lanes in a topic must apply.
+ * Comparing them with a lane's stored row tells whether that lane may stay out of memory. This is
+ * cheaper than building `topicViews`.
  */
 export function definitionIn(state: SubscriptionState, topic: string): Definition {
   const revision = state.topics?.find((each) => each.topic === topic)?.revisions.at(-1);
@@ -73,7 +75,10 @@ export function definitionIn(state: SubscriptionState, topic: string): Definitio
   return { halted: state.status !== 'active', filterRevision };
 }
 
-/** Where a subscription begins in a partition. In a re-created topic, that is the first offset. */
+/**
+ * The offset at which a subscription begins in a partition, with Kafka's leader epoch of that time,
+ * which reveals a later truncation. In a re-created topic, it begins at offset 0.
+ */
 export function startIn(
   state: SubscriptionState,
   { name, topicId }: Pick<LaneOwner, 'name' | 'topicId'>,
@@ -149,7 +154,10 @@ export class KnownSubscriptions implements SubscriberSource {
     }
   }
 
-  /** Evicts idle subscribers early, the oldest first, while more than `most` are in memory. */
+  /**
+   * Bounds memory between two calls of `sleep`: evicts idle subscribers, the oldest first, while
+   * more than `most` are in memory.
+   */
   trim(most: number): void {
     // Never trim queues: a worker's request may refer to a subscriber that it has not used yet.
     if (this.isPulled) return;

@@ -25,7 +25,10 @@ export class LaneDecoding {
     private readonly limits: LaneLimits,
   ) {}
 
-  /** Whether the reader has stopped at this offset for a schema. */
+  /**
+   * Whether reading has stopped at this offset because the record's schema is not cached. The lane
+   * must then `ask` for the schema before it reads on.
+   */
   lacksAt(offset: number): boolean {
     return this.lacking?.offset === offset;
   }
@@ -37,7 +40,10 @@ export class LaneDecoding {
     else await sleep(this.limits.askRegistryAgainMs, signal);
   }
 
-  /** Gives the registry a moment to deliver the schemas of a slice. */
+  /**
+   * Tries to load the schemas of these records into the cache, so that `eventsOf` need not stop at
+   * each new schema. It waits only for a limited time, and ignores an unavailable registry.
+   */
   async prepare(records: readonly LogRecord[]): Promise<void> {
     const { decoder } = this.owned.decoding;
     const withinMs = this.isPatient ? PATIENTLY_MS : BRIEFLY_MS;
@@ -49,7 +55,9 @@ export class LaneDecoding {
 
   /**
    * Returns the events of the leading records. It stops before a record whose schema is missing, or
-   * once the decoded events exceed `catchUpBytes`.
+   * once the decoded events exceed `catchUpBytes`. The caller must read the remaining records again
+   * later.
+   * @param read creates the event of a record, or takes it from a cache
    */
   eventsOf(
     records: readonly LogRecord[],

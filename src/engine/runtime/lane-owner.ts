@@ -42,7 +42,10 @@ export interface LaneOwner {
   readonly services: LaneServices;
   /** A cache of parsed events. It exists only while several lanes are in catch-up reading. */
   readonly recentEvents: RecentEvents | undefined;
-  /** The highest leader epoch that the record read at this offset can have, or -1 if unknown. */
+  /**
+   * The highest leader epoch that the record read at this offset can have, or -1 if unknown. A
+   * record there with a higher epoch shows that the log was truncated.
+   */
   leaderEpochOf(offset: number): number;
   /** Reports that a lane may have changed. Without this call, checkpoints skip an idle lane. */
   laneChanged(subscriptionUid: string): void;

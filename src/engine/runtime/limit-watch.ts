@@ -63,24 +63,37 @@ export class LimitWatch {
     },
   ) {}
 
-  /** Whether it has logged a warning. A new `LimitWatch` would log that warning again. */
+  /**
+   * Whether it has logged the warning about events without a tenant or key. A webhook's subscriber
+   * then stays in memory, because a new `LimitWatch` would log that warning again.
+   */
   get hasWarned(): boolean {
     return this.hasLogged;
   }
 
-  /** Whether an event without a key has come since the last report. */
+  /**
+   * Whether an event that lacks a needed key has come since the last report. A report must then be
+   * stored even for a subscription without limits, so that its health can warn of such events.
+   */
   get hasNews(): boolean {
     return this.lacked.key !== this.reportedKey;
   }
 
-  /** Notes an event that `ordering: key` cannot apply to, for the subscription's health. */
+  /**
+   * Notes an event without a key, which `ordering: key` cannot order, so that the subscription's
+   * health can warn of it.
+   */
   lacksOrder({ timestamp }: ReadEvent): void {
     // Update the time only once a minute. Otherwise such events would cost a write every second.
     if (timestamp > (this.lacked.key ?? -Infinity) + ORDER_NEWS_EVERY_MS)
       this.lacked.key = timestamp;
   }
 
-  /** Notes a matching event that a limit or the debounce cannot apply to. Logs the first one. */
+  /**
+   * Checks whether an event lacks the tenant or the key that `perTenant`, `perKey` or `debounce`
+   * needs. Such events escape the setting, so they are noted for the subscription's health, and the
+   * first one is logged.
+   */
   check(read: ReadEvent): void {
     const { perTenant, perKey, debounce } = flowSettingsOf(this.subscriber.state);
     if (perTenant && read.event.tenant === undefined) this.lacks(read, 'tenant', 'perTenant');
@@ -89,8 +102,9 @@ export class LimitWatch {
   }
 
   /**
-   * Returns reports only for the lanes whose events wait for a condition, and at most once in
-   * `RENEW_HELD_MS`.
+   * A cheaper form of `reports`, for subscriptions without `perTenant`, `perKey` or `debounce`. It
+   * returns reports only for the lanes whose events have waited long for a condition (something
+   * that stops all attempts of the subscription), and at most once in `RENEW_HELD_MS`.
    */
   heldReports(now: number): readonly LimitReport[] {
     const mono = this.services.clock.monotonicMs();
@@ -99,7 +113,11 @@ export class LimitWatch {
     return this.reports(now).filter(({ heldBy }) => heldBy !== null);
   }
 
-  /** Returns a report for each lane. @param now Unix milliseconds */
+  /**
+   * Returns a report for each lane in memory of what its events wait for. Only this process knows
+   * that, so the caller stores the reports for stats and health in other processes.
+   * @param now Unix milliseconds
+   */
   reports(now: number): readonly LimitReport[] {
     const { state, busy } = this.subscriber;
     const { tenant, key } = this.lacked;

@@ -31,8 +31,8 @@ export class LiveDecoding {
   ) {}
 
   /**
-   * Waits briefly for new schemas. Otherwise every new schema would switch the lanes that decode to
-   * catch-up reading.
+   * Waits briefly for the registry to supply the schemas of these records that are not cached yet.
+   * Otherwise every new schema would switch the lanes that decode to catch-up reading.
    */
   async prepare(records: readonly LogRecord[]): Promise<void> {
     const { clock, decoder, subscribers } = this.services;
@@ -42,8 +42,9 @@ export class LiveDecoding {
   }
 
   /**
-   * Begins to decode a slice. The lanes that decode switch to catch-up reading at a missing schema,
-   * or once the slice has produced more than `maxWaitingBytes` of JSON.
+   * Begins to decode a slice (a batch of records) for the live reader. That reader must not stop,
+   * so the lanes that want decoded events switch to reading from their own positions at a missing
+   * schema, or once the slice has produced more than `maxWaitingBytes` of JSON.
    * @returns a function to call with each event, in order. It passes the decoded event to `offer`.
    */
   slice(

@@ -34,7 +34,9 @@ export class LivePace {
   constructor(private readonly isAwaited: () => boolean) {}
 
   /**
-   * Counts a slice that the reader has taken, and decides whether to pause.
+   * Counts a slice (the result of one read), and decides whether the reader should pause before its
+   * next read. It should if it has reached the log's end, events come quickly, and no subscription
+   * needs them at once.
    * @param now monotonic milliseconds
    */
   took({ records, nextOffset, endOffset }: LogSlice, now: number): void {
@@ -46,7 +48,7 @@ export class LivePace {
     this.resumed.reset();
   }
 
-  /** Waits until the next paced read is due, or until `resume` is called. */
+  /** Waits until the next tick of `PACE_MS`, or until `resume` is called. */
   pause(signal: AbortSignal): Promise<void> {
     this.shouldPause = false;
     return this.resumed.wait(untilNextTick(PACE_MS), signal);

@@ -45,8 +45,9 @@ async function describeTopics(
 }
 
 /**
- * Returns the log bounds of acquired partitions, keyed by `nameOf`. Leaves out the partitions for
- * which Kafka cannot answer now.
+ * Returns the first and end offsets and the leader epochs of partitions that are being acquired,
+ * keyed by `nameOf`. A new owner checks its stored state against them, to detect lost events.
+ * Leaves out the partitions for which Kafka cannot answer now.
  * @throws LogUnavailable if Kafka describes none of their topics
  */
 export async function logBoundsOf(

@@ -46,8 +46,8 @@ export class OverflowReader implements LoopOwner {
   }
 
   /**
-   * Starts reading if a window needs events from its overflow range. A running reader just
-   * continues.
+   * Starts reading if a limited tenant or key has few enough events in memory to take more of those
+   * that were left in the log (its overflow range). A running reader just continues.
    */
   begin(): void {
     if (this.loop.isRunning || this.wanted() === undefined) return;
@@ -82,7 +82,12 @@ export class OverflowReader implements LoopOwner {
     this.feed(Math.min(records[events.length]?.offset ?? nextOffset, this.end), offers);
   }
 
-  /** Records a gap for lost or unreadable events. The next acquisition handles a truncated log. */
+  /**
+   * Called when the log no longer has the offset to read, or cannot be read there. Records the
+   * missing range as a gap, and moves the overflow ranges past it.
+   * @returns false if skipping does not help, as after a truncation. That is repaired when the
+   *   partition is next acquired.
+   */
   onLost(error: PositionLost): boolean {
     const { lane, owner } = this.owned;
     const gap = skippedAfter(error, { topicId: owner.topicId, offset: this.offset });
@@ -112,7 +117,10 @@ export class OverflowReader implements LoopOwner {
     return records.filter(({ offset }) => offset < end);
   }
 
-  /** Parses each event only on demand, because a small window takes few events of a slice. */
+  /**
+   * Yields the events that belong to an overflow range and match the subscription. It parses each
+   * only on demand, because the lane often has capacity for only a few of them.
+   */
   private *offersOf(events: readonly ReadEvent[]): Iterable<Offer> {
     for (const read of events) {
       const offer = this.owned.lane.overflow.has(read.grouped) && this.owned.offerOf(read);

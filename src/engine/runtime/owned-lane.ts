@@ -126,8 +126,9 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
   }
 
   /**
-   * Whether the lane may count as idle although it has unfinished events. That requires that none
-   * of its rules needs to see every checkpoint, or every move of its position.
+   * Whether the lane may count as idle, so that checkpoints skip it, although it has unfinished
+   * events. That requires that none of its rules needs to see every checkpoint, or every move of
+   * its position.
    */
   get mayIdle(): boolean {
     return this.subscriber.wakesLanes && this.lane.overflow.isEmpty;
@@ -135,7 +136,8 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
 
   /**
    * Whether the lane is only waiting for something that will call `laneChanged` when it happens,
-   * such as a retry becoming due or a slice arriving.
+   * such as a retry becoming due or records arriving. Checkpoints need not look at the lane until
+   * then.
    */
   private get onlyWaits(): boolean {
     const { checkpoints, position } = this.lane;
@@ -157,8 +159,9 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
   }
 
   /**
-   * The offsets that the lane has settled, which a seek stores as history. They end where the lane
-   * began to use an outdated filter.
+   * The offsets that the lane has finished with. A seek stores them, so that the status of these
+   * events can still be told after the lane has moved. They end where the lane began to use an
+   * outdated filter.
    */
   get passed(): PassedOffsets {
     const { state } = this;
@@ -174,7 +177,7 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
 
   /**
    * Returns the lane's row for the `lanes` table if the lane could be built again from that row
-   * alone, and otherwise undefined.
+   * alone, and otherwise undefined. Only a lane with such a row may be evicted from memory.
    * @param floor the partition's stored floor
    */
   wholeRow(floor: number): LaneRow | undefined {
@@ -183,7 +186,8 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
   }
 
   /**
-   * Makes the next checkpoint store that the event at this offset has finished.
+   * Makes the next checkpoint store that the event at this offset has finished, for a request that
+   * asks for its status.
    * @returns false if the event has no unsaved result
    */
   savesEnd(offset: number): boolean {
@@ -194,7 +198,8 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
 
   /**
    * Prepares the lane for a checkpoint, and lets its readers continue.
-   * @param readBefore see `Lane.review`
+   * @param readBefore a monotonic time. Unfinished deliveries that were read before it must stop
+   *   holding back the partition's floor. See `Lane.review`.
    */
   review(readBefore: number): void {
     this.lane.review(readBefore, this.owner.liveOffset);
@@ -205,7 +210,8 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
   }
 
   /**
-   * Charges the bytes that the lane has read ahead to the look-ahead quota, and decides whether it
+   * A lane reads ahead in a backlog to find the events of other tenants and keys. This charges the
+   * memory used for that to the quota that the process's lanes share, and decides whether the lane
    * may read further ahead.
    */
   countLookAhead(): void {
@@ -234,13 +240,15 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
 
   dropStaleRecord(delivery: Delivery, now: number, alsoFailed?: boolean): void {
     if (hasStaleRecord(delivery, now, alsoFailed)) delivery.unload(this.eventOf(delivery).summary);
-    // The record about to be loaded counts as fresh. A rate limit cancels an attempt after a slow
-    // load, and the next attempt would otherwise load again.
+    // The record that is about to be loaded counts as loaded now. A rate limit cancels an attempt
+    // after a slow load, and the next attempt would otherwise load again.
     if (delivery.record === undefined) delivery.loadedAt = now;
   }
 
   /**
-   * Offers an event to the lane if it matches. Call `detachIfFew` after the slice.
+   * Offers an event to the lane if it matches. After a batch of records, pass the matching events
+   * to `detachIfFew`, so that they do not keep Kafka's whole response in memory.
+   * @param readAt when the event was read, in monotonic milliseconds
    * @returns whether the event matches the subscription
    */
   offer(read: ReadEvent, readAt: number): boolean {
@@ -271,7 +279,8 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
   }
 
   /**
-   * Reads more events from the overflow ranges whose tenant or key has free capacity in the lane.
+   * Reads events that were left in the log (in overflow ranges) because their tenant or key was at
+   * its limit, as far as that tenant or key now has free capacity in the lane.
    */
   feedOverflow(): void {
     if (!this.lane.overflow.isEmpty) (this.overflowReader ??= new OverflowReader(this)).begin();

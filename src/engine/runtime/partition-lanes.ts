@@ -118,7 +118,10 @@ export class PartitionLanes {
     return this.subscribers.size - this.unstarted.size;
   }
 
-  /** The subscriptions that the owner must `add` before it reads. */
+  /**
+   * The subscriptions that a new owner must `add` before it reads. Those whose lanes can stay out
+   * of memory with their stored state unchanged are left out, which keeps the start cheap.
+   */
   *toStart(): Iterable<KnownSubscription> {
     for (const uid of this.unstarted.keys()) yield this.subscribers.get(uid)!;
   }
@@ -128,7 +131,9 @@ export class PartitionLanes {
   }
 
   /**
-   * Returns the proofs for the next checkpoint. Pass them to `proofsStored` once they are stored.
+   * Returns the entries for `covered_lanes` that the next checkpoint should store. Each such
+   * "proof" says that the partition's floor is also the position of an evicted lane, which then
+   * needs no row of its own. Pass them to `proofsStored` once they are stored.
    */
   nextProofs(): readonly CoveredLane[] {
     const proofs: CoveredLane[] = [];
@@ -151,7 +156,9 @@ export class PartitionLanes {
   }
 
   /**
-   * The subscriptions whose lanes sleep, and get their events from the partition's shared reader.
+   * The subscriptions whose lanes are evicted from memory, and get their events from the
+   * partition's shared reader. If that reader skips lost events, each of them needs a record of the
+   * gap.
    */
   *liveSleepers(): Iterable<string> {
     for (const { state } of this.subscribers)
@@ -168,8 +175,9 @@ export class PartitionLanes {
   }
 
   /**
-   * Returns the first offset that a sleeping lane has not seen, or undefined if the lane is awake
-   * or has not been added yet.
+   * Returns the first offset that an evicted ("sleeping") lane has not seen, so that a queue can
+   * tell whether it has unread events without building the lane. Returns undefined if the lane is
+   * in memory or has not been added yet.
    */
   sleepsAt(uid: string): number | undefined {
     const { owner } = this;
@@ -179,14 +187,17 @@ export class PartitionLanes {
     return row.fromOffset ?? owner.liveOffset;
   }
 
-  /** Wakes a lane that is in catch-up reading or has a change to apply, regardless of `mayWake`. */
+  /**
+   * Builds an evicted lane again if it has a backlog to read or a changed definition to apply. A
+   * queue calls this when it needs its jobs now, so the rate limit `mayWake` does not apply.
+   */
   wakeIfBehind(uid: string): void {
     if (this.due.has(uid) || !this.followsLive(uid)) this.wake(uid);
   }
 
   /**
-   * Returns a subscription's lane, and wakes it if it sleeps. Returns undefined if the subscription
-   * has no lane here yet.
+   * Returns a subscription's lane, and builds it again if it was evicted from memory. Returns
+   * undefined if the subscription has no lane here yet.
    */
   wake(uid: string): OwnedLane | undefined {
     const isCovered = this.isCovered(uid);
@@ -196,7 +207,11 @@ export class PartitionLanes {
     return this.open(subscriber, row, []);
   }
 
-  /** The lane to offer a live event to. A sleeping lane wakes only for an event that matches. */
+  /**
+   * Returns the subscription's lane to which the partition's shared reader should offer this event,
+   * or undefined if there is none. An evicted lane is built again only for an event that matches
+   * its filter.
+   */
   wakeFor(known: KnownSubscription, read: ReadEvent): OwnedLane | undefined {
     const { uid } = known.state;
     const awake = this.awake.get(uid);
@@ -205,12 +220,20 @@ export class PartitionLanes {
     return matcher.matches(this.owner.topicId, read) ? this.wake(uid) : undefined;
   }
 
-  /** Announces a subscription that is about to join the topic. It has no lane here until `add`. */
+  /**
+   * Call this before a subscription is put into the topic's `subscribers`. Until `add`, it would
+   * otherwise count as an evicted lane that has seen all events so far, and miss those since its
+   * start.
+   */
   expect(uid: string): void {
     this.unstarted.set(uid, undefined);
   }
 
-  /** Adds the lane of a subscription that `toStart` has listed or `expect` has announced. */
+  /**
+   * Adds the lane of a subscription that `toStart` has listed or `expect` has announced. The lane
+   * is built now only if it needs to be, for example because it has pending records. Otherwise it
+   * starts out evicted.
+   */
   add(known: KnownSubscription): void {
     const { state } = known;
     const { uid } = state;
@@ -229,9 +252,10 @@ export class PartitionLanes {
   }
 
   /**
-   * Marks a sleeping lane as due if it must apply a pause, a resume or a new filter. Call this
-   * before the new state becomes visible anywhere. Otherwise a covered lane that woke in between
-   * would claim to have applied the change already.
+   * Queues an evicted lane to be built again if it must apply a pause, a resume or a new filter.
+   * Call this before the new state becomes visible anywhere. A lane without a row of its own is
+   * built from the subscription's present state, so if that happened in between, it would claim to
+   * have applied the change already.
    */
   willChange(state: SubscriptionState, former: SubscriptionState): void {
     const row = this.isCovered(state.uid)
@@ -242,9 +266,10 @@ export class PartitionLanes {
   }
 
   /**
-   * Wakes a due lane if `mayWake` allows it or workers are polling, and otherwise leaves it to
-   * `toWake`. Without that limit, an import, a new partition or a new topic of the portal would
-   * build all lanes at once.
+   * Builds an evicted lane that has events to read or a changed definition to apply (it is in
+   * `due`). That happens now if the rate limit `mayWake` allows it or workers are polling, and
+   * otherwise later through `toWake`. Without that limit, an import, a new partition or a new topic
+   * of the portal would build all lanes at once.
    */
   wakeInTurn({ state: { uid }, isAsked }: KnownSubscription): void {
     if (this.due.has(uid) && (isAsked || this.owner.services.mayWake())) this.wake(uid);
@@ -268,8 +293,9 @@ export class PartitionLanes {
     );
     for (const one of inOrder)
       owned.lane[one.state === 'redrive' ? 'addManualRetry' : 'restore'](one, now);
-    // An unsaved proof must not be stored after a newer row of the lane. So drop the proof, and let
-    // the lane store its position in a row.
+    // An unsaved entry for `covered_lanes` says that the lane is at the partition's floor, so it
+    // must not be stored after a newer row of the lane. Drop the entry, and let the lane store its
+    // position in a row.
     if (this.unsaved.delete(uid)) owned.lane.checkpoints.saveRow();
     this.sleeping.delete(uid);
     this.due.delete(uid);
@@ -307,7 +333,11 @@ export class PartitionLanes {
     }
   }
 
-  /** Yields the due lanes that the caller should `wake` now, for as long as `mayWake` allows. */
+  /**
+   * Yields the subscriptions whose evicted lanes have events to read or a changed definition to
+   * apply. The caller should `wake` each, which builds the lane again. This stops when the rate
+   * limit `mayWake` is used up, and during a handover.
+   */
   *toWake(): Iterable<string> {
     for (const uid of this.due) {
       if (this.holds !== undefined || !this.owner.services.mayWake()) return;
@@ -343,8 +373,9 @@ export class PartitionLanes {
   }
 
   /**
-   * Whether a new subscription's lane can count as covered right away: it has missed no event, and
-   * a new owner that reads from the floor would give it no event from before its start.
+   * Whether a new subscription can use the partition's floor as its position right away, so that
+   * its lane need not be built. That requires that it has missed no event, and that a new owner
+   * that reads from the floor would give it no event from before its start.
    */
   private startsAtFloor(state: SubscriptionState): boolean {
     const { floor, liveOffset } = this.owner;
@@ -365,7 +396,12 @@ export class PartitionLanes {
     return maySleep(row, this.owner.floor, kind.isPulled);
   }
 
-  /** @param isProven whether the store already has a proof for the lane, and no row in `lanes` */
+  /**
+   * Notes what is needed to build a lane later that is not kept in memory. A lane that has events
+   * to read or a changed definition to apply is queued to be built soon.
+   * @param isProven whether the store already lists the lane in `covered_lanes`, as being at the
+   *   partition's floor, and has no row for it in `lanes`
+   */
   private putToSleep(state: SubscriptionState, row: LaneRow | undefined, isProven: boolean): void {
     const { uid } = state;
     if (row === undefined || !obeys(row, definitionIn(state, this.owner.name.topic)))

@@ -178,11 +178,17 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     return this.window.size;
   }
 
-  /** Estimates how many deliveries a crash would repeat now. */
+  /**
+   * Estimates how many deliveries a crash would repeat now. While they are few, the next checkpoint
+   * may wait for more.
+   */
   get unsaved(): number {
     return Math.max(this.beyondFloor, this.collectedAttempts + this.endedAttempts);
   }
-  /** Whether there are changes that should be stored soon. */
+  /**
+   * Whether a lane has changes that should be stored soon, so that the next checkpoint must not
+   * wait for more deliveries.
+   */
   get hasChanges(): boolean {
     for (const { lane } of this.lanes.active) if (lane.checkpoints.hasChanges) return true;
     return this.lanes.hasProofs;
@@ -195,6 +201,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
 
   /**
    * Why the partition's new events are not being delivered, or undefined if there is no problem.
+   * This text is logged for operators.
    */
   get unservedReason(): string | undefined {
     if (this.hasAllLanes) return this.readError;
@@ -300,7 +307,8 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
   /** The live reader calls the members from here to `onFailure`. `LoopOwner` describes them. */
   get next(): ReadFrom {
     const { topicId, nextOffset: offset } = this;
-    // Read without waiting, so that `readError` and `isAway` clear even if no new event comes.
+    // After a failure or a pause, read without waiting, so that `readError` and `isAway` clear even
+    // if no new event comes.
     const maxWaitMs = this.readError === undefined && !this.pace.isAway ? undefined : 0;
     return {
       topic: this.name.topic,
@@ -407,7 +415,10 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     this.services.log.warn(`Reading ${nameOf(this.name)} failed, will retry: ${String(error)}`);
   }
 
-  /** Collects the next checkpoint. Returns undefined if nothing has changed. */
+  /**
+   * Collects the partition's floor and its lanes' changes into the next checkpoint. After trying to
+   * write it, pass it to `stored` or `notStored`. Returns undefined if nothing has changed.
+   */
   nextCheckpoint(): OwnedCheckpoint | undefined {
     if (this.dropped) return undefined;
     const { laneLimits, clock } = this.services;
@@ -455,7 +466,10 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     this.isStartCancelled = true;
   }
 
-  /** Stops reading and sending. Running attempts continue. */
+  /**
+   * Stops reading and sending for good, because the partition is being handed over or dropped.
+   * Running attempts continue.
+   */
   stopTaking(): void {
     this.cancelStart();
     this.ending = true;

@@ -34,7 +34,11 @@ export class ReadEvent implements DeliverableEvent, EventToMatch, KeptRecord {
     private readonly decoder?: Decoder,
   ) {}
 
-  /** The event of a record from the log. @param decoder as for `decodedBy` */
+  /**
+   * The event of a record from the log.
+   * @param decoder if given, decodes the payload to JSON. It must have resolved the record's schema
+   *   before.
+   */
   static of(record: LogRecord, decoder?: Decoder): ReadEvent {
     return new ReadEvent(record, undefined, decoder);
   }
@@ -69,7 +73,10 @@ export class ReadEvent implements DeliverableEvent, EventToMatch, KeptRecord {
     return this.decoder !== undefined;
   }
 
-  /** Whether `event` has been parsed. */
+  /**
+   * Whether `event` has been parsed, so that a caller can read `decodedBytes` without causing the
+   * record to be decoded.
+   */
   get isRead(): boolean {
     return this.known !== undefined;
   }
@@ -91,7 +98,10 @@ export class ReadEvent implements DeliverableEvent, EventToMatch, KeptRecord {
     return (this.id ??= messageId(this.record.topic, this.event));
   }
 
-  /** The event's summary for lists. */
+  /**
+   * The event's ids, type and key, which lists of waiting events and dead letters show without
+   * loading the record.
+   */
   get summary(): EventSummary {
     const { messageId: id, event } = this;
     const { id: eventId, source, type } = event;
@@ -129,8 +139,8 @@ export class ReadEvent implements DeliverableEvent, EventToMatch, KeptRecord {
   }
 
   /**
-   * Copies the record out of Kafka's response, and clears `prepared`. Otherwise one event that
-   * waits long would keep both in memory.
+   * Copies the record out of Kafka's response, and clears `prepared`, the cached form for sending.
+   * Otherwise one event that waits long would keep both in memory.
    */
   detach(): void {
     this.prepared = undefined;

@@ -33,7 +33,10 @@ export class RecentEvents {
     return read;
   }
 
-  /** Empties an unused cache, which could otherwise keep Kafka's responses in memory for hours. */
+  /**
+   * Empties the cache if it has not been used since this monotonic time. It could otherwise keep
+   * Kafka's responses in memory for hours.
+   */
   forgetIfUnusedSince(time: number): void {
     if (this.usedAt >= time) return;
     this.entries.fill(undefined);

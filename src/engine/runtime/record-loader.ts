@@ -30,7 +30,8 @@ const READ_TIMEOUT_MS = 5_000;
 
 /**
  * Whether a delivery has kept its Kafka record in memory so long that Kafka may have erased it
- * since.
+ * since. Such a record must be read again before it is sent, so that an erased event is not
+ * delivered.
  * @param now monotonic milliseconds
  * @param alsoFailed whether to check this even for a delivery that has had a failed attempt
  */
@@ -76,8 +77,8 @@ export class RecordLoader {
   }
 
   /**
-   * Loads the records that are not in memory but are stored in the deliveries' rows, with one
-   * query.
+   * Loads the records that are not in memory but are stored in the deliveries' rows, with one query
+   * instead of one for each member of a batch. The caller must `load` the other records.
    * @throws RegistryUnavailable, or an error of the store
    */
   async loadFromRows(loading: LoadingLane, deliveries: readonly Delivery[]): Promise<void> {
@@ -96,7 +97,11 @@ export class RecordLoader {
     delivery.load(isLoaded ? record : await lane.decoding.of(read, delivery));
   }
 
-  /** Returns the record without decoding or keeping it. @throws like `load` */
+  /**
+   * Returns a delivery's raw record from its row or from the log, for callers that only want to
+   * look at the event. The delivery does not keep the record.
+   * @throws like `load`
+   */
   read(lane: LoadingLane, delivery: Delivery): Promise<KeptRecord> {
     return delivery.rowHasRecord ? this.fromRow(lane, delivery) : this.fromLog(lane, delivery);
   }

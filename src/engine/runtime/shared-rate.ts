@@ -65,12 +65,19 @@ export class SharedRate {
     private readonly burstMs = BURST_MS,
   ) {}
 
-  /** Before this time, `take` gets nothing. */
+  /**
+   * The monotonic time before which `take` gets no token, so that no attempt should start. It is
+   * -Infinity while this process has spare tokens.
+   */
   nextAt(now: number): number {
     return this.spareAt(now) > 0 ? -Infinity : this.askAt;
   }
 
-  /** Takes spare tokens for all of these attempts, or for none. */
+  /**
+   * Takes tokens for `count` attempts from those that this process has fetched in advance, which
+   * needs no query to Postgres.
+   * @returns false if it took none; call `take` then
+   */
   takeSpare(count: number, now: number): boolean {
     if (!this.calls.isIdle || this.spareAt(now) < count) return false;
     this.spare -= count;
@@ -78,7 +85,10 @@ export class SharedRate {
     return true;
   }
 
-  /** @returns how many of `count` attempts may start now; 0 if the store fails */
+  /**
+   * Takes one token for each attempt, and asks the shared bucket for those that this process lacks.
+   * @returns how many of `count` attempts may start now; 0 if the store fails
+   */
   async take(count: number, perSecond: number): Promise<number> {
     const call = { count, perSecond, granted: 0 };
     await this.calls.run(call, 1);

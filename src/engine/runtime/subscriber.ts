@@ -79,8 +79,10 @@ export interface SubscriberLane extends LoadingLane {
   eventOf(delivery: Delivery): LoggedEvent;
   /**
    * Call this when a delivery starts. If its record has been in memory so long that Kafka may have
-   * erased it, the record is dropped and must be loaded again.
+   * erased it, the record is dropped and must be loaded again, so that an erased event is not
+   * delivered.
    * @param now monotonic milliseconds
+   * @param alsoFailed whether to check this even for a delivery that has had a failed attempt
    */
   dropStaleRecord(delivery: Delivery, now: number, alsoFailed?: boolean): void;
   /** Counts a running attempt. A handover and a seek wait for its end. */
@@ -168,7 +170,11 @@ export abstract class Subscriber {
 
   protected abstract get policy(): DeliveryPolicy;
 
-  /** The longest time that one attempt can take. */
+  /**
+   * How long a new owner of a partition waits before it repeats an attempt that was running when
+   * the last checkpoint was written. For webhooks, this is the longest time that one attempt can
+   * take.
+   */
   abstract get attemptTimeoutMs(): number;
 
   /** The number of running attempts. */
@@ -214,7 +220,10 @@ export abstract class Subscriber {
     return !this.gate.keepsAwake(this.services.clock.monotonicMs());
   }
 
-  /** Whether all of its lanes must stay in memory at present, even the idle ones. */
+  /**
+   * Whether all of its lanes must stay in memory at present, even the idle ones. By default they
+   * must while some of its events wait in `delayed` rows, which the lanes will have to take back.
+   */
   get keepsLanesAwake(): boolean {
     return this.delayed.hasRows;
   }
@@ -268,7 +277,11 @@ export abstract class Subscriber {
     return this.policy.schedule;
   }
 
-  /** The retry schedule, if changing it also affects the retries that are already waiting. */
+  /**
+   * The retry schedule, if changing it also affects the retries that are already waiting. The
+   * search for due retries in the store then applies it too. Undefined for queues, whose stored due
+   * times are final.
+   */
   get scheduleOfWaiting(): RetrySchedule | undefined {
     return this.schedule;
   }
@@ -287,7 +300,10 @@ export abstract class Subscriber {
     return this.services.ownedOf(topic).get(partition)?.lanes.wake(this.current.uid);
   }
 
-  /** Whether a retry should stay in memory because it may be needed early. See `DelayKeeper`. */
+  /**
+   * Whether a waiting retry must stay in memory however long its backoff is, because it may be sent
+   * before it is due. See `DelayKeeper`.
+   */
   keeps(_delivery: Delivery): boolean {
     return false;
   }
@@ -297,7 +313,11 @@ export abstract class Subscriber {
     return this.current.status !== 'active';
   }
 
-  /** Whether the lanes' readers may stop. `progressed` and `subscriptionChanged` restart them. */
+  /**
+   * Whether its lanes may stop their catch-up reading and become idle, because nothing would be
+   * delivered anyway: it is paused or disabled, or no worker polls the queue. `progressed` and
+   * `subscriptionChanged` restart them.
+   */
   get mayStopReading(): boolean {
     return this.halted;
   }
@@ -310,7 +330,10 @@ export abstract class Subscriber {
     return false;
   }
 
-  /** Whether its receiver accepts no events at present, for example because the breaker is open. */
+  /**
+   * Whether its receiver accepts no events at present, for example because the breaker is open. Its
+   * lanes then get less memory, which leaves more for the healthy subscriptions.
+   */
   get isDown(): boolean {
     return false;
   }
@@ -387,14 +410,21 @@ export abstract class Subscriber {
     this.pump();
   }
 
-  /** Called when the wall clock has gone back. See `Lane.followClock`. */
+  /**
+   * Called when the wall clock has gone back. Adjusts leases and retries, so that they do not wait
+   * too long. See `Lane.followClock`.
+   * @param now Unix milliseconds
+   */
   followClock(now: number): void {
     this.delayed.followClock();
     for (const { lane } of this.lanes) lane.followClock(now);
     this.proceed();
   }
 
-  /** Stops everything, because the subscription was deleted or the process stops. */
+  /**
+   * Stops everything, because the subscription was deleted, the subscriber is evicted from memory,
+   * or the process stops.
+   */
   end(): void {
     clearTimeout(this.wakeTimer);
   }
@@ -436,7 +466,10 @@ export abstract class Subscriber {
     return partitions;
   }
 
-  /** Whether other processes may have partitions of its topics. */
+  /**
+   * Whether other processes may have partitions of its topics, so that this process must share the
+   * subscription's limits with them.
+   */
   protected get isShared(): boolean {
     if (this.totalPartitions === Infinity) return true;
     for (const [name, { partitionCount }] of this.topics)

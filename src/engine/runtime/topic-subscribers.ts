@@ -55,7 +55,10 @@ class TenantIndex {
     if (isIndex ? group.size === 0 : group === subscriber) this.byTenant.delete(tenant);
   }
 
-  /** Returns the event's tenant, or null if the event has none or no subscriber has a tenant. */
+  /**
+   * Returns the event's tenant, or null if the event has none or no subscriber has a tenant. In the
+   * second case the tenant does not matter, and the event need not be parsed.
+   */
   tenantOf(read: Read): string | null {
     const hasTenants = this.byTenant.size > (this.byTenant.has(null) ? 1 : 0);
     return (hasTenants ? read.event.tenant : undefined) ?? null;
@@ -94,7 +97,10 @@ export class TopicSubscribers {
     return this.members.size;
   }
 
-  /** Whether any subscription needs new events at once. This may iterate over all of them. */
+  /**
+   * Whether any subscription needs new events at once. If none does, the topic's shared readers may
+   * read less often. This may iterate over all of them.
+   */
   get awaitsEvents(): boolean {
     for (const known of this) if (known.awaitsEvents) return true;
     return false;

@@ -96,7 +96,8 @@ export function laneStatus(question: LaneQuestion, row: LaneStatusRow): Delivery
   const status = storedStatus(question, row);
   const { state, heldBy } = status;
   if (!row.awaitedLimit || !MAY_BE_LIMITED.has(state) || heldBy === 'breaker') return status;
-  // An event that waits for a limit is already first in its key and due, whatever its row says.
+  // An event that waits for a `perTenant` or `perKey` limit is already first in its key and due,
+  // even if its pending record still names an earlier event or a due time.
   const turn = {
     state: state === 'parked' ? 'due' : state,
     waitsForOffset: undefined,
@@ -150,8 +151,8 @@ const runOf = ({ attempts, startedAt, finishedAt }: StoredRun) => ({
 });
 
 /**
- * The attempts and times of a pending record. It stores only the start of the first attempt, so
- * `startedAt` is left out unless there was exactly one.
+ * The attempts and times that an event's status shows, from its pending record. That stores only
+ * the start of the first attempt, so `startedAt` is left out unless there was exactly one.
  */
 export const runOfRow = (row: StoredRun) =>
   runOf(row.attempts === 1 ? row : { ...row, startedAt: null });
@@ -173,7 +174,8 @@ function waitingStatus({ policy, now }: LaneQuestion, waiting: EventPendingRecor
   const until = nextAttemptOf(policy, waiting);
   if (until === null) return { state: 'due' };
   if (waiting.isLeased) return { state: 'leased', until, cancelling: waiting.lease?.cancelled };
-  // After its backoff, a job waits for a worker like any other. Lists and counts have this rule too.
+  // Only queues set `keepsDueTimes`. After its backoff, a job waits for a worker like any other, so
+  // it shows as `due` and not as `retrying`. Lists and counts of jobs follow the same rule.
   if (policy.keepsDueTimes && Date.parse(until) <= now) return { state: 'due' };
   const hasFailed = waiting.attempts > 0 || (policy.keepsDueTimes && waiting.error);
   if (hasFailed || waiting.backoff !== null) return { state: 'retrying', until };
@@ -189,8 +191,9 @@ function offsetStatus(question: LaneQuestion, row: LaneStatusRow): DeliveryStatu
   const { subscription, position } = question;
   const { lane, requestedSeek } = row;
   const heldBy = lane?.reason ? holdsByReason[lane.reason] : undefined;
-  // A seek that is only requested so far counts for the events from its offset on. It does not mark
-  // earlier ones as skipped yet, because a running attempt may still succeed.
+  // Events from the offset of a requested seek on will be delivered again, so they are pending even
+  // before the seek is carried out. Earlier ones do not show as skipped yet, because a running
+  // attempt may still succeed.
   if (position.offset >= (requestedSeek ?? Infinity)) return { state: 'pending', heldBy };
   if (row.earlyEnd === 'cancelled')
     return { state: 'cancelled', finishedAt: recordTime(row.cancelledAt ?? -1) };

@@ -33,8 +33,8 @@ function shownGroupOf([{ scope, name, limit }, waiting]: [Group, number]): Limit
 }
 
 /**
- * Counts the events of a lane that wait for a limit. It visits every delivery of the lane, unless
- * none of them waits for a limit.
+ * Counts the events of a lane that wait for a `perTenant` or `perKey` limit, for stats and
+ * statuses. It visits every delivery of the lane, unless none of them waits for a limit.
  */
 export function limitWaitsOf(lane: Lane): LimitWaits {
   const lines = new Map<Group, number>();
@@ -61,7 +61,11 @@ export function limitWaitsOf(lane: Lane): LimitWaits {
   return { limited, groups: longest.map(shownGroupOf), offsets };
 }
 
-/** The limit that an event's key or tenant waits for, if one of them is among the groups. */
+/**
+ * Finds the limit to show in the status of an event that is still in the log: the limit that its
+ * key, or else its tenant, waits for. Returns undefined if neither is among `groups`.
+ * @param groups the waiting tenants and keys that the partition's owner has reported
+ */
 export function limitAmong(
   groups: readonly LimitedGroup[],
   { tenant, recordKey }: GroupedEvent,
@@ -71,7 +75,10 @@ export function limitAmong(
   return (find(recordKey && shownKeyOf(recordKey)) ?? find(null))?.limit;
 }
 
-/** Adds up the groups of several lanes, and returns those with the most events. */
+/**
+ * Adds up the waiting events of each tenant or key over several partitions, and returns the tenants
+ * and keys with the most, for the stats.
+ */
 export function largestGroups(groups: readonly LimitedGroup[]): readonly LimitedGroup[] {
   const sums = new Map<string, LimitedGroup>();
   for (const { waiting, ...group } of groups) {

@@ -59,8 +59,9 @@ export interface RetryPlan {
 }
 
 /**
- * The time of a webhook's next retry or probe, in RFC 3339. Returns null if none is planned. A
- * probe needs an event to send: one that is due, or with `retriesEarly` any retry.
+ * The time of a webhook's next retry or probe for its stats, in RFC 3339. Returns null if none is
+ * planned. A probe is the request with which the breaker tests a failing endpoint. It needs an
+ * event to send: one that is due, or with `retriesEarly` any retry.
  * @param hasUntried whether events without a pending record are waiting
  * @param now Unix milliseconds; the result is never earlier
  */

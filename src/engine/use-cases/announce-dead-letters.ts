@@ -23,7 +23,10 @@ export class AnnounceDeadLetters {
     });
   }
 
-  /** @throws DatabaseUnavailable */
+  /**
+   * Publishes the announcements that are due.
+   * @throws DatabaseUnavailable
+   */
   async execute(): Promise<void> {
     if (!(await this.letters.areDue())) return;
     await this.unitOfWork.runWithoutWaiting(async (tx) => {

@@ -43,7 +43,11 @@ export class CountAttempts {
     attempts.endsWithSuccess = true;
   }
 
-  /** @param isFirst whether the event has not failed before */
+  /**
+   * Counts a failed attempt towards the subscription's failure rate.
+   * @param isFirst whether the event has not failed before. First failures are counted separately,
+   *   so that the retries of a few bad events do not make the whole subscription look failing.
+   */
   failed(uid: string, { code, status }: AttemptFault, isFirst: boolean): void {
     const attempts = this.of(uid);
     attempts.failed += 1;

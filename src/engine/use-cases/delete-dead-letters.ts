@@ -68,7 +68,8 @@ export class DeleteDeadLetters {
   }
 
   /**
-   * Counts the chosen dead letters. Pass the result to `start`.
+   * Counts the chosen dead letters without deleting any. Pass the result to `start`, which then
+   * deletes none that came later.
    * @throws DeadLetterAmbiguous, SubscriptionNotFound, TransportUnavailable, DatabaseUnavailable
    */
   async count(uid: string, { at, ...choice }: LetterChoice): Promise<CountedDeletion> {
@@ -96,7 +97,8 @@ export class DeleteDeadLetters {
     if (seconds === Infinity) return;
     const letters = await this.store.count(uid, topicsOf(subscription), {}, seconds);
     if (letters.total === 0) return;
-    // All processes derive the same id, so only one starts the operation.
+    // `oldest` is derived from the oldest dead letter. So all processes get the same operation id,
+    // and only one starts the deletion.
     const operationId = newOperationId(subscription.kind, oldest);
     const subject = subjectOf('subscription', subscription);
     const details = { operationId, count: letters.total };

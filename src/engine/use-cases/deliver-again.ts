@@ -101,7 +101,7 @@ export class DeliverAgain {
   }
 
   /**
-   * Gives dead letters all their attempts again.
+   * Starts a manual retry of the selected dead letters. Each gets all its attempts again.
    * @throws FilterInvalid, SubscriptionNotFound, TransportUnavailable, DatabaseUnavailable, or with
    *   a filter RegistryUnavailable
    */
@@ -117,14 +117,19 @@ export class DeliverAgain {
     return this.delivery.carryOut(request.subscriptionUid, state);
   }
 
-  /** Counts the dead letters for a later `confirm`. @throws the errors of `retryDeadLetters` */
+  /**
+   * The dry run of a manual retry: counts the selected dead letters, and remembers them for a later
+   * `confirm`.
+   * @throws the errors of `retryDeadLetters`
+   */
   async count(request: RedriveRequest): Promise<RedriveCount> {
     const selection = await this.selectionOf(request);
     return { total: await this.manualRetries.count(await this.operationOf(request), selection) };
   }
 
   /**
-   * Retries the dead letters that `count` found for the same operation.
+   * Retries the dead letters that `count` found for the same operation. The result's `operation` is
+   * null if that list is no longer stored.
    * @throws the errors of `retryDeadLetters`
    */
   async confirm(request: OperationRequest): Promise<ConfirmedRedrive> {
@@ -182,7 +187,7 @@ export class DeliverAgain {
       dead,
     );
     // The job may have been merged into a newer one since its row was found. The retry of that
-    // newer job then needs a new operation id, because this one is used up.
+    // newer job then needs a new operation id, because repeating the request's id starts nothing.
     const isEmpty = hasRows && (state?.total === 0 || state?.id !== operation.id);
     const late = isEmpty ? await this.forSuccessor(subscription, request) : undefined;
     if (late) return this.retry({ ...late, operationId: newOperationId(this.options.kind) });
@@ -191,9 +196,9 @@ export class DeliverAgain {
   }
 
   /**
-   * Returns the same request for the job that the named job was merged into, or undefined if there
-   * is none. It handles only requests with a single id, because each id without a position costs a
-   * search of the log.
+   * Returns the same request for the job that the named job was merged into (by debounce, or as a
+   * duplicate of a unique job), or undefined if there is none. It handles only requests with a
+   * single id, because each id without a position costs a search of the log.
    */
   private async forSuccessor(
     subscription: SubscriptionState,

@@ -62,7 +62,11 @@ export class DivideFailureStorage {
     });
   }
 
-  /** @throws DatabaseUnavailable */
+  /**
+   * Measures the size of all stored failures, and recomputes who fills their share of the storage.
+   * While nothing changes, it does so only every `RENEW_EVERY_MS`.
+   * @throws DatabaseUnavailable
+   */
   private async execute(): Promise<void> {
     await this.tables.complete();
     const at = this.clock.monotonicMs();

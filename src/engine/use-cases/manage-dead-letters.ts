@@ -84,7 +84,11 @@ export class ManageDeadLetters {
     return this.directory.find(subscriptionUid)?.topics !== undefined;
   }
 
-  /** An event in the form that its subscription gets. @throws SubscriptionNotFound, RegistryUnavailable */
+  /**
+   * Decodes and shapes a dead letter's event as its subscription would get it, for showing it or
+   * for publishing it to a dead-letter topic.
+   * @throws SubscriptionNotFound, RegistryUnavailable
+   */
   async asDelivered(subscriptionUid: string, read: ReadEvent): Promise<CloudEvent> {
     // Dead letters must stay readable while Kafka is down. `require` may wait for Kafka, so it is
     // called only if the subscription is not known yet.

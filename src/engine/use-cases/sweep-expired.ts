@@ -32,7 +32,8 @@ export class SweepExpired {
   }
 
   /**
-   * A failure in one topic does not stop the others. The first error is thrown at the end.
+   * Checks the pending records of all topics for events that have expired from the log. A failure
+   * in one topic does not stop the others. The first error is thrown at the end.
    * @throws LogUnavailable, DatabaseUnavailable
    */
   async execute(): Promise<void> {

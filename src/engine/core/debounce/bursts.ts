@@ -107,7 +107,10 @@ export class Bursts {
     return true;
   }
 
-  /** Recounts `unsavedBytes` after a checkpoint. Only waiting deliveries without rows remain. */
+  /**
+   * Recounts `unsavedBytes` after a checkpoint, which may let the lane read on. Only the records of
+   * waiting deliveries without a pending record still count.
+   */
   stored(): void {
     this.unsavedBytes = 0;
     for (const { state, bytes } of this.fresh)

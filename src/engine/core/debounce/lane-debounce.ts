@@ -59,7 +59,10 @@ export class LaneDebounce implements LaneRule {
     this.bursts = new Bursts(parts.order.held.withRow, options);
   }
 
-  /** When the key of a debounced delivery is quiet, under the present settings. */
+  /**
+   * When a debounced delivery may be sent under the present settings, in Unix milliseconds (see
+   * `quietAt`). Returns undefined if the delivery is not debounced.
+   */
   dueOf(delivery: Delivery): number | undefined {
     const burst = this.bursts.of(delivery);
     return burst && quietAt(burst, this.options.debounce?.settings());
@@ -96,7 +99,10 @@ export class LaneDebounce implements LaneRule {
     if (this.bursts.delete(delivery)) this.parts.order.keptBack.delete(delivery);
   }
 
-  /** Stops debouncing a delivery that leaves memory. @returns the burst for its row */
+  /**
+   * Stops debouncing a delivery that is evicted to a `delayed` row.
+   * @returns the times of its burst, which the row stores so that debouncing can continue later
+   */
   takeBurst(delivery: Delivery): Burst | undefined {
     const burst = this.bursts.of(delivery);
     this.left(delivery);
@@ -162,7 +168,10 @@ export class LaneDebounce implements LaneRule {
     for (const each of older.filter((one) => this.isUntried(one))) this.end(each, offset);
   }
 
-  /** Makes the deliveries of quiet keys ready. Call it before a delivery is chosen. */
+  /**
+   * Makes the newest delivery of each key ready once its debounce time is over, and ends the older
+   * ones as superseded. Call it before a delivery is chosen.
+   */
   advance(now: number): void {
     if (this.bursts.all.size === 0) return;
     const waiting = this.parts.order.keptBack;
@@ -199,7 +208,10 @@ export class LaneDebounce implements LaneRule {
     for (const delivery of old) if (fresh.has(delivery)) this.store(delivery);
   }
 
-  /** Ends the wait of a delivery and of its successors, because a user requested a retry. */
+  /**
+   * Ends the debounce wait of a delivery, because a user has asked to send it now. A newer event
+   * that supersedes it does not wait either.
+   */
   hurry(delivery: Delivery | undefined): void {
     const burst = delivery && this.bursts.of(delivery);
     if (!burst || !this.isUntried(delivery)) return;
@@ -226,7 +238,10 @@ export class LaneDebounce implements LaneRule {
     if (ahead.length > 0) this.reschedule();
   }
 
-  /** Applies the present settings to the waiting deliveries. */
+  /**
+   * Recomputes the due times of the debounced deliveries, after the debounce settings or the clock
+   * have changed.
+   */
   reschedule(): void {
     for (const delivery of this.parts.order.keptBack.items) {
       if (delivery.state !== 'retrying' || delivery.due === this.dueOf(delivery)) continue;
@@ -260,8 +275,9 @@ export class LaneDebounce implements LaneRule {
   }
 
   /**
-   * For the keys of these deliveries, lets the newest untried delivery of each `Stretch` supersede
-   * the others.
+   * Debounces the keys of these deliveries: the newest delivery without an attempt supersedes the
+   * older ones, and gets a pending record. Job delays can split a key into several such groups (see
+   * `stretchesOf`).
    */
   private collapse(deliveries: readonly Delivery[]): void {
     if (!this.bursts.isOn) return;
@@ -305,8 +321,9 @@ export class LaneDebounce implements LaneRule {
   }
 
   /**
-   * Whether a delivery may supersede others, or be superseded. One with a due time but no burst may
-   * not, because a former owner may have sent it.
+   * Whether a delivery certainly has had no attempt, so that it may supersede others or be
+   * superseded. That is not certain if it has a due time but no burst, because a former owner may
+   * have sent it.
    */
   private isUntried(delivery: Delivery): boolean {
     const { isWaiting, keepsOrder, attempts, leased, due } = delivery;

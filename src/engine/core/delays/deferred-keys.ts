@@ -44,7 +44,10 @@ export class DeferredKeys {
     return this.recalling.size > 0;
   }
 
-  /** Whether the key, or another key with the same hash, has deferred events. */
+  /**
+   * Whether the key, or another key with the same hash, has events that wait outside memory as
+   * `delayed` rows. If so, a new event of the key may have to wait behind them.
+   */
   mayHave(key: string | null): boolean {
     if (this.isEmpty || key === null) return false;
     return this.hashes.get(keyHashOf(key)) > 0 || this.hashes.get(formerKeyHashOf(key)) > 0;
@@ -79,8 +82,9 @@ export class DeferredKeys {
   }
 
   /**
-   * Takes a waiting delivery and all later ones of its key out of the lane's order, if that is
-   * safe.
+   * Takes a waiting delivery and all later ones of its key out of the lane's order, so that they
+   * can be evicted from memory. It takes none if that could break the key's order, or if one of
+   * them is running or has a requested retry.
    * @returns the deliveries that the caller must defer
    */
   takeTail(first: Delivery): readonly Delivery[] {
@@ -97,13 +101,20 @@ export class DeferredKeys {
     return tail;
   }
 
-  /** Resets `unseenFrom`. Call this before each search for due rows. */
+  /**
+   * Call this before each query for due `delayed` rows. From then on, `unseenFrom` tracks the rows
+   * that are written too late for that query to see them.
+   */
   beginSearch(): void {
     this.unseenFrom.clear();
     for (const delivery of this.deferring) this.noteUnseen(delivery);
   }
 
-  /** Whether the search has seen all rows that may come before this one. */
+  /**
+   * Whether the query that returned this `delayed` row has seen all earlier rows of its key. If an
+   * earlier event was deferred meanwhile, the row must not be loaded yet, or it would overtake that
+   * event.
+   */
   hasSeenAllBefore({ offset, orderKey }: PendingRecord): boolean {
     return offset <= (this.unseenFrom.get(orderKey!.toString('latin1')) ?? Infinity);
   }
@@ -125,12 +136,19 @@ export class DeferredKeys {
     this.count(delivery, -1);
   }
 
-  /** Frees the key of a delivery that has ended. A delivery that was deferred frees nothing. */
+  /**
+   * Called when a delivery leaves memory. If it has ended and was the last of its key in memory,
+   * the key's next `delayed` row may be loaded. A delivery that was itself deferred changes
+   * nothing.
+   */
   forget(delivery: Delivery): void {
     if (!this.isEmpty && !this.deferring.delete(delivery)) this.free(delivery);
   }
 
-  /** Frees keys in the checkpoint that ends their events, so a crash cannot leave one blocked. */
+  /**
+   * Adds the keys whose next `delayed` row may now be loaded (`FreedKey`) to a checkpoint. It is
+   * the same checkpoint that ends their earlier events, so a crash cannot leave a key blocked.
+   */
   collect(changes: LaneChanges): LaneChanges {
     for (const each of changes.written) if (each.state === 'dead-lettering') this.free(each);
     if (this.freed.length === 0) return changes;
@@ -142,21 +160,28 @@ export class DeferredKeys {
     return { ...changes, freedKeys };
   }
 
-  /** @returns whether the checkpoint has freed keys */
+  /**
+   * Call it when a checkpoint is confirmed.
+   * @returns whether it has unblocked the next `delayed` row of any key, which may be due already
+   */
   stored({ freedKeys }: LaneChanges): boolean {
     return freedKeys !== undefined && this.freed.splice(0, freedKeys.length).length > 0;
   }
 
   private free({ recordKey, rowState }: Delivery): void {
     if (rowState === 'none' || !this.mayHave(recordKey)) return;
-    // Only the key's last delivery in memory frees it. Otherwise each delivery that ends would
-    // bring another batch of the key's rows into memory.
+    // Only the key's last delivery in memory unblocks its next `delayed` row. Otherwise each
+    // delivery that ends would bring another batch of the key's rows into memory.
     for (const other of this.parts.order.lastFirst(recordKey!))
       if (other.isActive && other.rowState !== 'none') return;
     this.freed.push(recordKey!);
   }
 
-  /** @param isFirst true frees the key now, because no earlier event in memory will do so */
+  /**
+   * Takes a delivery out of the lane's order, and counts it among the `delayed` rows of its key.
+   * @param isFirst whether no earlier event of its key is in memory. Its row is then unblocked at
+   *   once, because no such event will do that by ending.
+   */
   private take(delivery: Delivery, isFirst: boolean): void {
     this.parts.order.withdraw(delivery);
     this.parts.order.leave(delivery);

@@ -116,7 +116,11 @@ export class LaneDelays implements LaneRule {
     return this.unknownFrom !== undefined || this.overflows;
   }
 
-  /** Whether a delivery waits for a retry or a long delay, or behind one that does. */
+  /**
+   * Whether a delivery waits for a retry or a long delay, or behind one that does. Such a delivery
+   * will not end soon, so the limits on a tenant's deliveries and on loaded manual retries normally
+   * leave it out.
+   */
   holdsUp(delivery: Delivery): boolean {
     const first = this.parts.order.firstOf(delivery);
     return first.isRetry || this.distant.has(delivery) || this.distant.has(first);
@@ -140,7 +144,8 @@ export class LaneDelays implements LaneRule {
   }
 
   /**
-   * Defers a new delivery if its key may have deferred deliveries that must go first.
+   * Evicts a new delivery to a `delayed` row if earlier events of its key may already wait in such
+   * rows. In memory, it would overtake them.
    * @returns whether the delivery was deferred
    */
   follow(delivery: Delivery): boolean {
@@ -174,7 +179,12 @@ export class LaneDelays implements LaneRule {
     this.deferRetries(this.retries, isCrowded, limits.keptRetries);
   }
 
-  /** @param kept how many distant retries may stay, unless the lane is crowded */
+  /**
+   * Evicts waiting retries to `delayed` rows: those that are not due soon, or even those that are
+   * if `isCrowded`.
+   * @param kept how many of the retries that are not due soon may stay in memory, unless
+   *   `isCrowded`
+   */
   private deferRetries(retries: Iterable<Delivery>, isCrowded: boolean, kept: number): void {
     const { keeper } = this;
     const { limits } = this.options;
@@ -219,7 +229,11 @@ export class LaneDelays implements LaneRule {
       this.deferLine(first!);
   }
 
-  /** The manual retries and resends in memory, except the recalled ones. */
+  /**
+   * The manual retries and resends in memory, except the recalled ones. Their number decides how
+   * many more the owner may load. Those that were recalled from `delayed` rows have a limit of
+   * their own.
+   */
   get manualRetries(): readonly Delivery[] {
     const { rows } = this.options.budget;
     return [...rows].filter((each) => each.operationId !== null && !this.recalled.has(each));
@@ -240,7 +254,10 @@ export class LaneDelays implements LaneRule {
     return this.moving.size - size;
   }
 
-  /** Defers a waiting delivery and all later ones of its key, if that is safe. */
+  /**
+   * Evicts a waiting delivery and all later ones of its key to `delayed` rows. Does nothing if
+   * `DeferredKeys.takeTail` refuses, for example because that could break the key's order.
+   */
   deferLine(first: Delivery): void {
     if (first.orderKey === null) this.parts.order.withdraw(first);
     const line = first.orderKey === null ? [first] : this.keys.takeTail(first);
@@ -262,13 +279,20 @@ export class LaneDelays implements LaneRule {
     return true;
   }
 
-  /** Call this before each read of the lane's `delayed` rows. */
+  /**
+   * Call this before each query for the lane's `delayed` rows, so that `mayRecall` can tell which
+   * of the returned rows were outdated meanwhile.
+   */
   beginSearch(): void {
     this.keys.beginSearch();
     this.missesShift = this.unsavedShifts > 0;
   }
 
-  /** Whether a row is up to date, and the lane knows every event that it may have to wait for. */
+  /**
+   * Whether a `delayed` row that a query has returned may be loaded into memory now. It may not if
+   * its due time still lacks the postponement for a pause of the subscription, or if the lane may
+   * yet find an earlier event of its key.
+   */
   mayRecall(stored: PendingRecord, liveOffset: number): boolean {
     const { position } = this.parts;
     if (stored.backoff !== null && this.missesShift) return false;
@@ -299,7 +323,10 @@ export class LaneDelays implements LaneRule {
     return delivery;
   }
 
-  /** Returns a delivery that is `deferring` or `recalling` to the lane's order. */
+  /**
+   * Lets a delivery wait in memory as usual again: either it has returned from a `delayed` row
+   * (`recalling`), or its eviction to such a row is called off (`deferring`).
+   */
   reenter(delivery: Delivery): void {
     const { order, position, rows, journal } = this.parts;
     const { burst, isHeld = position.isSearching } = this.moving.get(delivery)!;
@@ -323,7 +350,11 @@ export class LaneDelays implements LaneRule {
     if (isRetry || isUnique(orderKey)) this.admit(delivery);
   }
 
-  /** The lane is about to read settled events again, from this offset on. */
+  /**
+   * Call it before the lane reads settled events again from this offset on, for example for a new
+   * filter. Events with `delayed` rows would then get second deliveries, so reading stops until
+   * `learn` has supplied their offsets.
+   */
   readsAgain(from: number): void {
     for (const [{ offset }, move] of this.moving) if (offset > from) move.isHeld = true;
     if (this.options.keeper?.hasRows !== true) return;
@@ -332,8 +363,8 @@ export class LaneDelays implements LaneRule {
   }
 
   /**
-   * Makes the lane skip these offsets, which are those of all `delayed` rows from `from` on. See
-   * `unknownFrom`.
+   * Takes the offsets of all `delayed` rows from `from` on, so that the lane skips these events
+   * when it reads that part of the log again. Reading has waited for this since `readsAgain`.
    */
   learn(from: number, offsets: readonly number[]): void {
     for (const offset of offsets) this.parts.contents.skipAt(offset);
@@ -342,6 +373,8 @@ export class LaneDelays implements LaneRule {
 
   /**
    * Notes that the subscription has resumed, so the next checkpoint postpones its stored retries.
+   * Until that is stored, the due times in their `delayed` rows are too early, and `mayRecall`
+   * refuses them.
    */
   shifted(): void {
     this.unsavedShifts += 1;
@@ -349,7 +382,9 @@ export class LaneDelays implements LaneRule {
   }
 
   /**
-   * Stops counting a delivery as recalled or distant, because it no longer waits for its due time.
+   * Called when a delivery no longer waits in memory for its due time, for example because it
+   * starts. Removes it from `recalled` and `distant`, so that it stops counting against their
+   * limits.
    */
   dismiss(delivery: Delivery): void {
     if (this.recalled.size > 0) this.recalled.delete(delivery);
@@ -387,7 +422,10 @@ export class LaneDelays implements LaneRule {
     return this.keys.collect(changes);
   }
 
-  /** Deferred deliveries leave memory now, and recalled ones enter the lane's order. */
+  /**
+   * Completes the moves that a confirmed checkpoint has stored. Deliveries whose rows are now
+   * `delayed` leave memory, and those that were loaded from such rows may start when they are due.
+   */
   stored(changes: LaneChanges): void {
     this.unsavedShifts -= changes.shifts.length;
     // The next row of a freed key may be due already, so request a search now.

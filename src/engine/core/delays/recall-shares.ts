@@ -25,14 +25,20 @@ export class RecallShares {
     private readonly room: number,
   ) {}
 
-  /** The tenants and the order keys that have used over half of their share. */
+  /**
+   * The tenants and the order keys that have used over half of their share. The search for due
+   * `delayed` rows skips them, so that it finds the rows of others.
+   */
   get crowded(): { readonly tenants: readonly string[]; readonly keys: readonly string[] } {
     const above = (counts: Map<string, number>, share: number): string[] =>
       [...counts].flatMap(([name, count]) => (count > this.shareOf(share) / 2 ? [name] : []));
     return { tenants: above(this.tenants, OF_TENANT), keys: above(this.keys, OF_KEY) };
   }
 
-  /** Whether an event's tenant and key are both still below their shares. */
+  /**
+   * Whether an event may be loaded from its `delayed` row, because its tenant and its key are both
+   * still below their shares of the loaded events.
+   */
   hasRoomFor({ tenant, recordKey }: Member): boolean {
     const ofTenant = tenant ? (this.tenants.get(tenant) ?? 0) : 0;
     const ofKey = recordKey === null ? 0 : (this.keys.get(recordKey) ?? 0);

@@ -46,7 +46,10 @@ export class DueTurns {
     this.changed(tenant, line);
   }
 
-  /** The due delivery whose turn it is. */
+  /**
+   * The earliest due delivery of the tenant that is next in the round robin, or undefined if
+   * nothing is due. Tenants whose deliveries have just become due join at the back.
+   */
   first(now: number): Delivery | undefined {
     for (let line; (line = this.withoutTurn.take(now));) this.turns.set(line, (this.lastTurn += 1));
     for (let line; (line = this.turns.first);) {

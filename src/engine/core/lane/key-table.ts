@@ -55,19 +55,22 @@ export class KeyTable<Item extends Keyed> {
     return false;
   }
 
-  /** The item directly before this one in its key. Returns undefined if the item does not wait. */
+  /**
+   * The item directly ahead of `item` among those of its key. Returns undefined if `item` does not
+   * wait for its key.
+   */
   before(item: Item): Item | undefined {
     const state = item.orderKey === null ? undefined : this.keys.get(item.orderKey);
     const at = state?.waiting.lastIndexOf(item) ?? -1;
     return at > 0 ? state?.waiting[at - 1] : at === 0 ? state?.current : undefined;
   }
 
-  /** The item of the same key whose turn it is. */
+  /** The item at the head of this item's key, which is the only one of the key that may proceed. */
   firstOf({ orderKey }: Item): Item | undefined {
     return orderKey === null ? undefined : this.keys.get(orderKey)?.current;
   }
 
-  /** Items that wait for the key of an item, by offset. */
+  /** All items that wait behind the head of this item's key, by offset. */
   followers(item: Item): readonly Item[] {
     if (item.orderKey === null) return [];
     return this.keys.get(item.orderKey)?.waiting ?? [];
@@ -80,7 +83,10 @@ export class KeyTable<Item extends Keyed> {
     if (current !== undefined) yield current;
   }
 
-  /** Removes a finished item. @returns the next one of its key, which may proceed now */
+  /**
+   * Removes a finished item that is the head of its key.
+   * @returns the next item of that key, which may proceed now
+   */
   leave(item: Item): Item | undefined {
     if (item.orderKey === null) return undefined;
     const state = this.keys.get(item.orderKey);
@@ -91,14 +97,17 @@ export class KeyTable<Item extends Keyed> {
     return next;
   }
 
-  /** Removes an item that waits. */
+  /** Removes an item that waits behind another of its key. For the head of a key, call `leave`. */
   withdraw(item: Item): void {
     const waiting = item.orderKey === null ? undefined : this.keys.get(item.orderKey)?.waiting;
     const at = waiting?.lastIndexOf(item) ?? -1;
     if (at >= 0) waiting?.splice(at, 1);
   }
 
-  /** Removes the items for which `goes` returns true. @returns the items whose turn has come */
+  /**
+   * Removes the items for which `goes` returns true.
+   * @returns the items that have thereby become the heads of their keys, and may proceed now
+   */
   drop(goes: (item: Item) => boolean): readonly Item[] {
     const promoted: Item[] = [];
     for (const [key, state] of this.keys) {

@@ -52,7 +52,8 @@ export class LaneCheckpoints {
 
   /**
    * Whether the lane has nothing to store, and each delivery either has a row or is old enough that
-   * `detachOld` has already handled it.
+   * `detachOld` has already handled it. Another checkpoint would then do nothing for the lane, so
+   * checkpoints may skip it while it only waits.
    */
   get isReviewed(): boolean {
     if (this.hasChanges || this.journal.hasDone || !this.order.held.isEmpty) return false;
@@ -115,7 +116,11 @@ export class LaneCheckpoints {
     return this.rules.all.reduce((sum, rule) => rule.collect?.(sum) ?? sum, changes);
   }
 
-  /** The lane's row, without what its rules add. @param coveredBelow see `LaneChanges` */
+  /**
+   * Builds the lane's row for Postgres, without the fields that its rules add.
+   * @param coveredBelow no new owner will read below this offset, so settled offsets that all lie
+   *   below it are left out
+   */
   row(coveredBelow: number): LaneRow {
     const { fromOffset } = this.position;
     const settled = this.position.settledOffsets();
@@ -161,20 +166,28 @@ export class LaneCheckpoints {
     this.journal.restore(changes);
   }
 
-  /** Makes the next checkpoint store the lane's row. */
+  /**
+   * Makes the next checkpoint store the lane's row, with its settled offsets, even if its position
+   * has not moved.
+   */
   saveRow(): void {
     this.journal.rowMoved();
   }
 
   /**
-   * The offsets of deliveries that have ended without a stored row, and whose end no checkpoint has
-   * collected yet.
+   * The offsets of deliveries that have ended without a pending record, and whose end no checkpoint
+   * has collected yet. If a client waits for the result of such an event, the engine calls
+   * `saveRow`, so that the end is stored soon.
    */
   get unsavedEnds(): readonly number[] {
     return this.journal.unsaved;
   }
 
-  /** Makes the next checkpoint store an event's end. @returns false if there is none to store */
+  /**
+   * Makes the next checkpoint store that this event has ended, because somebody asks for its
+   * result. Otherwise that could wait until the floor passes the event.
+   * @returns false if the event has not ended, or a checkpoint has already collected its end
+   */
   savesEnd(offset: number): boolean {
     const isUnsaved = this.journal.hasUnsavedEnd(offset);
     if (isUnsaved) this.journal.rowMoved();

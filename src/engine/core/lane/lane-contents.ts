@@ -112,7 +112,10 @@ export class LaneContents {
     this.enter(this.addStored(stored, readAt), stored);
   }
 
-  /** Creates and adds the delivery of a row. The caller must still enter it into `LaneOrder`. */
+  /**
+   * Creates the delivery for a pending record from Postgres, and adds it to `deliveries`. It cannot
+   * start until the caller has also passed it to `LaneOrder.enter`.
+   */
   addStored(stored: PendingRecord, readAt: number): Delivery {
     const { topicId, offset, operationId, orderKey } = stored;
     const isManualRetry = stored.state === 'redrive' || operationId !== null;
@@ -135,7 +138,11 @@ export class LaneContents {
     return delivery;
   }
 
-  /** Whether `offer` would ignore the event that the live or the catch-up reader has just read. */
+  /**
+   * Whether an event that a reader has just read already has a delivery or is settled, so that
+   * `offer` would ignore it. `LaneOverflow` keeps such events out of its ranges, or they would be
+   * delivered twice.
+   */
   knows(offset: number): boolean {
     return this.deliveries.at(offset) !== undefined || this.isSettled(offset, offset);
   }
@@ -151,7 +158,10 @@ export class LaneContents {
     this.skip.add(offset);
   }
 
-  /** Whether `skips` is true for this offset or any later one. */
+  /**
+   * Whether `skips` is true for this offset or any later one. The lane must then stay in memory,
+   * because its row does not store these offsets.
+   */
   skipsFrom(offset: number): boolean {
     return [...this.skip].some((each) => each >= offset);
   }

@@ -150,12 +150,18 @@ export class LaneJournal {
     );
   }
 
-  /** Whether `done` rows wait for the stored floor to pass them. */
+  /**
+   * Whether `done` rows wait for the stored floor to pass them. Such a row makes a new owner skip
+   * an event that has ended, and can be deleted once no owner would read that event again.
+   */
   get hasDone(): boolean {
     return this.done.size > 0;
   }
 
-  /** The rows that the next checkpoint deletes or marks as `done`. */
+  /**
+   * The pending records that the next checkpoint deletes or marks as `done`. Until then Postgres
+   * still shows their events as waiting, so lists of jobs must leave them out.
+   */
   get endingRows(): readonly Position[] {
     return this.ended;
   }
@@ -180,7 +186,10 @@ export class LaneJournal {
     return this.dirty.has(delivery);
   }
 
-  /** Records the end of a delivery. If it may have a row, the row ends too. */
+  /**
+   * Records that a delivery has ended, and cancels any planned write for it. If it may have a
+   * pending record, the next checkpoint deletes that row or marks it as `done`.
+   */
   end(delivery: Delivery): void {
     this.dirty.delete(delivery);
     if (delivery.rowState !== 'none') this.ended.push(delivery);
@@ -200,13 +209,17 @@ export class LaneJournal {
     this.waitingKeys.push(delivery);
   }
 
-  /** Records a stored row in the state `done`. */
+  /**
+   * Remembers a pending record in the state `done`, so that a checkpoint deletes it once the stored
+   * floor has passed it.
+   */
   found(offset: number, topicId: string): void {
     this.done.set(`${topicId}/${offset}`, { offset, topicId });
   }
 
   /**
-   * Cancels the removal of a row that is needed again.
+   * Cancels the removal of an event's pending record, because the event is to be delivered again
+   * and needs that row.
    * @returns whether the row was about to end, or was already `done`
    */
   revived({ offset, topicId }: Position): boolean {
@@ -244,7 +257,10 @@ export class LaneJournal {
     this.operations.push(step);
   }
 
-  /** Records a requested retry that ended without delivering the event. */
+  /**
+   * Records that a retry which a user requested has ended without delivering the event, so that the
+   * next checkpoint closes the request.
+   */
   retryFailed({ topicId, offset }: Position, operationId: string): void {
     const { subscriptionUid } = this.options;
     this.failedRetries.push({ subscriptionUid, topicId, offset, operationId });

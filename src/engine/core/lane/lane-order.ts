@@ -60,7 +60,10 @@ export class LaneOrder {
     });
   }
 
-  /** Bytes of the records that are ready or blocked. */
+  /**
+   * Bytes of the records that are ready or blocked. The lane's limits on memory apply to this
+   * number.
+   */
   get bytes(): number {
     return this.ready.bytes + this.blockedBytes + this.limits.bytes;
   }
@@ -70,17 +73,26 @@ export class LaneOrder {
     return this.ready.size;
   }
 
-  /** The ready delivery whose turn is next. Without tenants, it has waited longest. */
+  /**
+   * The ready delivery of the tenant that is next in the round robin. Without tenants, it is the
+   * one that has waited longest.
+   */
   get first(): Delivery | undefined {
     return this.ready.first;
   }
 
-  /** The first ready delivery that the budget of rows allows to go. */
+  /**
+   * The first ready delivery that may start. While the subscription is at `maxPending`, that is the
+   * first one with a pending record, because a failure of any other would need a new row.
+   */
   get firstAllowed(): Delivery | undefined {
     return this.budget.exhausted ? [...this.ready].find(hasRow) : this.ready.first;
   }
 
-  /** The delivery that became ready last. Undefined if the row budget or a limit stops it. */
+  /**
+   * The delivery that became ready last, for use as a probe. Undefined if the subscription is at
+   * `maxPending`, or if `perKey` or `perTenant` does not let that delivery start.
+   */
   get newest(): Delivery | undefined {
     const { last } = this.ready;
     return this.budget.exhausted || (last && this.limits.permitOf(last)?.mayStart) === false
@@ -106,9 +118,9 @@ export class LaneOrder {
   }
 
   /**
-   * Blocks deliveries until `releaseHeld`, so that earlier events of their keys can go first. Each
-   * delivery must have a row. A running attempt is not interrupted, and its key stays busy until it
-   * ends.
+   * Blocks deliveries until `releaseHeld`, because a changed filter may still match earlier events
+   * of their keys, which must go first. Each delivery must have a pending record. A running attempt
+   * is not interrupted, and its key stays busy until it ends.
    */
   hold(deliveries: readonly Delivery[]): void {
     const waiting = new Set(deliveries.filter(({ isWaiting }) => isWaiting));
@@ -117,7 +129,10 @@ export class LaneOrder {
     for (const delivery of deliveries) this.held.add(delivery, true);
   }
 
-  /** Unblocks the deliveries from `hold` once the lane knows all events before them. */
+  /**
+   * Unblocks the deliveries that `hold` has blocked for a changed filter, once every event before
+   * them is settled or has a pending record.
+   */
   releaseHeld(): void {
     // A queue may still be searching for earlier events that only its new filter matches.
     if (this.held.isEmpty || this.position.isSearching) return;
@@ -177,12 +192,18 @@ export class LaneOrder {
     });
   }
 
-  /** Like `next`, but takes only a delivery that has waited for a due time, never a ready one. */
+  /**
+   * Like `next`, but takes only a delivery whose backoff or delay has ended, and never a new event.
+   * A queue uses this, for example, while `FailureBrake` holds back its new jobs.
+   */
   nextScheduled(now: number): Delivery | undefined {
     return this.takeTurn(now, () => undefined);
   }
 
-  /** Whether a delivery may go now. @param onlyScheduled whether new events must wait */
+  /**
+   * Whether a delivery could start now.
+   * @param onlyScheduled whether to count only deliveries whose backoff or delay has ended
+   */
   hasNext(now: number, onlyScheduled: boolean): boolean {
     this.limitDue(now);
     if ((this.nextDue ?? Infinity) <= now) return true;
@@ -231,15 +252,19 @@ export class LaneOrder {
     delivery.withdraw();
   }
 
-  /** Like `withdraw` for many waiting deliveries. They also leave the lines of their keys. */
+  /**
+   * Takes many waiting deliveries out of their lists at once, so that the lane can drop them.
+   * Unlike with `withdraw`, they also stop blocking the later deliveries of their keys.
+   */
   withdrawAll(deliveries: ReadonlySet<Delivery>): void {
     this.drop(deliveries);
     for (const delivery of deliveries) delivery.withdraw();
   }
 
   /**
-   * Makes a waiting delivery `in-flight`, because an earlier lease continues. A key can have
-   * several leases from before it was ordered. Each keeps its position in the key's line.
+   * Makes a waiting delivery of a queue `in-flight`, even if it is not the first of its key. That
+   * is needed when an earlier lease continues, or when a worker gets several jobs of one key
+   * together. The delivery keeps its position in the key's line.
    */
   resume(delivery: Delivery): void {
     if (delivery.state === 'blocked') {
@@ -269,7 +294,10 @@ export class LaneOrder {
     next.makeReady();
   }
 
-  /** Makes ready or scheduled deliveries wait for `LaneRule.dueOf` again. */
+  /**
+   * Makes ready or due deliveries wait again, until the time that a rule sets (`LaneRule.dueOf`).
+   * Debounce does this when a newer event may supersede them, or when their time has changed.
+   */
   keepBack(deliveries: readonly Delivery[]): void {
     const hasReady = deliveries.some(({ state }) => state === 'ready');
     this.limits.releaseAll(deliveries);
@@ -280,17 +308,27 @@ export class LaneOrder {
     if (hasReady) this.ready.prune(({ state }) => state === 'ready');
   }
 
-  /** The delivery directly before this one in its key. */
+  /**
+   * The delivery directly ahead of `delivery` among those of its key. Returns undefined if there is
+   * none.
+   */
   before(delivery: Delivery): Delivery | undefined {
     return this.keys.before(delivery);
   }
 
-  /** Whether a delivery is running although it is not the first of its key. */
+  /**
+   * Whether a delivery is running although it is not the first of its key. That can happen after
+   * `resume` or `lineUp`. If such a delivery gets a pending record, the earlier ones of its key
+   * need one too.
+   */
   runsOutOfTurn(delivery: Delivery): boolean {
     return this.outOfTurn.size > 0 && this.outOfTurn.has(delivery);
   }
 
-  /** The delivery of the same key whose turn it is. */
+  /**
+   * The delivery at the head of this delivery's key, for which the key's other deliveries wait. An
+   * unordered delivery is its own head.
+   */
   firstOf(delivery: Delivery): Delivery {
     return this.keys.firstOf(delivery) ?? delivery;
   }
@@ -318,7 +356,10 @@ export class LaneOrder {
     return next;
   }
 
-  /** Starts the given deliveries, which are ready or wait for a due time, to send them together. */
+  /**
+   * Starts deliveries that the caller has chosen itself, for a batch or a probe. They must be ready
+   * or wait for a due time.
+   */
   takeAll(deliveries: readonly Delivery[]): void {
     for (const delivery of deliveries) {
       this.retryTurns.delete(delivery);
@@ -328,7 +369,8 @@ export class LaneOrder {
   }
 
   /**
-   * Starts a due retry or a ready delivery, whichever is next in turn.
+   * Starts a due retry or a ready delivery. `RetryTurns` decides which of the two goes next, so
+   * that neither starves the other.
    * @param waiting takes the next ready delivery
    */
   takeTurn(now: number, waiting: () => Delivery | undefined): Delivery | undefined {
@@ -411,8 +453,9 @@ export class LaneOrder {
   }
 
   /**
-   * Blocks a delivery in `held` after an unsuccessful attempt, and frees its key, so that earlier
-   * events of the key can go first.
+   * Handles an unsuccessful attempt of a delivery that was running when the filter changed (see
+   * `hold`). Blocks the delivery and frees its key, so that earlier events which the new filter
+   * matches can go first.
    */
   private giveWay(delivery: Delivery): void {
     this.leave(delivery);
@@ -420,7 +463,10 @@ export class LaneOrder {
     this.block(delivery);
   }
 
-  /** No earlier delivery of the key is left, so this one becomes ready or waits until it is due. */
+  /**
+   * Called when no earlier delivery of its key is left. The delivery becomes ready, or waits until
+   * it is due.
+   */
   private unblock(delivery: Delivery): void {
     if (this.endOutOfTurn(delivery)) return;
     if (delivery.state === 'blocked') this.blockedBytes -= delivery.bytes;

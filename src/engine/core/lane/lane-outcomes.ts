@@ -77,8 +77,8 @@ export class LaneOutcomes {
   }
 
   /**
-   * Makes a running delivery wait until `due` like a retry, but without counting a failure. As with
-   * a delay, no `backoff` is set.
+   * Makes a running job wait until `due`, because its worker has asked to get it again later. It
+   * waits like a retry, but no failure is counted and no `backoff` is set.
    */
   snooze(delivery: Delivery, due: number): void {
     this.fail(delivery, false);
@@ -117,8 +117,8 @@ export class LaneOutcomes {
   skipAsGap(delivery: Delivery, reason: GapReason, liveOffset: number): void {
     if (delivery.state === 'finished') return;
     if (delivery.unloaded !== null && delivery.leased === 'never' && !this.rows.has(delivery)) {
-      // Thousands of events may have left the log with this one, so the lane reads that part again.
-      // The reader then records one gap for all of them, and none for compacted records.
+      // Thousands of events may have left the log with this event, so the lane reads that part
+      // again. The reader then records one gap for all of them, and none for compacted records.
       this.order.putFirst(delivery);
       return this.reading.goBehind(this.position.reason ?? 'full', liveOffset);
     }
@@ -143,8 +143,10 @@ export class LaneOutcomes {
   }
 
   /**
-   * Lets waiting retries start before their due time, but not before their Retry-After. If an early
-   * retry fails, `retryFailed` makes the delivery wait for its original due time.
+   * Gives waiting retries one extra attempt before their due time, though not before their
+   * Retry-After. A webhook uses this after an outage has blocked its keys: to have events for
+   * probes, and to recover without waiting for long backoffs. If that attempt fails, `retryFailed`
+   * makes the delivery wait for its original due time.
    */
   retryEarly(now: number, deliveries: Iterable<Delivery> = this.contents.deliveries): void {
     for (const delivery of deliveries) {
@@ -186,7 +188,7 @@ export class LaneOutcomes {
     }
   }
 
-  /** Applies a changed schedule to waiting deliveries. */
+  /** Moves the due times of waiting retries after the subscription's retry schedule has changed. */
   reschedule(): void {
     for (const delivery of this.contents.deliveries) {
       const due = this.contents.dueOf(delivery);
@@ -217,7 +219,7 @@ export class LaneOutcomes {
     for (const rule of this.rules.all) rule.failed?.(delivery, counts);
   }
 
-  /** Ends requested retries that did not deliver their events. */
+  /** Closes users' requests to retry these deliveries now, and reports them as not delivered. */
   private endRequestedRetries(deliveries: readonly Delivery[]): void {
     for (const delivery of deliveries) {
       const { requestedRetry } = delivery;

@@ -58,13 +58,17 @@ export class LanePosition {
 
   /**
    * The leader epoch of the offset where the subscription's start or a seek has put the lane.
-   * Undefined if it is unknown, or once the lane has moved on from there.
+   * Undefined if it is unknown, or once the lane has moved on from there. `CatchUp` checks it
+   * against the log before it reads, to detect a truncation.
    */
   get putEpoch(): number | undefined {
     return this.fromOffset === this.put?.from ? this.put.leaderEpoch : undefined;
   }
 
-  /** Clears `putEpoch` after a truncation was found, so that the gap is not recorded twice. */
+  /**
+   * Forgets the leader epoch of the lane's start or seek (`putEpoch`). Call it once that epoch has
+   * revealed a truncation of the log, so that the gap is not recorded twice.
+   */
   forgetPut(): void {
     this.put = undefined;
   }
@@ -88,7 +92,10 @@ export class LanePosition {
       : null;
   }
 
-  /** The partition's floor must not pass this offset. Undefined if the lane does not limit it. */
+  /**
+   * The offset that the partition's floor must not pass, because the lane has unsettled events from
+   * the shared reader from there on. Undefined if the lane does not hold back the floor.
+   */
   get liveBound(): number | undefined {
     if (this.why !== null) return undefined;
     if (this.fromOffset !== null) return this.rejoinedAt;
@@ -107,7 +114,10 @@ export class LanePosition {
     return this.catchUp;
   }
 
-  /** How many events the lane has read from the lowest unsettled one on. */
+  /**
+   * How many events the lane has read from the lowest unsettled one on. It must remember each of
+   * their offsets, so reading stops when this number grows too large.
+   */
   get span(): number {
     return this.floor.size;
   }
@@ -117,7 +127,10 @@ export class LanePosition {
     return this.floor.nextOffset;
   }
 
-  /** An older filter may have been applied to the events before this offset. */
+  /**
+   * An older filter may have been applied to the events before this offset. If a new filter begins
+   * before it, the events in between must be checked again.
+   */
   get matchedUntil(): number {
     return Math.max(this.readUntil, this.formerlySettled?.until ?? 0);
   }
@@ -137,7 +150,10 @@ export class LanePosition {
     return former.and(until, floor.unsettledBefore(nextOffset), nextOffset);
   }
 
-  /** The first offset that the filter has not seen yet. */
+  /**
+   * The first offset that the lane has yet to read and match against its filter.
+   * @param liveOffset the next offset of the partition's shared reader
+   */
   unreadFrom(liveOffset: number): number {
     return this.followsLive ? liveOffset : Math.max(this.nextOffset, this.floor.value);
   }
@@ -157,7 +173,10 @@ export class LanePosition {
     else this.dropped.delete(offset);
   }
 
-  /** Records an event as read and settled in one step, unless the lane has read it before. */
+  /**
+   * Records an event as read and settled in one step, unless the lane has read it before. This is
+   * for events that need no delivery now, such as those that a former owner has settled.
+   */
   readSettled(offset: number): void {
     if (offset < this.floor.nextOffset) return;
     this.floor.read(offset);

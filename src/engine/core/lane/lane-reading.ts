@@ -112,7 +112,9 @@ export class LaneReading {
   }
 
   /**
-   * Whether catching up has reached the live reader, and the receiver keeps up.
+   * Whether the lane may switch from catch-up reading back to the partition's shared reader. It
+   * must have reached that reader's offset, and its receiver must keep up, or it would soon fall
+   * back again.
    * @param readBefore a ready delivery that was read earlier shows that the receiver is too slow
    */
   canRejoin(liveOffset: number, readBefore: number): boolean {
@@ -139,7 +141,10 @@ export class LaneReading {
     return !followsLive && !this.halted && nextOffset === liveOffset && this.order.held.isEmpty;
   }
 
-  /** Reads again from `offset`. Settled events before `settledBefore` are not delivered again. */
+  /**
+   * Goes back in the log and reads again from `offset`, for example for a changed filter. Settled
+   * events before `settledBefore` are not delivered again, but later ones may be.
+   */
   jump(offset: number, reason: BehindReason, settledBefore: number): void {
     const settled = new FormerlySettled(this.position.settledOffsets());
     this.contents.beforeJump();

@@ -23,7 +23,9 @@ export class LaneRows {
     return this.budget.pinned.size - this.order.held.withRow.size;
   }
 
-  /** Whether the subscription has as many rows as it may have. */
+  /**
+   * Whether the subscription has used up its budget of pending records in memory (`maxPending`).
+   */
   get full(): boolean {
     return this.budget.exhausted;
   }
@@ -41,7 +43,10 @@ export class LaneRows {
     this.journal.write(delivery);
   }
 
-  /** Gives a delivery a row unless it has one, so that the lane cannot drop it. */
+  /**
+   * Gives a delivery a pending record unless it has one. The lane then keeps the delivery when it
+   * switches to catch-up reading, instead of dropping it to read it again later.
+   */
   ensure(delivery: Delivery): void {
     if (delivery.rowState === 'none') this.renew(delivery);
     if (this.order.held.has(delivery)) this.order.held.add(delivery, true);
@@ -75,12 +80,19 @@ export class LaneRows {
     if (this.hasAllBefore(delivery)) this.keep(delivery);
   }
 
-  /** Gives a row to a running delivery if the budget allows it, so that a full lane can read on. */
+  /**
+   * Gives a pending record to a running delivery if the budget allows it. The delivery then no
+   * longer counts among those without rows, whose number stops a full lane from reading on.
+   */
   setAside(delivery: Delivery): void {
     if (delivery.state === 'in-flight' && this.budget.mayPark) this.keep(delivery);
   }
 
-  /** Like `keep`, but the row counts as existing at once, so `unpark` cannot cancel it. */
+  /**
+   * Plans a write of the delivery's pending record, like `keep`. But the row counts as existing at
+   * once, so the write is not cancelled when the delivery becomes the first of its key (see
+   * `unpark`).
+   */
   renew(delivery: Delivery): void {
     this.keep(delivery);
     delivery.rowState = 'writing';
@@ -95,7 +107,10 @@ export class LaneRows {
     this.stored(delivery, true);
   }
 
-  /** A checkpoint with the delivery's row is under way. */
+  /**
+   * Notes that a checkpoint with the delivery's pending record is being written. From now on the
+   * row may exist, so it must be removed when the delivery ends.
+   */
   writing(delivery: Delivery): void {
     if (delivery.rowState === 'none') delivery.rowState = 'writing';
   }

@@ -46,14 +46,20 @@ export interface LaneRule {
 export class LaneRules {
   readonly all: LaneRule[] = [];
 
-  /** The first rule that answers decides. */
+  /**
+   * Until when a rule such as debounce makes the delivery wait, in Unix milliseconds. The first
+   * rule that returns a time decides. Returns undefined if no rule delays it.
+   */
   dueOf(delivery: Delivery): number | undefined {
     let due: number | undefined;
     for (const rule of this.all) due ??= rule.dueOf?.(delivery);
     return due;
   }
 
-  /** Whether a rule decides when the delivery is due. */
+  /**
+   * Whether a rule decides when the delivery is due. That is the case for a debounced delivery. The
+   * rule then also decides when it gets a pending record.
+   */
   schedules(delivery: Delivery): boolean {
     return this.dueOf(delivery) !== undefined;
   }

@@ -40,7 +40,10 @@ export class PendingBudget {
     return held;
   }
 
-  /** Rows that may still be added. */
+  /**
+   * How many more pending records the subscription may keep in memory. Exempt and pinned rows (see
+   * `PendingShare`) use none of this capacity.
+   */
   get room(): number {
     let room = this.maximum;
     for (const { rows, exempt, pinned } of this.shares) room -= rows.size - exempt() - pinned.size;
@@ -53,12 +56,18 @@ export class PendingBudget {
     return this.held >= this.maximum && this.room <= 0;
   }
 
-  /** Reserves a tenth of the rows. See `reserved`. */
+  /**
+   * Keeps a tenth of the rows free of events that only wait behind an earlier event of their key,
+   * so that one stuck key cannot stop all others.
+   */
   reserveForOtherKeys(): void {
     this.reserved = Math.floor(this.maximum / 10);
   }
 
-  /** Creates a lane's share, which counts until it is released. */
+  /**
+   * Creates the object in which one lane lists its rows. They count against this budget until the
+   * lane calls `release` on it.
+   */
   share(): PendingShare {
     const share = new PendingShare(this, (ended) => this.shares.delete(ended));
     this.shares.add(share);

@@ -77,7 +77,10 @@ export class RetryTurns {
     for (const { dues } of this.kinds) dues.delete(delivery);
   }
 
-  /** One of the deliveries that are due. */
+  /**
+   * Returns any delivery that is due, without removing it or using up a turn. `LaneOrder` uses this
+   * to request slots under `perKey` and `perTenant` in advance.
+   */
   anyDue(now: number): Delivery | undefined {
     return this.kinds.find(({ dues }) => dues.first(now))?.dues.first(now);
   }
@@ -116,7 +119,10 @@ export class RetryTurns {
     for (const each of this.kinds) if (each.passed > 0) each.passed = Infinity;
   }
 
-  /** Call it before the failure is counted in `attempts`. */
+  /**
+   * Notes a failed attempt. If it was a retry, its tenant's retries get fewer turns from now on,
+   * compared with new events. Call this before the failure is counted in `attempts`.
+   */
   failed(delivery: Delivery): void {
     if (delivery.attempts === 0) return;
     this.backlogPerRetry = Math.min(this.backlogPerRetry + 1, MOST_PER_RETRY);
@@ -132,7 +138,7 @@ export class RetryTurns {
 
   /**
    * Whether retries have failed so often that this retry should also let the backlog of another
-   * lane go first.
+   * lane go first. A queue asks this while it fills a worker's response from several partitions.
    */
   givesWay(retry: Delivery, backlog: Backlog): boolean {
     const isHopeless = this.backlogPerRetry === MOST_PER_RETRY && this.kindOf(retry) === 'failing';
@@ -140,8 +146,9 @@ export class RetryTurns {
   }
 
   /**
-   * Checks `backoff` too, because it is the only trace of a failure that uses up no attempt, such
-   * as that of a whole batch.
+   * Classifies a delivery, which decides how often it gets a turn. This checks `backoff` too,
+   * because that is the only trace of a failure that uses up no attempt, such as that of a whole
+   * batch.
    */
   private kindOf(delivery: Delivery): Kind {
     if (!delivery.hasFailed && delivery.backoff === null) return 'untried';
@@ -165,8 +172,9 @@ export class RetryTurns {
   }
 
   /**
-   * Only new and untried deliveries bring the next turn of a kind closer. If retries counted too,
-   * the kinds together could starve the backlog.
+   * Counts that a delivery of the kind `chosen` has started, or a new event if `chosen` is
+   * undefined. Only new and untried deliveries bring the next turn of a kind closer. If retries
+   * counted too, the kinds together could starve the new events.
    */
   private countTurn(chosen: Scheduled | undefined): void {
     if (chosen === undefined || chosen.kind === 'untried')

@@ -119,7 +119,10 @@ export class TenantTurns {
     return (tenant === undefined || sharesTurn ? this.common : this.byTenant.get(tenant)!).list;
   }
 
-  /** Counts a new delivery. @returns the turn of its tenant */
+  /**
+   * Adds a new delivery to the totals.
+   * @returns its tenant's entry in the round robin, to whose list the caller must add it
+   */
   private admit({ tenant, sharesTurn, bytes }: Delivery): Turn {
     this.count += 1;
     this.heldBytes += bytes;

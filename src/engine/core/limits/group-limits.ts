@@ -75,7 +75,11 @@ export class GroupLimits {
     for (const scope of SCOPES) this.groupOf(permit, scope)?.admit(permit);
   }
 
-  /** Whether the running attempts of a delivery's tenant and key are below their concurrency. */
+  /**
+   * Whether the running attempts of a delivery's tenant and key are below their concurrency. Unlike
+   * `request`, this ignores rates and waiting permits, because it decides whether a lease that has
+   * just ended may continue.
+   */
   hasRoomFor(delivery: Permit['delivery']): boolean {
     return SCOPES.every((scope) => {
       const name = this.nameOf(delivery, scope);
@@ -83,7 +87,10 @@ export class GroupLimits {
     });
   }
 
-  /** Starts or stops a permit's attempt. @param movesTokens whether it takes or returns tokens */
+  /**
+   * Counts a permit's attempt as running in its tenant and key, or undoes that.
+   * @param movesTokens whether to also take a rate limit token, or return it when undoing
+   */
   setRunning(permit: Permit, isRunning: boolean, movesTokens: boolean): void {
     permit.isRunning = isRunning;
     for (const scope of SCOPES) {
@@ -106,7 +113,10 @@ export class GroupLimits {
     if (perKey !== undefined) this.serve(perKey);
   }
 
-  /** Serves the groups whose buckets have tokens again, and forgets those that are idle. */
+  /**
+   * Gives slots to the waiting permits of tenants and keys whose rate limits have tokens again, and
+   * forgets idle groups. Then asks to be called again when the next token is due.
+   */
   refill(now: number): void {
     if (!this.isOn) return;
     for (let group; (group = this.refilling.take(now));) this.serve(group);
@@ -118,7 +128,10 @@ export class GroupLimits {
     this.options.wakeAt(this.refilling.nextDue ?? Infinity);
   }
 
-  /** Whether no group has an attempt or a spent token to remember. */
+  /**
+   * Whether no tenant or key has an attempt or a spent rate limit token to remember. Only then may
+   * the subscriber be evicted from memory, because that resets these limits.
+   */
   isAtRest(now: number): boolean {
     this.refill(now);
     return !this.isOn || SCOPES.every((scope) => this.groups[scope].size === 0);
@@ -156,7 +169,10 @@ export class GroupLimits {
     this.plan(group);
   }
 
-  /** Schedules a group for its next token, or forgets the group if it is idle and has a token. */
+  /**
+   * Call it after a group has changed. If its permits wait for a rate limit token, this schedules a
+   * wake-up for that time. An idle group is forgotten, but only once its bucket has a token again.
+   */
   private plan(group: Group): void {
     const { scope, slotFreeAt } = group;
     if (group.waiting > 0 && slotFreeAt < Infinity) {

@@ -63,12 +63,19 @@ export class LaneLimiter {
     this.groups!.setRunning(permit, true, true);
   }
 
-  /** Whether a lease that has ended may be resumed without exceeding a concurrency limit. */
+  /**
+   * Whether a lease that has ended may continue, for a worker's late `extend`, without exceeding
+   * the concurrency of its tenant or key.
+   */
   mayResume(delivery: Delivery): boolean {
     return !this.isOn || this.groups!.hasRoomFor(delivery);
   }
 
-  /** Counts an attempt that runs already. It takes no token. */
+  /**
+   * Counts an attempt that is already running against `perKey` and `perTenant`, even if no slot is
+   * free: for example a restored lease, or an attempt from before the limit was switched on. It
+   * takes no rate limit token.
+   */
   occupy(delivery: Delivery): void {
     if (!this.isOn || this.permitOf(delivery)?.isRunning) return;
     this.release(delivery);
@@ -79,7 +86,8 @@ export class LaneLimiter {
   }
 
   /**
-   * Undoes `start`. The delivery keeps its slots.
+   * Undoes `start` for a delivery that goes back to waiting without a counted attempt. The delivery
+   * keeps its slots.
    * @param isUnused whether to return its rate limit tokens too
    */
   stop(delivery: Delivery, isUnused = false): void {
@@ -97,7 +105,10 @@ export class LaneLimiter {
     this.groups!.release(permit);
   }
 
-  /** Gives the permit of a ready delivery to its successor. */
+  /**
+   * Gives the permit of a ready delivery to `next`, a newer event of the same key that supersedes
+   * it. So `next` need not wait for the slots again.
+   */
   passOn(delivery: Delivery, next: Delivery): void {
     const permit = this.permitOf(delivery);
     if (permit === undefined) return;
@@ -116,7 +127,12 @@ export class LaneLimiter {
     for (const each of deliveries) this.release(each);
   }
 
-  /** Ends the lane's permits, and makes no new ones. Running attempts keep theirs by default. */
+  /**
+   * Called when the lane closes. Frees its slots for the subscription's other lanes, and makes no
+   * new permits.
+   * @param alsoRunning whether running attempts lose their slots too, instead of keeping them until
+   *   they end
+   */
   close(alsoRunning = false): void {
     this.isClosed = true;
     const ended = [...this.permits.values()].filter(({ isRunning }) => alsoRunning || !isRunning);

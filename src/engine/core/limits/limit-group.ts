@@ -31,8 +31,8 @@ export class Permit<Item extends Member = Member> {
   ) {}
 
   /**
-   * Checks the limits again. Since the permit got its slots, a limit may have been lowered, or an
-   * ended lease resumed.
+   * Whether the attempt may really start now. Having the slots is not enough: since the permit got
+   * them, a limit may have been lowered, or an ended lease resumed.
    */
   get mayStart(): boolean {
     return this.perKey?.mayStart !== false && this.perTenant?.mayStart !== false;
@@ -97,7 +97,10 @@ export class Group {
     return Number.isFinite(slotFreeAt) ? slotFreeAt <= this.time.now() : slotFreeAt < 0;
   }
 
-  /** A new bucket has one token, so the first attempt never waits. */
+  /**
+   * Applies the concurrency and the rate of this tenant or key. A new token bucket has one token,
+   * so the first attempt never waits.
+   */
   configure(limit: GroupLimit | null | undefined): void {
     this.concurrency = limit?.concurrency ?? Infinity;
     if (limit?.maxPerSecond == null) return void (this.bucket = undefined);
@@ -129,7 +132,10 @@ export class Group {
     this.admitted -= change;
   }
 
-  /** Takes a token for a permit that has started, or returns that of one that has stopped. */
+  /**
+   * Takes a rate limit token if the permit's attempt has just started, or returns the token if that
+   * start was undone.
+   */
   moveToken(permit: Permit): void {
     if (this.bucket === undefined) return;
     const now = this.time.now();

@@ -35,7 +35,10 @@ export class RateLimit {
     return this.tokens >= count ? this.at : this.at + (count - this.tokens) / this.perMs;
   }
 
-  /** Whether more time would add no tokens. */
+  /**
+   * Whether more time would add no tokens. Until then, the subscriber must stay in memory, or it
+   * would forget the tokens that it has spent.
+   */
   isFull(now: number): boolean {
     return this.hasTokensAt(1 + (this.perMs ?? 0) * this.burstMs) <= now;
   }
@@ -64,7 +67,10 @@ export class RateLimit {
     if (this.perMs !== null && (now - startedAt) * this.perMs < 1) this.tokens += 1;
   }
 
-  /** Drops the tokens, because another process may have used them. */
+  /**
+   * Drops the saved tokens when this process gains a partition, because the former owner may have
+   * used the rate until `now`.
+   */
   empty(now: number): void {
     this.tokens = 0;
     this.at = now;

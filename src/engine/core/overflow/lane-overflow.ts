@@ -121,7 +121,7 @@ export class LaneOverflow implements LaneRule {
     return this.all.reduce((sum, { count }) => sum + count, 0);
   }
 
-  /** How many of those events wait because the storage for their failures is full. */
+  /** How many events wait in overflow ranges because the storage for their failures is full. */
   get stopped(): number {
     const overflow = this.all.filter(({ scope, name }) => this.isStopped(scope, name));
     return overflow.reduce((sum, { count }) => sum + count, 0);
@@ -146,7 +146,11 @@ export class LaneOverflow implements LaneRule {
     return hasTooManyRows || contents.isCrowded || (!this.isEmpty && rows.full);
   }
 
-  /** A retry and the later events of its key do not count towards the tenant's window. */
+  /**
+   * Stops counting a failed delivery, and the later events of its key, towards the number of
+   * deliveries that its tenant may have in the lane. Otherwise waiting retries would keep the
+   * tenant's other events in the log.
+   */
   failed(delivery: Delivery): void {
     if (!this.isOn) return;
     this.left(delivery);
@@ -175,8 +179,9 @@ export class LaneOverflow implements LaneRule {
   }
 
   /**
-   * The offset up to which ranges may be fed now, or 0 if feeding must wait. A fed event must not
-   * overtake an event that the lane has yet to read again, or that a newer filter may still match.
+   * The offset up to which events may now be fed (moved from overflow ranges into the lane), or 0
+   * if that must wait. A fed event must not overtake an event that the lane has yet to read again,
+   * or that a newer filter may still match.
    */
   feedsUntil(liveOffset: number): number {
     const { position, rows } = this.parts;
@@ -185,7 +190,11 @@ export class LaneOverflow implements LaneRule {
     return Math.min(liveOffset, position.followsLive ? Infinity : position.nextOffset);
   }
 
-  /** Whether some range should be fed now, because its window is at least half empty. */
+  /**
+   * Whether events should now be moved from some overflow range into the lane, because its tenant
+   * or key has at most half of the deliveries that it may have. Debounce waits for these events,
+   * which may supersede others.
+   */
   wantsFeeding(liveOffset: number): boolean {
     return !this.isEmpty && this.nextOffset(this.feedsUntil(liveOffset)) !== undefined;
   }
@@ -195,26 +204,41 @@ export class LaneOverflow implements LaneRule {
     return this.holding(event) !== undefined;
   }
 
-  /** Whether an offset lies in any range. `has` also checks the tenant and the key. */
+  /**
+   * Whether an offset lies in any overflow range. This is for callers that know only the offset,
+   * such as a late ack. To be sure, they must read the event and call `has`, which also checks its
+   * tenant and key.
+   */
   mayHave(offset: number): boolean {
     return (
       !this.except.has(offset) && this.all.some((overflowRange) => spans(overflowRange, offset))
     );
   }
 
-  /** Keeps an event from being fed, because it has ended or has a row. */
+  /**
+   * Marks an offset so that its overflow range will not deliver it, because the event has ended or
+   * has a pending record.
+   * @param event its tenant and key, if known, to correct the range's count
+   */
   exclude(offset: number, event?: GroupedEvent): void {
     const overflowRange = event && this.holding(event);
     if (overflowRange !== undefined && overflowRange.count > 0) overflowRange.count -= 1;
     if (this.mayHave(offset)) this.addException(offset);
   }
 
-  /** Counts all deliveries towards their windows, for example after limits were switched on. */
+  /**
+   * Counts all deliveries towards their windows (the number that each tenant and key may have in
+   * the lane), for example after limits were switched on.
+   */
   trackAll(): void {
     if (this.isOn) for (const delivery of this.parts.contents.deliveries) this.track(delivery);
   }
 
-  /** Notes a pending record that the lane has loaded from Postgres. */
+  /**
+   * Notes a pending record that the lane has loaded from Postgres. A manual retry or a resend must
+   * not also be delivered from an overflow range. For any other undelivered row, no new range may
+   * start before it, or it would overtake that range's events.
+   */
   restored({ topicId, offset, state, operationId }: PendingRecord): void {
     if (topicId !== this.options.topicId || state === 'done' || state === 'dead') return;
     if (state === 'redrive' || operationId !== null) this.exclude(offset);
@@ -228,7 +252,8 @@ export class LaneOverflow implements LaneRule {
   }
 
   /**
-   * The offset from which to feed next, or undefined if no window needs events.
+   * The offset at which to read next, to move events from overflow ranges into the lane. Returns
+   * undefined if every tenant or key with a range still has enough deliveries in the lane.
    * @param end feeding stops before this offset
    * @param preferred is returned if a range starts at this offset and its window is not full
    */
@@ -244,8 +269,8 @@ export class LaneOverflow implements LaneRule {
   }
 
   /**
-   * Gives the lane the events of the ranges that start in `from`..`until`, until their windows are
-   * full.
+   * Moves events from the overflow ranges that start in `from`..`until` into the lane, until each
+   * tenant or key has as many deliveries as it may have (its window is full).
    * @param offers the events between these offsets that may be in a range, in offset order. The
    *   iteration stops once all windows are full.
    */
@@ -292,7 +317,8 @@ export class LaneOverflow implements LaneRule {
   }
 
   /**
-   * Adds an event to a range if its group has or needs one.
+   * Leaves an event in the log, as part of an overflow range, if its tenant or key has or needs
+   * such a range.
    * @returns whether the event is in a range
    */
   private takes(event: GroupedEvent): boolean {
@@ -320,7 +346,10 @@ export class LaneOverflow implements LaneRule {
     return true;
   }
 
-  /** Counts a delivery towards the windows of its groups. Repeating this changes nothing. */
+  /**
+   * Counts a delivery towards the windows of its tenant and key, and gives it a pending record
+   * while the lane has any overflow range. Repeating this changes nothing.
+   */
   private track(delivery: Delivery | undefined): void {
     if (delivery === undefined) return;
     const { perTenant, perKey } = this.sizes;
@@ -360,8 +389,9 @@ export class LaneOverflow implements LaneRule {
   }
 
   /**
-   * How full a group's window is, where 1 means full. Windows shrink as the lane fills, so that
-   * many groups fit.
+   * How much of its window a tenant or key uses, where 1 means full. The window is the number of
+   * deliveries that it may have in the lane. Windows shrink as the lane fills, so that many tenants
+   * and keys fit.
    */
   private filled(scope: Scope, name: string): number {
     if (this.isStopped(scope, name)) return Infinity;

@@ -59,7 +59,8 @@ export const rangeOf = (all: readonly OverflowRange[]): Pick<OverflowRange, 'fro
 });
 
 /**
- * Truncates stored overflow ranges at `end`.
+ * Truncates stored overflow ranges at `end`, because the lane reads again from there, or because
+ * the log has lost the later events.
  * @returns undefined if no range remains
  */
 export function overflowBefore(stored: StoredOverflow | undefined, end: number) {

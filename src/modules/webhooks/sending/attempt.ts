@@ -38,26 +38,39 @@ class PartialResponse {
     return this.status >= 200 && this.status <= 299;
   }
 
-  /** Whether the headers specify where the body ends (RFC 9112, section 6.3). */
+  /**
+   * Whether the headers specify where the body ends (RFC 9112, section 6.3). If not, the body ends
+   * only with the connection, so the attempt waits for it only briefly.
+   */
   get hasEnd(): boolean {
     const coding = this.headers['transfer-encoding'];
     if (coding !== undefined) return /chunked$/i.test(String(coding));
     return 'content-length' in this.headers;
   }
 
-  /** Whether a server would end a connection like this after an invalid request. */
+  /**
+   * Whether this is how a server ends a connection after an invalid request or an idle timeout. On
+   * a reused connection, such a response may not be meant for this request, which is then repeated.
+   */
   get endsConnection(): boolean {
     const isRefusal = this.status === 400 || this.status === 408 || this.status === 501;
     return isRefusal && /^close$/i.test(String(this.headers['connection']));
   }
 
-  /** Counts an interim response. @returns whether there were too many */
+  /**
+   * Counts an interim (1xx) response.
+   * @returns whether there were too many
+   */
   countInterim(): boolean {
     this.interim += 1;
     return this.interim > interimResponses;
   }
 
-  /** Adds a part of the body. @returns whether the body is too large */
+  /**
+   * Adds a part of the body. Keeps only what the result needs: the start of a failure's body, or
+   * the whole body of a 2xx response to a batch.
+   * @returns whether the body is too large
+   */
   addBody(chunk: Buffer): boolean {
     const missing = responseShownBytes - this.received;
     // Copy the bytes, so that the chunk's larger buffer can be freed.
@@ -95,7 +108,7 @@ export interface AttemptListener {
   /** The result of the attempt. Either this or `abandoned` is called, once. */
   settle(result: AttemptResult): void;
   abandoned(reason: Error): void;
-  /** Send the request again, over a connection of its own. Called at most once. */
+  /** Sends the request again, over a connection of its own. Called at most once. */
   repeat(): void;
   /**
    * A repeated request got a different response over its own connection, so other requests to this
@@ -113,9 +126,15 @@ export interface SharedConnection {
    * dead.
    */
   readonly hadLongBeenIdle: boolean;
-  /** Closes the idle connections to the same origin. */
+  /**
+   * Closes the idle connections to the same origin. If this connection was silently dropped while
+   * it was idle, they probably were too.
+   */
   closeIdleSiblings(): void;
-  /** @param status the status of the attempt's response, or 0 if no response has begun */
+  /**
+   * Lets the connection leave its pool if it is closed or its server has failed.
+   * @param status the status of the attempt's response, or 0 if no response has begun
+   */
   attemptEnded(status: number): void;
 }
 
@@ -194,7 +213,10 @@ export class Attempt implements Dispatcher.DispatchHandler {
     this.listener.abandoned(reason);
   }
 
-  /** The connection that will carry the attempt. */
+  /**
+   * Notes the pooled connection that will carry the attempt. Its earlier use decides whether a
+   * failed request is repeated.
+   */
   useConnection(connection: SharedConnection): void {
     this.connection = connection;
   }
@@ -206,7 +228,10 @@ export class Attempt implements Dispatcher.DispatchHandler {
     else this.waitsFor = 'headers';
   }
 
-  /** The first byte of a response arrived. */
+  /**
+   * Undici calls this at the first byte of a response. From then on, a lost connection or a timeout
+   * is no longer blamed on a connection that died while it was idle.
+   */
   onResponseStarted(): void {
     this.answered = true;
   }
@@ -245,8 +270,8 @@ export class Attempt implements Dispatcher.DispatchHandler {
   }
 
   /**
-   * Whether the connection has served an earlier attempt. `carried` includes this attempt only once
-   * it has started.
+   * Whether the connection has served an earlier attempt, so that an error may have nothing to do
+   * with this request. `carried` includes this attempt only once it has started.
    */
   private get isNext(): boolean {
     const { carried = 0 } = this.connection ?? {};

@@ -24,11 +24,14 @@ const nameCode = /^(?:ENOTFOUND|EAI_.*|ENODATA|ESERVFAIL)$/;
 
 const isTimeout = (error: unknown): boolean => error instanceof errors.ConnectTimeoutError;
 
-/** The receiver or a server on the way closed or reset the connection. */
+/** Whether the receiver, or a server on the way, closed or reset the connection. */
 export const isLostConnection = (error: Error): boolean =>
   /^(?:ECONNRESET|EPIPE|ECONNABORTED|UND_ERR_SOCKET)$/.test(errorCode(error) ?? '');
 
-/** The data is not the HTTP response to one request, according to the client that read it. */
+/**
+ * Whether the HTTP client could not parse what it received as the response to one request. After
+ * such an error on a pooled connection, the request is repeated with a more tolerant client.
+ */
 export const isUnreadable = (error: Error): boolean =>
   error instanceof errors.HTTPParserError ||
   error instanceof errors.ResponseContentLengthMismatchError ||

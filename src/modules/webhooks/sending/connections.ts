@@ -44,14 +44,18 @@ export class Connections {
   }
 
   /**
-   * The group for a request that is sent at once. Do not keep the group, because it may be closed.
+   * The connections for a client certificate, or the shared ones if there is none. Opens the group
+   * if needed. Use it at once and do not keep it, because it may be closed later.
    */
   of(tls: ClientTls | undefined): ConnectionGroup {
     if (tls === undefined) return this.shared;
     return this.byCertificate.get(tls.id) ?? this.openGroupFor(tls);
   }
 
-  /** Like `of`, but it opens no group. */
+  /**
+   * The connections for a client certificate (or the shared ones), for callers that only inspect
+   * them. Returns undefined instead of opening a group.
+   */
   existing(tls: ClientTls | undefined): ConnectionGroup | undefined {
     return tls === undefined ? this.shared : this.byCertificate.peek(tls.id);
   }
@@ -78,7 +82,7 @@ export class Connections {
 
   private async closeGroup(group: ConnectionGroup): Promise<void> {
     await group.pooled.close();
-    // An attempt may have moved from a pooled connection to its own one.
+    // An attempt may have moved from a pooled connection to a single-use one, so those close last.
     await group.single.close();
     this.open.delete(group);
   }

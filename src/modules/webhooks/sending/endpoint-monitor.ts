@@ -22,8 +22,8 @@ const CHECK_EVERY_MS = 1_000;
 const LAST_CHECK_MS = 1_000;
 
 /**
- * Whether only the operator can fix a failure. That holds for the proxy, and for errors from other
- * parts of Millrace, such as a wrong encryption key.
+ * Whether only the operator can fix a failure, so that it must not get the endpoint disabled. That
+ * holds for the proxy, and for errors from other parts of Millrace, such as a wrong encryption key.
  */
 const isOperatorsFault = ({ code }: AttemptFault): boolean =>
   code === 'WEBHOOKS.PROXY_FAILED' || !code.startsWith('WEBHOOKS.');
@@ -60,7 +60,10 @@ export class EndpointMonitor {
     this.seen.succeeded(subscriptionUid, this.clock.now());
   }
 
-  /** @param heldMs if it is above 0, the endpoint gets no request for this time */
+  /**
+   * Notes a failed attempt in memory. The next periodic check stores it.
+   * @param heldMs for how long the breaker or a Retry-After now stops all requests, if above 0
+   */
   failed(subscriptionUid: string, error: AttemptFault, heldMs = 0): void {
     this.hasSent = true;
     const at = this.clock.now();
@@ -76,7 +79,10 @@ export class EndpointMonitor {
     return this.report([{ subscriptionUid, reason: 'gone', at: this.clock.now().toISOString() }]);
   }
 
-  /** Stores the changes since the last run. If that fails, the next run stores what is left. */
+  /**
+   * Stores which endpoints have failed or recovered since the last run, and reports those that have
+   * failed for too long. If that fails, the next run stores what is left.
+   */
   private async check(): Promise<void> {
     if (!this.hasSent) return;
     const unsaved = new Map(this.seen.take());

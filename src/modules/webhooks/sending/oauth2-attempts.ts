@@ -25,7 +25,10 @@ function failureOf(error: Error): TokenFailure {
   return tokenFailure(message.replace(/(?<=[Tt]he )receiver\b/g, 'token endpoint'), kept);
 }
 
-/** The target with a token, for what remains of the attempt's time. */
+/**
+ * A copy of the target that sends the access token, and hides it in results.
+ * @param timeoutMs what remains of the attempt's time after the wait for the token
+ */
 const withToken = (
   target: WebhookTarget,
   token: AccessToken,
@@ -88,7 +91,7 @@ export class OAuth2Attempts {
     return this.tokens.get(client)?.hasToken === true;
   }
 
-  /** Ends the token requests that still run. */
+  /** Aborts the token requests that still run, for a shutdown. */
   async close(): Promise<void> {
     await Promise.all([...this.requesting].map((http) => http.destroy()));
   }
@@ -152,7 +155,7 @@ async function waitForToken(
 ): Promise<AccessToken | TokenFailure> {
   const token = tokens.current();
   if ('value' in token) return token;
-  // All attempts of a subscription share one signal.
+  // All attempts of a subscription share one signal, so Node would warn of too many listeners.
   if (signal !== undefined) setMaxListeners(Infinity, signal);
   return (await unlessAborted(waitAtMost(timeoutMs, token), signal)) ?? TOO_LATE;
 }

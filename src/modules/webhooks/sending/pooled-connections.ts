@@ -30,7 +30,10 @@ export interface PoolServices {
   readonly renewals: Renewals;
 }
 
-/** Whether a status blames the server and not the request, so that another server might succeed. */
+/**
+ * Whether a status blames the server and not the request, so that another server behind the same
+ * load balancer might succeed over a new connection.
+ */
 const blamesServer = (status: number): boolean => status >= 500 || status === 421;
 
 /**
@@ -78,7 +81,8 @@ class PooledConnection extends Client implements SharedConnection, IdleConnectio
     const { clock, idle } = this.pool.services;
     const now = clock.monotonicMs();
     idle.delete(this);
-    // A receiver may have answered earlier requests without reading them.
+    // The connection's weight in the idle budget reflects its buffers. Unsent bytes count too,
+    // because a receiver may have answered earlier requests without reading them.
     const bytes = post.body.length + (this.socket?.writableLength ?? 0);
     this.weight = Math.max(this.weight, 1 + Math.floor(bytes / bodyBytesPerSlot));
     this.hadLongBeenIdle = now - this.idleSince >= longIdleMs;
@@ -147,7 +151,8 @@ class PooledConnection extends Client implements SharedConnection, IdleConnectio
     this.carried = 0;
     this.hadLongBeenIdle = false;
     this.socket = undefined;
-    // A client connects again for a request that it has not written yet.
+    // Keep this undici client if it has a request that it has not written yet, because it connects
+    // again for that.
     if (this.stats.pending === 0) this.discard();
   }
 
@@ -228,7 +233,10 @@ export class PooledConnections {
     private readonly services: PoolServices,
   ) {}
 
-  /** Returns undefined if there is no connection to the origin. */
+  /**
+   * The origin's connections and how long one took to open, from which handshakes are paced.
+   * Returns undefined if there is no connection to the origin.
+   */
   poolOf(origin: string): Pick<OriginPool, 'connections' | 'handshakeMs'> | undefined {
     return this.byOrigin.get(origin);
   }

@@ -64,7 +64,8 @@ function sendOver(socket: Socket, { attempt, origin, path, method, headers, body
     maxHeaderSize: responseHeaderBytes,
     insecureHTTPParser: true,
   });
-  // Not as a list in the options: OpenTelemetry's instrumentation would name them "0", "1", …
+  // The headers are not passed as a list in the options, because OpenTelemetry's instrumentation
+  // would name them "0", "1", …
   for (let at = 0; at < headers.length; at += 2) sent.appendHeader(headers[at]!, headers[at + 1]!);
   sent.setHeader('content-length', body.length);
   const controller = { abort: (reason: Error) => void sent.destroy(reason) };

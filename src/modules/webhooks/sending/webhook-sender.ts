@@ -41,7 +41,7 @@ import type { ClientTls, WebhookTarget } from './webhook-target.js';
 export class AttemptsUnderWay {
   private readonly attempts: Attempt[] = [];
 
-  /** Uses one listener for all attempts of the signal. */
+  /** Abandons all added attempts when the signal aborts, with a single listener on the signal. */
   constructor(signal: AbortSignal) {
     signal.addEventListener('abort', () => this.breakOff(signal.reason as Error), { once: true });
   }
@@ -148,7 +148,8 @@ export class WebhookSender {
     if (tls !== undefined && tls.expiresAt < this.clock.now().getTime())
       return Promise.resolve(expired(tls));
     if (oauth2 === undefined) return this.attempt(request, signal);
-    // The target with the token has no `oauth2`, and is checked again after the wait for the token.
+    // Once there is a token, `send` runs again and repeats the checks above. The `authorized`
+    // target has the token in its headers and no `oauth2`, so the recursion ends there.
     const send = (authorized: WebhookTarget) =>
       this.send({ ...request, target: authorized }, signal);
     return this.oauth2.attempt(target, oauth2, send, signal);
@@ -184,7 +185,10 @@ export class WebhookSender {
     });
   }
 
-  /** A live view of the connections that a target's attempts can take over. */
+  /**
+   * A live view of the connections that a target's attempts can take over. From it, `Handshakes`
+   * tells whether an attempt would have to open a connection, and so must wait for permission.
+   */
   originOf({ origin, tls }: WebhookTarget): TargetOrigin {
     const { connections, singleOrigins, shortLived } = this;
     const pool = () => connections.existing(tls)?.pooled.poolOf(origin);
@@ -199,7 +203,11 @@ export class WebhookSender {
     };
   }
 
-  /** Whether the target has an OAuth access token that is still usable. */
+  /**
+   * Whether the target has an OAuth access token that is still usable. A subscriber with a token
+   * stays in memory, because providers limit or bill new tokens. Sending does not depend on this
+   * check.
+   */
   hasToken({ oauth2 }: WebhookTarget): boolean {
     return oauth2 !== undefined && this.oauth2.hasToken(oauth2);
   }
@@ -226,7 +234,11 @@ export class WebhookSender {
     return { attempt, origin, path, method: 'POST', headers, body };
   }
 
-  /** The headers and the body that a request would carry now, with their secret values. */
+  /**
+   * The headers and the body that a request would carry now, with their secret values. They are
+   * used both for sending and for showing a request to a user, for whom the caller must hide the
+   * secrets.
+   */
   contentOf(request: WebhookRequest | WebhookBatchRequest): Pick<Post, 'headers' | 'body'> {
     const { target } = request;
     const shown = (event: OutgoingEvent) => (target.traceHeaders ? event : withoutChain(event));

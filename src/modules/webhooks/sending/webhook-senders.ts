@@ -18,7 +18,11 @@ export class WebhookSenders {
     private readonly tenants: WebhookSender,
   ) {}
 
-  /** @param idle the budget of idle connections, for all senders together */
+  /**
+   * Creates the senders. The operator and the tenants share one if they may reach the same
+   * networks.
+   * @param idle the budget of idle connections, for all senders together
+   */
   static open(
     { allowCidrs, tenantAllowCidrs }: WebhooksSettings,
     clock: Clock,
@@ -32,7 +36,10 @@ export class WebhookSenders {
     return new WebhookSenders(operator, isShared ? operator : senderFor(tenantAllowCidrs));
   }
 
-  /** @param tenant the webhook's tenant, or null for a webhook of the operator */
+  /**
+   * The sender that enforces the allowed networks for a webhook.
+   * @param tenant the webhook's tenant, or null for a webhook of the operator
+   */
   of(tenant: string | null): WebhookSender {
     return tenant === null ? this.operator : this.tenants;
   }

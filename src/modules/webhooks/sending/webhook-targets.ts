@@ -75,7 +75,10 @@ const policyOf = ({ retry, ...webhook }: WebhookSettings): PushPolicy => ({
 /** A subscription of this module's kind. */
 type WebhookSubscription = SubscriptionOf<'webhook'>;
 
-/** @throws TypeError for another kind, which the directory of this module never returns */
+/**
+ * Narrows a subscription's type to that of a webhook.
+ * @throws TypeError for another kind, which the directory of this module never returns
+ */
 export function asWebhook(subscription: SubscriptionState): WebhookSubscription {
   if (subscription.kind !== 'webhook') throw new TypeError(`${subscription.id} is not a webhook.`);
   return subscription;
@@ -100,6 +103,7 @@ export class WebhookTargets implements DeliveryTargets {
   ) {}
 
   /**
+   * Creates the object that sends the events of this version of a subscription.
    * @param isTest whether it is for a test request, whose failures do not affect the subscription's
    *   health
    */
@@ -191,14 +195,22 @@ class PreparedWebhook implements DeliveryTarget {
     return this.prepared !== undefined && this.sender.hasToken(this.prepared.target);
   }
 
-  /** Makes one attempt, whatever the subscription's status. */
+  /**
+   * Makes one attempt, whatever the subscription's status. For a webhook with batches, the event is
+   * sent as a batch of one.
+   */
   deliver(deliverable: DeliverableEvent, signal: AbortSignal): Promise<AttemptResult> {
     if (this.batches !== undefined) return this.sendBatch([deliverable], signal).then(resultOfOnly);
     if (this.spans === undefined) return this.send(deliverable, signal);
     return this.spans.around([deliverable], (parent) => this.send(deliverable, signal, parent));
   }
 
-  /** The request that `deliver` would send, without secret values. @throws DecryptionFailed, TransformFailed */
+  /**
+   * Builds the request that `deliver` would send, without secret values, for a user who debugs the
+   * webhook. Nothing is sent.
+   * @param whole the event before the subscription's transform
+   * @throws DecryptionFailed, TransformFailed
+   */
   rebuild(whole: DeliverableEvent): RebuiltRequest {
     if (this.broken !== undefined) throw this.broken;
     const target = this.target();
@@ -209,7 +221,7 @@ class PreparedWebhook implements DeliveryTarget {
     const content = this.sender.contentOf(
       this.batches === undefined ? { target, event, headers } : { target, items: [event] },
     );
-    // A token is only added for an attempt.
+    // The OAuth token is only fetched for a real attempt, so show a placeholder for it.
     if (target.oauth2 !== undefined) content.headers.push('authorization', HIDDEN_VALUE);
     // The id of a batch depends on its other events.
     if (this.batches !== undefined) hidden.push('webhook-id');
@@ -217,8 +229,9 @@ class PreparedWebhook implements DeliveryTarget {
   }
 
   /**
-   * Applies the subscription's transform. An event that it changes gets a new object, because other
-   * subscriptions share the payloads that are cached in the original's `prepared`.
+   * Applies the subscription's transform. `whole` is the event before it. If the transform changes
+   * the event, the result is a new object, because other subscriptions share the payloads that are
+   * cached in the original's `prepared`.
    */
   private shaped(whole: DeliverableEvent, listener?: ShapeListener): OutgoingEvent {
     const event = shapeFor(this.subscription, whole.event, listener, whole.topic);

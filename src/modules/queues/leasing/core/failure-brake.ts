@@ -17,7 +17,10 @@ export class FailureBrake {
   /** @param limit how many jobs must fail in a row to turn the brake on */
   constructor(readonly limit: number) {}
 
-  /** The failures of a single tenant must not slow the others. */
+  /**
+   * Whether the queue is being slowed, because `limit` jobs in a row have failed. Failures that all
+   * belong to one tenant do not count, because they must not slow the other tenants.
+   */
   get isOn(): boolean {
     return this.failures >= this.limit && this.tenant === undefined;
   }
@@ -31,7 +34,10 @@ export class FailureBrake {
     if (this.isOn && !isRetry) this.takenUntil = now + 1_000 / BRAKED_PER_SECOND;
   }
 
-  /** Call it before the failure is counted in the delivery. */
+  /**
+   * Counts a job's first failure towards slowing the queue, and ignores its later ones. Call it
+   * before the failure is counted in the delivery, or it would not look like the first.
+   */
   failed({ hasFailed, tenant }: Delivery): void {
     if (hasFailed) return;
     this.tenant = this.failures === 0 || tenant === this.tenant ? tenant : undefined;

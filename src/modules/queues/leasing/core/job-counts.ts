@@ -32,6 +32,7 @@ type Jobs = readonly (readonly [Delivery, LaneJobState])[];
 
 /**
  * For each ordered key with a delayed job, the offset from which its jobs have to wait for that.
+ * Those jobs do not count as available to workers.
  */
 function delayedFrom(jobs: Jobs): ReadonlyMap<string | null, number> {
   const from = new Map<string, number>();
@@ -45,7 +46,8 @@ function delayedFrom(jobs: Jobs): ReadonlyMap<string | null, number> {
 }
 
 /**
- * Whether a delayed job waits for a retry. Jobs that are only in Postgres count by the same rule.
+ * Whether a job has failed before. If so, counts and lists show its wait as `retrying`, and not as
+ * an ordinary delay. Jobs that are only in Postgres count by the same rule.
  */
 export const hasFailed = (delivery: Delivery): boolean =>
   delivery.hasFailed || delivery.error !== null;

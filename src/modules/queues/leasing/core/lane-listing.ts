@@ -43,7 +43,10 @@ export interface LaneListing {
   readonly overflow?: StoredOverflow;
 }
 
-/** The status of a job in memory. @param counted from `LeasingLane.stateOf` */
+/**
+ * The status that users see for a job in memory, in a job list or when they look it up.
+ * @param counted the job's state according to `LeasingLane.stateOf`
+ */
 export function liveStatusOf(delivery: QueueDelivery, counted: LaneJobState): LiveStatus {
   const { due, lease } = delivery;
   const attempts = delivery.attempts + (counted === 'leased' ? 1 : 0);
@@ -64,6 +67,7 @@ function knownOf(delivery: QueueDelivery, counted: LaneJobState): KnownJob {
 /**
  * Lowers `edge` past the offsets directly below it that cannot be completed jobs: unfinished jobs,
  * and overflow ranges (jobs that a limit has left in the log) in which every offset still waits.
+ * The list of completed jobs reads the log backwards from `edge`, and so need not read these.
  */
 function passUnfinished(edge: number, descending: readonly number[], overflow?: StoredOverflow) {
   const full = overflow?.all.filter(

@@ -95,7 +95,10 @@ export class LeasingLane extends Lane {
     });
   }
 
-  /** A paused lane reads too, so users can count its events and look at them. */
+  /**
+   * Whether the lane should read more of its backlog from the log. It does so even while the queue
+   * is paused, so that users can count its jobs and look at them.
+   */
   override get wantsMore(): boolean {
     return !this.position.isSearching && this.reading.hasRoomToCatchUp && !this.hasEnoughReady;
   }
@@ -113,6 +116,7 @@ export class LeasingLane extends Lane {
 
   /**
    * The offsets of jobs that have ended in memory, while their rows may still show them as waiting.
+   * A job list leaves these out until a checkpoint has updated their rows in `pending_records`.
    */
   get staleRows(): number[] {
     const rows = [...this.ending, ...this.journal.endingRows];
@@ -123,14 +127,18 @@ export class LeasingLane extends Lane {
     return this.order.size;
   }
 
-  /** Whether the lane debounces as many keys as it may. */
+  /**
+   * Whether the lane has reached its limit on debounced keys. It then cannot read further, which
+   * workers are told as the reason for an empty response.
+   */
   get cannotDebounce(): boolean {
     return this.debounce.bursts.isFull;
   }
 
   /**
    * Whether the lane is held up for a moment: it waits for a checkpoint, or for the search that
-   * follows a change of its filter (see `rematch`).
+   * follows a change of its filter (see `rematch`). Jobs may become available right after that, so
+   * a worker's request waits briefly instead of returning empty.
    */
   get isInterrupted(): boolean {
     return (
@@ -152,7 +160,10 @@ export class LeasingLane extends Lane {
     return delivery && ofQueue(delivery);
   }
 
-  /** The waiting and leased deliveries with the states that users see, in any order. */
+  /**
+   * The waiting and leased jobs with the states that users see, in any order, for counts, lists and
+   * peeks. Duplicates of unique jobs are merged first, so that they appear only once.
+   */
   *jobStates(now: number): IterableIterator<readonly [Delivery, LaneJobState]> {
     this.unique.collapse();
     for (const delivery of this.contents.deliveries) {
@@ -225,7 +236,7 @@ export class LeasingLane extends Lane {
     return this.leases.filter(({ lease }) => lease?.follows === true);
   }
 
-  /** Whether later jobs of the same key wait for this one. */
+  /** Whether later jobs of the same key wait for `delivery`. */
   hasFollowers(delivery: QueueDelivery): boolean {
     return this.order.followers(delivery).length > 0;
   }
@@ -240,7 +251,10 @@ export class LeasingLane extends Lane {
     return this.readyCount === 0 && this.order.retryTurns.givesWay(retry, other.order);
   }
 
-  /** Whether a delivery that is due by this time waits for an earlier one of its key. */
+  /**
+   * Whether a job that is due by `dueBy` (Unix milliseconds) waits for an earlier job of its key.
+   * This helps to explain why a worker gets nothing although jobs are waiting.
+   */
   hasBlocked(dueBy: number): boolean {
     // In an unordered queue, only a unique job can be blocked, by its duplicate. That is worth
     // reporting only if the lane cannot read further, in which case `dueBy` is Infinity.
@@ -269,7 +283,10 @@ export class LeasingLane extends Lane {
     this.rows.keep(delivery);
   }
 
-  /** Gives a row to each running lease, so that other processes can count it. */
+  /**
+   * Gives each leased job a row in `pending_records`. Call it before the partition moves to another
+   * process, which can learn of the leases only from Postgres.
+   */
   storeLeases(): void {
     this.young.storeRetries(Infinity);
     for (const each of this.leases.filter(({ rowState }) => rowState === 'none'))
@@ -288,7 +305,10 @@ export class LeasingLane extends Lane {
     this.journal.outcome(delivery, 'delivered', result);
   }
 
-  /** Returns a delivery whose lease has run out. The caller decides what becomes of it. */
+  /**
+   * Ends one lease that has expired, and returns its job, or undefined if no lease has expired. The
+   * caller decides whether the job is retried, released or made a dead letter.
+   */
   takeExpired(now: number): QueueDelivery | undefined {
     const delivery = this.leases.take(now);
     if (delivery === undefined) return undefined;
@@ -307,7 +327,10 @@ export class LeasingLane extends Lane {
     delivery.undoEnd(ended);
   }
 
-  /** Ends the lease or the wait of a delivery. The caller decides what becomes of it. */
+  /**
+   * Ends a job's lease, or takes a waiting job out of the lane's order. This is the first step of
+   * settling it: the caller must then finish the job, schedule it again or renew its lease.
+   */
   withdraw(delivery: QueueDelivery): void {
     this.leases.delete(delivery);
     this.young.ended(delivery);
@@ -346,8 +369,8 @@ export class LeasingLane extends Lane {
   }
 
   /**
-   * Brings a job that was evicted to a `delayed` row back into memory, so that the caller can end
-   * it at once.
+   * Brings a job that was evicted to a `delayed` row back into memory, so that a late ack or a
+   * cancellation can end it at once.
    * @param row the job's `delayed` row, if it has one
    */
   recallToEnd(position: Position, row: PendingRecord | undefined, readAt: number): void {
@@ -392,8 +415,9 @@ export class LeasingLane extends Lane {
   }
 
   /**
-   * Makes a waiting or `in-flight` delivery a dead letter. That does not count as an attempt, and
-   * gives its tenant and key their rate-limit tokens back.
+   * Makes a waiting or `in-flight` job a dead letter without running it, for example because its
+   * delay is invalid. That does not count as an attempt, and gives its tenant and key their
+   * rate-limit tokens back.
    * @param record the event's record, which the dead letter stores
    */
   refuse(delivery: QueueDelivery, record: KeptRecord, fault: AttemptFault): void {
@@ -406,7 +430,8 @@ export class LeasingLane extends Lane {
   }
 
   /**
-   * Whether the lane has yet to read an event that has no delivery in memory.
+   * Whether the lane has yet to read an event that has no delivery in memory. A late ack or a
+   * cancellation needs this to tell an unread job from one that has ended or was evicted.
    * @param event its tenant and key. Without them, an event that a limit has left in the log, in an
    *   overflow range, counts as settled.
    */
@@ -415,7 +440,10 @@ export class LeasingLane extends Lane {
     return (event && this.overflow.has(event)) || !this.contents.isSettled(offset, liveOffset);
   }
 
-  /** Like `settleUnread`, but records the job as cancelled. */
+  /**
+   * Cancels a job whose event the lane has not read yet. As in `settleUnread`, the event gets a
+   * `done` row, so the lane skips it later.
+   */
   cancelUnread(position: Position, event?: GroupedEvent): void {
     this.journal.outcome(this.settleUnread(position.offset, event), 'cancelled');
     this.journal.endedEarly(position, 'cancelled');
@@ -443,14 +471,18 @@ export class LeasingLane extends Lane {
     return delivery;
   }
 
-  /** Prepares the search for events at or after `from` that only a newer filter matches. */
+  /**
+   * Stops the lane after a change of its filter, so that `MissedEvents` can search the log for
+   * events at or after `from` that the lane skipped, but that the newer filter matches.
+   */
   beginSearch(from: number, liveOffset: number): void {
     this.stopMatching(liveOffset);
     this.reading.holdAfter(from, liveOffset);
   }
 
   /**
-   * Stops reading until `rematch`, because a newer filter applies to events that it has read.
+   * Stops reading until `rematch`, because the queue's filter has changed for events that the lane
+   * has already read. The search for missed events repeats this call until it returns true.
    * @returns whether `rematch` may follow now: all remaining deliveries have stored rows
    */
   stopMatching(liveOffset: number): boolean {
@@ -527,7 +559,10 @@ export class LeasingLane extends Lane {
     else this.unloadLarge(delivery);
   }
 
-  /** Restores a job from its row. A stored lease continues, unless a seek came after it began. */
+  /**
+   * Brings a job into memory from its row in `pending_records`, as after a change of owner or a
+   * manual retry. A stored lease continues, unless a seek came after it began.
+   */
   override restore(stored: PendingRecord, readAt: number): void {
     const present = this.find(stored);
     // A user has resent the event, so the resend replaces the ack that is not stored yet.

@@ -80,7 +80,10 @@ export class QueueDelivery extends Delivery {
     return this.attempts > 0 || this.expiredLeases > 0;
   }
 
-  /** Notes the stack frame that threw. A retry does not keep the whole stack, which is large. */
+  /**
+   * Notes the stack frame in which the worker's handler threw, to be stored with the job's error. A
+   * retry does not keep the whole stack, which is large.
+   */
   noteFrame({ error, stack }: Failure): void {
     this.thrown = stack ? { error, frame: throwSiteOf(stack, error.message) } : undefined;
   }
@@ -127,7 +130,11 @@ export class QueueDelivery extends Delivery {
     this.moveTo('acknowledged');
   }
 
-  /** Notes that a worker is about to get the job. @returns `firstDeliveredAt` */
+  /**
+   * Notes the start time of an attempt, just before a worker gets the job. It also remembers the
+   * previous lease, in case the new one is released (see `undoHandOut`).
+   * @returns `firstDeliveredAt`
+   */
   handOut(now: number): number {
     this.leaseBefore = this.lastLease;
     this.lastDeliveredAt = now;
@@ -144,12 +151,15 @@ export class QueueDelivery extends Delivery {
     return attempts === 1 ? this.firstDeliveredAt : this.lastDeliveredAt;
   }
 
-  /** Makes the receipts from before `handOut` valid again, because the lease was released. */
+  /**
+   * Undoes a lease that was released, and so does not count. A late ack from the worker that had
+   * the job before that lease is then accepted again.
+   */
   undoHandOut(): void {
     this.lastLease = this.leaseBefore;
   }
 
-  /** Starts, extends or changes its lease. @param until Unix milliseconds */
+  /** Starts, extends or changes the job's lease. @param until Unix milliseconds */
   setLease(id: LeaseId, until = this.due, since = this.timedAt): void {
     this.lease = id;
     this.lastLease = id;
@@ -166,13 +176,19 @@ export class QueueDelivery extends Delivery {
     this.lease = null;
   }
 
-  /** Remembers the ended lease for `undoEnd`. Call it before the end is counted as an attempt. */
+  /**
+   * Remembers the ended lease and the job's counts, so that a late `extend` or `nack` from its
+   * worker can still be applied (see `undoEnd`). Call it before the end is counted as an attempt.
+   */
   noteEnd(by: EndedLease['by']): void {
     const { lastLease: id, attempts, expiredLeases } = this;
     this.endedLease = id && { id, by, attempts, expiredLeases };
   }
 
-  /** Restores the counts of attempts and expired leases from before the lease ended. */
+  /**
+   * Restores the counts of attempts and expired leases from before the lease ended. A late `extend`
+   * or `nack` then applies as if the lease had never ended, so no failure counts twice.
+   */
   undoEnd({ id, attempts, expiredLeases }: EndedLease): void {
     this.lastLease = id;
     this.endedLease = null;

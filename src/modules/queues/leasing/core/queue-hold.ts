@@ -43,7 +43,11 @@ const stall = (reason: Hold['reason'], message: string): QueueHold => ({
   stalls: true,
 });
 
-/** The stall of a queue at `maxOutstanding`. @param reached the first words of the explanation */
+/**
+ * The explanation for a queue that hands out nothing, because it has as many leased jobs as
+ * `maxOutstanding` allows.
+ * @param reached the first words of the explanation
+ */
 export const tooManyLeased = (reached: string, limit: number): QueueHold =>
   stall(
     'too-many-leased',

@@ -31,7 +31,11 @@ type Job = Pick<QueueDelivery, 'attempts' | 'expiredLeases'> &
 export const isLastAttempt = ({ attempts, retry }: Job, rules: RedeliveryRules): boolean =>
   attempts + 1 >= maxAttemptsOf(retry, rules.maxDeliveries);
 
-/** Whether a job reaches its limit if its running or next lease expires. */
+/**
+ * Whether one more expired lease would bring a job to its limit: `maxLostLeases` if that is set,
+ * and otherwise its maximum of attempts. Such a job must not be put at risk by other jobs that may
+ * crash its worker.
+ */
 export const isLastLease = (job: Job, rules: RedeliveryRules): boolean =>
   rules.maxLostLeases === undefined
     ? isLastAttempt(job, rules)
@@ -58,9 +62,9 @@ export const comesAlone = (job: Job, rules: RedeliveryRules): boolean =>
   job.expiredLeases >= (isLastLease(job, rules) ? 1 : EXPIRIES_BEFORE_ALONE);
 
 /**
- * Whether a job may be prefetched, or share a response with prefetched jobs. A crash of the worker
- * costs each of these jobs a lease. So the job must have a lease to spare, and none of its leases
- * may have expired before.
+ * Whether a job may be prefetched (leased to a worker that cannot start it yet), or share a
+ * response with prefetched jobs. A crash of the worker costs each of these jobs a lease. So the job
+ * must have a lease to spare, and none of its leases may have expired before.
  */
 export const mayPrefetch = (job: Job, rules: RedeliveryRules): boolean =>
   rules.allowsPrefetch === true && job.expiredLeases === 0 && !isLastLease(job, rules);

@@ -14,7 +14,11 @@ const SPACING_MS = 10;
 export class UnhandledBackoffs {
   private nextTurnAt = -Infinity;
 
-  /** Resets the spacing, because the jobs that were spaced out may no longer be waiting. */
+  /**
+   * Forgets the return times given out so far, so that new backoffs are not scheduled after them.
+   * Call it when those jobs may no longer be waiting: a lane has closed, or a user asked to retry
+   * now.
+   */
   reset(): void {
     this.nextTurnAt = -Infinity;
   }

@@ -46,12 +46,18 @@ export class UniqueJobs implements LaneRule {
     private readonly options: DebounceOptions,
   ) {}
 
-  /** A lane finds only the duplicates that it has read. */
+  /**
+   * Makes the lane read far ahead while it has unique jobs, because it can merge only the
+   * duplicates that it has read.
+   */
   get readsAhead(): 'records' | undefined {
     return this.all.size > 0 ? 'records' : undefined;
   }
 
-  /** Call it also when a job goes back to waiting without having failed. */
+  /**
+   * Schedules a unique job's check for duplicates. Call it when a job enters the lane, and also
+   * when it goes back to waiting without having failed, because it may then be merged again.
+   */
   entered(delivery: Delivery): void {
     if (!isUnique(delivery.orderKey)) return;
     this.all.add(delivery);
@@ -67,7 +73,8 @@ export class UniqueJobs implements LaneRule {
   }
 
   /**
-   * Jobs that return from `delayed` rows enter the lane's order only once a checkpoint stores that.
+   * After a checkpoint, schedules the check for duplicates of jobs that have returned from
+   * `delayed` rows. They enter the lane's order only once their return is stored.
    */
   stored({ written }: LaneChanges): void {
     for (const each of written) if (each.isWaiting && !this.all.has(each)) this.entered(each);
@@ -104,8 +111,9 @@ export class UniqueJobs implements LaneRule {
   }
 
   /**
-   * The job in memory that has superseded the one at `offset`. The store knows that too, but for a
-   * busy key its answer is always out of date.
+   * The job in memory that has superseded the one at `offset`. Cancelling a merged job must cancel
+   * this successor. Postgres knows the successor too, but for a busy key its answer is always out
+   * of date.
    */
   successorOf(key: string, offset: number): Delivery | undefined {
     for (const job of this.parts.order.lastFirst(key))

@@ -16,7 +16,10 @@ const LONGEST_KEY = 512;
 const hasFlowControl = ({ groups, debounce }: LaneSetup): boolean =>
   groups?.isOn === true || debounce?.settings() != null;
 
-/** Packs leases for the lane's row. Neighbours that were leased together share an entry. */
+/**
+ * Builds the compact list of running leases that is stored in the lane's own row in Postgres.
+ * Consecutive jobs that were leased together share an entry.
+ */
 function packLeases(deliveries: Iterable<QueueDelivery>): PackedLeases[] {
   const packed: PackedLeases[] = [];
   let run: PackedLeases | undefined;
@@ -54,14 +57,21 @@ export class YoungLeases {
     this.isOn = hasFlowControl(options);
   }
 
-  /** Starts or stops storing the leases, if the queue's settings have changed. */
+  /**
+   * Starts or stops listing leases in the lane's own row, if `perTenant`, `perKey` or debounce has
+   * been switched on or off.
+   */
   applySettings(): void {
     if (this.isOn !== hasFlowControl(this.options)) this.parts.journal.rowMoved();
     this.isOn = hasFlowControl(this.options);
     if (this.isOn) this.storeRetries(Infinity);
   }
 
-  /** Stores the leases of the retries that have started by this time, in monotonic milliseconds. */
+  /**
+   * Writes the lease into the pending record of each running retry that began by `startedBy`
+   * (monotonic milliseconds). `started` puts that write off, so that a quick retry does not need
+   * it.
+   */
   storeRetries(startedBy: number): void {
     for (const delivery of this.retries) {
       if (delivery.startedAt > startedBy) return;
@@ -71,7 +81,7 @@ export class YoungLeases {
   }
 
   /**
-   * Call it when a lease has begun or was extended.
+   * Decides when and where a lease is stored. Call it when the lease has begun or was extended.
    * @param followsNack whether the previous lease ended with a nack. Only then may the pending
    *   record show the new lease late. After an expiry the former worker may still be running, and a
    *   crash would make its receipt valid again.
@@ -93,7 +103,10 @@ export class YoungLeases {
     if (this.stores(delivery)) this.parts.journal.rowMoved();
   }
 
-  /** Adds the young leases to the lane's row, if the checkpoint writes that row. */
+  /**
+   * Lists the running leases that must be stored, but have no pending record, in the lane's own
+   * row. It does nothing unless the checkpoint writes that row.
+   */
   collect(changes: LaneChanges, running: LeaseEnds): LaneChanges {
     if (changes.row === undefined || !(this.isOn || this.hasStored)) return changes;
     const leases = packLeases(
@@ -108,7 +121,8 @@ export class YoungLeases {
   }
 
   /**
-   * When the lane reads an event of `withoutSummary` again, adds its summary to its pending record.
+   * Completes a pending record that was made from a former owner's list of leases. That list lacks
+   * the event's summary, so it is added when the lane reads the event again.
    */
   readAgain({ offset, record }: Offer): void {
     if (this.withoutSummary.size === 0 || !this.withoutSummary.delete(offset)) return;

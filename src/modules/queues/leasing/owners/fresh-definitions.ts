@@ -20,7 +20,11 @@ export class FreshDefinitions {
   /** @param caughtUp reads the definitions to their end as of the call, and never rejects */
   constructor(private readonly caughtUp: () => Promise<boolean>) {}
 
-  /** Resolves when the definitions are fresh. Returns undefined if there is no need to wait. */
+  /**
+   * Call it before leasing, so that jobs are not handed out under outdated queue settings. Resolves
+   * once Kafka has confirmed the known definitions, or has failed to do so in time. Returns
+   * undefined if there is no need to wait.
+   */
   wait(now = performance.now()): Promise<void> | undefined {
     if (now - this.askedAt > DEFINITION_MAX_AGE_MS / 2) this.asking = this.ask(now);
     const isFresh = now - this.confirmedAt < DEFINITION_MAX_AGE_MS;

@@ -80,7 +80,11 @@ export class LocalOwner implements Owner {
     return Math.max(this.subscriber.partitionCount, (this.partitions.at(-1) ?? 0) + 1);
   }
 
-  /** Whether `receive` would have an answer, which may be an error. */
+  /**
+   * Whether a poll should ask this owner for jobs now. That is so if a job is ready, or if
+   * checkpoints fail, so that the worker gets the error. Shortly after a response to a local
+   * worker, it is enough that the lanes are still reading more jobs.
+   */
   get isReady(): boolean {
     const { subscriber } = this;
     if (!subscriber.saves || subscriber.isReady) return true;
@@ -91,7 +95,11 @@ export class LocalOwner implements Owner {
     return this.subscriber.hold();
   }
 
-  /** The status for other processes. @param withHold whether to add why no job is available */
+  /**
+   * The status that goes with replies to other processes, which use it to choose the owner that
+   * they ask for jobs.
+   * @param withHold whether to add why no job is available
+   */
   status(withHold: boolean): OwnerStatus {
     const { processId, partitions, partitionCount } = this;
     const isReady = performance.now() >= this.keepsUntil && this.isReady;
@@ -100,7 +108,13 @@ export class LocalOwner implements Owner {
     return { processId, partitions, partitionCount, isReady, hold, turns, readsSettlements: true };
   }
 
-  /** Like `receive`, for a worker of this process while the queue has further owners. */
+  /**
+   * Like `receive`, for a worker connected to this process while other processes own some of the
+   * queue's partitions. Local jobs need no call over Kafka, so two deadlines favour them. Until
+   * `refillsUntil`, polls wait for the local lanes to read more, instead of asking other owners. If
+   * no job is left, new ones are hidden from other processes until `keepsUntil`, because this
+   * worker will soon be back.
+   */
   async receiveHere(demand: Demand, signal?: AbortSignal): Promise<LeasedJobs> {
     const jobs = await this.receive(demand, signal);
     if (jobs.count === 0) return jobs;
@@ -121,7 +135,12 @@ export class LocalOwner implements Owner {
     return jobs;
   }
 
-  /** Like `receive`, for another module. @throws ResultsNotSaved */
+  /**
+   * Like `receive`, for another module such as the SQS API. It returns the jobs as objects instead
+   * of JSON, and an expired lease counts as a failed attempt, because that is how SQS clients
+   * report one.
+   * @throws ResultsNotSaved
+   */
   async lease(demand: Demand): Promise<readonly LeasedJob[]> {
     const runs = await this.leaseRuns({ ...demand, failsByExpiry: true });
     const jobs = runs.flatMap((run) => jobsOfRun(this.queue.uid, run, this.receipts));
@@ -134,7 +153,11 @@ export class LocalOwner implements Owner {
     return !this.subscriber.saves || this.subscriber.whenReady(waitMs);
   }
 
-  /** Like `watch`, for another process. Announces no job while local workers keep up. */
+  /**
+   * Waits until a job is ready for a worker of another process, without leasing it. Jobs are not
+   * announced while they are kept for local workers (see `receiveHere`). Returns false if none
+   * became available within about `WATCH_MS`.
+   */
   async offer(): Promise<boolean> {
     const until = performance.now() + WATCH_MS;
     const partitions = String(this.partitions);

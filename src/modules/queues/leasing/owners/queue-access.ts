@@ -35,7 +35,10 @@ export class QueueAccess {
     return this.requireStill(principal, await this.directory.requireVisible(principal, id));
   }
 
-  /** The newest known state of a queue, without any check. */
+  /**
+   * The newest known definition of a queue, whose settings may have changed while a request waited.
+   * It checks no rights, and returns `queue` itself if the queue has been deleted.
+   */
   present(queue: SubscriptionState): SubscriptionState {
     return this.directory.find(queue.uid) ?? queue;
   }

@@ -93,7 +93,10 @@ export class QueueOwners implements OnModuleDestroy {
     this.directory.end();
   }
 
-  /** This process, if it owns a partition of the queue. */
+  /**
+   * Returns the object that serves this process's partitions of a queue, or undefined if it owns
+   * none.
+   */
   local(queueUid: string): LocalOwner | undefined {
     const subscriber = this.delivery.find(queueUid);
     if (subscriber === undefined) return undefined;
@@ -106,13 +109,19 @@ export class QueueOwners implements OnModuleDestroy {
     return owner;
   }
 
-  /** This process, if it owns all partitions of the queue. */
+  /**
+   * Like `local`, but returns undefined unless this process owns all of the queue's partitions. A
+   * request can then be served here, without asking other processes.
+   */
   sole(queueUid: string): LocalOwner | undefined {
     const owner = this.local(queueUid);
     return owner && owner.partitions.length >= owner.partitionCount ? owner : undefined;
   }
 
-  /** The routes to all owners of a queue. */
+  /**
+   * Returns the object that finds the processes that own a queue's partitions, and directs each
+   * request to the right ones.
+   */
   of(queueUid: string): QueueRoutes<LocalOwner> {
     return this.directory.of(queueUid);
   }

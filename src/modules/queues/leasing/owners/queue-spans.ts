@@ -34,7 +34,10 @@ export class QueueSpans {
 
   constructor(private readonly tracer: EventTracer) {}
 
-  /** Records that a worker gets the first `count` events of these runs. */
+  /**
+   * Records a `receive` span for each sampled job that a worker gets. Only the first `count` events
+   * of these runs fitted into its response.
+   */
   received(queue: Queue, runs: readonly LeasedRun[], count: number): void {
     let left = count;
     for (const run of runs) {

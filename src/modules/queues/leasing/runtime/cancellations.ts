@@ -105,7 +105,10 @@ const hasEnded = ({ deadLettering }: LaneLeases, delivery: QueueDelivery): boole
   delivery.state === 'dead-lettering' ||
   deadLettering.has(delivery);
 
-/** Manual retries of dead letters that the same event left before a seek. */
+/**
+ * Finds other copies of the job that must be cancelled with it. A seek can deliver an event again
+ * while its earlier dead letter remains, and a user may have retried that dead letter since.
+ */
 function setAsideCopiesOf(
   { lane }: LaneLeases,
   { topicId, offset }: Cancellation,

@@ -32,14 +32,20 @@ export class DeferredDuplicates {
     private readonly services: SubscriberServices,
   ) {}
 
-  /** When `mergeNoted` has work, in monotonic milliseconds. */
+  /**
+   * When the queue's timer should next call `mergeNoted`, in monotonic milliseconds. It is Infinity
+   * if no duplicates wait to be merged, or while a round is running.
+   */
   get mergeAt(): number {
     for (const { lane } of this.queue.lanes.awake.values())
       if (lane.keysToMerge.size > 0) return this.nextRoundAt;
     return Infinity;
   }
 
-  /** Starts to merge the keys that lanes have noted, unless the last round is too recent. */
+  /**
+   * Starts a round of merging in the background, for the keys of which a lane has read a duplicate
+   * while earlier jobs may wait as `delayed` rows. Does nothing if the last round is too recent.
+   */
   mergeNoted(mono: number): void {
     if (mono < this.mergeAt) return;
     this.nextRoundAt = Infinity;
@@ -54,7 +60,9 @@ export class DeferredDuplicates {
   }
 
   /**
-   * Merges the waiting jobs of one key now, as far as its lane has read them. The caller saves that.
+   * Merges the waiting jobs of one key now, as far as its lane has read them. A cancellation needs
+   * this first, or a duplicate would run in place of the cancelled job. The caller saves the
+   * changes.
    * @returns false if it could not finish, because the store fails or a lane has closed
    * @throws an error of the store
    */

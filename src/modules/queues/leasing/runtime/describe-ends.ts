@@ -17,13 +17,13 @@ type Position = Pick<Delivery, 'topicId' | 'offset'>;
 export const leasedJobs = new WeakMap<Delivery, Job>();
 
 /**
- * Describes a delivery's job, with its key as the log has it. Returns undefined if the record would
- * have to be read first.
+ * Describes a delivery's job for the queue's `outcomeTopic`, with its key as the log has it.
+ * Returns undefined if the record would have to be read first.
  */
 export const jobIn = (owned: SubscriberLane, delivery: Delivery): Job | undefined =>
   delivery.record ? jobAt(owned, delivery, delivery.record) : leasedJobs.get(delivery);
 
-/** Describes the job in a record. */
+/** Describes the job in a record for the queue's `outcomeTopic`, without decoding its data. */
 export function jobAt({ owner }: SubscriberLane, at: Position, record: KeptRecord): Job {
   const { topic, partition } = owner.name;
   const { topicId, offset } = at;

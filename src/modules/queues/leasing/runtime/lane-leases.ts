@@ -141,7 +141,10 @@ export class LaneLeases {
     this.ownedSince = this.moment.now;
   }
 
-  /** Whether the lane will soon have more jobs, from events that are already in the log. */
+  /**
+   * Whether the lane will soon have more jobs, from events that are already in the log. A worker's
+   * request then waits briefly instead of returning empty.
+   */
   get catchesUp(): boolean {
     const { overflow, position, wantsMore, isInterrupted } = this.lane;
     const { liveOffset } = this.owned.owner;
@@ -154,12 +157,19 @@ export class LaneLeases {
     return momentOf(this.services.clock);
   }
 
-  /** The first offset that the filter has not seen yet. */
+  /**
+   * The first offset that the lane has not read and checked against the queue's filter. Counts and
+   * lists must get the jobs from there on from the log.
+   */
   get unreadFrom(): number {
     return this.lane.position.unreadFrom(this.owned.owner.liveOffset);
   }
 
-  /** Whether the lane is still reading, and has not reached its partition's offset in `offsets`. */
+  /**
+   * Whether the lane is still reading, and has not reached its partition's offset in `offsets`.
+   * Short polls, counts and lists pass the topic's end and wait while this is true, so that they
+   * see events that were just published.
+   */
   readsTowards({ topicId, offsets }: TopicOffsets): boolean {
     const { owner, decoding } = this.owned;
     if (topicId !== owner.topicId || decoding.isWaiting) return false;
@@ -167,7 +177,10 @@ export class LaneLeases {
     return reads && this.unreadFrom < (offsets.get(owner.name.partition) ?? 0);
   }
 
-  /** When the delay of an event ends or has ended, Unix milliseconds. */
+  /**
+   * When an event became due or will be due: its timestamp plus its delay, in Unix milliseconds.
+   * The queue's counts measure the age of the oldest job from this time.
+   */
   dueSince({ event, timestamp }: DeliverableEvent): number {
     const delayMs = this.policy().delayMsOf(event, () => timestamp);
     return timestamp + (typeof delayMs === 'number' ? delayMs : 0);
@@ -244,7 +257,11 @@ export class LaneLeases {
     if (lowest) this.releaseFollowers(lowest, moment);
   }
 
-  /** Reads an event from the log, after the queued loads. @throws like `RecordLoader.load` */
+  /**
+   * Reads an event from the log once the lane's earlier loads have finished. A late ack needs the
+   * event to check that its offset still holds the same job.
+   * @throws like `RecordLoader.load`
+   */
   readFromLog(position: Pick<QueueDelivery, 'topicId' | 'offset'>): Promise<ReadEvent> {
     return this.inTurn(() => this.services.records.fromLog(this.owned, position));
   }
@@ -359,7 +376,10 @@ export class LaneLeases {
     return 'done';
   }
 
-  /** Logs a failed load, unless its cause is known and logged elsewhere. */
+  /**
+   * Logs that a record could not be loaded, unless the cause is logged elsewhere: a lost partition,
+   * or an unavailable schema registry. Always returns false, which callers pass on as "not loaded".
+   */
   warn(offset: number, error: unknown): false {
     const what = `Offset ${offset} of ${this.lane.subscriptionUid}`;
     if (this.owned.mayDeliver && !(error instanceof RegistryUnavailable))
@@ -487,7 +507,8 @@ export class LaneLeases {
   }
 
   /**
-   * The attempt log's entry for the end of a lease. A former owner's lease has no known duration.
+   * Builds the attempt log's entry for the end of a lease, which the caller then records. Returns
+   * undefined if there is no attempt log. A former owner's lease has no known duration.
    */
   private entryOf(
     delivery: QueueDelivery,

@@ -47,8 +47,9 @@ export class LaneResults {
   }
 
   /**
-   * Reads a job's description from its row in `pending_records`. Returns undefined if no row has
-   * the event.
+   * Reads what the queue's `outcomeTopic` needs to know about a job from its row in
+   * `pending_records`, before the job's end deletes that row. Returns undefined if no row has the
+   * event.
    * @throws an error of the store
    */
   async jobInRow(position: Pick<Delivery, 'topicId' | 'offset'>): Promise<Job | undefined> {
@@ -61,7 +62,9 @@ export class LaneResults {
   }
 
   /**
-   * Gives a result the tenant of its event. After a change of owner, that needs a read.
+   * Adds the event's tenant to the result that a worker sent with its ack, so that deleting the
+   * tenant deletes the result too. After a change of owner, the event may have to be read for that.
+   * If it is gone, an error replaces the result.
    * @throws LogUnavailable, or an error of the store
    */
   async withTenant(

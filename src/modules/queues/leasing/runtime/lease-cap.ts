@@ -28,7 +28,11 @@ export class LeaseCap {
     private readonly services: LeaseCapServices,
   ) {}
 
-  /** Counts the stored leases if that is due, and then calls `onCounted`. Never rejects. */
+  /**
+   * Updates `value`, the number of leases that each partition may have, from the leases stored in
+   * Postgres, and then calls `onCounted`. Does nothing before `countAt`, or while a count is
+   * running. Never rejects.
+   */
   async refresh(uid: string, onCounted: () => void): Promise<void> {
     const { clock, log, storedLeases } = this.services;
     if (this.isCounting || clock.monotonicMs() < this.countAt) return;

@@ -9,10 +9,10 @@ import type { EventPosition } from '#model/deliveries/delivery-status.js';
 import type { LogRecord } from '#model/log/log-record.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 
-/** Makes a candidate for a job list from a record in the log. */
+/** Turns a record from the log into an event, for code that searches for jobs to show to a user. */
 export const fromLog = (record: LogRecord): ReadEvent => ReadEvent.of(record);
 
-/** Makes a candidate for a job list from the copy of its record in Postgres. */
+/** Like `fromLog`, for the copy of a record that Postgres keeps, such as a dead letter's. */
 export const fromRow = ({ record, ...at }: EventPosition & { record: KeptRecord }): ReadEvent =>
   ReadEvent.at(record, at);
 
@@ -26,7 +26,11 @@ export const hasOverflow = (read: ReadEvent, overflow?: StoredOverflow): boolean
 /** Kafka's id of an event's topic, without the suffix that a seek adds to earlier dead letters. */
 export const topicIdOf = ({ record }: ReadEvent): string => withoutSeek(record.topicId);
 
-/** Returns a function that decodes a candidate, unless the queue or a list's filters exclude it. */
+/**
+ * Returns the filter for a job list. That function takes an event found in the log or in Postgres,
+ * and returns it decoded. It returns undefined if the event is not one of the queue's jobs, or
+ * lacks the `type`, `tenant` or `key` that the user asked for.
+ */
 export function selector(
   decoder: Decoder,
   queue: SubscriptionState,

@@ -79,7 +79,11 @@ export class PartitionWalk {
     this.scans = this.scansOf(lane, question);
   }
 
-  /** Moves `head` to the next step. @throws LogUnavailable, DatabaseUnavailable */
+  /**
+   * Moves `head` to the partition's next offset in the list's order, and loads its event if that
+   * may belong in the list. `head` becomes undefined if this request can find no more.
+   * @throws LogUnavailable, DatabaseUnavailable
+   */
   async advance(): Promise<void> {
     const { partition } = this.sources.address;
     const record = await this.peek();
@@ -189,8 +193,9 @@ export class PartitionWalk {
 }
 
 /**
- * The walk whose step comes next, by the time of its record. Returns undefined if the page must
- * end.
+ * Merges the partitions into one job list: returns the walk whose next record comes first in the
+ * list's order of time. Returns undefined if the page must end, because all walks are finished, or
+ * because one was cut short and may have the job that comes next.
  */
 export function nextWalk(walks: readonly PartitionWalk[], newestFirst: boolean) {
   const rank = ({ head }: PartitionWalk): number =>

@@ -202,7 +202,11 @@ export class PullSubscriber extends Subscriber {
     return this.canTake(this.now, this.services.clock.monotonicMs());
   }
 
-  /** Whether lanes are about to read events that the log already has. */
+  /**
+   * Whether more jobs may be available in a moment, because partitions are still being acquired, or
+   * lanes are still reading from the log or from Postgres. A request then waits briefly instead of
+   * returning empty.
+   */
   get isReading(): boolean {
     if (!this.isComplete || this.delayed.isRecalling || this.cap?.isCounting) return true;
     return this.all.missesEvents || [...this.awake.values()].some((leases) => leases.catchesUp);
@@ -254,8 +258,10 @@ export class PullSubscriber extends Subscriber {
   }
 
   /**
-   * A subscriber that was dropped from memory while idle can miss this call: its replacement starts
-   * without a cap, and searches for due rows anyway.
+   * Makes the queue look for the due `delayed` rows and the dead letters of a partition that this
+   * process has gained. A subscriber that was dropped from memory while idle can miss this call.
+   * That is harmless: its replacement starts without a `LeaseCap`, and searches for due rows
+   * anyway.
    */
   override partitionGained(): void {
     super.partitionGained();
@@ -280,9 +286,10 @@ export class PullSubscriber extends Subscriber {
   }
 
   /**
-   * Stores the leases of lanes that have more than their share of `maxOutstanding`, so that other
-   * owners can count them. It does the same for lanes with followers (jobs leased together with an
-   * earlier job of their key), whose acks count only while the owner knows their leases.
+   * Before partitions move to another process, stores the leases of lanes that have more than their
+   * share of `maxOutstanding`, so that other owners can count them. It does the same for lanes with
+   * followers (jobs leased together with an earlier job of their key), whose acks count only while
+   * the owner knows their leases.
    */
   override beforeHandOver(): undefined {
     if (this.busy === 0) return;
@@ -330,7 +337,11 @@ export class PullSubscriber extends Subscriber {
     }
   }
 
-  /** Waits until a worker could get an event. @returns false if the time ran out first */
+  /**
+   * Waits until a worker could get a job, but leases nothing. This serves callers that wait for
+   * several queues or owners at once, and then ask the one that is ready.
+   * @returns false if the time ran out first
+   */
   async whenReady(waitMs: number): Promise<boolean> {
     this.askedAt = this.services.clock.monotonicMs() + waitMs;
     const ready = this.watchers.wait(null, waitMs);
@@ -340,8 +351,8 @@ export class PullSubscriber extends Subscriber {
 
   /** See `Settling.settle`. */
   settle(runs: readonly LeasedOffsets[], settlement: Settlement): Promise<readonly SettleResult[]> {
-    // A busy worker does not ask for jobs, so a new owner may hear of it only by its extensions.
-    // The lanes must still read, so that health knows which jobs wait for a limit. See
+    // A busy worker does not ask for jobs, so a new owner may hear from it only when it extends a
+    // lease. The lanes must still read, so that health knows which jobs wait for a limit. See
     // `ReadDemand`.
     if (settlement.verb === 'extend' && this.groups.isOn && this.mayStopReading)
       this.reading.readFor(0);
@@ -349,7 +360,8 @@ export class PullSubscriber extends Subscriber {
   }
 
   /**
-   * Saves the current state of these partitions, by default of all that this process has.
+   * Waits for a checkpoint that stores the current state of these partitions, by default of all
+   * that this process owns.
    * @returns whether that succeeded
    */
   save(partitions = this.assigned): Promise<boolean> {
@@ -373,6 +385,7 @@ export class PullSubscriber extends Subscriber {
 
   /**
    * Why a worker would get nothing although jobs are waiting. Returns null if none is held back.
+   * Each call also tracks for how long that has lasted, so that health can report a stalled queue.
    */
   hold(): Hold | null {
     const { now } = this;
@@ -410,7 +423,10 @@ export class PullSubscriber extends Subscriber {
     return listingsOf(this.all, question, this.now);
   }
 
-  /** The status of each job, or null for a job that is not in memory. */
+  /**
+   * Looks up the current status of each job in memory, which is newer than the one in Postgres. The
+   * entry is null for a job that is not in memory.
+   */
   locate(jobs: readonly JobPosition[]) {
     return locate(this.all, jobs, this.reading);
   }
@@ -432,8 +448,9 @@ export class PullSubscriber extends Subscriber {
   }
 
   /**
-   * Serves waiting workers, and lets the lanes continue. It skips lanes that have nothing to do,
-   * because otherwise empty polls would keep idle lanes in memory.
+   * Serves waiting workers, and prompts the lanes to go on reading and storing their changes. It
+   * skips lanes that have nothing to do, because otherwise empty polls would keep idle lanes in
+   * memory.
    */
   override proceed(): void {
     this.pump();
@@ -513,7 +530,8 @@ export class PullSubscriber extends Subscriber {
     let bytes = 0;
     const { busy, policy } = this;
     const slots = Math.min(maxEvents, policy.maxOutstanding - busy);
-    // Prefetching leaves half of all leases to workers that have a free slot.
+    // Jobs that the worker cannot start yet (prefetching) may fill only half of this process's
+    // share of `maxOutstanding`. The rest is kept for workers that can start a job at once.
     let most = Math.max(slots, Math.min(slots + prefetch, Math.floor(this.ownPart / 2) - busy));
     let count = 0;
     for (const [partition, leases] of this.turns()) {
@@ -578,7 +596,10 @@ export class PullSubscriber extends Subscriber {
     return all;
   }
 
-  /** Whether another lane can fill the rest of the response. See `LeasingLane.givesWay`. */
+  /**
+   * Whether the response should take no more from `lane`, which has only retries that keep failing,
+   * because another lane has a backlog to fill it with. See `LeasingLane.givesWay`.
+   */
   private givesWay(lane: LeasingLane, retry: QueueDelivery, wanted: number): boolean {
     for (const other of this.brake.isOn ? [] : this.awake.values()) {
       if (!lane.givesWay(retry, other.lane, wanted)) continue;
@@ -587,7 +608,10 @@ export class PullSubscriber extends Subscriber {
     return false;
   }
 
-  /** The lanes in the order in which a response takes from them. */
+  /**
+   * The lanes in the order in which a response takes jobs from them: round-robin, except that a
+   * lane whose job was left out of an earlier response (`passedOver`) goes first.
+   */
   private turns(): [number, LaneLeases][] {
     const turns = Array.from(this.awake);
     const at = turns.findIndex(([, leases]) => leases === this.passedOver);
@@ -595,8 +619,9 @@ export class PullSubscriber extends Subscriber {
   }
 
   /**
-   * Takes a lane's next job. If the lane is `passedOver`, its due retries go first. Otherwise new
-   * jobs could keep a retry that needs its own response waiting for ever.
+   * Takes a lane's next job. If a job of this lane was left out of an earlier response
+   * (`passedOver`), the lane's due retries go first. Otherwise new jobs could keep a retry that
+   * needs its own response waiting for ever.
    */
   private takeFrom(leases: LaneLeases, now: number, isBraked: boolean): QueueDelivery | undefined {
     if (leases !== this.passedOver) return leases.lane.take(now, isBraked);
@@ -646,9 +671,10 @@ export class PullSubscriber extends Subscriber {
   }
 
   /**
-   * Returns new leases once they are stored, together with the ends of the jobs whose slots they
-   * took. If a lane was closed meanwhile, one of these ends may not be stored, so the leases are
-   * released. The same happens if saving fails, or if a lease has already expired.
+   * Holds back a worker's response until its leases are stored, so that the partition's next owner
+   * keeps to the queue's limits. The ends of the jobs whose concurrency slots they took must be
+   * stored too. If a lane was closed meanwhile, one of these ends may not be stored, so the leases
+   * are released. The same happens if saving fails, or if a lease has already expired.
    */
   private async whenStored(
     runs: readonly LeasedRun[],
@@ -675,7 +701,10 @@ export class PullSubscriber extends Subscriber {
     return answered;
   }
 
-  /** Sets a timer for the next step that waits only for a time. All other changes call `pump`. */
+  /**
+   * Sets a timer that calls `pump` when time alone next changes something, for example when a lease
+   * expires or a retry is due. All other changes call `pump` themselves.
+   */
   private planWake(now: number, mono: number): void {
     const isAsked = this.polls.size + this.watchers.size > 0;
     let inMs = (this.reading.until ?? Infinity) - mono;
@@ -687,7 +716,8 @@ export class PullSubscriber extends Subscriber {
     if (this.cap)
       consider(this.cap.partitionCount === Infinity ? RECHECK_MS : this.cap.countAt - mono);
     if (isAsked) consider(this.brake.nextAt - mono);
-    // Health reads the unmet condition, so it is checked again even if nobody asks.
+    // Health reports which of the `leaseConditions` stops the queue. Check them again even if no
+    // worker is waiting, so that the report does not go stale.
     if (isAsked || this.gate.unmet) this.gate.allows(mono, now);
     if (isAsked && this.gate.unmet) consider(this.gate.until - mono);
     for (const { lane, owned } of this.awake.values()) {

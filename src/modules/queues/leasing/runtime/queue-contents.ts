@@ -85,7 +85,10 @@ export async function countsOf(
   };
 }
 
-/** Adds the jobs that were evicted from memory, and exist only as `delayed` rows in Postgres. */
+/**
+ * Adds to a queue's counts the jobs that were evicted from memory, and exist only as `delayed` rows
+ * in Postgres.
+ */
 export function withDelayedRows(
   counts: QueueCounts,
   { due, notDue, blocked, retrying }: Record<'due' | 'notDue' | 'blocked' | 'retrying', number>,
@@ -102,7 +105,10 @@ export function withDelayedRows(
   };
 }
 
-/** The listings of all lanes. A sleeping lane, which is idle and not in memory, lists no jobs. */
+/**
+ * What each lane knows in memory for a user's job list. A sleeping lane, which is idle and not in
+ * memory, lists no jobs.
+ */
 export const listingsOf = (
   { awake, sleepers }: QueueLanes,
   question: ListQuestion,
@@ -119,7 +125,10 @@ export const listingsOf = (
 
 const READ_NEW_JOBS_MS = 300;
 
-/** The status of each job, or null for a job that is not in memory. */
+/**
+ * Looks up the current status of each job in memory, which is newer than the one in Postgres. The
+ * entry is null for a job that is not in memory.
+ */
 export async function locate(
   { awake }: QueueLanes,
   jobs: readonly JobPosition[],
@@ -137,7 +146,8 @@ export async function locate(
 }
 
 /**
- * The events that wait for a worker: the first of each partition, then the second, and so on.
+ * Yields the ready jobs' events for a peek, without leasing them: the first of each partition, then
+ * the second, and so on.
  * @throws LogUnavailable, RegistryUnavailable, or an error of the store
  */
 export async function* readyEventsOf(

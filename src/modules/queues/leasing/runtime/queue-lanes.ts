@@ -49,12 +49,15 @@ export class QueueLanes {
     return sleepers;
   }
 
-  /** Whether a partition's shared reader has paused, and has not reached the log's end since. */
+  /**
+   * Whether a partition's shared reader has paused, and has not reached the log's end since. The
+   * log may then have jobs that no lane has seen, so a request should wait before it returns empty.
+   */
   get missesEvents(): boolean {
     return [...this.owners().values()].some(({ pace }) => pace.isAway);
   }
 
-  /** Whether a call of `keepAwake` is running. */
+  /** Whether a call of `keepAwake` is running, so that no idle lane may be dropped from memory. */
   get isInUse(): boolean {
     return this.calls > 0;
   }
@@ -64,7 +67,10 @@ export class QueueLanes {
     return this.owners().get(partition)?.lanes.sleepsAt(this.uid) !== undefined;
   }
 
-  /** Returns a partition's lane, and wakes it if it is asleep. */
+  /**
+   * Returns a partition's lane, and builds it again if it was dropped from memory while idle.
+   * Returns undefined if this process has no lane for the partition.
+   */
   wake(partition: number): LaneLeases | undefined {
     this.owners().get(partition)?.lanes.wake(this.uid);
     return this.awake.get(partition);
@@ -76,8 +82,8 @@ export class QueueLanes {
   }
 
   /**
-   * Resumes the partitions' shared readers, and wakes the lanes that read from their own positions,
-   * so that all can catch up.
+   * Restarts reading when a request arrives after a quiet time. It resumes the partitions' shared
+   * readers, and brings the lanes that read a backlog from their own positions back into memory.
    */
   wakeBehind(): void {
     for (const { lanes, pace } of this.owners().values()) {
@@ -86,7 +92,10 @@ export class QueueLanes {
     }
   }
 
-  /** Keeps all lanes awake during `work`, which would mistake a lane's sleep for its loss. */
+  /**
+   * Keeps idle lanes from being dropped from memory during `work`. After a checkpoint, such work
+   * checks that its lane is still the same, and would take a dropped lane for a lost partition.
+   */
   async keepAwake<Result>(work: () => Promise<Result>): Promise<Result> {
     this.calls += 1;
     try {

@@ -63,7 +63,10 @@ export class QueueMover {
     private readonly ports: MoverPorts,
   ) {}
 
-  /** Makes the next run look for new letters. */
+  /**
+   * Makes the next `run` look for new dead letters. Call it when some may have been stored, because
+   * `run` otherwise skips the query.
+   */
   notify(): void {
     this.hasNews = true;
   }
@@ -101,7 +104,7 @@ export class QueueMover {
     return !isDeepStrictEqual(this.partitions, this.ports.partitions());
   }
 
-  /** @returns whether it has reached the last letter */
+  /** @returns whether it has tried all dead letters, or false if it had to stop early */
   private async movePages(stopped: AbortSignal, isRetry: boolean): Promise<boolean> {
     for (;;) {
       const { uid, after, partitions } = this;

@@ -47,12 +47,18 @@ export class ReadDemand {
     return this.readingAhead > 0 ? Infinity : 2 * this.largestDemand;
   }
 
-  /** Notes that a worker asks for this many jobs. */
+  /**
+   * Notes that a worker asks for this many jobs. The largest request decides how many ready jobs
+   * each lane keeps in memory (`wantedReady`).
+   */
   expect(events: number): void {
     this.largestDemand = Math.max(this.largestDemand, events);
   }
 
-  /** Reads before the first poll after a quiet time. */
+  /**
+   * Lets the lanes fill up before the first poll is served. They stop reading while nobody asks, so
+   * they may have nothing in memory yet.
+   */
   async begin(): Promise<void> {
     // Otherwise, that poll would get the events of one partition only.
     if (this.until === undefined) await this.readAhead();
@@ -61,7 +67,10 @@ export class ReadDemand {
     this.hasBegun = this.until !== undefined;
   }
 
-  /** Lets the lanes read while a request waits, and for a while after it. */
+  /**
+   * Starts or continues the lanes' reading of their backlog, for the `waitMs` that a request may
+   * wait, and for `READ_ON_MS` after that, because another request is likely to follow.
+   */
   readFor(waitMs: number): void {
     const wasStopped = this.until === undefined;
     this.until = Math.max(this.until ?? 0, this.services.clock.monotonicMs() + waitMs + READ_ON_MS);
@@ -84,7 +93,11 @@ export class ReadDemand {
       if (lane.position.reason !== null) owned.goBehind(lane.position.reason);
   }
 
-  /** Waits until the lanes know as much as they can, for a count or a list. */
+  /**
+   * Waits until the lanes have read to the topic's end, or as far ahead as their limits allow, so
+   * that a count or a list covers as many jobs as possible. It stops waiting after about two
+   * seconds.
+   */
   async readAll(): Promise<void> {
     await this.readToEnd();
     await this.readAhead();

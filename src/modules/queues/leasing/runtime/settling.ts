@@ -64,7 +64,8 @@ export class Settling {
   ) {}
 
   /**
-   * Applies a settlement, and waits until that is saved.
+   * Applies a worker's ack, nack, reject, extend or release to leased jobs, and waits until that is
+   * saved.
    * @returns a result for each offset of each run, in the same order
    * @throws LogUnavailable, or an error of the store
    */
@@ -113,8 +114,9 @@ export class Settling {
   }
 
   /**
-   * Adds the event's tenant to each result. Lanes can be replaced while it waits, so it then looks
-   * up each receipt's lane again.
+   * Adds the event's tenant to each ack's result, so that deleting the tenant deletes the result
+   * too. Lanes can be replaced while events are read for that, so it then looks up each receipt's
+   * lane again.
    */
   private async addTenants(receipts: readonly Receipt[]): Promise<void> {
     for (const receipt of receipts) {
@@ -212,7 +214,11 @@ function receiptsOf(
   });
 }
 
-/** Sets the verdicts. @returns a promise for each receipt that must load its event; none rejects */
+/**
+ * Applies each receipt's settlement to its job in memory, and sets the receipt's `verdict`, from
+ * which the worker's answer is made. Nothing is saved yet.
+ * @returns a promise for each receipt that must load its event; none rejects
+ */
 function applyAll(receipts: readonly Receipt[], moment: Moment): Promise<unknown>[] {
   const loading: Promise<unknown>[] = [];
   let checked: LeaseName | undefined;
@@ -220,7 +226,7 @@ function applyAll(receipts: readonly Receipt[], moment: Moment): Promise<unknown
   // Each released job goes to the front of its lane, so going backwards keeps their order.
   const isRelease = receipts[0]?.settlement.verb === 'release';
   for (const receipt of isRelease ? receipts.toReversed() : receipts) {
-    // The check reads the clock, so the receipts of one lease share it.
+    // `refusalOf` reads the clock, so call it only once for all receipts of a lease.
     if (receipt.lease !== checked) refusal = refusalOf(receipt);
     checked = receipt.lease;
     const verdict =
@@ -231,7 +237,11 @@ function applyAll(receipts: readonly Receipt[], moment: Moment): Promise<unknown
   return loading;
 }
 
-/** Why the lane refuses all receipts of this lease. Returns undefined if it accepts them. */
+/**
+ * Why no job of this lease can be settled here: `elsewhere` if the partition may have another
+ * owner, or `outdated` if a seek or a new topic of the same name came after the lease. Returns
+ * undefined if the jobs can be settled.
+ */
 function refusalOf({ leases, lease }: Receipt): Verdict | undefined {
   if (!leases?.owned.mayDeliver) return 'elsewhere';
   const { owner, lane } = leases.owned;

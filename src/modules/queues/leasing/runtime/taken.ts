@@ -41,7 +41,11 @@ export function withFollowers(
   });
 }
 
-/** The taken deliveries that can be leased. A follower needs the job before it to be leased too. */
+/**
+ * Of the jobs chosen for a response, returns those that can still be leased: they are loaded, and
+ * have not ended meanwhile. A follower (a later job of the same key) needs the job before it to be
+ * leased too.
+ */
 export function grantable({ leases, deliveries, followers }: Taken): QueueDelivery[] {
   let mayFollow = false;
   return deliveries.filter((each) => {

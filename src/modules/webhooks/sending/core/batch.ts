@@ -12,7 +12,10 @@ export class BatchMember extends Delivery {
     return this.attempts > 0 || (this.backoff !== null && this.batch !== undefined);
   }
 
-  /** Decoding may have been switched on or off, so a batch must measure the record again. */
+  /**
+   * Also forgets the event's size in a batch. Schema decoding may have been switched on or off
+   * since the record was last loaded, which changes that size.
+   */
   override load(record: KeptRecord): void {
     super.load(record);
     this.batchBytes = 0;
@@ -53,14 +56,18 @@ export class Batch {
     return batch;
   }
 
-  /** The members that wait to be sent. */
+  /** The members in memory that wait for their first attempt or for a retry. */
   get waiting(): readonly BatchMember[] {
     return [...this.members.values()].filter(
       (each): each is BatchMember => each?.state === 'ready' || each?.state === 'retrying',
     );
   }
 
-  /** Whether the batch can be forgotten: no member is in memory, and none will be read again. */
+  /**
+   * Whether the batch can be forgotten: no member is in memory, and none will be read again.
+   * @param topicId the id of the topic that the lane reads now
+   * @param readsFrom the lowest offset that the lane may still read from the log
+   */
   isGone(topicId: string, readsFrom: number): boolean {
     for (const [offset, member] of this.members) {
       if (member !== undefined && member.state !== 'finished') return false;

@@ -39,7 +39,10 @@ class LaneBatches implements LaneRule {
     delivery.batch?.members.set(offset, delivery);
   }
 
-  /** Makes a new batch of deliveries, which must have one topic id and ascending offsets. */
+  /**
+   * Moves deliveries into a new batch, which the next checkpoint stores. They must have one topic
+   * id and ascending offsets.
+   */
   form(members: readonly BatchMember[]): Batch {
     const batch = new Batch(members[0]!.topicId);
     for (const member of members) {
@@ -62,7 +65,10 @@ class LaneBatches implements LaneRule {
     this.journal.rowMoved();
   }
 
-  /** An event leaves its batch once a failure uses up one of its own attempts. */
+  /**
+   * An event leaves its batch once a failure uses up one of its own attempts. From then on it is
+   * retried alone.
+   */
   failed(delivery: BatchMember, counts: boolean): void {
     if (counts) this.remove(delivery);
   }
@@ -144,7 +150,7 @@ const FEWEST_CANDIDATES = 4;
 
 /** The present state of a lane's subscription. */
 export interface BatchingSubscription {
-  /** Undefined: events are sent one by one. */
+  /** Undefined if events are sent one by one. */
   readonly batchLimits: BatchLimits | undefined;
   readonly breakerClosed: boolean;
 }
@@ -215,7 +221,10 @@ export class BatchingLane extends Lane {
     return !this.position.followsLive && !this.rows.full && !crowded && !this.bound.stopsReading;
   }
 
-  /** Whether a batch or a retry is due. */
+  /**
+   * Whether a batch or a retry can be sent now, without taking it. If a batch still waits for more
+   * events, `nextDue` afterwards includes the end of that wait.
+   */
   canTakeBatch(rules: BatchRules, moment: BatchMoment): boolean {
     this.closesAt = undefined;
     this.advance(moment.now);
@@ -265,7 +274,10 @@ export class BatchingLane extends Lane {
     this.journal.rowMoved();
   }
 
-  /** Changes when a delivery that waits for a retry is due. */
+  /**
+   * Moves a waiting retry to another due time (Unix milliseconds), and has its pending record
+   * written. Does nothing for a delivery in any other state.
+   */
   setDue(delivery: BatchMember, due: number): void {
     if (delivery.state !== 'retrying' || delivery.due === due) return;
     this.order.wait(delivery, due);
@@ -324,7 +336,10 @@ export class BatchingLane extends Lane {
     journal.rowMoved();
   }
 
-  /** Whether the waiting events fill one batch plus the limits for catching up. */
+  /**
+   * Whether so many events wait in memory that the lane should read no more: one full batch, plus
+   * what a lane may hold during catch-up reading.
+   */
   private isCrowded({ maxEvents, maxBytes }: BatchLimits): boolean {
     const { catchUpWaiting, catchUpBytes } = this.options.limits;
     const { size, bytes } = this.order;

@@ -52,7 +52,10 @@ export class Breaker {
     return this.current;
   }
 
-  /** Whether the breaker is closed, and has counted no failure since the last success. */
+  /**
+   * Whether the breaker is closed, and has counted no failure since the last success. Otherwise its
+   * subscriber must stay in memory, because a new breaker would forget the failures.
+   */
   get isClear(): boolean {
     return this.current === 'closed' && this.failures === 0;
   }
@@ -76,14 +79,17 @@ export class Breaker {
     if (this.current === 'open') this.current = 'probing';
   }
 
-  /** The probe ended without a result that says anything about the receiver. */
+  /**
+   * Allows another probe without a longer backoff. Call it if the running probe can say nothing
+   * about the receiver, for example because it was never sent.
+   */
   probeAbandoned(): void {
     if (this.current === 'probing') this.current = 'open';
   }
 
   /**
-   * Opens the breaker because that of a partition's former owner was open, unless this breaker has
-   * already seen a success.
+   * Opens the breaker because the process that owned a partition before had its breaker open. Does
+   * nothing if this process has had a success, which shows that the receiver works.
    */
   restoreOpen(): void {
     if (this.current === 'closed' && !this.hasSucceeded) this.current = 'open';
@@ -107,7 +113,11 @@ export class Breaker {
     this.current = 'closed';
   }
 
-  /** Whether the breaker would be open if `failed` were called now. */
+  /**
+   * Whether the breaker would be open if `failed` were called now. The subscriber needs this to
+   * classify a failure before it is counted.
+   * @param isRefusal whether the failure has one of the `refusalStatuses`
+   */
   opensAt(isRefusal: boolean): boolean {
     if (this.current !== 'closed') return true;
     return !this.tolerates(isRefusal) && this.failures + 1 >= this.options.failures;
@@ -117,7 +127,10 @@ export class Breaker {
     return isRefusal && this.current === 'closed' && this.refusals < this.mostRefusals;
   }
 
-  /** Records a failed attempt. */
+  /**
+   * Records a failed attempt, which may open the breaker.
+   * @param isRefusal whether the failure has one of the `refusalStatuses`
+   */
   failed(now: number, isRefusal = false): void {
     const opens = this.opensAt(isRefusal);
     if (this.tolerates(isRefusal)) this.refusals += 1;
@@ -142,7 +155,10 @@ const MOST_TENANTS = 1_000;
 export class ProbeSearch {
   private accepted = 0;
   private newestTurn = true;
-  /** How many events the receiver had accepted when each delivery first failed. */
+  /**
+   * For each delivery, how many events the receiver had accepted at its latest failure while its
+   * `attempts` was still 0. A delivery that was restored with used attempts has no entry.
+   */
   private readonly acceptedBefore = new WeakMap<Delivery, number>();
   /**
    * For each lane, the offset of the newest event last used as a probe, so it is not used twice.
@@ -161,9 +177,12 @@ export class ProbeSearch {
   }
 
   /**
-   * Records a failure.
-   * @returns whether the receiver has accepted an event since this delivery first failed, or since
-   *   its tenant reached enough failures in a row to open the breaker
+   * Records a failure, and tells whether the receiver seems to work for other events. If so, a
+   * rejection is blamed on the event and does not count for the breaker.
+   * @returns whether the receiver has accepted an event since the delivery's baseline, or since its
+   *   tenant reached enough failures in a row to open the breaker. Every failure while `attempts`
+   *   is 0 resets the baseline. For a delivery that was restored with used attempts, the baseline
+   *   is 0, so any event that this object has seen accepted counts.
    */
   failed(delivery: Delivery): boolean {
     if (delivery.attempts === 0) this.acceptedBefore.set(delivery, this.accepted);
@@ -180,7 +199,10 @@ export class ProbeSearch {
     return run.accepted;
   }
 
-  /** Makes the next `takeNewest` return undefined, so that the probe can be a retry. */
+  /**
+   * Makes the next `takeNewest` return undefined, so that the next probe can be a retry, such as
+   * one that a user has just requested.
+   */
   passTurn(): void {
     this.newestTurn = false;
   }

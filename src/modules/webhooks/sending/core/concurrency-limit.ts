@@ -44,7 +44,11 @@ class LimitSearch {
 
   constructor(private readonly range: { readonly from: number; readonly to: number }) {}
 
-  /** @returns the limit from now on */
+  /**
+   * Adds an ended attempt to the measurement of the present concurrency limit. Once that is
+   * complete, it may begin or end a trial of a doubled or halved limit.
+   * @returns the limit from now on
+   */
   next(limit: number, attempt: EndedAttempt): number {
     const { among, heldBack } = attempt;
     const { from, to } = this.range;
@@ -101,7 +105,12 @@ class LimitSearch {
     return best;
   }
 
-  /** Begins the next trial if it is time. @returns the limit to try */
+  /**
+   * Begins a trial of a doubled or halved limit, unless the backoff between trials still lasts.
+   * @param now the measurement of the present limit
+   * @param isSlow whether attempts take over a quarter of their timeout, so the limit must not rise
+   * @returns the limit to use next
+   */
   private tryAnother(now: Measured, isSlow: boolean): number {
     if (this.backoff > 0) {
       this.backoff -= 1;
@@ -138,7 +147,7 @@ export class ConcurrencyLimit {
     this.search = new LimitSearch(range);
   }
 
-  /** At least 1. */
+  /** How many attempts may run at once at present. It is at least 1. */
   get value(): number {
     return Math.max(1, Math.floor(this.limit));
   }
@@ -159,7 +168,10 @@ export class ConcurrencyLimit {
     }
   }
 
-  /** Lowers the limit to `to`, but not below its initial value, and ends the present trial. */
+  /**
+   * Lowers the limit to `to`, but not below its initial value, and ends any trial of another limit.
+   * Call it when measuring would mislead, because a quota or an outage holds attempts back.
+   */
   restrict(to: number): void {
     this.limit = Math.min(this.limit, Math.max(this.range.from, to));
     this.search.interrupt();

@@ -53,7 +53,7 @@ export class HandshakePace {
     return now >= this.nextAt;
   }
 
-  /** Counts a handshake that starts. */
+  /** Counts a handshake that starts or has been permitted, so that the next must wait longer. */
   take(now: number): void {
     const earliest = now - (HANDSHAKES_AT_ONCE * this.urgency - 1) * this.gapMs;
     this.nextAt = Math.max(this.nextAt, earliest) + this.gapMs;
@@ -67,7 +67,8 @@ export class HandshakePace {
   private measure(now: number): void {
     const utilization = this.utilization();
     this.isProcessFull = utilization > FULL_UTILIZATION;
-    // An idle event loop shows that the gap is too long only if handshakes were waiting all along.
+    // An idle event loop shows that the gap between handshakes is too long only if handshakes were
+    // waiting all along.
     const wasLimit = this.hasRefused && now - this.measuredAt < 2 * MEASURED_MS;
     if (wasLimit || utilization > TARGET_UTILIZATION) {
       // Adjust in small steps, because the answers to the latest handshakes are still on their way.

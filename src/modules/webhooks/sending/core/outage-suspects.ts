@@ -21,7 +21,11 @@ export class OutageSuspects<Owned extends { readonly lane: Lane }> {
     return this.all.has(delivery);
   }
 
-  /** @param isRefused whether the receiver was up, and found fault with the event */
+  /**
+   * Remembers a failed delivery if it has an ordering key, whose later events it may block.
+   * @param isRefused whether the receiver was up and found fault with the event, so that an early
+   *   retry would not help
+   */
   add(owned: Owned, delivery: Delivery, isRefused = false): void {
     if (delivery.orderKey === null || delivery.attempts === 0) return;
     this.all.set(delivery, { owned, isRefused });
@@ -36,7 +40,7 @@ export class OutageSuspects<Owned extends { readonly lane: Lane }> {
   /**
    * Call this when the receiver works again. Each delivery gets one retry before it is due, unless
    * the receiver had refused it or it is due soon anyway.
-   * @returns the lanes of all remembered deliveries
+   * @returns the lanes of all remembered deliveries, which the caller must mark as changed
    */
   release(now: number): ReadonlySet<Owned> {
     const changed = new Set<Owned>();

@@ -25,7 +25,10 @@ export class Admission {
   /** @param attempts the running attempts of all subscribers */
   constructor(private readonly attempts: Quota) {}
 
-  /** @param connects whether the request needs a new connection */
+  /**
+   * Whether the process has capacity for one more request of any webhook.
+   * @param connects whether the request needs a new connection
+   */
   allows(connects: boolean): boolean {
     if (connects && this.connects >= CONNECTS_PER_TURN) return false;
     return this.attempts.used < this.attempts.capacity;
@@ -41,7 +44,7 @@ export class Admission {
   }
 
   /**
-   * Adds a subscriber to those that wait.
+   * Lets a subscriber wait until the process has capacity for a request. Its `pump` is then called.
    * @param isUrgent whether it goes first because it has something that soon expires: a leased slot
    *   of a shared `maxInFlight`, or permission for a TLS handshake
    */
@@ -50,7 +53,7 @@ export class Admission {
     this.watch();
   }
 
-  /** Offers the free capacity to the waiting subscribers. */
+  /** Lets waiting subscribers start requests, as long as the process has capacity for more. */
   serve(): void {
     this.serveFrom(this.urgent);
     this.serveFrom(this.waiting);

@@ -49,7 +49,10 @@ class BatchRequest {
     this.isSample = this.batch?.sample === members[0];
   }
 
-  /** Whether all members are still in flight. A member whose record was lost has ended as a gap. */
+  /**
+   * Whether all members are still in flight. While the records were loaded, a member may have been
+   * skipped because the log no longer has its event. The request must then not be sent as it is.
+   */
   get isWhole(): boolean {
     return this.members.every(({ state }) => state === 'in-flight');
   }
@@ -85,8 +88,9 @@ class BatchRequest {
   }
 
   /**
-   * The sample's success shows that the receiver works, so another event is to blame. Halves the
-   * rest of the batch, and retries both halves at once.
+   * Handles the success of a sample (one event of a failed batch, sent alone). It shows that the
+   * receiver works, so another event is to blame. Halves the rest of the batch, and retries both
+   * halves at once.
    */
   sampleAccepted({ now, accepted }: RequestEnd): void {
     const rest = this.batch?.waiting ?? [];
@@ -95,7 +99,8 @@ class BatchRequest {
   }
 
   /**
-   * Lets the failed sample wait with its batch again. Its Retry-After applies to the whole batch.
+   * Handles the failure of a sample (one event of a failed batch, sent alone to test the receiver).
+   * The event waits with its batch again, and its Retry-After applies to the whole batch.
    */
   sampleFailed({ error, retryAfterMs = 0 }: FailedOutcome, now: number): void {
     const batch = this.batch!;
@@ -109,7 +114,10 @@ class BatchRequest {
     }
   }
 
-  /** Counts the failure of a batch of several events, and schedules its next step. */
+  /**
+   * Counts the failure of a batch of several events, and schedules what follows: a retry of the
+   * whole batch, of its two halves, or first of one event alone (a sample).
+   */
   failed(
     { error, retryAfterMs = 0 }: FailedOutcome,
     { now, accepted, schedule, isCrowded }: RequestEnd,
@@ -132,7 +140,8 @@ class BatchRequest {
     if (step === 'halve') this.halveSuspects(members, accepted);
     if (step !== 'sample') return;
     batch.sample = members[Math.floor(Math.random() * members.length)]!;
-    // The sample must be due before its batch, even if the schedule's backoff is zero.
+    // The sample is sent alone to test the receiver, so it must be due before its batch, even if
+    // the schedule's backoff is zero.
     lane.setDue(batch.sample, Math.min(soon, backoff.due - 1));
   }
 

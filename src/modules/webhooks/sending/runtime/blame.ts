@@ -16,7 +16,11 @@ export function isExcused(delivery: Delivery, outcome: AttemptOutcome): boolean 
   return outcome.isConnectionSuspect === true;
 }
 
-/** Whether the receiver has answered a single event with a status that the event may have caused. */
+/**
+ * Whether the receiver has answered a single event with a status that the event may have caused.
+ * Such a failure need not mean an outage, so the breaker may ignore it. Always false for a webhook
+ * with batches.
+ */
 export function isRejection(target: DeliveryTarget, { error }: FailedOutcome): boolean {
   if (target.batches !== undefined || error.status === undefined) return false;
   return target.causeOf(error) !== 'receiver';

@@ -115,7 +115,10 @@ export class Handshakes {
     private readonly pace = new HandshakePace(loopUtilization()),
   ) {}
 
-  /** How many subscribers have events that wait for a connection. */
+  /**
+   * How many subscribers have events that wait for a connection. A metric shows this number, and
+   * very many waiting subscribers raise the rate of handshakes.
+   */
   get waiting(): number {
     return this.waits.size;
   }
@@ -153,13 +156,17 @@ export class Handshakes {
     return now < wait.turnEndsAt ? now : Infinity;
   }
 
-  /** Whether a subscriber has permission for a handshake that it has not used yet. */
+  /**
+   * Whether a subscriber has permission for a handshake that it has not used yet. The permission
+   * soon expires, so such a subscriber goes first when it waits for the process's request capacity.
+   */
   hasTurn(waiter: Waiter, now: number): boolean {
     return now < (this.waits.get(waiter)?.turnEndsAt ?? -Infinity);
   }
 
   /**
-   * Counts an attempt that starts. If it opens a TLS connection, it uses up its subscriber's turn.
+   * Counts an attempt that starts. If it opens a TLS connection, it uses up its subscriber's
+   * permission for a handshake.
    */
   started(waiter: Waiter, origin: TargetOrigin, now: number): void {
     const use = this.useOf(origin);
@@ -174,7 +181,10 @@ export class Handshakes {
     use.running += 1;
   }
 
-  /** An attempt has ended. Call `passOn` after its subscriber has had the chance to start another. */
+  /**
+   * Counts the end of an attempt, which may free a connection. Let its own subscriber start another
+   * attempt first, and then call `passOn` to offer the connection to other subscribers.
+   */
   ended(origin: TargetOrigin): void {
     this.useOf(origin).running -= 1;
     this.forgetIfUnused(origin.id);
@@ -194,7 +204,10 @@ export class Handshakes {
     this.forgetIfUnused(origin.id);
   }
 
-  /** Ends a subscriber's wait, if it has one. */
+  /**
+   * Ends a subscriber's wait for a connection, if it waits. An unused permission for a handshake is
+   * given back, so that another subscriber gets one sooner.
+   */
   leave(waiter: Waiter): void {
     const wait = this.waits.get(waiter);
     if (wait === undefined) return;
@@ -226,7 +239,11 @@ export class Handshakes {
     if (use?.running === 0 && !use.waits?.size) this.origins.delete(id);
   }
 
-  /** The queue to serve next. Returns undefined if nobody waits, or no handshake may start yet. */
+  /**
+   * The queue whose first subscriber gets the next permission for a handshake. An origin's first
+   * connection mostly goes before additional (`further`) ones. Returns undefined if nobody waits,
+   * or no handshake may start yet.
+   */
   private nextLine(now: number): Line | undefined {
     if (!this.hasLines || !this.pace.allows(now, this.waiting)) return undefined;
     const { operator, tenants } = this.first;

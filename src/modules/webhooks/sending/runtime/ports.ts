@@ -46,7 +46,10 @@ export interface BatchTarget {
   sizeOf(event: DeliverableEvent): number;
   /** The possible cause of a failure: the batch's size, one of its events, or only the receiver. */
   causeOf(error: AttemptFault): 'size' | 'events' | 'receiver';
-  /** Rejects only with the signal's reason. */
+  /**
+   * Sends the events in one request. A failure is returned as an outcome. The promise rejects only
+   * if the signal aborts, with the signal's reason.
+   */
   deliver(events: readonly DeliverableEvent[], signal: AbortSignal): Promise<AttemptOutcome>;
 }
 
@@ -58,8 +61,8 @@ export interface TargetOrigin {
   /** How many connections are open or opening. Each running attempt needs one of its own. */
   connections(): number;
   /**
-   * How long a new connection takes to open. Returns undefined if connections to this origin cannot
-   * be reused.
+   * How long a new connection takes to open, and so how long it is worth waiting for a busy one
+   * instead. Returns undefined if connections to this origin cannot be reused.
    */
   handshakeMs(): number | undefined;
 }
@@ -71,12 +74,18 @@ export interface DeliveryTarget {
   readonly url?: string;
   /** Undefined if the target opens no connections. */
   readonly origin?: TargetOrigin | undefined;
-  /** Whether the target has an OAuth access token that is still usable. */
+  /**
+   * Whether the target has an OAuth access token that is still usable. A subscriber with a token
+   * stays in memory, because providers limit or bill new tokens.
+   */
   readonly hasToken?: boolean;
   /** Set if the subscription asks for batches. */
   readonly batches?: BatchTarget | undefined;
   readonly causeOf: BatchTarget['causeOf'];
-  /** Rejects only with the signal's reason. */
+  /**
+   * Makes one attempt to send the event. A failure is returned as an outcome. The promise rejects
+   * only if the signal aborts, with the signal's reason.
+   */
   deliver(event: DeliverableEvent, signal: AbortSignal): Promise<AttemptOutcome>;
 }
 
@@ -88,7 +97,7 @@ export interface DeliveryTargets extends DeliveryPolicies<PushPolicy> {
 /** The engine tells this listener about attempts, and about receivers that are gone. */
 export interface DeliveryListener {
   /**
-   * Reports an attempt that has ended.
+   * Reports an attempt that has ended, so that endpoints which keep failing are noticed.
    * @param heldMs for how long the breaker or the receiver's Retry-After now stops all requests
    */
   attempted(subscription: SubscriptionState, outcome: AttemptOutcome, heldMs: number): void;

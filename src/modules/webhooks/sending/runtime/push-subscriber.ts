@@ -119,7 +119,10 @@ export class PushSubscriber extends Subscriber implements Sender {
     return this.policy.attemptTimeoutMs;
   }
 
-  /** Lanes read even while the breaker is open: a probe needs a whole batch, or untried events. */
+  /**
+   * Whether the lanes may read more events from the log. They do even while the breaker is open,
+   * because a probe (its test attempt) needs a whole batch, or events that were never sent.
+   */
   get mayRead(): boolean {
     return !this.halted && !this.gone;
   }
@@ -131,16 +134,17 @@ export class PushSubscriber extends Subscriber implements Sender {
   }
 
   /**
-   * A subscriber with an access token stays in memory, because its successor would ask for a new
-   * token, and providers limit or bill those.
+   * Whether this subscriber may be evicted from memory. It stays while it has an OAuth access
+   * token, because a new subscriber would ask for another, and providers limit or bill those. It
+   * also stays after a warning about its limits, which would otherwise be logged again.
    */
   override get maySleep(): boolean {
     return super.maySleep && !this.target.hasToken && !this.limitWatch.hasWarned;
   }
 
   /**
-   * Checkpoints may skip an idle lane only if they are told when it changes. Debounce, `perTenant`
-   * and `perKey` change lanes without reporting that.
+   * Whether this subscriber reports every change of its lanes. Only then may checkpoints skip an
+   * idle lane. Debounce, `perTenant` and `perKey` change lanes without reporting that.
    */
   override get wakesLanes(): boolean {
     return !this.hasFlowControl;
@@ -177,7 +181,10 @@ export class PushSubscriber extends Subscriber implements Sender {
     this.retryNow();
   }
 
-  /** Allows a probe at once, and ends the wait that the receiver has asked for with Retry-After. */
+  /**
+   * Allows a probe at once, and ends the wait that the receiver has asked for with Retry-After.
+   * Called when a user requests a retry or changes the webhook's URL.
+   */
   retryNow(): void {
     this.holdUntil = 0;
     this.loadAgainAt = 0;
@@ -188,8 +195,8 @@ export class PushSubscriber extends Subscriber implements Sender {
   }
 
   /**
-   * Opens the breaker if the lane's former owner had it open. Otherwise each restart during an
-   * outage would use up attempts.
+   * Called when a lane has been loaded from its stored state. Opens the breaker if the lane's
+   * former owner had it open. Otherwise each restart during an outage would use up attempts.
    */
   override restored(owned: SubscriberLane): void {
     if (owned.lane.position.reason === 'breaker') this.breaker.restoreOpen();
@@ -258,7 +265,8 @@ export class PushSubscriber extends Subscriber implements Sender {
   pump(): boolean {
     if (this.hasEnded) return false;
     const { now } = this;
-    // The loop and `planWake` use the same time, so nothing becomes due unnoticed between them.
+    // The loop below and the timer that `planWake` sets use the same clock reading, so nothing
+    // becomes due unnoticed between them.
     const mono = this.services.clock.monotonicMs();
     this.groups.refill(mono);
     let sends = false;
@@ -283,13 +291,21 @@ export class PushSubscriber extends Subscriber implements Sender {
     return sends;
   }
 
-  /** Whether a lane has a delivery to send. */
+  /**
+   * Whether any lane has a delivery that could be sent now. Without one, the webhook should not ask
+   * for a TLS handshake or claim a shared concurrency slot.
+   */
   hasDue(now: number): boolean {
     for (const each of this.lanes) if (each.mayDeliver && this.canTake(each, now)) return true;
     return false;
   }
 
-  /** When to look for a due delivery again: a monotonic time after `mono`, or Infinity. */
+  /**
+   * The monotonic time at which the next retry or batch becomes due, so that a timer can be set. It
+   * is always after `mono`, and Infinity if nothing is scheduled.
+   * @param mono the present monotonic time
+   * @param now the same moment in Unix milliseconds
+   */
   nextDueAt(mono: number, now: number): number {
     let due = Infinity;
     for (const { mayDeliver, lane } of this.lanes)
@@ -298,6 +314,7 @@ export class PushSubscriber extends Subscriber implements Sender {
   }
 
   /**
+   * This process's leases on the slots of a `maxInFlight` that it shares with other processes.
    * Returns undefined if the subscription has no `maxInFlight`, or this process may use all of it.
    */
   sharedSlots(): SharedSlots | undefined {
@@ -305,7 +322,10 @@ export class PushSubscriber extends Subscriber implements Sender {
     return (this.slots ??= new SharedSlots(this, this.services));
   }
 
-  /** The requests in flight that began between two monotonic times. */
+  /**
+   * The requests in flight that began between two monotonic times. `SlowRequests` marks their
+   * pending records, so that every process can show those deliveries as running.
+   */
   *requestsBetween(from: number, to: number) {
     for (const { lane, owner } of this.lanes)
       for (const first of lane.deliveries) {
@@ -394,7 +414,10 @@ export class PushSubscriber extends Subscriber implements Sender {
     }
   }
 
-  /** Whether the lane works off a backlog that no rate limit paces. */
+  /**
+   * Whether the lane works off a backlog that no rate limit paces. Its attempts then get only a
+   * share of the event loop's time, so that they do not delay live events.
+   */
   private isBulk({ lane: { position }, owner }: SubscriberLane): boolean {
     return position.isBefore(owner.liveOffset) && this.policy.maxPerSecond === null;
   }
@@ -445,7 +468,10 @@ export class PushSubscriber extends Subscriber implements Sender {
     return this.gate.stillAllows(this.services.clock.monotonicMs(), this.now, delivery);
   }
 
-  /** The attempt ended without a result that says anything about the receiver. */
+  /**
+   * Call this if an attempt ends without showing whether the receiver works. If it was the
+   * breaker's probe, the breaker then allows another. The delivery itself is not changed.
+   */
   protected abandon(delivery: Delivery): void {
     if (delivery === this.probe) this.breaker.probeAbandoned();
   }
@@ -456,7 +482,10 @@ export class PushSubscriber extends Subscriber implements Sender {
     this.putBack(owned, delivery, delivery.due ?? this.now);
   }
 
-  /** The deliveries that are sent in the same request as this one, including itself. */
+  /**
+   * The deliveries that are sent in one request with `delivery`, including `delivery` itself. There
+   * are several only in a batch.
+   */
   protected membersOf(delivery: Delivery): readonly Delivery[] {
     return [delivery];
   }
@@ -554,7 +583,10 @@ export class PushSubscriber extends Subscriber implements Sender {
     return false;
   }
 
-  /** Whether events wait that have never been sent. */
+  /**
+   * Whether events wait that have never been sent, in memory or in the log. The receiver may accept
+   * those, so a probe that it refuses then does not keep the breaker open.
+   */
   private get hasUntried(): boolean {
     return [...this.lanes].some(
       ({ lane, owner }) =>
@@ -613,7 +645,8 @@ export class PushSubscriber extends Subscriber implements Sender {
   }
 
   /**
-   * Stops sending, and reports that the receiver is gone. The report is repeated until it succeeds.
+   * Stops sending because the receiver wants no more events, and reports that so that the webhook
+   * is disabled. The report is repeated until it succeeds.
    */
   private onGone(): void {
     if (this.gone) return;
@@ -633,8 +666,8 @@ export class PushSubscriber extends Subscriber implements Sender {
   }
 
   /**
-   * Handles an attempt that threw. An event whose record no longer exists is recorded as a gap.
-   * After any other error, the delivery is tried again soon.
+   * Handles an attempt that threw. An event whose record no longer exists is skipped, and recorded
+   * as lost (a gap). After any other error, the delivery is tried again soon.
    */
   private onAttemptError(owned: SubscriberLane, delivery: Delivery, error: unknown): void {
     if (this.hasEnded) return;
@@ -655,7 +688,10 @@ export class PushSubscriber extends Subscriber implements Sender {
     this.loadAgainAt = mono + LOAD_AGAIN_MS / 10;
   }
 
-  /** Sets a timer if only time delays the next delivery. All other changes call `pump`. */
+  /**
+   * Sets the timer for the next `pump`, for whatever waits only for a time, such as a retry or a
+   * rate limit. Other changes, such as the end of an attempt, call `pump` themselves.
+   */
   private planWake(now: number, mono: number): void {
     let at = this.gate.unmet && this.lanes.size > 0 ? this.gate.until : this.nextDueAt(mono, now);
     const { recallAt } = this.delayed;

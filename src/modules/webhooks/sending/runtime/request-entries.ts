@@ -29,7 +29,10 @@ export function reportRequest(
   return entriesOfRequest(end, members, outcome);
 }
 
-/** The entries of the attempt log for the events of a request. */
+/**
+ * Builds one entry of the attempt log for each event of a request. An event that the receiver
+ * rejected within an accepted batch gets that rejection as its error.
+ */
 export function entriesOfRequest(
   end: AttemptEnd,
   members: readonly Delivery[],
@@ -64,7 +67,8 @@ function countRequest(
 }
 
 /**
- * Counts a request once for health. A batch has failed if the receiver rejected most of its events.
+ * Counts a request towards the subscription's health, as one attempt even if it is a batch. A batch
+ * has failed if the receiver rejected most of its events.
  */
 function countAttempt(
   counter: AttemptCounter,
@@ -73,7 +77,8 @@ function countAttempt(
   outcome: AttemptOutcome,
 ): void {
   const first = members[0]!;
-  // The failure of a batch does not raise `attempts`, but it leaves a backoff.
+  // The failure of a batch does not raise `attempts`, but it leaves a backoff. So only both
+  // together show that this is the event's first attempt.
   const isFirst = first.attempts === 0 && first.backoff === null;
   if (outcome.outcome !== 'delivered') return counter.failed(uid, outcome.error, isFirst);
   const { rejected } = outcome;

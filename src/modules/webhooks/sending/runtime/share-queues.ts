@@ -1,7 +1,10 @@
 /** A subscriber that can wait for its tenant's quota. */
 interface Waiter {
   readonly state: { readonly tenant: string | null };
-  /** @returns whether it started an attempt */
+  /**
+   * Starts the attempts that may start now.
+   * @returns whether it started any
+   */
   pump(): boolean;
 }
 
@@ -26,7 +29,10 @@ export class ShareQueues {
     if (queue?.size === 0) this.byTenant.delete(tenant);
   }
 
-  /** Offers a freed slot to the first waiting subscriber of the same tenant that can use it. */
+  /**
+   * Offers the slot of the tenant's request quota that `from` has just freed to the tenant's other
+   * waiting subscribers, longest wait first. Otherwise `from` would take it again at once.
+   */
   passOn(from: Waiter): void {
     const queue = this.byTenant.get(from.state.tenant);
     if (queue === undefined) return;

@@ -7,7 +7,11 @@ import type { DeliveryTarget } from './ports.js';
 
 /** The store from which all processes lease slots. A slot allows one concurrent request. */
 export interface SlotLeases {
-  /** @returns up to how many requests the holder may run now @throws an error of the store */
+  /**
+   * Replaces a process's lease on a webhook's slots.
+   * @returns up to how many requests that process may run now
+   * @throws an error of the store
+   */
   claim(claim: SlotClaim): Promise<number>;
 }
 
@@ -61,12 +65,18 @@ export class SharedSlots {
     return this.held === 0 && this.claiming === undefined;
   }
 
-  /** Whether one more attempt may start. */
+  /**
+   * Whether one more attempt may start on the slots that this process has leased. A grant allows
+   * new attempts only briefly, so that other processes get their chance.
+   */
   allows(running: number, now: number): boolean {
     return running < this.granted && now < this.turnEndsAt;
   }
 
-  /** Whether the lease outlasts a request that is sent now. */
+  /**
+   * Whether the lease on the slots outlasts a request that is sent now. An attempt that has waited
+   * checks this, because after the lease another process may use its slot.
+   */
   covers(now: number): boolean {
     return now < this.sendBefore;
   }
@@ -87,7 +97,8 @@ export class SharedSlots {
 
   /**
    * Makes the store count the running requests, including those that started without a lease while
-   * this process owned all partitions. Never rejects.
+   * this process owned all partitions. Call it before a partition is handed over, so that the next
+   * owner leaves their slots free. Never rejects.
    */
   async report(): Promise<void> {
     await this.claiming;
@@ -95,7 +106,7 @@ export class SharedSlots {
     await this.claiming;
   }
 
-  /** The requests that need slots. None do once this process owns all partitions. */
+  /** How many running requests need leased slots. None do once this process owns all partitions. */
   private get running(): number {
     return this.user.sharedSlots() ? this.user.busy : 0;
   }
@@ -115,7 +126,8 @@ export class SharedSlots {
     const { uid } = this.user.state;
     const { inFlight, attemptTimeoutMs } = this.user.target.policy;
     const limit = inFlight.to;
-    // A single event asks for one slot. By doubling, a backlog reaches any limit in a few claims.
+    // A single event asks for one slot. Each further claim asks for about twice the running
+    // requests, so a backlog reaches any limit in a few claims.
     const wanted = lacks ? Math.min(limit, 2 * running + 1) : 0;
     const sendBefore = clock.monotonicMs() + SEND_WITHIN_MS;
     const leaseMs = SEND_WITHIN_MS + attemptTimeoutMs;

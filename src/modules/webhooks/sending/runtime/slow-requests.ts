@@ -21,7 +21,10 @@ export interface RequestMark {
 
 /** Stores the marks of running requests. */
 export interface RequestMarks {
-  /** @returns the marks that were skipped because their pending records are locked */
+  /**
+   * Sets or removes marks on pending records.
+   * @returns the marks that were skipped because their pending records are locked
+   */
   put<Mark extends RequestMark>(marks: readonly Mark[]): Promise<ReadonlySet<Mark>>;
 }
 
@@ -37,7 +40,11 @@ export class SlowRequests {
 
   constructor(private readonly store: RequestMarks) {}
 
-  /** Stores the changes since the last report. @param mono monotonic milliseconds */
+  /**
+   * Marks the pending records of requests that have become slow since the last call, and removes
+   * the marks of requests that have ended.
+   * @param mono monotonic milliseconds
+   */
   async report(subscribers: Iterable<PushSubscriber>, mono: number): Promise<void> {
     const changes = new Map<string, KnownMark>();
     for (const [name, mark] of this.stored) changes.set(name, { ...mark, attempts: null });
