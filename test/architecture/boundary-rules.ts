@@ -211,6 +211,13 @@ export const boundaryRules: readonly IForbiddenRuleType[] = [
     to: { path: '^src/(kafka|kits|engine|model|platform)/' },
   },
   {
+    name: 'kafka-knows-no-kit',
+    comment: 'The kits build on the transport and the client, never the other way round.',
+    severity: 'error',
+    from: { path: '^src/kafka/' },
+    to: { path: '^src/kits/' },
+  },
+  {
     name: 'libraries-know-no-module',
     comment: 'A library serves modules; only the composition of the application names them.',
     severity: 'error',

@@ -6,7 +6,7 @@ export class CreateRequestPlaces1798588800027 implements MigrationInterface {
 
   async up(runner: QueryRunner): Promise<void> {
     await runner.query(`
-      -- See place.store.ts. Unlogged, so that no attempt waits for a disk or a replica.
+      -- See slot.store.ts. Unlogged, so that no attempt waits for a disk or a replica.
       CREATE UNLOGGED TABLE request_places (
         subscription_uid uuid PRIMARY KEY,
         granted int NOT NULL,

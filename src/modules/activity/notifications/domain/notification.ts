@@ -2,7 +2,6 @@ import { createHash } from 'node:crypto';
 
 import { alertText, titleOf } from '#kits/subscriptions/domain/alert-text.js';
 import { healthOf } from '#kits/subscriptions/domain/health.js';
-import { describeCopiedHeaders } from '#lib/text/describe-copied-headers.js';
 import { describeFailover } from '#lib/text/describe-failover.js';
 import type { ExpiringKey } from '#model/access/key-state.js';
 import type { DeadLettersAdded } from '#model/deliveries/backlog.js';
@@ -15,6 +14,7 @@ import type {
   SubscriptionState,
 } from '#model/subscriptions/subscription-state.js';
 import { subscribedTopics } from '#model/subscriptions/subscription-topics.js';
+import { describeCopiedHeaders } from '#model/topics/describe-copied-headers.js';
 import { isPlainId, sentenceOf, type GroupIncident } from '../../groups/domain/watched-group.js';
 
 /** A change of a subscription that people should hear of. Subscription, type and time identify it. */

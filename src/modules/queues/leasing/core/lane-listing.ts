@@ -40,7 +40,8 @@ export interface LaneListing {
    * offset that the lane has not read.
    */
   readonly edge: number;
-  readonly overflow?: StoredOverflow;
+  /** The overflow ranges. A listing travels between processes, so the field keeps its older name. */
+  readonly floods?: StoredOverflow;
 }
 
 /**
@@ -116,5 +117,11 @@ export function listLane(
   } else others = others.concat(lane.staleRows);
   wanted.sort((one, other) => one.offset - other.offset);
   const known = wanted.slice(0, count).map((each) => knownOf(each, lane.stateOf(each, now)!));
-  return { partition, known, others: others.slice(0, MOST_OTHERS / after.length), edge, overflow };
+  return {
+    partition,
+    known,
+    others: others.slice(0, MOST_OTHERS / after.length),
+    edge,
+    floods: overflow,
+  };
 }
