@@ -237,7 +237,7 @@ const pathOf = ({ topic, partition, offset }: Published) =>
   `/topics/${topic}/events/${partition}/${offset}`;
 const rowOf = (page: Page, name: string) => page.getByRole('listitem', { name, exact: true });
 
-/** Accepts the changes of the fate until a subscription's row has a text. */
+/** Accepts the changes of the deliveries until a subscription's row has a text. */
 const shows = (page: Page, id: string, text: string) =>
   eventually(
     async () => {

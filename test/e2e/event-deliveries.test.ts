@@ -12,7 +12,7 @@ import { S3StandIn } from '../support/s3-stand-in.js';
 import { QueueWorker } from './support/queue-worker.js';
 import { publishLabels, webhooksOf } from './support/webhooks.js';
 
-describe("the states of an event's fate", () => {
+describe("the states of an event's deliveries", () => {
   let millrace: MillraceClient;
   let topic: string;
   const subscribe = webhooksOf(() => millrace);

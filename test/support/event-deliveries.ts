@@ -11,18 +11,18 @@ import { untilPasses } from './until-passes.js';
 type EventDeliveries = Infer<typeof eventDeliveriesSchema>;
 type Place = Pick<Published, 'topic' | 'partition' | 'offset'>;
 
-/** The path of an event's fate. */
+/** The path of an event's deliveries. */
 export const deliveriesPath = ({ topic, partition, offset }: Place): string =>
   `/v1/topics/${topic}/events/${partition}/${offset}/deliveries`;
 
-/** A page of an event's fate. `query` starts with `?`. */
+/** A page of an event's deliveries. `query` starts with `?`. */
 export const deliveryOf = (
   millrace: MillraceClient,
   place: Place,
   query = '',
 ): Promise<EventDeliveries> => millrace.must<EventDeliveries>('GET', deliveriesPath(place) + query);
 
-/** Waits until an event's fate in one subscription has these properties. */
+/** Waits until an event's deliveries in one subscription has these properties. */
 export function reachesDeliveries(
   millrace: MillraceClient,
   place: Place,

@@ -5,7 +5,7 @@ type Checks = { readonly checks: readonly CheckResult[] };
 
 /**
  * Waits until the modules of a process have joined their consumer groups. A start waits only a
- * second for that, and some answers, such as an event's fate, leave out a module that is late.
+ * second for that, and some answers, such as an event's deliveries, leave out a module that is late.
  * @param process its URL, or a function that returns its readiness
  */
 export async function untilJoined(process: string | (() => Promise<Checks>)): Promise<void> {

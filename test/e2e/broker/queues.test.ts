@@ -184,7 +184,7 @@ describe('a queue', () => {
     expect(seen.join(' ')).toBe(fields.join(' '));
   });
 
-  it('returns all digits of a progress and a result, also in the fate', async () => {
+  it('returns all digits of a progress and a result, also in the deliveries', async () => {
     const { topic, worker, leased } = await leasedQueue(1, { resultSeconds: 60 });
     const headers = { 'content-type': 'application/json' };
     for (const [verb, field] of Object.entries({ extend: 'progress', ack: 'result' })) {

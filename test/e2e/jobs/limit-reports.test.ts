@@ -31,7 +31,7 @@ async function heldBy(topic: string, offset: number) {
 }
 
 describe('events that wait for a limit', () => {
-  it('show in the stats and the fate of a queue, and are no backlog and no stall', async () => {
+  it('show in the stats and the deliveries of a queue, and are no backlog and no stall', async () => {
     const topic = await millrace().createTopic({ partitions: 1 });
     const id = await millrace().createQueue(topic, { queue: { perTenant: { concurrency: 2 } } });
     const worker = new QueueWorker(millrace(), id);

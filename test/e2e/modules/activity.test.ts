@@ -223,7 +223,7 @@ const evidence: Readonly<Record<SubscriptionKind, object>> = {
 };
 
 // `activity` joins the attempt log with the replies of all four modules that deliver.
-describe("an event's fate", () => {
+describe("an event's deliveries", () => {
   const open: (Consumer & { id: string; path: string; kind: SubscriptionKind })[] = [];
   const inEachKind = (step: (each: (typeof open)[number]) => Promise<unknown>) =>
     Promise.all(open.map(step));

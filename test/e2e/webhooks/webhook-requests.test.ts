@@ -440,7 +440,7 @@ describe('a key that is not text', () => {
     expect((await job.read((await job.claim()).lease)).events).toMatchObject(keys);
   });
 
-  it('is found in either form, and shown with its fate', async () => {
+  it('is found in either form, and shown with its deliveries', async () => {
     const find = async (query: string) =>
       keysOf((await millrace().must<{ data: MessageKey[] }>('GET', `${events}?${query}`)).data);
     expect(await find('keyBase64=AAAAAAAAACo')).toEqual([deleted]);

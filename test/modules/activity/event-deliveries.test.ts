@@ -67,7 +67,7 @@ afterAll(async () => {
   await app.bed.database.drop();
 });
 
-describe("an event's fate, without the modules that deliver", () => {
+describe("an event's deliveries, without the modules that deliver", () => {
   const filters = [
     { number: 1, from: {}, filter: { exact: { type: 'sent' } } },
     { number: 2, from: { 0: 1 }, filter: null },

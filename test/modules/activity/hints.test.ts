@@ -66,7 +66,7 @@ it.each(subscriptionKinds)('a %s wakes a wait without the slow check', async (ki
 describe('a look at the present states', () => {
   async function look(ids: readonly string[]) {
     const topic = await app.client.createTopic({ partitions: 1 });
-    // An event that the filter excludes needs its whole fate.
+    // An event that the filter excludes needs a full read.
     const queue = { id: topic, topic, kind: 'queue', filter: { exact: { type: 'other' } } };
     await app.client.must('POST', '/v1/subscriptions', { json: queue });
     await publishLabels(app.client, topic, 'k1');
@@ -75,7 +75,7 @@ describe('a look at the present states', () => {
     return app.client.must('POST', `/v1/topics/${topic}/waits`, { json });
   }
 
-  it('responds after one slow fate', async () => {
+  it('responds after one slow read', async () => {
     const now = performance.now.bind(performance);
     jest.spyOn(GetEventDeliveries.prototype, 'deliveriesOf').mockImplementation(async () => {
       jest.spyOn(performance, 'now').mockImplementation(() => now() + 600);

@@ -263,7 +263,7 @@ describe('a registry that is away', () => {
 });
 
 describe('a topic that does not decode', () => {
-  it('shows a record with a schema as such, and fate says why its filter cannot match', async () => {
+  it('shows a record with a schema as such, and its deliveries say why its filter cannot match', async () => {
     const writer = registry.avro();
     const headers = { __value_schema_id: framed(writer.id, '') };
     // These bytes are valid text.

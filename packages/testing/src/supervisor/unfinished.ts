@@ -164,7 +164,7 @@ async function uncommitted(session: Session, stream: Subscription): Promise<Unfi
   return [];
 }
 
-/** The fate knows which filter applies to an event. From the present one on, the server can search. */
+/** An event's deliveries say which filter applies to an event. From the present one on, the server can search. */
 async function firstMatch(
   session: Session,
   stream: Subscription,

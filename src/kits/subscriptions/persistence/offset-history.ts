@@ -67,7 +67,7 @@ export async function recordOffsets(
   set: OffsetSet,
   offsets: readonly SubscriptionOffset[],
 ): Promise<void> {
-  // No fate asks for the topic id of a row that a seek or a truncation has set aside.
+  // No delivery status asks for the topic id of a row that a seek or a truncation has set aside.
   const present = offsets.filter(({ topicId }) => !topicId.includes('#'));
   const inLockOrder = present.toSorted((one, other) => one.partition - other.partition);
   for (const group of groupBy(inLockOrder, (each) => keyOf(each).join()).values()) {

@@ -39,7 +39,7 @@ async function setUp(env: Record<string, string> = {}) {
   const record = (count: number): void => {
     for (let made = 0; made < count; made += 1) tracer.start({ ...span, tenant: undefined })?.end();
   };
-  /** Records spans, and waits until each has its fate. */
+  /** Records spans, and waits until each has its result. */
   const send = async (count: number): Promise<void> => {
     const total = () => Object.values(spans.counts).reduce((sum, each) => sum + each);
     const wanted = total() + count;

@@ -51,7 +51,7 @@ function reasonOf(error: Error | undefined): string {
  * them, and tells the operator once.
  */
 export class SpanExport implements SpanProcessor {
-  /** Spans by their fate. `dropped`: too many were waiting. */
+  /** Spans by their result. `dropped`: too many were waiting. */
   readonly counts = { exported: 0, failed: 0, dropped: 0 };
   private readonly batches: BatchSpanProcessor;
   /** Without path and credentials, which may be secrets. */

@@ -54,7 +54,7 @@ export class FakeKafka implements ProduceTransport, PublishTopics {
   readonly partitions: readonly FakePartition[];
   readonly sends: (readonly ProducePart[])[] = [];
   mostInFlight = 0;
-  /** Fates of the next sends; 'ok' when there is none left. */
+  /** Endings of the next sends; 'ok' when there is none left. */
   endings: Ending[] = [];
   topic: PublishTopic | undefined;
   private readonly late: ProducePart[] = [];

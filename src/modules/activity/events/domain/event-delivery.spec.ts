@@ -29,7 +29,7 @@ function delivery(
   );
 }
 
-describe("an event's fate in a subscription", () => {
+describe("an event's delivery in a subscription", () => {
   it('is never delivered unless its module or the attempt log says so', () => {
     for (const result of matchResults)
       for (const state of [...pendingRecordStates, ...offsetStates])

@@ -28,7 +28,7 @@ const anySubscription = fc
   })
   .map(subscriptionState);
 
-describe('the matches of a fate', () => {
+describe('the matches of an event', () => {
   it('agree with delivery, and name the revision that decides', () => {
     fc.assert(
       fc.property(anySubscription, anyLocated, (subscription, located) => {

@@ -9,7 +9,7 @@ it.each<[DeliveryStatus['state'][], boolean]>([
   [['dead-letter', 'committed'], true],
   [['skipped'], true],
   [['gap'], true],
-])('the ends %j need the whole fate: %s', (states, needsFullRead) => {
+])('the ends %j need a full read: %s', (states, needsFullRead) => {
   const targets = states.map(() => ({
     subscription: { kind: 'queue', filters: [] },
     match: { result: 'matched' },
@@ -33,7 +33,7 @@ it.each<[string, number, DeliveryStatus | undefined, unknown]>([
   ['is of another event', 5_000, { state: 'delivered', result: 7, truncatedAt: 'x' }, undefined],
   ['gets no reply', 5_000, undefined, undefined],
   ['fits no reply', 500_000, { state: 'delivered', result: 7 }, undefined],
-])('a large status that %s gives its result, or needs the whole fate', (_, bytes, read, result) => {
+])('a large status that %s gives its result, or needs a full read', (_, bytes, read, result) => {
   const subscription = { kind: 'queue', filters: [{ number: 1 }] };
   const target = { subscription, match: { result: 'matched' } };
   const wait = new EventWait({ position: {} } as never, [target as never], false, () => {});

@@ -6,7 +6,7 @@ import type { LeasedEvent } from './leased-event.js';
 export const MAX_DELIVERIES = 3;
 
 /** `unsure`: an ack got no `ok`, so it may count or not. */
-type Fate = 'open' | 'unsure' | 'finished' | 'dead';
+type JobEnd = 'open' | 'unsure' | 'finished' | 'dead';
 
 interface Job extends Pick<SimulatedEvent, 'key' | 'tenant' | 'isUnique'> {
   /** Whether the filter that is valid at its offset lets it through. */
@@ -14,7 +14,7 @@ interface Job extends Pick<SimulatedEvent, 'key' | 'tenant' | 'isUnique'> {
   /** Whether an outdated filter was applied to it, so that it comes late, or although unwanted. */
   readonly hasStaleFilter: boolean;
   readonly firstDue: number;
-  outcome: Fate;
+  outcome: JobEnd;
   due: number;
   /** Deliveries that have counted. */
   count: number;
