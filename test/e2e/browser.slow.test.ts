@@ -137,7 +137,9 @@ describe('pages in Chromium', () => {
       },
       { signal: stop.signal },
     );
-    await shows({ state: 'completed', result: 'may.pdf' }).finally(() => stop.abort());
+    await shows({ state: 'completed', progress: 50, result: 'may.pdf' }).finally(() =>
+      stop.abort(),
+    );
     await working;
   });
 });

@@ -71,7 +71,7 @@ async function fill(dataDir: string) {
   });
   const [plain, work] = await whileRunning(
     dataDir,
-    (address) => Promise.all([addPlain(address, 2), leaveWorkUnderWay(address)]),
+    (address) => Promise.all([addPlain(address, 2), leaveWorkUnderWay(address, ['mutedGroup'])]),
     WITHOUT_ACTIVITY,
   );
   await compact(dataDir);

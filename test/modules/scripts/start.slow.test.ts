@@ -19,7 +19,7 @@ describe('npm start', () => {
     await project.write('platform/backup/commands.ts', 'export {};');
     await project.write('modules/batches/pipeline/spool/encoder-thread.ts', 'process.exit();');
     await project.write('app.module.ts', 'export class AppModule { static compose() {} }');
-    await project.write('kafka/contracts/module-names.ts', 'export const moduleNames = [];');
+    await project.write('model/module-names.ts', 'export const moduleNames = [];');
     await project.write('main.ts', 'process.exitCode = 0;', 'packages/broker');
     await project.build();
   });

@@ -63,12 +63,19 @@ async function publishOrders(site: Site): Promise<Stored[]> {
   return site.events('orders', 14);
 }
 
-/** Fills an empty installation. Stop it gracefully afterwards: the check allows no repeats. */
-export async function leaveWorkUnderWay(address: Address): Promise<Work> {
+/**
+ * Fills an empty installation. Stop it gracefully afterwards: the check allows no repeats.
+ * @param except the parts whose module does not run
+ */
+export async function leaveWorkUnderWay(
+  address: Address,
+  except: readonly string[] = [],
+): Promise<Work> {
   await untilReady(address);
   const [site, beganAt] = [new Site(address), new Date().toISOString()];
   const orders = await publishOrders(site);
-  const left = await runParts(Object.keys(parts), (name) => parts[name]!.leave(site, orders));
+  const names = Object.keys(parts).filter((name) => !except.includes(name));
+  const left = await runParts(names, (name) => parts[name]!.leave(site, orders));
   return { beganAt, orders, left };
 }
 
