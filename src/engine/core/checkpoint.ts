@@ -107,7 +107,7 @@ export interface LeaseId {
  */
 export interface EndedLease {
   readonly id: LeaseId;
-  /** What ended the lease. `receive` means that the worker asked for a lease of 0 seconds. */
+  /** The request that ended the lease. `receive` means that the worker asked for a lease of 0 seconds. */
   readonly by: 'expiry' | 'nack' | 'receive' | 'snooze';
   /** The delivery had these counts before the lease ended. */
   readonly attempts: number;
@@ -430,7 +430,7 @@ export interface LanePage {
 export interface AcquiredPartition extends PartitionName, LanePage {
   /** Higher than that of every earlier owner. The store now rejects their writes. */
   readonly ownerEpoch: number;
-  /** What the last owner stored. Undefined if the partition never had an owner. */
+  /** The state that the last owner stored. Undefined if the partition never had an owner. */
   readonly stored:
     | { readonly topicId: string; readonly floor: number; readonly leaderEpoch: number }
     | undefined;

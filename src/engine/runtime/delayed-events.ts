@@ -47,7 +47,7 @@ const EXTRA_SEARCH_MS = 1_000;
 const PAUSE_PER_SEARCH = 20;
 /**
  * With `perTenant` or `perKey`, a search reads only this many rows, because most of them may exceed
- * the share of their tenant or key, and be read in vain.
+ * the share of their tenant or key, and the read would be wasted.
  */
 const ROWS_WITH_LIMITS = 250;
 /**

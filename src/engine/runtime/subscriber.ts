@@ -95,7 +95,7 @@ export interface SubscriberLane extends LoadingLane {
 }
 
 /**
- * What the engine knows about a delivery kind, queues or webhooks. It never depends on a kind's
+ * Describes a delivery kind, queues or webhooks. The engine never depends on a kind's
  * name.
  */
 export interface DeliveryKind {

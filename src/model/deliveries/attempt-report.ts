@@ -1,4 +1,4 @@
-/** What a process reports about its attempts, for the attempt log and the counters. */
+/** A process's report of its attempts, for the attempt log and the counters. */
 import * as s from '#lib/json/schema.js';
 import { attemptFaultSchema, debugInfoSchema } from './delivery-shapes.js';
 

@@ -1,4 +1,4 @@
-/** What waits for a subscription, and news of its dead letters. */
+/** The events that wait for a subscription, and news of its dead letters. */
 import * as s from '#lib/json/schema.js';
 import type { DeliveryHealth } from '../subscriptions/health.js';
 import type { Undelivered } from './delivery-shapes.js';

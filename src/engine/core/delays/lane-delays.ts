@@ -16,7 +16,7 @@ const MANY_RETRIES = 256;
 const REVIEW_MANY_EVERY_MS = 500;
 
 /**
- * What a lane needs from its subscription to move deliveries out of memory. Times are Unix
+ * A lane needs this from its subscription to move deliveries out of memory. Times are Unix
  * milliseconds.
  */
 export interface DelayKeeper {

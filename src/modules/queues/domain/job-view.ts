@@ -1,4 +1,4 @@
-/** A job as users see it, in every response (docs/design/engine.md#what-users-see-of-a-job). Pure. */
+/** A job as users see it, in every response (docs/design/engine.md#job-states-and-lists). Pure. */
 import { shapeFor } from '#kits/subscriptions/domain/shape-for.js';
 import { JsonWriter } from '#lib/json/json-writer.js';
 import * as s from '#lib/json/schema.js';

@@ -21,7 +21,7 @@ type Answers = (LiveStatus | null)[];
 
 /**
  * Completes the stored statuses of unfinished jobs from the memory of their owners
- * (docs/design/engine.md#what-users-see-of-a-job).
+ * (docs/design/engine.md#job-states-and-lists).
  */
 @Injectable()
 export class AskOwners implements LiveStatuses {

@@ -75,7 +75,7 @@ function listedStatus(
     : { ...runOfRow(letter), state: 'dead-letter', error: briefError(letter.error) };
 }
 
-/** Lists a queue's jobs, without leasing them (docs/design/engine.md#what-users-see-of-a-job). */
+/** Lists a queue's jobs, without leasing them (docs/design/engine.md#job-states-and-lists). */
 @Injectable()
 export class ListJobs {
   constructor(

@@ -1,6 +1,6 @@
 /**
  * Finds the candidates for a queue's job list, in the list's order. See
- * docs/design/engine.md#what-users-see-of-a-job.
+ * docs/design/engine.md#job-states-and-lists.
  */
 import type { KeptRecord } from '#engine/core/checkpoint.js';
 import { rangeOf } from '#engine/core/overflow/overflow-range.js';
