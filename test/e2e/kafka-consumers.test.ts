@@ -158,7 +158,7 @@ describe('a consumer with withMillrace', () => {
         await group.sendSome(4);
         expect((await group.finish()).faults).toEqual([]);
       });
-      await group.until('log', logged('warn', /passes the offsets 0 to 2/));
+      await group.until('log', logged('warn', /passes the offsets 0 to 2. They have expired/));
     },
   );
 
@@ -292,7 +292,7 @@ describe('a consumer with withMillrace', () => {
     await add(3);
     await reset('6');
     await runUntil(7);
-    await group.until('log', logged('warn', /passes the offsets 4 to 5/));
+    await group.until('log', logged('info', /passes the offsets 4 to 5/));
     // Without a commit, `latest` is only a guess.
     await admin.deleteGroups([groupId]);
     await add(1);
@@ -322,7 +322,7 @@ describe('a consumer with withMillrace', () => {
     4,
     async (group) => {
       const subscription = () => group.client.library().subscriptions.get(group.queue);
-      await group.start(retrying(2, 3_600));
+      const service = await group.start(retrying(2, 3_600));
       for (let count = 0; count < 10; count += 1)
         await group.send('fails', `key ${count % 5}`, (count % 5) % 4);
       await untilMatches(subscription, {
@@ -332,11 +332,15 @@ describe('a consumer with withMillrace', () => {
           message: expect.stringContaining('It is bad.'),
         },
       });
+      await untilMatches(service.status, { ok: false, topics: [{ state: 'failing' }] });
       await group.until('failed', () => true, 20);
       group.mend();
       await group.untilCommitted(4, 2, 2, 2);
       expect([await group.deadLetters(), await group.finish()]).toEqual([[], EXACT]);
       await untilMatches(subscription, { health: { state: 'healthy' } });
+      await untilMatches(service.status, { ok: true });
+      const told = group.lines('log').filter(({ text }) => text.includes('circuit breaker'));
+      expect(told).toMatchObject([{ level: 'error' }]);
     },
   );
 

@@ -104,7 +104,34 @@ describe('millrace jobs show', () => {
   });
 });
 
+describe('millrace groups show', () => {
+  const failing = { state: 'failing', message: 'The database is down.' };
+
+  it.each([
+    ['healthy', failing, /state +failing\nmessage +The database is down/],
+    ['healthy', { state: null, message: null }, /state +unknown/],
+    ['healthy', null, /state +healthy\nmessage +Its own/],
+    ['no-members', failing, /state +no-members\nmessage +Its own/],
+  ])('sums up a group that is %s and the queue %j', async (state, queue, summary) => {
+    const group = { state, message: 'Its own.', queue, topics: [], omissions: [], kafka: null };
+    const { stdout } = await millrace('groups show g', { fetch: async () => Response.json(group) });
+    expect(stdout).toMatch(summary);
+  });
+});
+
 describe('millrace subscriptions', () => {
+  it('names its commands when it gets an unknown one', async () => {
+    const { stderr } = await millrace('subscriptions get billing');
+    expect(stderr).toMatch(/unknown command 'get'.* show,/);
+  });
+
+  it("does not show a queue's default circuit breaker as null", async () => {
+    const queue = { health: {}, queue: { breakerThreshold: null } };
+    const responses = [Response.json(queue), Response.json({})];
+    const shown = await millrace('subscriptions show q', { fetch: async () => responses.shift()! });
+    expect(shown.stdout).toContain('"breakerThreshold":"default"');
+  });
+
   it("reads a webhook's credentials from variables and files", async () => {
     const file = join(folder, 'client.pem');
     writeFileSync(file, 'pem');

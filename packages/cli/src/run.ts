@@ -92,11 +92,20 @@ const rootOf = ({ stdout, stderr }: Host): Command =>
     .showHelpAfterError('Add --help for the options and examples.')
     .exitOverride();
 
+/** Commander would pass a mistyped subcommand to the default one, and blame that one's arguments. */
+function requireKnownSubcommand(parent: Command): void {
+  const [word] = parent.args;
+  const names = parent.commands.map((each) => each.name());
+  if (word !== undefined && !word.startsWith('-') && !names.includes(word))
+    parent.error(`error: unknown command '${word}'. Choose one of: ${names.join(', ')}.`);
+}
+
 /** The tree of all commands, which is also the source of docs/reference/cli.md. */
 export function programOf(host: Host, session: () => Session): Command {
   const program = rootOf(host);
   for (const add of [addDev, addServe, addBackup, addMigrate]) add(program, host);
   for (const add of commands) add(program, session);
+  for (const each of program.commands) each.hook('preSubcommand', requireKnownSubcommand);
   return program;
 }
 

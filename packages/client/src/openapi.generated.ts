@@ -1,6 +1,6 @@
 /**
  * `npm run generate` generates this file from the OpenAPI document. Do not edit it.
- * Source: e8ffe04b317672d1d109557d90833e51e357872376a997afec2ff51abc559b4b
+ * Source: bdca9b43ed28cd2a57715dcde045284f0e028056c746969b7f0fe1f78c9f2cbb
  */
 export interface paths {
     "/livez": {
@@ -17905,6 +17905,7 @@ export interface operations {
                      * @example {
                      *       "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
                      *       "reasonToWait": null,
+                     *       "isFailing": false,
                      *       "partitions": [
                      *         {
                      *           "partition": 0,
@@ -17930,6 +17931,8 @@ export interface operations {
                         uid: string;
                         /** @description Why the member must not read Kafka while Millrace is away, such as `is paused`. */
                         reasonToWait: string | null;
+                        /** @description Whether the queue's circuit breaker has been open for 3 s or longer. */
+                        isFailing: boolean;
                         partitions: {
                             partition: number;
                             /** @description It changes with each seek, purge and move. */

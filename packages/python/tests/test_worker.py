@@ -134,6 +134,25 @@ def test_a_refused_result_spoils_no_other(name: str, millrace: Millrace, proxy: 
             images.result(bad)
 
 
+def test_logs_an_open_circuit_breaker_once_through_its_probes(
+    name: str, millrace: Millrace, proxy: Proxy, caplog: pytest.LogCaptureFixture
+) -> None:
+    is_open = {"messages": [], "status": "stalled", "reason": "too-many-failures", "message": "."}
+    # Every second poll reaches the real queue, whose one job then looks like a probe.
+    responses = [(200, is_open), None, (200, is_open)]
+
+    def breaker(route: str, body: Any) -> tuple[int, object] | None:
+        return responses.pop(0) if route == "receive" and responses else None
+
+    proxy.intercept = breaker
+    images = proxy.client.queue(name)
+    images.handler()(lambda job: None)
+    until(images, images.add("probe", 1), "waiting")
+    with images.start_worker():
+        eventually(lambda: len(proxy.bodies("receive")) > 3)
+    assert [line for line in caplog.messages if name in line] == [f"The queue {name} is failing. ."]
+
+
 def test_middleware_runs_in_the_handlers_thread_and_sees_its_end(images: Queue) -> None:
     seen: list[object] = []
 

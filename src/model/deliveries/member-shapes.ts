@@ -52,13 +52,14 @@ const progressSchema = s.object({
 });
 export type MemberProgress = s.Infer<typeof progressSchema>;
 
-/** The response to a heartbeat. All of it is stored, so a crash of Millrace takes nothing back. */
+/** The response to a heartbeat. Its progress is stored, so a crash of Millrace takes nothing back. */
 export const heartbeatSchema = s.object({
   uid: s.string('It differs if the queue was deleted and created again.'),
   reasonToWait: s.nullable(
     s.string(),
     'Why the member must not read Kafka while Millrace is away, such as `is paused`.',
   ),
+  isFailing: s.boolean("Whether the queue's circuit breaker has been open for 3 s or longer."),
   partitions: s.array(progressSchema),
   moved: s.array(
     s.integer(),

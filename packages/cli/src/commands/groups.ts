@@ -69,9 +69,18 @@ export function groupLineText({ state, stoppedAtOffset }: Line): string {
   }[state];
 }
 
+/** How a service is doing, as in the console: its group's alarm, or else the health of its queue. */
+function statusOf(figures: Pick<Group, 'state' | 'message' | 'queue'> & { muted?: boolean }) {
+  const { state, message, queue, muted } = figures;
+  const hasAlarm = !muted && !['healthy', 'inactive', 'unknown'].includes(state);
+  if (hasAlarm || queue === null || queue.state === 'healthy') return { state, message };
+  return { state: queue.state ?? 'unknown', message: queue.message };
+}
+
 /** The columns that a group shares with each of its topics. */
 function figuresOf(figures: Figures | Group) {
-  const { state, queue, members, lag, isLagComplete, lagSeconds, lagTrend, stoppedAt } = figures;
+  const { state } = statusOf(figures);
+  const { queue, members, lag, isLagComplete, lagSeconds, lagTrend, stoppedAt } = figures;
   return {
     state: 'muted' in figures && figures.muted ? `${state} (muted)` : state,
     members,
@@ -108,8 +117,9 @@ async function show(session: Session, group: string): Promise<void> {
   const params = { group };
   const found = await session.request('GET', GROUP, { params });
   for (const each of found.omissions) session.note(`note: ${printable(each)}`);
-  const { id, state, message, muted, kafka } = found;
-  const summary = { group: id, state, message, muted, type: kafka?.type, kafkaState: kafka?.state };
+  const { id, muted, kafka } = found;
+  const inKafka = { type: kafka?.type, kafkaState: kafka?.state };
+  const summary = { group: id, ...statusOf(found), muted, ...inKafka };
   const topics = found.topics.map((each) => ({
     topic: each.topic,
     ...figuresOf(each),

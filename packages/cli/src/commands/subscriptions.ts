@@ -115,7 +115,9 @@ async function show(session: Session, id: string) {
   // Only `--json` has the PEM, which would fill the screen.
   const clientCertificate = expiresAt ? { subject, expiresAt } : null;
   const webhook = found.webhook && { ...found.webhook, clientCertificate };
-  const settings = found.queue ?? found.batch ?? webhook;
+  // Among the other settings, null means "off". But every queue has a circuit breaker.
+  const breakerThreshold = found.queue?.breakerThreshold ?? 'default';
+  const settings = found.queue ? { ...found.queue, breakerThreshold } : (found.batch ?? webhook);
   const text = facts(
     {
       id,

@@ -113,7 +113,7 @@ export class Connection {
       /\/$/,
       '',
     );
-    requireThat(URL.canParse, "Millrace's client needs Node 26 or newer, or a recent browser.");
+    requireThat(URL.canParse, "Millrace's client needs Node 26.10 or newer, or a recent browser.");
     requireThat(
       /^https?:\/\/[^@?#]+$/.test(this.url) && URL.canParse(this.url),
       'The address of Millrace must look like http://host:8080 or https://host/path.',

@@ -8,6 +8,7 @@ import {
   type RunningWorker,
   type WorkContext,
 } from '../work/handler.js';
+import { BREAKER_OPEN, stallText } from '../work/options.js';
 import { DEFAULT_TIMEOUT_SECONDS, timedOut } from '../work/worker.js';
 import type { MemberLogger } from './options.js';
 import { Partition, type Assigned, type PartitionRules } from './partition.js';
@@ -85,10 +86,17 @@ export class AssignedTopic {
   /** Takes on a partition. */
   add(assigned: Assigned): void {
     const { queue, rules } = this.topic;
-    const onPassed = (from: number, until: number): void =>
-      this.member.logger.warn(
-        `In ${this.#name}/${assigned.partition}, the group's commit passes the offsets ${from} to ${until - 1}, which the queue "${queue.id}" has not finished. That is normal if a version without Millrace has handled them. Otherwise somebody has reset the offsets, or they have expired.`,
-      );
+    const { logger } = this.member;
+    const onPassed = (from: number, until: number): void => {
+      const passed = `In ${this.#name}/${assigned.partition}, the queue "${queue.id}" passes the offsets ${from} to ${until - 1}`;
+      if (assigned.committed < assigned.start)
+        logger.warn(`${passed}. They have expired, and the group had not committed them all.`);
+      // This happens in each deployment that follows a version without the line, so it is no warning.
+      else
+        logger.log(
+          `${passed}, to follow the group's commit. A version without Millrace has handled them, or somebody has reset the offsets.`,
+        );
+    };
     const mustWait = queue.reasonToWait !== null;
     const partition = new Partition(assigned, { ...rules, mustWait, onPassed });
     if (queue.failure) partition.failed(queue.failure.how);
@@ -264,7 +272,10 @@ export class AssignedTopic {
           `Attempt ${attempts} at offset ${offset} of ${this.#name}/${partition} has failed: ${(error as Error | undefined)?.stack ?? explain(error)}`,
         );
       },
-      onStall: ({ message }) => logger.warn(`The queue "${queue.id}" is stalled. ${message}`),
+      onStall: (stall) => {
+        // The member logs an open circuit breaker as a change of its state.
+        if (stall.reason !== BREAKER_OPEN) logger.warn(stallText(queue.id, stall));
+      },
     });
     this.#current = { partitions, worker };
     this.#workers.add(worker);

@@ -16,6 +16,9 @@ import { explain } from './topic-queue.js';
 const LAST_COMMIT_MS = 5_000;
 const BOUNDS = ['start', 'end', 'highWatermark'] as const;
 
+const breakerIsOpen = (queue: string): string =>
+  `Several records have failed with no success between, so the circuit breaker of the queue "${queue}" is open. Records wait until a probe succeeds.`;
+
 /** How a consumer gets the records of one topic. */
 export interface TopicStatus {
   readonly groupId: string;
@@ -23,10 +26,11 @@ export interface TopicStatus {
   /** The id of the topic's queue. */
   readonly queue: string;
   /**
-   * `queue`: all is well. `kafka`: it reads Kafka itself, so a failing record blocks its partition.
+   * `queue`: all is well. `failing`: the handlers keep failing, so the queue's circuit breaker is open.
+   * `kafka`: it reads Kafka itself, so a failing record blocks its partition.
    * `waiting`: it handles nothing.
    */
-  readonly state: 'queue' | 'kafka' | 'waiting';
+  readonly state: 'queue' | 'failing' | 'kafka' | 'waiting';
   /** Why the state is not `queue`, or null. */
   readonly reason: string | null;
 }
@@ -216,6 +220,7 @@ export class Member {
       if (this.#logged.get(topic) === state) continue;
       this.#logged.set(topic, state);
       if (state === 'queue') logger.log(`${topic} comes from the queue "${queue}".`);
+      else if (state === 'failing') logger.error(`${topic} is failing. ${reason}`);
       else if (state === 'waiting') logger.error(`${topic} is not being consumed. ${reason}`);
       else
         logger.error(
@@ -225,14 +230,15 @@ export class Member {
   }
 
   #stateOf(name: string, { queue, rules }: QueuedTopic): [TopicStatus['state'], string | null] {
-    const { id, failure, reasonToWait } = queue;
+    const { id, failure, isFailing, reasonToWait } = queue;
     const commit = this.#commitFailure;
     if (commit && performance.now() - commit.since > rules.fenceMs)
       return ['waiting', `Kafka does not accept this member's commits: ${commit.text}`];
     if (failure?.how === 'refused') return ['waiting', `Millrace refuses the key: ${failure.text}`];
     const partitions = [...(this.#assignment?.topics.get(name)?.partitions.values() ?? [])];
     const early = partitions.find((each) => each.laterStart !== undefined);
-    if (!early && failure?.how !== 'away') return ['queue', null];
+    if (!early && failure?.how !== 'away')
+      return isFailing ? ['failing', breakerIsOpen(id)] : ['queue', null];
     const cause = early
       ? `The group's offset in partition ${early.number} lies before ${early.laterStart}, where the queue "${id}" starts.`
       : `The queue "${id}" is not available: ${failure!.text}`;

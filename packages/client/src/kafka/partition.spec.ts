@@ -22,7 +22,8 @@ function meet(assigned: Partial<Assigned>, given: Partial<Progress>) {
   const empty = { partition: 0, epoch: 0, unfinished: [], startOffset: 0, leased: 0 };
   const progress: Progress = { ...empty, state: 'known', offset, until: offset, ...given };
   partition.committed(partition.commit(0));
-  const heartbeat = { uid: 'uid', reasonToWait: null, partitions: [progress], moved: [] };
+  const queue = { uid: 'uid', reasonToWait: null, isFailing: false };
+  const heartbeat = { ...queue, partitions: [progress], moved: [] };
   partition.answered(heartbeat, progress, { partition: 0 });
   return [
     partition.offset,

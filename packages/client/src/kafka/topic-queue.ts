@@ -31,6 +31,8 @@ export interface QueueLink {
 export class TopicQueue {
   /** Why members must not read Kafka in its place, in the words of the heartbeat's response. */
   reasonToWait: string | null;
+  /** Whether its circuit breaker was open at the last heartbeat. */
+  isFailing = false;
   /** Set from a failed heartbeat on. `how` is as for `Partition.failed`. */
   failure: { readonly since: number; readonly text: string; how?: 'away' | 'refused' } | undefined;
   #isPrepared = false;
@@ -89,6 +91,7 @@ export class TopicQueue {
         timeoutMs,
       });
       this.reasonToWait = heartbeat.reasonToWait;
+      this.isFailing = heartbeat.isFailing;
       this.failure = undefined;
       return heartbeat;
     } catch (error) {
@@ -97,9 +100,9 @@ export class TopicQueue {
     }
   }
 
-  /** For a member without a partition of the topic: finds out whether a failure is over. */
+  /** For a member without a partition of the topic: finds out whether its trouble is over. */
   recheck(clusterId: string | undefined): void {
-    if (this.failure === undefined || this.#isRechecking) return;
+    if (!(this.failure || this.isFailing) || this.#isRechecking) return;
     this.#isRechecking = true;
     // `failure` has the result.
     void Promise.allSettled([this.heartbeat([], clusterId)]).then(

@@ -10,7 +10,7 @@ import type { QueuedConsumer } from './queued-consumer.js';
 
 /** How the consumers of a client get their records. */
 export interface MillraceStatus {
-  /** Whether each topic with a queue comes from it. */
+  /** Whether each topic with a queue comes from it, and none is failing. */
   readonly ok: boolean;
   readonly topics: readonly TopicStatus[];
 }

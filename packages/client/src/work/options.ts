@@ -76,6 +76,13 @@ export interface QueueStall {
   readonly message: string;
 }
 
+/** The reason of a queue whose circuit breaker is open. */
+export const BREAKER_OPEN = 'too-many-failures';
+
+/** A stall as a line of the log, with the word that the queue's health has for it. */
+export const stallText = (queue: string, { reason, message }: QueueStall): string =>
+  `The queue "${queue}" is ${reason === BREAKER_OPEN ? 'failing' : 'stalled'}. ${message}`;
+
 /** @throws MillraceError CLIENT.ARGUMENT_INVALID */
 export function checked(options: WorkOptions): WorkOptions {
   const {

@@ -244,6 +244,19 @@ describe('a worker', () => {
     expect(stalls).toEqual(['too-many-a Full.', 'too-many-b Full.', 'too-many-b Full.']);
   });
 
+  it('reports an open circuit breaker once through its probes, and again after it has closed', async () => {
+    const open = 'too-many-failures';
+    const responses = [open, 'probe!', open, 'probe!', open];
+    const onStall = jest.fn();
+    const worker = start(responses, takes(0), { onStall });
+    await pass(5);
+    expect([responses, onStall.mock.calls.length]).toEqual([[], 1]);
+    responses.push(open);
+    await pass(5);
+    await worker.drain();
+    expect(onStall).toHaveBeenCalledTimes(2);
+  });
+
   it('releases messages that arrive while it stops', async () => {
     const ready: string[] = [];
     const worker = start(ready, takes(1));

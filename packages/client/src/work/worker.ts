@@ -8,7 +8,13 @@ import type { QueueMessage, RunningWorker } from './handler.js';
 import { complete, handlerEnded, type Job } from './job.js';
 import { HandlerContext, Lease, leaseLost, type LeaseHolder } from './lease.js';
 import { withMiddleware } from './middleware.js';
-import { checked, type PartitionEpochs, type WorkOptions } from './options.js';
+import {
+  BREAKER_OPEN,
+  checked,
+  stallText,
+  type PartitionEpochs,
+  type WorkOptions,
+} from './options.js';
 import { OverdueHandlers } from './overdue-handlers.js';
 import { FOLLOWERS_PER_PREFETCH, START_WITHIN_MS } from './prefetch.js';
 import { publishFor, type Publishes } from './publish-for.js';
@@ -666,7 +672,10 @@ export class Worker<Data> {
 
   #noteStall(queue: string, received: Received<Data>): void {
     if (received.status !== 'stalled') {
-      this.#stallReasons.delete(queue);
+      // An open circuit breaker hands out single jobs as probes, so those do not show its end.
+      const mayBeProbe = received.ready || received.messages.length === 1;
+      if (!mayBeProbe || this.#stallReasons.get(queue) !== BREAKER_OPEN)
+        this.#stallReasons.delete(queue);
       return;
     }
     const { reason, message } = received;
@@ -674,7 +683,7 @@ export class Worker<Data> {
     this.#stallReasons.set(queue, reason);
     try {
       if (this.#options.onStall) this.#options.onStall({ reason, message }, queue);
-      else this.#connection.logger.warn(`The queue ${queue} is stalled. ${message}`);
+      else this.#connection.logger.warn(stallText(queue, received));
     } catch (thrown) {
       this.#fail(thrown);
     }

@@ -233,8 +233,10 @@ export class QueueWorkers implements OnApplicationBootstrap, OnModuleDestroy {
     };
     return this.millrace.work(names, handlers, {
       onError,
-      onStall: ({ message }, queue) =>
-        this.logger.warn(`The queue "${queue}" is stalled. ${message}`),
+      onStall: ({ reason, message }, queue) => {
+        const health = reason === 'too-many-failures' ? 'failing' : 'stalled';
+        this.logger.warn(`The queue "${queue}" is ${health}. ${message}`);
+      },
       ...options,
       weights: hasWeights ? queues.map(({ weight }) => weight ?? 0) : undefined,
       concurrency: this.concurrencies.get(worker) ?? options.concurrency,

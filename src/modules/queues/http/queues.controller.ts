@@ -198,6 +198,7 @@ export class QueuesController {
     response: {
       uid: sample.uid,
       reasonToWait: null,
+      isFailing: false,
       partitions: [
         {
           partition: 0,

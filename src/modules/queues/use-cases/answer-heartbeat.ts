@@ -64,7 +64,16 @@ export class AnswerHeartbeat {
       found = await this.read(queue, numbers);
     const partitions = found.map(({ progress }) => progress);
     const present = this.access.present(queue);
-    return { uid: queue.uid, reasonToWait: reasonToWait(present), partitions, moved };
+    const isFailing = this.isFailing(queue, numbers);
+    return { uid: queue.uid, reasonToWait: reasonToWait(present), isFailing, partitions, moved };
+  }
+
+  /** The owners of these partitions have just replied. What other owners last said may be outdated. */
+  private isFailing(queue: SubscriptionState, partitions: readonly number[]): boolean {
+    return this.owners
+      .of(queue.uid)
+      .owners.filter((owner) => owner.partitions.some((each) => partitions.includes(each)))
+      .some(({ hold }) => hold?.reason === 'too-many-failures' && hold.stalledSince !== null);
   }
 
   /** A topic of the same name in another cluster has other records. */

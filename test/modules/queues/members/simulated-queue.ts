@@ -67,7 +67,7 @@ export class SimulatedQueue extends QueueSimulation {
     const answer = new AnswerHeartbeat(
       { admin } as never,
       { require: async () => this.state, present: () => this.state } as never,
-      { requireServed: async () => {} } as never,
+      { requireServed: async () => {}, of: () => ({ owners: [] }) } as never,
       { wake() {} } as never,
       this.members as MemberStore,
     );

@@ -57,6 +57,7 @@ _AFTER_GRACE_SECONDS = 2
 _STUCK_SECONDS = 30
 # A program that exits while it has left handlers behind has this long for that.
 _EXIT_SECONDS = 5
+_BREAKER_OPEN = "too-many-failures"
 _WARN_EVERY_SECONDS = 60
 _MAX_WARNINGS = 10
 
@@ -328,8 +329,11 @@ class Worker:
             raise error_of(200, None)
         stall = received["reason"] if received.get("status") == "stalled" else None
         if stall and stall != self._stall:
-            log.warning("The queue %s is stalled. %s", self._queue, received["message"])
-        self._stall = stall
+            state = "failing" if stall == _BREAKER_OPEN else "stalled"
+            log.warning("The queue %s is %s. %s", self._queue, state, received["message"])
+        # An open circuit breaker hands out single jobs as probes, so those do not show its end.
+        if self._stall != _BREAKER_OPEN or len(received["messages"]) != 1:
+            self._stall = stall
         return received
 
     def _accept(self, received: Mapping[str, Any], asked_at: float) -> None:
