@@ -158,7 +158,10 @@ describe('a consumer with withMillrace', () => {
         await group.sendSome(4);
         expect((await group.finish()).faults).toEqual([]);
       });
-      await group.until('log', logged('warn', /passes the offsets 0 to 2. They have expired/));
+      await group.until(
+        'log',
+        logged('warn', /passes the offsets 0 to 2. Those before 3 have expired/),
+      );
     },
   );
 

@@ -1,6 +1,6 @@
 /**
  * `npm run generate` generates this file from the OpenAPI document. Do not edit it.
- * Source: bdca9b43ed28cd2a57715dcde045284f0e028056c746969b7f0fe1f78c9f2cbb
+ * Source: 516f69599f5cd9b961fd314576cadbb463a387b9f4ca438f21c17d6fd52adb23
  */
 export interface paths {
     "/livez": {
@@ -17931,7 +17931,7 @@ export interface operations {
                         uid: string;
                         /** @description Why the member must not read Kafka while Millrace is away, such as `is paused`. */
                         reasonToWait: string | null;
-                        /** @description Whether the queue's circuit breaker has been open for 3 s or longer. */
+                        /** @description Whether an open circuit breaker has held these partitions back for 3 s. False in a pause. */
                         isFailing: boolean;
                         partitions: {
                             partition: number;

@@ -134,23 +134,26 @@ def test_a_refused_result_spoils_no_other(name: str, millrace: Millrace, proxy: 
             images.result(bad)
 
 
-def test_logs_an_open_circuit_breaker_once_through_its_probes(
-    name: str, millrace: Millrace, proxy: Proxy, caplog: pytest.LogCaptureFixture
+@pytest.mark.parametrize(("divisor", "times"), [(0, 1), (1, 2)])
+def test_logs_an_open_circuit_breaker_again_only_after_a_probe_has_succeeded(
+    name: str, proxy: Proxy, caplog: pytest.LogCaptureFixture, divisor: int, times: int
 ) -> None:
     is_open = {"messages": [], "status": "stalled", "reason": "too-many-failures", "message": "."}
-    # Every second poll reaches the real queue, whose one job then looks like a probe.
-    responses = [(200, is_open), None, (200, is_open)]
+    place = {"topic": name, "partition": 0, "offset": 0, "messageId": "m", "receipt": "r"}
+    probe = {**place, "leaseSeconds": 60, "deliveryCount": 1, "event": {"type": "probe"}}
+    responses = [is_open, {"messages": [], "ready": True}, {"messages": [probe]}, is_open]
 
-    def breaker(route: str, body: Any) -> tuple[int, object] | None:
-        return responses.pop(0) if route == "receive" and responses else None
+    def millrace(route: str, body: Any) -> tuple[int, object] | None:
+        if route in ("ack", "nack"):
+            return 200, {"results": [{"ok": True}]}
+        return (200, responses.pop(0)) if route == "receive" and responses else None
 
-    proxy.intercept = breaker
+    proxy.intercept = millrace
     images = proxy.client.queue(name)
-    images.handler()(lambda job: None)
-    until(images, images.add("probe", 1), "waiting")
+    images.handler()(lambda job: 1 / divisor)
     with images.start_worker():
-        eventually(lambda: len(proxy.bodies("receive")) > 3)
-    assert [line for line in caplog.messages if name in line] == [f"The queue {name} is failing. ."]
+        eventually(lambda: len(proxy.bodies("receive")) > 4)
+    assert caplog.messages.count(f"The queue {name} is failing. .") == times
 
 
 def test_middleware_runs_in_the_handlers_thread_and_sees_its_end(images: Queue) -> None:

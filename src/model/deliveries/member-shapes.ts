@@ -59,7 +59,9 @@ export const heartbeatSchema = s.object({
     s.string(),
     'Why the member must not read Kafka while Millrace is away, such as `is paused`.',
   ),
-  isFailing: s.boolean("Whether the queue's circuit breaker has been open for 3 s or longer."),
+  isFailing: s.boolean(
+    'Whether an open circuit breaker has held these partitions back for 3 s. False in a pause.',
+  ),
   partitions: s.array(progressSchema),
   moved: s.array(
     s.integer(),

@@ -34,7 +34,7 @@ export function addGroups(program: Command, session: () => Session): void {
     .command('list', { isDefault: true })
     .description('list the groups with their state and lag, worst first')
     .option('--topic <topic>', 'only the groups of this topic')
-    .option('--state <state>', 'such as stuck, no-members, falling-behind or expiring')
+    .option('--state <state>', "the group's own state, such as stuck, no-members or expiring")
     .option('--owner <owner>', "millrace lists Millrace's own groups instead")
     .action((options) => list(session(), options));
   groups

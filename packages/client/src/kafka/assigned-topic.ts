@@ -89,8 +89,10 @@ export class AssignedTopic {
     const { logger } = this.member;
     const onPassed = (from: number, until: number): void => {
       const passed = `In ${this.#name}/${assigned.partition}, the queue "${queue.id}" passes the offsets ${from} to ${until - 1}`;
-      if (assigned.committed < assigned.start)
-        logger.warn(`${passed}. They have expired, and the group had not committed them all.`);
+      if (from < assigned.start)
+        logger.warn(
+          `${passed}. Those before ${assigned.start} have expired, and perhaps nobody has handled them.`,
+        );
       // This happens in each deployment that follows a version without the line, so it is no warning.
       else
         logger.log(

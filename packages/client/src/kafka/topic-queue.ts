@@ -12,6 +12,8 @@ import type { Slots } from './slots.js';
 
 /** A heartbeat may take this long. When they have failed for as long, Millrace counts as away. */
 export const AWAY_AFTER_MS = 4_000;
+/** A rebalance, or a new owner in Millrace, hides an open circuit breaker for a few seconds. */
+const RECOVERED_AFTER_MS = 6_000;
 
 /** The message of anything that was thrown, with Millrace's code if it has one. */
 export const explain = (error: unknown): string =>
@@ -31,10 +33,10 @@ export interface QueueLink {
 export class TopicQueue {
   /** Why members must not read Kafka in its place, in the words of the heartbeat's response. */
   reasonToWait: string | null;
-  /** Whether its circuit breaker was open at the last heartbeat. */
-  isFailing = false;
   /** Set from a failed heartbeat on. `how` is as for `Partition.failed`. */
   failure: { readonly since: number; readonly text: string; how?: 'away' | 'refused' } | undefined;
+  /** When a heartbeat has last said that the circuit breaker is open. */
+  #failingAt = -Infinity;
   #isPrepared = false;
   #isRechecking = false;
 
@@ -54,6 +56,11 @@ export class TopicQueue {
     ] as const;
     const limit = limits.find((name) => settings[name]);
     this.reasonToWait = limit ? `has ${limit}` : null;
+  }
+
+  /** Whether its circuit breaker is open, or was until a moment ago. */
+  get isFailing(): boolean {
+    return performance.now() - this.#failingAt < RECOVERED_AFTER_MS;
   }
 
   /**
@@ -91,7 +98,7 @@ export class TopicQueue {
         timeoutMs,
       });
       this.reasonToWait = heartbeat.reasonToWait;
-      this.isFailing = heartbeat.isFailing;
+      if (heartbeat.isFailing) this.#failingAt = performance.now();
       this.failure = undefined;
       return heartbeat;
     } catch (error) {
@@ -100,9 +107,9 @@ export class TopicQueue {
     }
   }
 
-  /** For a member without a partition of the topic: finds out whether its trouble is over. */
+  /** For a member without a partition of the topic: finds out whether a failure is over. */
   recheck(clusterId: string | undefined): void {
-    if (!(this.failure || this.isFailing) || this.#isRechecking) return;
+    if (this.failure === undefined || this.#isRechecking) return;
     this.#isRechecking = true;
     // `failure` has the result.
     void Promise.allSettled([this.heartbeat([], clusterId)]).then(

@@ -244,17 +244,21 @@ describe('a worker', () => {
     expect(stalls).toEqual(['too-many-a Full.', 'too-many-b Full.', 'too-many-b Full.']);
   });
 
-  it('reports an open circuit breaker once through its probes, and again after it has closed', async () => {
+  it.each([
+    [1, 'fails'],
+    [2, 'works'],
+  ])('reports an open circuit breaker %i times around a probe that %s', async (times, probe) => {
     const open = 'too-many-failures';
-    const responses = [open, 'probe!', open, 'probe!', open];
+    const responses = [open, 'probe!'];
     const onStall = jest.fn();
-    const worker = start(responses, takes(0), { onStall });
-    await pass(5);
-    expect([responses, onStall.mock.calls.length]).toEqual([[], 1]);
-    responses.push(open);
+    const handler = async () => {
+      responses.push(open);
+      if (probe === 'fails') throw new Error('The database is down.');
+    };
+    const worker = start(responses, handler, { onStall, concurrency: 1 });
     await pass(5);
     await worker.drain();
-    expect(onStall).toHaveBeenCalledTimes(2);
+    expect([responses, onStall.mock.calls.length]).toEqual([[], times]);
   });
 
   it('releases messages that arrive while it stops', async () => {

@@ -496,6 +496,7 @@ export class Worker<Data> {
       const work = inContextOf(message, queue, this.#connection, () => handler(message, context));
       Promise.resolve(work).then((value) => {
         handlerEnded(job);
+        if (this.#stallReasons.get(queue) === BREAKER_OPEN) this.#stallReasons.delete(queue);
         const max = value === undefined ? undefined : job.maxResultBytes;
         return this.#finish(job, { verb: 'ack' }, max ? entryOf(value, max) : undefined);
       }, failed);
@@ -672,8 +673,8 @@ export class Worker<Data> {
 
   #noteStall(queue: string, received: Received<Data>): void {
     if (received.status !== 'stalled') {
-      // An open circuit breaker hands out single jobs as probes, so those do not show its end.
-      const mayBeProbe = received.ready || received.messages.length === 1;
+      // An open circuit breaker still hands out jobs as probes. Their success shows its end.
+      const mayBeProbe = received.ready || received.messages.length > 0;
       if (!mayBeProbe || this.#stallReasons.get(queue) !== BREAKER_OPEN)
         this.#stallReasons.delete(queue);
       return;

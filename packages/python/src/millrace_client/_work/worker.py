@@ -331,8 +331,9 @@ class Worker:
         if stall and stall != self._stall:
             state = "failing" if stall == _BREAKER_OPEN else "stalled"
             log.warning("The queue %s is %s. %s", self._queue, state, received["message"])
-        # An open circuit breaker hands out single jobs as probes, so those do not show its end.
-        if self._stall != _BREAKER_OPEN or len(received["messages"]) != 1:
+        # An open circuit breaker still hands out jobs as probes. Their success shows its end.
+        may_be_probe = "ready" in received or received["messages"]
+        if stall or self._stall != _BREAKER_OPEN or not may_be_probe:
             self._stall = stall
         return received
 
@@ -473,6 +474,8 @@ class Worker:
     # Saving
 
     def _settle(self, held: _Held, settlement: Settlement) -> None:
+        if settlement.verb == "ack" and self._stall == _BREAKER_OPEN:
+            self._stall = None
         progress = held.lease.end()
         # Only a queue that keeps results keeps the progress of a completed job.
         if progress and (settlement.verb != "ack" or held.max_result_bytes):
