@@ -72,8 +72,13 @@ export const hasGo = () => succeeds('go', ['version']);
 /** Whether micromamba, the installer of conda-forge's programs, is there. */
 export const hasMicromamba = () => succeeds('micromamba', ['--version']);
 
-/** Makes a folder of the cache once; `complete` is written last. */
-async function once(name, make) {
+const folders = new Map();
+
+/** Makes a folder of the cache once. Callers that overlap share one download. */
+const once = (name, make) => folders.getOrInsertComputed(name, () => makeFolder(name, make));
+
+/** Writes `complete` last, so that an interrupted download starts again. */
+async function makeFolder(name, make) {
   const folder = join(caches, 'millrace-tests', name);
   const complete = join(folder, 'complete');
   const isMade = await access(complete).then(
@@ -144,7 +149,11 @@ export async function mavenJars(name, artifacts) {
 </project>`,
     );
     const goal = ['-B', '-q', 'dependency:copy-dependencies', '-DincludeScope=runtime'];
-    await run('mvn', [...goal, `-DoutputDirectory=${join(folder, 'libs')}`], { cwd: folder });
+    const args = [...goal, `-DoutputDirectory=${join(folder, 'libs')}`];
+    await run('mvn', args, { cwd: folder }).catch((cause) => {
+      // Maven prints its errors to standard output, which the message of `cause` lacks.
+      throw new Error(`Maven has failed in ${folder}: ${cause.stdout}`, { cause });
+    });
   });
   return join(made, 'libs');
 }
