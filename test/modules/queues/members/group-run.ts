@@ -477,6 +477,8 @@ export class GroupRun {
     if (this.handled.has(offset)) this.repeats += 1;
     this.handled.add(offset);
     this.owed.delete(offset);
+    // A record that comes again after a success is a repeat, and has all of its attempts.
+    this.failures.delete(offset);
     if (!this.bad.has(offset)) this.lastOfKey.set(this.keys[offset], offset);
   }
 
