@@ -68,7 +68,7 @@ export class AnswerHeartbeat {
     return { uid: queue.uid, reasonToWait: reasonToWait(present), isFailing, partitions, moved };
   }
 
-  /** The owners of these partitions have just replied. What other owners last said may be outdated. */
+  /** Looks only at the owners that have just replied, because the status of others may be outdated. */
   private isFailing(queue: SubscriptionState, partitions: readonly number[]): boolean {
     return this.owners
       .of(queue.uid)
