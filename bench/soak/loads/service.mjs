@@ -8,6 +8,8 @@ const PER_SECOND = 5;
 const DEPLOY_SECONDS = 180;
 /** One record in so many fails once. */
 const RETRIED = 20;
+/** Left out of the output, where its stack traces would bury real errors. */
+const PLANNED_FAILURE = 'a planned failure';
 
 export async function start(run) {
   const { installation, ledger, sending, receiving } = run;
@@ -21,13 +23,14 @@ export async function start(run) {
     const { number } = JSON.parse(message.value);
     if (number % RETRIED === 0 && !failed.has(number)) {
       failed.add(number);
-      throw new Error('test');
+      throw new Error(PLANNED_FAILURE);
     }
     ledger.arrive('one line', number);
   }
 
   async function startReplica() {
-    const logger = { log() {}, warn() {}, error: console.error };
+    const error = (line) => String(line).includes(PLANNED_FAILURE) || console.error(line);
+    const logger = { log() {}, warn() {}, error };
     const kafka = withMillrace(newKafka(), { url, apiKey, logger, concurrency: 4 });
     const consumer = kafka.consumer({ groupId: 'billing' });
     await consumer.connect();
