@@ -9,7 +9,7 @@ import type {
 } from '#model/deliveries/delivery-shapes.js';
 import type { StateCounts } from '#model/deliveries/state-counts.js';
 import type { DeliveryRecord } from '#modules/activity/attempts/domain/delivery-record.js';
-import type { MillraceClient, Published } from '../../support/client.js';
+import { uniqueName, type MillraceClient, type Published } from '../../support/client.js';
 import { eventually } from '../../support/eventually.js';
 import { keyOf, LabelledReceiver } from '../../support/labelled-receiver.js';
 import { Receiver } from '../../support/receiver.js';
@@ -130,9 +130,10 @@ export function webhooksOf(millrace: () => MillraceClient) {
     const receiver = await Receiver.listen();
     const retry = { maxAttempts: 31, backoffSeconds: [1], jitter: 0 };
     const settings = { url: `${receiver.url}/hook`, retry, ...webhook };
-    const id = await millrace().createWebhook(topic, settings, more);
-    const subscription = new WebhookSubscription(millrace(), id, receiver);
+    // It must record from the start: a backlog's first event can overtake the response below.
+    const subscription = new WebhookSubscription(millrace(), uniqueName('webhook'), receiver);
     open.push(subscription);
+    await millrace().createWebhook(topic, settings, { ...more, id: subscription.id });
     return subscription;
   };
 }
