@@ -3,10 +3,12 @@
 import dataclasses
 import json
 import re
+import sys
 from collections.abc import Callable
 from datetime import date, datetime, time, timedelta
 from decimal import Decimal
 from enum import Enum
+from itertools import accumulate
 from pathlib import PurePath
 from typing import Any
 from uuid import UUID
@@ -15,6 +17,9 @@ from uuid import UUID
 _MAX_DEPTH = 200
 _TOKEN = re.compile(rb'"(?:[^"\\]++|\\.)*+"|[][{}]|[-+.eE\d]++')
 _LONG_INTEGER = re.compile(rb"-?\d{4000,}")
+# As signed bytes, an opening bracket becomes 1 and a closing one -1.
+_BRACKETS_AS_STEPS = bytes.maketrans(b"[{]}", b"\x01\x01\xff\xff")
+_ALL_BUT_BRACKETS_AND_QUOTES = bytes(set(range(256)) - set(b'[{]}"'))
 
 
 def plain(value: Any) -> object:
@@ -78,10 +83,23 @@ def decode(text: bytes) -> Any:
     Raises:
         ValueError: It is not JSON.
     """
+    # Python 3.11 collects garbage in the middle of parsing. Near the recursion limit, the
+    # application's finalizers would fail for lack of stack, so the parser must not get there.
+    if sys.version_info < (3, 12) and _depth_of(text) > _MAX_DEPTH:
+        text = _within_limits(text)
     try:
         return json.loads(text)
     except (ValueError, RecursionError):
         return json.loads(_within_limits(text))
+
+
+def _depth_of(text: bytes) -> int:
+    """The deepest nesting in JSON. It runs for each response, so it has no loop in Python."""
+    unescaped = text.replace(b"\\\\", b"").replace(b'\\"', b"")
+    marks = unescaped.translate(_BRACKETS_AS_STEPS, _ALL_BUT_BRACKETS_AND_QUOTES)
+    # Most strings are empty by now. Of what is left, every second part is inside a string.
+    steps = b"".join(marks.replace(b'""', b"").split(b'"')[::2])
+    return max(accumulate(memoryview(steps).cast("b")), default=0)
 
 
 def _within_limits(text: bytes) -> bytes:
@@ -95,4 +113,6 @@ def _within_limits(text: bytes) -> bytes:
         if is_too_deep or (depth <= _MAX_DEPTH and _LONG_INTEGER.fullmatch(token[0])):
             parts += [text[copied:start], encode(text[start : token.end()].decode())]
             copied = token.end()
+    if depth > 0:
+        raise ValueError("a list or an object has no end")
     return b"".join([*parts, text[copied:]])
