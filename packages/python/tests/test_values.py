@@ -1,6 +1,7 @@
 """A value arrives as its annotation says, or is refused where it is added."""
 
 import enum
+import json
 import threading
 from collections.abc import Iterator
 from dataclasses import dataclass
@@ -139,6 +140,15 @@ def test_a_task_refuses_an_argument_that_its_annotation_would_not_bring_back(
 ) -> None:
     with pytest.raises(ArgumentError, match='"value"'):
         register(queue, annotation, []).add(value)
+
+
+@pytest.mark.parametrize("annotation", [Any, list[Any]])
+def test_a_task_takes_200_levels_of_nesting_and_no_more(queue: Queue, annotation: Any) -> None:
+    value = json.loads("[" * 200 + "]" * 200)
+    task = register(queue, annotation, [])
+    assert task.result(task.add(value)) == value
+    with pytest.raises(ArgumentError, match="deeper than 200 levels"):
+        task.add([value])
 
 
 @pytest.mark.parametrize("annotation", [Any, str])

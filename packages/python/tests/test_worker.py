@@ -403,6 +403,22 @@ def test_a_payload_beyond_pythons_limits_reaches_its_handler(
             assert images.result(stored["messageId"]) == "str"
 
 
+def test_a_task_that_returns_a_deep_payload_does_not_stop_the_worker(
+    millrace: Millrace, images: Queue
+) -> None:
+    @images.task
+    def echo(value: Any) -> Any:
+        return value
+
+    data = b'{"value":' + b"[" * 1_500 + b"]" * 1_500 + b"}"
+    images.ensure()
+    with images.start_worker():
+        stored = millrace.request("POST", f"/v1/topics/{images.topic}/events?type=echo", data)
+        with pytest.raises(MillraceError, match=r"deeper than 200 levels.*VALUE_DROPPED"):
+            images.result(stored["messageId"])
+        assert echo.result(echo.add(1)) == 1
+
+
 def test_an_exit_in_a_child_task_fails_only_its_job(images: Queue) -> None:
     async def child(code: int) -> None:
         if code:

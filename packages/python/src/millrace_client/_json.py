@@ -13,8 +13,9 @@ from pathlib import PurePath
 from typing import Any
 from uuid import UUID
 
-# Python refuses integers of over 4,300 digits, and its parser recurses for each level.
-_MAX_DEPTH = 200
+# Python refuses integers of over 4,300 digits, and its parser recurses for each level. This
+# depth has room for a response around a payload of 200 levels, the most that pydantic reads.
+_MAX_DEPTH = 250
 _TOKEN = re.compile(rb'"(?:[^"\\]++|\\.)*+"|[][{}]|[-+.eE\d]++')
 _LONG_INTEGER = re.compile(rb"-?\d{4000,}")
 # As signed bytes, an opening bracket becomes 1 and a closing one -1.
@@ -85,7 +86,7 @@ def decode(text: bytes) -> Any:
     """
     # Python 3.11 collects garbage in the middle of parsing. Near the recursion limit, the
     # application's finalizers would fail for lack of stack, so the parser must not get there.
-    if sys.version_info < (3, 12) and _depth_of(text) > _MAX_DEPTH:
+    if sys.version_info < (3, 12) and depth_of(text) > _MAX_DEPTH:
         text = _within_limits(text)
     try:
         return json.loads(text)
@@ -93,8 +94,8 @@ def decode(text: bytes) -> Any:
         return json.loads(_within_limits(text))
 
 
-def _depth_of(text: bytes) -> int:
-    """The deepest nesting in JSON. It runs for each response, so it has no loop in Python."""
+def depth_of(text: bytes) -> int:
+    """The deepest nesting in JSON. It runs for whole responses, so it has no loop in Python."""
     unescaped = text.replace(b"\\\\", b"").replace(b'\\"', b"")
     marks = unescaped.translate(_BRACKETS_AS_STEPS, _ALL_BUT_BRACKETS_AND_QUOTES)
     # Most strings are empty by now. Of what is left, every second part is inside a string.

@@ -9,9 +9,11 @@ from functools import cache, partial
 from typing import Any
 
 from ._errors import ArgumentError
-from ._json import decode, encode, encoder_with, plain
+from ._json import decode, depth_of, encode, encoder_with, plain
 
 _SHOWN_FAULTS = 3
+# pydantic reads no deeper, and `_changed_path` recurses for each level.
+_MAX_VALUE_DEPTH = 200
 
 
 def function_of(handler: Any) -> Any:
@@ -103,13 +105,16 @@ class Codec:
     def write(self, value: object) -> Any:
         """Returns a value for JSON. Raises ValueError unless `read` makes the same of it again."""
         if self._adapter is None:
-            written = decode(encode(value))
+            text = encode(value)
         else:
             options = {"by_alias": True, "round_trip": True, "warnings": False, "fallback": plain}
             try:
-                written = decode(encode(self._adapter.dump_python(value, mode="json", **options)))
+                text = encode(self._adapter.dump_python(value, mode="json", **options))
             except Exception as error:  # A model's own serializer may raise anything.
                 raise ValueError(str(error)) from error
+        if depth_of(text) > _MAX_VALUE_DEPTH:
+            raise ValueError(f"it is nested deeper than {_MAX_VALUE_DEPTH} levels")
+        written = decode(text)
         if (path := _changed_path(value, self.read(written))) is None:
             return written
         raise ValueError(
