@@ -97,6 +97,11 @@ export class KeyTable<Item extends Keyed> {
     return next;
   }
 
+  /** Makes `item` the head of its key in place of the present one. The waiting items still wait. */
+  takeOver(item: Item): void {
+    this.keys.get(item.orderKey!)!.current = item;
+  }
+
   /** Removes an item that waits behind another of its key. For the head of a key, call `leave`. */
   withdraw(item: Item): void {
     const waiting = item.orderKey === null ? undefined : this.keys.get(item.orderKey)?.waiting;

@@ -197,8 +197,10 @@ export class LaneContents {
     // The reader has yet to reach this offset, and would deliver the event again.
     if (topicId === this.options.topicId && !this.position.isSettled(offset)) this.skip.add(offset);
     this.forget(delivery);
-    if (!this.kind.keysWaitForCheckpoint) this.leave(delivery);
-    else if (delivery.orderKey !== null) this.journal.keyWaits(delivery);
+    if (!this.kind.keysWaitForCheckpoint) return this.leave(delivery);
+    if (delivery.orderKey === null) return;
+    this.order.blockKeyUntilLeave(delivery);
+    this.journal.keyWaits(delivery);
   }
 
   /**

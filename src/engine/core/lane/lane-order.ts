@@ -50,6 +50,8 @@ export class LaneOrder {
    * first one stays `blocked` until they have ended, even if it has arrived after they began.
    */
   private readonly outOfTurn = new Set<Delivery>();
+  /** For each key, the last delivery that has ended behind its head. See `blockKeyUntilLeave`. */
+  private readonly endedBehind = new Map<string | null, Delivery>();
   private blockedBytes = 0;
   private lastSequence = 0;
 
@@ -378,6 +380,18 @@ export class LaneOrder {
     return this.keys.followers(delivery);
   }
 
+  /**
+   * Keeps the later deliveries of a key waiting until `leave` is called for this ended one. The head
+   * of a key does that anyway. But a job can also be cancelled or get a late ack while it waits
+   * behind the head, or outside memory. It then becomes the head as soon as that place is free.
+   */
+  blockKeyUntilLeave(ended: Delivery): void {
+    const first = this.keys.firstOf(ended);
+    if (first === undefined) this.keys.enter(ended);
+    else if (first !== ended && !this.runsOutOfTurn(ended))
+      this.endedBehind.set(ended.orderKey, ended);
+  }
+
   /** Frees a delivery's key and limits. @returns the next delivery of the key, now unblocked */
   leave(delivery: Delivery): Delivery | undefined {
     this.limits.release(delivery);
@@ -386,6 +400,13 @@ export class LaneOrder {
     if (this.endOutOfTurn(delivery)) {
       this.keys.withdraw(delivery);
       this.unblockFirst(delivery);
+    }
+    const ended = this.endedBehind.size > 0 ? this.endedBehind.get(delivery.orderKey) : undefined;
+    if (ended === delivery) this.endedBehind.delete(ended.orderKey);
+    else if (ended !== undefined && this.keys.firstOf(delivery) === delivery) {
+      this.endedBehind.delete(ended.orderKey);
+      this.keys.takeOver(ended);
+      return undefined;
     }
     const next = this.keys.leave(delivery);
     if (next !== undefined) this.unblock(next);

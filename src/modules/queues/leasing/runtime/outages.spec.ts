@@ -11,6 +11,7 @@ import { QueueSimulation } from './testing/queue-simulation.js';
 const LEASE_MS = 3_000;
 const HOUR_MS = 3_600_000;
 const ACK = { verb: 'ack' } as const;
+const NAME = { topicId: TOPIC_ID, partition: 0, filterRevision: 1 };
 const DOWN = new LogUnavailable('Kafka is down.');
 
 let queue: QueueSimulation;
@@ -57,7 +58,7 @@ async function nextOffsets(count: number) {
 const settle = async (leased: LeasedEvent[], settlement: Settlement) =>
   (await queue.owner.subscriber.settle(runsOf(leased), settlement)).join();
 const cancel = ({ subscriber } = queue.owner) =>
-  subscriber.cancellations.apply({ topicId: TOPIC_ID, partition: 0, offset: 0, filterRevision: 1 });
+  subscriber.cancellations.apply({ ...NAME, offset: 0 });
 
 /** The messages that a new owner hands out once all leases and delays are over. */
 async function remaining() {
@@ -87,6 +88,64 @@ describe.each([
     await queue.kill(former);
     expect(result).toBe('elsewhere');
     expect(await remaining()).toEqual([0]);
+  });
+});
+
+describe("a key's next message waits until the end of an earlier one is stored", () => {
+  const publish = (key: string, delayMs = 0) =>
+    queue.publish({ key, type: 'a', delayMs, bytes: 10 });
+  const cancelAt = (offset: number) =>
+    queue.owner.subscriber.cancellations.apply({ ...NAME, offset });
+  const offsets = async () => (await receive()).map(({ offset }) => offset);
+  /** Makes the next checkpoints wait. @returns a function that lets them succeed */
+  function holdStore(): () => void {
+    const { promise, resolve } = Promise.withResolvers<'stored'>();
+    queue.store.outcome = promise;
+    return () => resolve('stored');
+  }
+  beforeEach(() => void Object.assign(queue.policy, { ordered: true }));
+
+  it.each([
+    ['a cancellation', (_: LeasedEvent[]) => cancelAt(1), 'cancelled'],
+    ['a late ack', (leased: LeasedEvent[]) => settle(leased, ACK), 'done'],
+  ])('after %s of a retry that has left memory', async (_, end, result) => {
+    // The lane keeps the first of the two retries in memory.
+    for (const key of ['kept', 'k']) publish(key);
+    await start('');
+    const leased = await receive();
+    await settle(leased, { verb: 'nack', delayMs: HOUR_MS });
+    expect(queue.store.model.delayed).toMatchObject([{ offset: 1 }]);
+    const { promise: found, resolve } = Promise.withResolvers<() => void>();
+    const { find } = queue.store;
+    queue.store.find = (...parameters) => {
+      resolve(holdStore());
+      return find(...parameters);
+    };
+    const ending = end(leased.slice(1));
+    const store = await found;
+    await turn();
+
+    for (const key of ['k', 'other']) publish(key);
+    const whileUnsaved = await nextOffsets(1);
+    store();
+    expect([whileUnsaved, await ending, await offsets()]).toEqual([[3], result, [2]]);
+  });
+
+  it('after a cancellation behind a message whose ack is being stored', async () => {
+    for (const key of ['k', 'k', 'k']) publish(key);
+    await start('');
+    const storeAck = holdStore();
+    const acking = settle(await receive(), ACK);
+    await turn();
+    const cancelling = cancelAt(1);
+    await turn();
+    const storeCancellation = holdStore();
+    storeAck();
+    expect(await acking).toBe('done');
+
+    const whileUnsaved = await offsets();
+    storeCancellation();
+    expect([whileUnsaved, await cancelling, await offsets()]).toEqual([[], 'cancelled', [2]]);
   });
 });
 
