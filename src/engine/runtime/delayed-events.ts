@@ -184,7 +184,8 @@ export class DelayedEvents implements DelayKeeper {
    * memory, and may exist only as `deferred` rows. No search for due rows runs meanwhile, so no row
    * is loaded twice. The caller must save the result. `end` is not called if the present state
    * cannot be saved first.
-   * @param end gets each job with its `deferred` row, if it has one
+   * @param end gets each job with its `deferred` row, if it has one. A job that is named again
+   *   comes without its row, because the store does not show yet what the first call has done.
    * @throws an error of the store
    */
   withRows<Message extends EventPosition>(
@@ -194,8 +195,13 @@ export class DelayedEvents implements DelayKeeper {
     return this.runAlone(async () => {
       if (!(await this.services.save(this.subscriber.partitions))) return;
       for (const { lane } of this.lanes) lane.delays.beginSearch();
+      const { uid } = this.subscriber.state;
+      const seen = new Set<string>();
       for (const message of messages) {
-        end(message, await this.services.delayedRows.find(this.subscriber.state.uid, message));
+        const name = `${message.topicId}/${message.partition}/${message.offset}`;
+        const row = seen.has(name) ? undefined : await this.services.delayedRows.find(uid, message);
+        seen.add(name);
+        end(message, row);
         this.isUnsaved = true;
       }
     });

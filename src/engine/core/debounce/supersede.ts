@@ -18,6 +18,7 @@ export function supersede(
   if (delivery.state === 'ready' && isNext) order.replace(delivery, heir);
   else order.withdraw(delivery);
   outcomes.endEarly(delivery, successorOffset);
-  // No attempt of the superseded event runs, so its key need not wait for a checkpoint.
+  // No attempt of the superseded event runs, so its key need not wait for a checkpoint. Nor need it
+  // wait for an earlier cancellation: a queue hands out these jobs only once their leases are stored.
   contents.leave(delivery);
 }

@@ -50,7 +50,10 @@ export class LaneOrder {
    * first one stays `blocked` until they have ended, even if it has arrived after they began.
    */
   private readonly outOfTurn = new Set<Delivery>();
-  /** For each key, the last delivery that has ended behind its head. See `blockKeyUntilLeave`. */
+  /**
+   * For each key, the last delivery that has ended behind its head. See `blockKeyUntilLeave`. Earlier
+   * ones need no entry, because checkpoints store the ends in order.
+   */
   private readonly endedBehind = new Map<string | null, Delivery>();
   private blockedBytes = 0;
   private lastSequence = 0;
@@ -382,7 +385,7 @@ export class LaneOrder {
 
   /**
    * Keeps the later deliveries of a key waiting until `leave` is called for this ended one. The head
-   * of a key does that anyway. But a job can also be cancelled or get a late ack while it waits
+   * of a key does that anyway. But a delivery can also be cancelled or get a late ack while it waits
    * behind the head, or outside memory. It then becomes the head as soon as that place is free.
    */
   blockKeyUntilLeave(ended: Delivery): void {

@@ -417,6 +417,7 @@ export class LeasingLane extends Lane {
     this.leases.delete(delivery);
     this.young.ended(delivery);
     if (delivery.lease === null) this.delays.dismiss(delivery);
+    if (delivery.isMoving) this.delays.keys.returned(delivery);
     delivery.endLease();
     this.order.withdraw(delivery);
   }
@@ -448,17 +449,6 @@ export class LeasingLane extends Lane {
   endCancelled(delivery: QueueDelivery): void {
     this.withdraw(delivery);
     this.outcomes.endEarly(delivery, 'cancelled');
-  }
-
-  /**
-   * Brings a job that was evicted to a `deferred` row back into memory, so that a late ack or a
-   * cancellation can end it at once.
-   * @param row the job's `deferred` row, if it has one
-   */
-  recallToEnd(position: Position, row: PendingRecord | undefined, readAt: number): void {
-    if (row !== undefined) this.recall(row, readAt);
-    const delivery = this.find(position);
-    if (delivery !== undefined) this.delays.keys.returned(delivery);
   }
 
   /**

@@ -157,7 +157,7 @@ export class Cancellations {
     return (row: PendingRecord | undefined): CancelResult => {
       if (!this.owns(leases, message)) return 'elsewhere';
       const { lane, owned } = leases;
-      lane.recallToEnd(message, row, this.services.clock.monotonicMs());
+      if (row !== undefined) lane.recall(row, this.services.clock.monotonicMs());
       const delivery = lane.find(message);
       if (delivery === undefined) return 'absent';
       if (job) leasedJobs.set(delivery, job);

@@ -276,6 +276,58 @@ describe('waiting messages in a queue with an order', () => {
     expect(await work()).toEqual([1]);
   });
 
+  describe('are not overtaken by a new message', () => {
+    const job = (offset: number) => ({
+      ...PARTITION,
+      topicId: TOPIC_ID,
+      offset,
+      filterRevision: 1,
+    });
+
+    /** Leaves a retry at offset 1 and the message behind it in `deferred` rows. */
+    beforeEach(async () => {
+      await start(true);
+      // The lane keeps one retry in memory.
+      publish(3, (index) => ({ key: index === 0 ? 'kept' : 'k' }));
+      await queue.owner.subscriber.settle(runsOf(await receive()), { verb: 'nack', delayMs: WEEK });
+      await settleDown();
+      expect(queue.store.model.allDelayed).toMatchObject([{ offset: 1 }, { offset: 2 }]);
+    });
+
+    it('after several callers have cancelled one of them at once', async () => {
+      const { cancellations } = queue.owner.subscriber;
+      const results = await Promise.all([2, 2, 2].map((each) => cancellations.apply(job(each))));
+      publish(1, () => ({ key: 'k' }));
+      expect(await work()).toEqual([]);
+      expect(results).toEqual(['cancelled', 'absent', 'absent']);
+      queue.now += WEEK;
+      expect((await work()).filter((offset) => offset > 0)).toEqual([1, 3]);
+    });
+
+    it('while a purge spares one that has run since the purge has listed it', async () => {
+      const { store, owner } = queue;
+      const { cancellations } = owner.subscriber;
+      expect(await cancellations.apply(job(2))).toBe('cancelled');
+      const { find } = store;
+      const [lookup, write] = [Promise.withResolvers<void>(), Promise.withResolvers<'stored'>()];
+      store.find = (...parameters) => {
+        store.outcome = write.promise;
+        lookup.resolve();
+        return find(...parameters);
+      };
+      const purging = cancellations.applyInOrder([{ ...job(1), seenAttempts: 0 }]);
+      await lookup.promise;
+      await turn();
+      publish(1, () => ({ key: 'k' }));
+      await turn();
+      write.resolve('stored');
+      expect(await purging).toEqual(['absent']);
+      expect(await work()).toEqual([]);
+      queue.now += WEEK;
+      expect((await work()).filter((offset) => offset > 0)).toEqual([1, 3]);
+    });
+  });
+
   it('count as delayed until their own time has come', async () => {
     await start(true);
     publish(3, () => ({ key: 'k', delayMs: 4_000 }));

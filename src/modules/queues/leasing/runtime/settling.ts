@@ -161,7 +161,7 @@ export class Settling {
       receipt.verdict = isAck ? (rows.get(receipt) ?? 'done') : 'ended';
     if (waiting.length === 0) return;
     for (const receipt of waiting) receipt.verdict = 'not-saved';
-    // A request may name a job twice, but its row must be brought into memory only once.
+    // A request may name a job twice. Both then get the same verdict.
     const verdicts = new Map<string, Verdict | Promise<Verdict>>();
     const nameOf = ({ topicId, partition, offset }: Receipt) => `${topicId}/${partition}/${offset}`;
     await this.delayed.withRows(waiting, (receipt, row) => {
@@ -195,7 +195,7 @@ export class Settling {
     const last = leases.lane.find(receipt)?.lastLease ?? row?.endedLease?.id;
     if (last && compare(last, receipt.lease) > 0) return 'leased-again';
     if (receipt.lease.follows) return 'ended';
-    leases.lane.recallToEnd(receipt, row, leases.moment.mono);
+    if (row !== undefined) leases.lane.recall(row, leases.moment.mono);
     const verdict = ackLate(leases, receipt, undefined, true);
     leases.owned.deliveryEnded();
     return verdict;
