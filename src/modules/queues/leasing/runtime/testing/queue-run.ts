@@ -183,7 +183,11 @@ export class QueueRun {
     const isOpen = messages[offset].outcome === 'open';
     const uniqueOrderKey = messages[offset].isUnique && isOpen ? orderKey! : undefined;
     const message = { topicId: TOPIC_ID, partition: 0, offset, filterRevision, uniqueOrderKey };
-    const result = await this.withCheckpoints(owner.subscriber.cancellations.apply(message));
+    // Some jobs are cancelled by several callers at once. One of them ends it.
+    const callers = offset % 2 === 0 && !uniqueOrderKey ? 3 : 1;
+    const cancel = () => owner.subscriber.cancellations.apply(message);
+    const all = await this.withCheckpoints(Promise.all(Array.from({ length: callers }, cancel)));
+    const result = all.includes('cancelled') ? 'cancelled' : all[0]!;
     this.noteSuperseded();
     // A unique job that was merged meanwhile stands for its successor.
     let last = offset;
