@@ -77,7 +77,7 @@ export class Cancellations {
       if (this.owns(leases, job))
         for (const copy of setAsideCopiesOf(leases, job)) cancelRead(leases, copy, job);
       let result = job.end(row);
-      if (result === 'absent' && lane.find(job) === undefined) {
+      if (result === 'absent' && row === undefined && lane.find(job) === undefined) {
         result = cancelUnread(leases, job, job.event);
         // It may have left memory while its row was looked up. The caller lists it again.
         if (result === 'absent' && job.seen?.leased === 'never') result = 'not-saved';
@@ -157,7 +157,8 @@ export class Cancellations {
     return (row: PendingRecord | undefined): CancelResult => {
       if (!this.owns(leases, message)) return 'elsewhere';
       const { lane, owned } = leases;
-      if (row !== undefined) lane.recall(row, this.services.clock.monotonicMs());
+      // A job that is spared must stay in its row. In memory, it could pass an earlier one of its key.
+      if (row && !hasRunSince(row, message)) lane.recall(row, this.services.clock.monotonicMs());
       const delivery = lane.find(message);
       if (delivery === undefined) return 'absent';
       if (job) leasedJobs.set(delivery, job);
@@ -196,8 +197,10 @@ function setAsideCopiesOf(
 }
 
 /** Whether a worker has got the job since a purge has listed it. */
-const hasRunSince = ({ state, attempts }: QueueDelivery, { seenAttempts }: Cancellation): boolean =>
-  seenAttempts !== undefined && (state === 'running' || attempts > seenAttempts);
+const hasRunSince = (
+  { state, attempts }: QueueDelivery | PendingRecord,
+  { seenAttempts }: Cancellation,
+): boolean => seenAttempts !== undefined && (state === 'running' || attempts > seenAttempts);
 
 function cancelRead(leases: LaneLeases, delivery: QueueDelivery, job: Cancellation): CancelResult {
   if (hasRunSince(delivery, job)) return 'absent';

@@ -56,6 +56,8 @@ const offsetsOf = (given: readonly LeasedEvent[]): number[] => given.map(({ offs
 const settle = (given: readonly LeasedEvent[], verb: 'ack' | 'reject' = 'ack') =>
   queue.owner.subscriber.settle(runsOf(given), { verb, reason: 'no' });
 
+const named = (offset: number) => ({ ...PARTITION, topicId: TOPIC_ID, offset, filterRevision: 1 });
+
 async function crash(): Promise<void> {
   await queue.kill();
   await queue.takeOver();
@@ -277,13 +279,6 @@ describe('waiting messages in a queue with an order', () => {
   });
 
   describe('are not overtaken by a new message', () => {
-    const job = (offset: number) => ({
-      ...PARTITION,
-      topicId: TOPIC_ID,
-      offset,
-      filterRevision: 1,
-    });
-
     /** Leaves a retry at offset 1 and the message behind it in `deferred` rows. */
     beforeEach(async () => {
       await start(true);
@@ -296,7 +291,7 @@ describe('waiting messages in a queue with an order', () => {
 
     it('after several callers have cancelled one of them at once', async () => {
       const { cancellations } = queue.owner.subscriber;
-      const results = await Promise.all([2, 2, 2].map((each) => cancellations.apply(job(each))));
+      const results = await Promise.all([2, 2, 2].map((each) => cancellations.apply(named(each))));
       publish(1, () => ({ key: 'k' }));
       expect(await work()).toEqual([]);
       expect(results).toEqual(['cancelled', 'absent', 'absent']);
@@ -307,7 +302,7 @@ describe('waiting messages in a queue with an order', () => {
     it('while a purge spares one that has run since the purge has listed it', async () => {
       const { store, owner } = queue;
       const { cancellations } = owner.subscriber;
-      expect(await cancellations.apply(job(2))).toBe('cancelled');
+      expect(await cancellations.apply(named(2))).toBe('cancelled');
       const { find } = store;
       const [lookup, write] = [Promise.withResolvers<void>(), Promise.withResolvers<'stored'>()];
       store.find = (...parameters) => {
@@ -315,7 +310,7 @@ describe('waiting messages in a queue with an order', () => {
         lookup.resolve();
         return find(...parameters);
       };
-      const purging = cancellations.applyInOrder([{ ...job(1), seenAttempts: 0 }]);
+      const purging = cancellations.applyInOrder([{ ...named(1), seenAttempts: 0 }]);
       await lookup.promise;
       await turn();
       publish(1, () => ({ key: 'k' }));
@@ -326,6 +321,25 @@ describe('waiting messages in a queue with an order', () => {
       queue.now += WEEK;
       expect((await work()).filter((offset) => offset > 0)).toEqual([1, 3]);
     });
+  });
+
+  it('keep their order if a purge spares a follower that has failed meanwhile', async () => {
+    await start(true, 10, { allowsPrefetch: true, maxLostLeases: 9 });
+    publish(3, (index) => ({ key: index === 0 ? 'kept' : 'k' }));
+    await counts();
+    const { subscriber } = queue.owner;
+    const demand = { maxEvents: 9, maxBytes: 1e6, waitMs: 0, leaseMs: null, followers: 9 };
+    const given = eventsOf(await subscriber.receive(demand));
+    const nack = (one: LeasedEvent) =>
+      subscriber.settle(runsOf([one]), { verb: 'nack', delayMs: one.offset === 2 ? 0 : WEEK });
+    await Promise.all(given.map(nack));
+    await settleDown();
+    expect(queue.store.model.row(TOPIC_ID, 2)).toMatchObject({ state: 'deferred', attempts: 1 });
+
+    const purged = await subscriber.cancellations.applyInOrder([{ ...named(2), seenAttempts: 0 }]);
+    expect([purged, await work()]).toEqual([['absent'], []]);
+    queue.now += WEEK;
+    expect((await work()).filter((offset) => offset > 0)).toEqual([1, 2]);
   });
 
   it('count as delayed until their own time has come', async () => {

@@ -187,7 +187,9 @@ export class QueueRun {
     const callers = offset % 2 === 0 && !uniqueOrderKey ? 3 : 1;
     const cancel = () => owner.subscriber.cancellations.apply(message);
     const all = await this.withCheckpoints(Promise.all(Array.from({ length: callers }, cancel)));
-    const result = all.includes('cancelled') ? 'cancelled' : all[0]!;
+    const ends = all.filter((each) => each === 'cancelled');
+    promise(ends.length <= 1, `${offset} was cancelled ${ends.length} times`);
+    const result = ends[0] ?? all[0]!;
     this.noteSuperseded();
     // A unique job that was merged meanwhile stands for its successor.
     let last = offset;
