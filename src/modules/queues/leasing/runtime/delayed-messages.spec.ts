@@ -280,16 +280,17 @@ describe('waiting messages in a queue with an order', () => {
 
   describe('are not overtaken by a new message', () => {
     /** Leaves a retry at offset 1 and the message behind it in `deferred` rows. */
-    beforeEach(async () => {
+    async function deferTwo(): Promise<void> {
       await start(true);
       // The lane keeps one retry in memory.
       publish(3, (index) => ({ key: index === 0 ? 'kept' : 'k' }));
       await queue.owner.subscriber.settle(runsOf(await receive()), { verb: 'nack', delayMs: WEEK });
       await settleDown();
       expect(queue.store.model.allDelayed).toMatchObject([{ offset: 1 }, { offset: 2 }]);
-    });
+    }
 
     it('after several callers have cancelled one of them at once', async () => {
+      await deferTwo();
       const { cancellations } = queue.owner.subscriber;
       const results = await Promise.all([2, 2, 2].map((each) => cancellations.apply(named(each))));
       publish(1, () => ({ key: 'k' }));
@@ -300,6 +301,7 @@ describe('waiting messages in a queue with an order', () => {
     });
 
     it('while a purge spares one that has run since the purge has listed it', async () => {
+      await deferTwo();
       const { store, owner } = queue;
       const { cancellations } = owner.subscriber;
       expect(await cancellations.apply(named(2))).toBe('cancelled');

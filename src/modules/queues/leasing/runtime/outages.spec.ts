@@ -106,7 +106,7 @@ describe("a key's next message waits until the end of an earlier one is stored",
   beforeEach(() => void Object.assign(queue.policy, { ordered: true }));
 
   it.each([
-    ['a cancellation', (_: LeasedEvent[]) => cancelAt(1), 'cancelled'],
+    ['a cancellation', ([leased]: LeasedEvent[]) => cancelAt(leased!.offset), 'cancelled'],
     ['a late ack', (leased: LeasedEvent[]) => settle(leased, ACK), 'done'],
   ])('after %s of a retry that has left memory', async (_, end, result) => {
     // The lane keeps the first of the two retries in memory.
