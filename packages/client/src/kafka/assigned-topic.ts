@@ -1,5 +1,5 @@
 import { MillraceError } from '../errors.js';
-import { sleep } from '../signals.js';
+import { onAbort, sleep } from '../signals.js';
 import { Alarm } from '../work/alarm.js';
 import { verdictOf } from '../work/failure.js';
 import {
@@ -50,6 +50,8 @@ interface Reading {
 interface Timed {
   readonly deadline: number;
   readonly fail: (error: unknown) => void;
+  /** Only for a record from the queue. */
+  readonly work: WorkContext | undefined;
 }
 
 /**
@@ -301,9 +303,8 @@ export class AssignedTopic {
       const message = messageOf(job);
       // A service that logs its job must not print the bytes.
       Object.assign(job, { record: undefined });
-      await this.#run(partition!, job.offset, message.key, () =>
-        session.handleJob(job, message, heartbeatFor({ job, work })),
-      );
+      const call = () => session.handleJob(job, message, heartbeatFor({ job, work }));
+      await this.#run(partition!, job.offset, message.key, call, work);
     } catch (error) {
       // To pause and throw is how kafkajs waits for a dependency. The record is not at fault.
       const isVerdict = verdictOf(error)?.code === REJECTED;
@@ -317,7 +318,13 @@ export class AssignedTopic {
    * Calls the handler, unless the record is finished already. Nothing can end a handler that hangs,
    * but it must not keep its slot and its partition for ever. So this rejects after the timeout.
    */
-  #run(partition: Partition, offset: number, key: Buffer | null, call: () => unknown) {
+  #run(
+    partition: Partition,
+    offset: number,
+    key: Buffer | null,
+    call: () => unknown,
+    work?: WorkContext,
+  ) {
     const run = partition.begin(offset, key);
     if (run === undefined) return undefined;
     return new Promise<void>((resolve, reject) => {
@@ -331,7 +338,7 @@ export class AssignedTopic {
         else reject(error);
       };
       const fail = (error: unknown): void => end(false, error);
-      const timed = { deadline: performance.now() + this.#timeoutSeconds * 1000, fail };
+      const timed = { deadline: performance.now() + this.#timeoutSeconds * 1000, fail, work };
       this.#timed.push(timed);
       this.#alarm.setBy(timed.deadline);
       try {
@@ -347,9 +354,12 @@ export class AssignedTopic {
   }
 
   #failOverdue(): void {
-    for (const { deadline, fail } of this.#timed.slice()) {
+    for (const { deadline, fail, work } of this.#timed.slice()) {
       if (deadline > performance.now()) return this.#alarm.setBy(deadline);
-      fail(timedOut(this.#timeoutSeconds));
+      const timeOut = (): void => fail(timedOut(this.#timeoutSeconds));
+      // The worker times a job too. If the job failed before that, its signal would never abort.
+      if (work) onAbort(work.signal, timeOut);
+      else timeOut();
     }
   }
 }
