@@ -20,8 +20,10 @@ const callbacks = new WeakMap<AbortSignal, Set<() => void>>();
  * @returns a function that cancels the callback
  */
 export function onAbort(signal: AbortSignal | undefined, callback: () => void): () => void {
-  if (signal?.aborted) callback();
-  if (signal === undefined || signal.aborted) return () => {};
+  // Read it once. A lease's signal looks at the clock then, and may abort between two reads.
+  const isAborted = signal?.aborted;
+  if (isAborted) callback();
+  if (signal === undefined || isAborted) return () => {};
   const waiting = callbacks.get(signal) ?? new Set();
   if (!callbacks.has(signal)) {
     callbacks.set(signal, waiting);
