@@ -111,7 +111,7 @@ def deserialize(field, data, headers):
         reader = JSONDeserializer(None, schema_registry_client=registry, conf=BY_TOPIC)
     else:
         reader = AvroDeserializer(registry, conf=BY_TOPIC)
-        # It ignores trailing bytes, and needs six: findings/confluent-python-short-avro-payload.sh.
+        # It ignores trailing bytes, and demands six even if the schema's id is in a header.
         data = data.ljust(6)
     return reader(data, context)
 

@@ -19,7 +19,7 @@ const cli = (program: string, args: string) =>
 
 async function updateSchema(): Promise<unknown> {
   const em = db.root as EntityManager;
-  // See findings/mikro-orm-drops-schemas-that-it-does-not-know.sh.
+  // MikroORM's update drops each schema that it does not know, unless `ignoreSchema` names it.
   const { ignoreSchema } = em.config.get('schemaGenerator');
   const ignored = ignoreSchema!.splice(0);
   assert.throws(() => inbox(em), /ignoreSchema/);

@@ -202,7 +202,7 @@ for (const messageId of ['throws', 'fails in SQL'])
       );
       await add(tx, 'caught');
     });
-    // See findings/postgres-js-ignores-rollback-to-savepoint.sh.
+    // postgres.js rolls back after any failed statement, even if the caller returned to a savepoint.
     const commits = messageId === 'throws' || !name.endsWith('postgres.js');
     await (commits ? caller : assert.rejects(caller, /Undo/));
     await db.transaction((tx) => handled.once(tx, 'c', { messageId }, () => add(tx, 'again')));
