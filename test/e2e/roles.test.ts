@@ -1,6 +1,9 @@
+import pLimit from 'p-limit';
+
 import { ROLE_SCOPES } from '#kits/auth/roles.js';
 import type { Scope } from '#model/access/key-state.js';
 import { commands, routes, sqsActions } from '../support/access-table.js';
+import { eventually } from '../support/eventually.js';
 import { ForeignProgram } from '../support/foreign-program.js';
 import { narrowScopeOf, openedBy } from '../support/narrow-scopes.js';
 import { Receiver } from '../support/receiver.js';
@@ -16,6 +19,9 @@ const millrace = useMillrace();
 const HIDDEN = 'Hidden. It needs the scope browse.';
 const DENIED = 'AUTH.SCOPE_MISSING';
 const ROLES = { ...ROLE_SCOPES, operator: ['operate'] } as const;
+const TIMELINE = 'GET /v1/timelines/{correlationId}';
+/** These read the log for a limited time, so they could show less beside other requests. */
+const SEARCHES = /\/(timelines|events|deliveries|attempts|jobs|try-filter|peek)\b/;
 
 /** A response, with its error's code. */
 interface Visit {
@@ -81,11 +87,10 @@ describe('the roles', () => {
     const { messageId } = work;
     const ids = { messageId, jobId: messageId, correlationId: messageId };
     all = entryPoints(millrace, () => program, ids, {
-      'GET /v1/timelines/{correlationId}': {},
       'GET /v1/topics/{topic}/events': { query: '?from=earliest' },
       'GET /v1/activity/attempts': { query: `?tenant=${work.tenant}` },
       'POST /v1/topics/{topic}/try-filter': { json: { transform: { omit: ['note'] } } },
-    });
+    }).map((point) => (point.name === TIMELINE ? { ...point, visit: visitTimeline } : point));
     reads = all.filter(({ name }) => [...openedBy.inspect, ...openedBy.browse].includes(name));
     const { paths } = await millrace().must<{ paths: Record<string, object> }>(
       'GET',
@@ -105,13 +110,43 @@ describe('the roles', () => {
   const withScopes = async (...scopes: Scope[]) =>
     millrace().as(await millrace().createKey({ scopes }));
 
+  /** A request searches for a second. If that is not enough, it has only a cursor to go on with. */
+  async function visitTimeline(key: string): Promise<Omit<Visit, 'name'>> {
+    let query = '';
+    const ask = async () => {
+      const path = `/v1/timelines/${work.messageId}${query}`;
+      const { body } = await millrace().call('GET', path, { key });
+      query = `?cursor=${String(body['nextCursor'])}`;
+      return body;
+    };
+    const page = await eventually(ask, ({ complete }) => complete !== false);
+    return { body: page, code: page['code'] as string | undefined };
+  }
+
+  /** Plain reads run side by side. Each search and each change runs alone, in the table's order. */
   async function walk(rights: object, points = reads, targets = work.targets): Promise<Visit[]> {
     const key = await millrace().createKey({ ...rights });
-    const visits: Visit[] = [];
-    for (const { name, visit } of points)
-      for (const target of /subscription|batch-jobs/.test(name) ? targets : targets.slice(0, 1))
-        visits.push({ name, ...(await visit(key, target)) });
-    return visits;
+    const fewAtOnce = pLimit(4);
+    const visits: Promise<Visit>[] = [];
+    for (const { name, limit, visit } of points) {
+      const isRead = name.startsWith('GET ') || narrowScopeOf(name) === 'inspect';
+      const isAlone = !isRead || SEARCHES.test(name);
+      const differsByKind = /subscription|batch-jobs/.test(name) && limit !== 'list';
+      for (const target of differsByKind ? targets : targets.slice(0, 1)) {
+        if (isAlone) await Promise.all(visits);
+        visits.push(fewAtOnce(async () => ({ name, ...(await visit(key, target)) })));
+        if (isAlone) await visits.at(-1);
+      }
+    }
+    return Promise.all(visits);
+  }
+
+  const walks = new Map<string, Promise<Visit[]>>();
+
+  /** One walk for all cases with these scopes. Only for those before the entities change. */
+  function sharedWalk(...scopes: string[]): Promise<Visit[]> {
+    if (!walks.has(scopes.join())) walks.set(scopes.join(), walk({ scopes }));
+    return walks.get(scopes.join())!;
   }
 
   async function walkSqs(scopes: readonly Scope[]): Promise<Visit[]> {
@@ -162,18 +197,22 @@ describe('the roles', () => {
       expect([name, route['x-narrow-scope']]).toEqual([name, narrowScopeOf(name)]);
   });
 
-  it.each(['admin', 'developer'] as const)(
+  // The admin comes last, because the next case compares that walk with a new one.
+  it.each(['developer', 'admin'] as const)(
     'show %s every marker but the credentials',
     async (role) => {
       const secret = all.filter(({ name }) => name.endsWith('/secret'));
-      const visits = await walk({ scopes: ROLES[role] }, [...reads, ...secret]);
+      const visits = [
+        ...(await walk({ scopes: ROLES[role] }, secret)),
+        ...(await sharedWalk(...ROLES[role])),
+      ];
       expect(markersIn(visits)).toEqual([...kinds.payloads, ...kinds.texts, ...kinds.settings]);
       expect(JSON.stringify(visits)).not.toContain(HIDDEN);
     },
   );
 
   it('show support all that happened, but no secret or URL', async () => {
-    const ofAdmin = await walk({ scopes: ROLES.admin });
+    const ofAdmin = await sharedWalk(...ROLES.admin);
     const visits = await walk({ scopes: ROLES.support });
     // A field that no schema declares escapes test/architecture/decided-fields.test.ts.
     const shown = new Set(visits.flatMap(fieldsOf));
@@ -212,7 +251,7 @@ describe('the roles', () => {
   it.each(['publish', 'read', 'consume', 'manage'])(
     'add no kind of marker to %s with inspect, and take none away',
     async (scope) => {
-      const alone = await walk({ scopes: [scope] });
+      const alone = await sharedWalk(scope);
       const mixed = await walk({ scopes: [scope, 'inspect'] });
       expect(leaks(mixed, markersIn(alone))).toEqual([]);
       expect(leaks(mixed)).toEqual(expect.arrayContaining(leaks(alone)));
@@ -248,7 +287,7 @@ describe('the roles', () => {
   });
 
   it("hide a redirect's target from read", async () => {
-    const visits = await walk({ scopes: ['read'] });
+    const visits = await sharedWalk('read');
     expect(JSON.stringify(visits)).toContain('follow redirects');
     expect(leaks(visits)).toEqual([]);
   });
