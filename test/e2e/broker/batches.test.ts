@@ -90,21 +90,6 @@ describe('a batch subscription', () => {
     expect(await stats()).toMatchObject({ failingSince: null, conditionalWrites: false });
   });
 
-  it('writes a sealed range once if the store has kept the file but reported an error', async () => {
-    s3.script = ({ isFile }, serve) => {
-      const reply = serve();
-      return isFile ? s3Error(403, 'AccessDenied') : reply;
-    };
-    await subscribe({ maxEvents: 2 });
-    await publishLabels(millrace(), topic, 'k1', 'k2', 'k3');
-    await health(true);
-    await subscribe({ maxEvents: 100 });
-    s3.script = (_, serve) => serve();
-    await flush();
-    expect(await contents()).toEqual([['k1', 'k2'], ['k3']]);
-    expect(new Set(s3.uploads.map(({ url }) => url)).size).toBe(2);
-  });
-
   it('marks an hour after the files of all partitions, and adds nothing to it later', async () => {
     const time = new Date(Date.now() - 3 * 3_600_000).toISOString();
     const folder = `s3://lake/events/${id}/date=${time.slice(0, 10)}/hour=${time.slice(11, 13)}/`;

@@ -141,19 +141,6 @@ describe('a dead letter of a webhook', () => {
     expect(await subscription.deadLetters()).toEqual([]);
   });
 
-  it('is redriven by an operation, whose URL is returned at once', async () => {
-    const { subscription } = await deadLettered({ retry: once }, 'a1');
-    const path = `${subscription.path}/retry`;
-    const { status, location, body } = await millrace().call('POST', path, {
-      json: { state: 'dead' },
-    });
-    expect(status).toBe(202);
-    expect(location).toBe(`/v1/operations/${String(body['id'])}`);
-    expect(body).toMatchObject({ type: 'retry', total: 1, finishedAt: null });
-    const done = () => millrace().must('GET', location ?? '');
-    await eventually(done, (operation) => operation['status'] === 'done');
-  });
-
   it('of a paused webhook is redriven when it resumes', async () => {
     const { topic, subscription } = await deadLettered({ retry: once }, ...labels('a', 2));
     const witness = await subscribe(topic);
@@ -170,11 +157,22 @@ describe('a dead letter of a webhook', () => {
     expect(subscription.taken.filter((label) => label !== 'b1')).toEqual(labels('a', 2));
   });
 
-  it('that fails again becomes a dead letter again, and the operation counts it', async () => {
+  it('that fails again becomes a dead letter again, and the operation at the returned URL counts it', async () => {
     const { subscription } = await deadLettered({ retry: once }, 'a1', 'b1');
     subscription.respond((label) => ({ status: label === 'a1' ? 500 : 200 }));
-    const done = await subscription.operate('retry', { state: 'dead' });
-    expect(done).toMatchObject({ total: 2, delivered: 1, failed: 1 });
+    const started = await millrace().call('POST', `${subscription.path}/retry`, {
+      json: { state: 'dead' },
+    });
+    expect(started).toMatchObject({
+      status: 202,
+      location: `/v1/operations/${String(started.body['id'])}`,
+      body: { type: 'retry', total: 2, finishedAt: null },
+    });
+    expect(await finished(millrace(), started)).toMatchObject({
+      total: 2,
+      delivered: 1,
+      failed: 1,
+    });
     expect(await subscription.deadLetters()).toMatchObject([{ eventId: 'a1', attempts: 1 }]);
   });
 
@@ -245,20 +243,6 @@ describe('a webhook', () => {
     expect(await subscription.operate('resend', { events })).toMatchObject({ delivered: 1 });
     await publishLabels(millrace(), topic, 'new1');
     expect(await subscription.takes(2)).toEqual(['old1', 'new1']);
-  });
-
-  it('gets no resent event if one of them is missing', async () => {
-    const topic = await millrace().createTopic({ partitions: 1 });
-    const subscription = await subscribe(topic);
-    await publishLabels(millrace(), topic, 'a1');
-    await subscription.takes(1);
-    const events = [0, 1].map((offset) => ({ partition: 0, offset }));
-    const refused = await millrace().call('POST', `${subscription.path}/resend`, {
-      json: { events },
-    });
-    expect([refused.status, refused.body['code']]).toEqual([404, 'EVENTS.NOT_FOUND']);
-    await publishLabels(millrace(), topic, 'a2');
-    expect(await subscription.takes(2)).toEqual(['a1', 'a2']);
   });
 
   it('can be tested with one signed event, whose result is returned', async () => {

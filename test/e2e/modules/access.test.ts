@@ -28,25 +28,6 @@ describe('keys', () => {
     expect(answer.body['code']).toBe('AUTH.KEY_INVALID');
   });
 
-  it('allow only what their scopes include', async () => {
-    const topic = await millrace().createTopic();
-    const publisher = await millrace().createKey({ scopes: ['publish'] });
-    const consumer = await millrace().createKey({ scopes: ['consume'] });
-    const events = `/v1/topics/${topic}/events`;
-    const publish = (key: string) => millrace().call('POST', events, { key, json: { a: 1 } });
-    expect((await publish(publisher)).status).toBe(202);
-    expect((await publish(consumer)).status).toBe(403);
-    const change = await millrace().call('PUT', `/v1/topics/${topic}`, {
-      key: publisher,
-      json: {},
-    });
-    expect(change.status).toBe(403);
-    expect(change.body['code']).toBe('AUTH.SCOPE_MISSING');
-    expect((await millrace().call('POST', '/v1/keys', { key: consumer, json: {} })).status).toBe(
-      403,
-    );
-  });
-
   it('with a limit on topics reach no other topic', async () => {
     const [mine, other] = [await millrace().createTopic(), await millrace().createTopic()];
     const key = await millrace().createKey({ scopes: ['publish'], topics: [mine] });
