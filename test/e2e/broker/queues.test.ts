@@ -35,7 +35,7 @@ const outdated = problem(409, 'QUEUES.RECEIPT_OUTDATED');
 
 // What workers and operators do with a queue beyond the contract of every kind.
 describe('a queue', () => {
-  it('keeps rejected and used up messages as dead letters, and a redrive resets their count', async () => {
+  it.concurrent('keeps rejected and used up messages as dead letters, and a redrive resets their count', async () => {
     const { worker, leased } = await leasedQueue(2, { retry: { maxAttempts: 2 } });
     await worker.settle('reject', leased.slice(0, 1), { reason: 'No such customer.' });
     await worker.settle('nack', leased.slice(1));
@@ -56,7 +56,7 @@ describe('a queue', () => {
     await deadLetters(worker, 0);
   });
 
-  it('retries dead, retrying and delayed jobs by their ids, in one operation', async () => {
+  it.concurrent('retries dead, retrying and delayed jobs by their ids, in one operation', async () => {
     const { topic, worker, leased } = await leasedQueue(3, { retry: { backoffSeconds: [3_600] } });
     const settle = (verb: string, ...jobs: typeof leased) =>
       millrace().must('POST', `/v1/queues/${worker.id}/${verb}`, {
@@ -89,7 +89,7 @@ describe('a queue', () => {
     expect(await deadLetters(worker, 1)).toMatchObject([{ id: leased[1]!.messageId }]);
   });
 
-  it('gives each delivery its own earlier progress, also after a redrive, and marks the last', async () => {
+  it.concurrent('gives each delivery its own earlier progress, also after a redrive, and marks the last', async () => {
     const { worker, leased } = await leasedQueue(2, { retry: { maxAttempts: 2 } });
     expect(leased[0]).not.toHaveProperty('lastDelivery');
     await worker.settle('extend', leased.slice(0, 1), { progress: { row: 7 } });
@@ -105,7 +105,7 @@ describe('a queue', () => {
     expect(await worker.lease(1)).toMatchObject([{ deliveryCount: 1, progress: { row: 9 } }]);
   });
 
-  it('shows the worker and the stack of each attempt to the operator, and not to a tenant', async () => {
+  it.concurrent('shows the worker and the stack of each attempt to the operator, and not to a tenant', async () => {
     const topic = await millrace().createTopic({ partitions: 1 });
     const tenant = uniqueName('tenant');
     const id = await millrace().createQueue(topic, {
@@ -146,7 +146,7 @@ describe('a queue', () => {
     }
   });
 
-  it('cancels a dead letter from before a purge that was just redriven', async () => {
+  it.concurrent('cancels a dead letter from before a purge that was just redriven', async () => {
     const { worker, leased } = await leasedQueue(1);
     await worker.settle('reject', leased);
     await finished(millrace(), await manage(worker, 'seek', { to: 'earliest' }));
@@ -158,7 +158,7 @@ describe('a queue', () => {
     expect((await worker.receive()).messages).toEqual([]);
   });
 
-  it('keeps a cancellation through a seek, until a resend', async () => {
+  it.concurrent('keeps a cancellation through a seek, until a resend', async () => {
     const { topic, worker } = await leasedQueue(1);
     await publishLabels(millrace(), topic, 'k2', 'k3', 'k4');
     await worker.post('jobs/k3/cancel?partition=0&offset=2');
@@ -168,7 +168,7 @@ describe('a queue', () => {
     expect(labelsOf(await worker.lease(1))).toEqual(['k3']);
   });
 
-  it('applies a change to the first receive after it', async () => {
+  it.concurrent('applies a change to the first receive after it', async () => {
     const topic = await millrace().createTopic({ partitions: 1 });
     const worker = new QueueWorker(millrace(), await millrace().createQueue(topic));
     const fields = [...'abcde'];
@@ -186,7 +186,7 @@ describe('a queue', () => {
     expect(seen.join(' ')).toBe(fields.join(' '));
   });
 
-  it('returns all digits of a progress and a result, also in the deliveries', async () => {
+  it.concurrent('returns all digits of a progress and a result, also in the deliveries', async () => {
     const { topic, worker, leased } = await leasedQueue(1, { resultSeconds: 60 });
     const headers = { 'content-type': 'application/json' };
     for (const [verb, field] of Object.entries({ extend: 'progress', ack: 'result' })) {
@@ -201,7 +201,7 @@ describe('a queue', () => {
     }
   });
 
-  it('loses all messages in a purge, except dead letters and later ones', async () => {
+  it.concurrent('loses all messages in a purge, except dead letters and later ones', async () => {
     const { topic, consumer, worker, leased } = await leasedQueue(5);
     await worker.settle('reject', leased.slice(0, 2));
     await worker.settle('ack', [leased[2]!]);
@@ -234,7 +234,7 @@ describe('a queue', () => {
     expect(await consumer.call('GET', redrive.location!)).toMatchObject(denied);
   });
 
-  it('has moved when it responds to a seek, and rejects earlier receipts', async () => {
+  it.concurrent('has moved when it responds to a seek, and rejects earlier receipts', async () => {
     const { worker, leased } = await leasedQueue(1);
     // On a busy machine, the response may stop waiting.
     await eventually(
@@ -277,7 +277,7 @@ describe('a queue with a dead-letter topic', () => {
       )
     )[0]!.moveError;
 
-  it('moves a dead letter there, but not in a circle', async () => {
+  it.concurrent('moves a dead letter there, but not in a circle', async () => {
     const [topic, target] = await Promise.all([createTopic(), createTopic()]);
     const first = await workerOf(topic, { deadLetterTopic: target });
     const second = await workerOf(target, { deadLetterTopic: topic });
@@ -321,7 +321,7 @@ describe('a queue with a dead-letter topic', () => {
     expect(delivery.data).toMatchObject([{ state: 'dead', reason: 'removed', deliveredAt: null }]);
   });
 
-  it("keeps a record's bytes and headers, adds its origin, and moves it in no circle", async () => {
+  it.concurrent("keeps a record's bytes and headers, adds its origin, and moves it in no circle", async () => {
     const [topic, target] = [await createTopic(), await createTopic({ openToTenants: false })];
     const first = await workerOf(topic, { payload: 'record', deadLetterTopic: target });
     const second = await workerOf(target, { payload: 'record', deadLetterTopic: topic });
@@ -351,7 +351,7 @@ describe('a queue with a dead-letter topic', () => {
     expect(await moveErrorOf(second)).toMatchObject({ code: 'QUEUES.DEAD_LETTER_LOOP' });
   });
 
-  it('keeps a letter that the topic refuses, says why, and moves it later', async () => {
+  it.concurrent('keeps a letter that the topic refuses, says why, and moves it later', async () => {
     const target = await createTopic({ maxEventBytes: 1_024 });
     const reader = await workerOf(target);
     const topic = await createTopic();
@@ -369,7 +369,7 @@ describe('a queue with a dead-letter topic', () => {
     await deadLetters(worker, 0);
   });
 
-  it('needs a fitting topic, and the right to publish there unless the topic stays', async () => {
+  it.concurrent('needs a fitting topic, and the right to publish there unless the topic stays', async () => {
     const [topic, target, deduplicating] = await Promise.all([
       createTopic(),
       createTopic(),
@@ -449,7 +449,7 @@ describe('a queue that gets bad input', () => {
 describe('a delay that cannot be obeyed', () => {
   const createTopic = () => millrace().createTopic({ partitions: 1, retentionSeconds: 3_600 });
 
-  it.each([
+  it.concurrent.each([
     ['2592000', 'at most 604800'],
     ['3d', 'number of seconds'],
     ['3601', 'only 3600 s'],
@@ -463,7 +463,7 @@ describe('a delay that cannot be obeyed', () => {
     });
   });
 
-  it('is refused in the settings of the queue and of its topic, and in a nack', async () => {
+  it.concurrent('is refused in the settings of the queue and of its topic, and in a nack', async () => {
     const topic = await createTopic();
     const id = await millrace().createQueue(topic, { queue: { delaySeconds: 3_600 } });
     const refused = problem(400, 'QUEUES.DELAY_INVALID');
@@ -492,7 +492,7 @@ describe('a delay that cannot be obeyed', () => {
     await eventually(shorten, ({ body }) => body['code'] === 'TOPICS.RETENTION_BELOW_DELAY');
   });
 
-  it('is refused in a nack if the event would expire first, and the lease goes on', async () => {
+  it.concurrent('is refused in a nack if the event would expire first, and the lease goes on', async () => {
     const topic = await createTopic();
     const id = await millrace().createQueue(topic, { queue: { leaseSeconds: 600 } });
     await publishLabels(millrace(), topic, 'k1');
@@ -511,7 +511,7 @@ describe('a delay that cannot be obeyed', () => {
     expect((await nack(3_000)).body).toEqual({ results: [{ index: 0, ok: true }] });
   });
 
-  it('is not refused for the age of a redriven event, because its row keeps it', async () => {
+  it.concurrent('is not refused for the age of a redriven event, because its row keeps it', async () => {
     const topic = await createTopic();
     const id = await millrace().createQueue(topic, { queue: { leaseSeconds: 600 } });
     await publishLabels(millrace(), topic, 'k1');

@@ -25,7 +25,8 @@ type Assignment = { topic: string; partition: number }[];
   () => {
     const services = useServices(millrace);
     const consumers: Consumer[] = [];
-    afterEach(() => Promise.all(consumers.splice(0).map((consumer) => consumer.disconnect())));
+    const disconnect = () => Promise.all(consumers.splice(0).map((each) => each.disconnect()));
+    afterEach(disconnect);
 
     interface Wishes {
       /** librdkafka's settings for the consumer, and for its client. */
@@ -141,25 +142,6 @@ type Assignment = { topic: string; partition: number }[];
       expect(got[0]).toEqual(got[1]);
     });
 
-    it('has its patterns, topics that it adds later, and topics that stay on Kafka', async () => {
-      const forTopic = (name: string) => (name.endsWith('.left') ? false : undefined);
-      const { topic, kafka, consumer, send, run, untilSeen, untilCommitted } = await setUp('ab', {
-        options: { forTopic },
-      });
-      const later = uniqueName('adopted');
-      await services().createTopics(`${topic}.left`, later);
-      await run(undefined, [new RegExp(`^${topic}.*`)]);
-      await untilCommitted(2);
-      await send('c', `${topic}.left`);
-      await untilCommitted(1, `${topic}.left`);
-      await consumer.subscribe({ topics: [later] });
-      // If its new queue takes long, the topic comes from Kafka meanwhile.
-      await eventually(kafka.millrace.status, ({ ok, topics }) => ok && topics.length === 2);
-      await untilCommitted(0, later);
-      await send('d', later);
-      expect(await untilSeen('ABcD')).toBe('ABcD');
-    });
-
     it('starts before its topic exists, and does not create it', async () => {
       const { run, kafka } = await setUp('a');
       const missing = uniqueName('adopted');
@@ -228,17 +210,6 @@ type Assignment = { topic: string; partition: number }[];
       expect(await untilCommitted(2)).toBe(2);
     });
 
-    it('starts at the offset 0 after a reset, although it would otherwise start at the end', async () => {
-      const config = { 'auto.offset.reset': 'latest' };
-      // Without Millrace, only the commit says where to start.
-      const options = { url: 'http://127.0.0.1:1', startCheckSeconds: 0.1 };
-      const { topic, groupId, run, untilSeen } = await setUp('ab', { config, options });
-      const partitions = [{ partition: 0, offset: '0' }];
-      await services().withAdmin((admin) => admin.setOffsets({ groupId, topic, partitions }));
-      await run();
-      expect(await untilSeen('ab')).toBe('ab');
-    });
-
     it('returns to Kafka when it seeks, and skips no record that waits for its retry', async () => {
       const { topic, consumer, logs, run, untilSeen, untilCommitted } = await setUp('ab');
       await run((payload) => {
@@ -300,31 +271,6 @@ type Assignment = { topic: string; partition: number }[];
       expect(traced).toEqual(['a', 'b']);
     });
 
-    it('handles nothing, and says so, while Kafka refuses its commits unseen', async () => {
-      let isRefused = false;
-      const change = (kafka: Kafka): void => {
-        const create = kafka.consumer.bind(kafka);
-        kafka.consumer = (config) => {
-          const consumer = create(config);
-          const { commitOffsets } = consumer;
-          consumer.commitOffsets = async (offsets) =>
-            isRefused ? undefined : commitOffsets.call(consumer, offsets);
-          return consumer;
-        };
-      };
-      const { kafka, send, run, untilSeen, untilCommitted } = await setUp('a', { change });
-      await run();
-      await untilCommitted(1);
-      isRefused = true;
-      const reason = expect.stringContaining('has not stored the commit');
-      await untilMatches(async () => kafka.millrace.status(), {
-        topics: [{ state: 'waiting', reason }],
-      });
-      await send('b');
-      isRefused = false;
-      expect(await untilSeen('AB')).toBe('AB');
-    });
-
     // The client then drops the records that it has fetched for the other partition.
     it.each(['pauses its topic', 'outlasts the poll interval'])(
       'skips nothing without Millrace if a handler %s',
@@ -354,54 +300,136 @@ type Assignment = { topic: string; partition: number }[];
       },
     );
 
-    it('skips nothing without Millrace if the client hides that a seek has failed', async () => {
-      const change = (kafka: Kafka): void => {
-        const create = kafka.consumer.bind(kafka);
-        kafka.consumer = (config) => {
-          const consumer = create(config);
-          const { seek } = consumer;
-          let seeks = 0;
-          consumer.seek = (to) =>
-            seek.call(consumer, (seeks += 1) > 1 ? to : { ...to, offset: '2' });
-          return consumer;
+    // These mostly wait. A group has only three, because each consumer blocks one of Node's four threads.
+    describe('over many commits', () => {
+      afterAll(disconnect);
+
+      it.concurrent('has its patterns, topics that it adds later, and topics that stay on Kafka', async () => {
+        const forTopic = (name: string) => (name.endsWith('.left') ? false : undefined);
+        const { topic, kafka, consumer, send, run, untilSeen, untilCommitted } = await setUp('ab', {
+          options: { forTopic },
+        });
+        const later = uniqueName('adopted');
+        await services().createTopics(`${topic}.left`, later);
+        await run(undefined, [new RegExp(`^${topic}.*`)]);
+        await untilCommitted(2);
+        await send('c', `${topic}.left`);
+        await untilCommitted(1, `${topic}.left`);
+        await consumer.subscribe({ topics: [later] });
+        // If its new queue takes long, the topic comes from Kafka meanwhile.
+        await eventually(kafka.millrace.status, ({ ok, topics }) => ok && topics.length === 2);
+        await untilCommitted(0, later);
+        await send('d', later);
+        expect(await untilSeen('ABcD')).toBe('ABcD');
+      });
+
+      it.concurrent('handles nothing, and says so, while Kafka refuses its commits unseen', async () => {
+        let isRefused = false;
+        const change = (kafka: Kafka): void => {
+          const create = kafka.consumer.bind(kafka);
+          kafka.consumer = (config) => {
+            const consumer = create(config);
+            const { commitOffsets } = consumer;
+            consumer.commitOffsets = async (offsets) =>
+              isRefused ? undefined : commitOffsets.call(consumer, offsets);
+            return consumer;
+          };
         };
-      };
-      const options = { url: 'http://127.0.0.1:1', startCheckSeconds: 0.1 };
-      const { seen, run, untilCommitted } = await setUp('abc', { change, options });
-      await run();
-      await untilCommitted(3);
-      expect(seen).toEqual(['a', 'b', 'c']);
+        const { kafka, send, run, untilSeen, untilCommitted } = await setUp('a', { change });
+        await run();
+        await untilCommitted(1);
+        isRefused = true;
+        const reason = expect.stringContaining('has not stored the commit');
+        await untilMatches(async () => kafka.millrace.status(), {
+          topics: [{ state: 'waiting', reason }],
+        });
+        await send('b');
+        isRefused = false;
+        expect(await untilSeen('AB')).toBe('AB');
+      });
+
+      it.concurrent('goes on after one of its topics is deleted', async () => {
+        const { topic, groupId, send, run, untilSeen, untilCommitted } = await setUp('a');
+        const other = uniqueName('adopted');
+        await services().createTopics(other);
+        await send('a', other);
+        await run(undefined, [topic, other]);
+        await untilCommitted(1, other);
+        await services().withAdmin((admin) => admin.deleteTopics({ topics: [other] }));
+        // Each commit has another mark. Had they all counted as refused, it would have stopped by now.
+        const marks = new Set<unknown>();
+        await eventually(
+          () => services().withAdmin((admin) => admin.fetchOffsets({ groupId, topics: [topic] })),
+          ([found]) => marks.add(found!.partitions[0]!.metadata).size > 8,
+        );
+        await send('b');
+        expect(await untilSeen('AAB')).toBe('AAB');
+      });
     });
 
-    it('goes on at the start of the log if its offset expires before the first fetch', async () => {
-      let hasSought = false;
-      const change = (kafka: Kafka): void => {
-        const create = kafka.consumer.bind(kafka);
-        kafka.consumer = (config) => {
-          const consumer = create(config);
-          const { seek } = consumer;
-          consumer.seek = (to) => ((hasSought = true), seek.call(consumer, to));
-          return consumer;
+    describe('while Millrace is away', () => {
+      afterAll(disconnect);
+
+      it.concurrent('starts at the offset 0 after a reset, although it would otherwise start at the end', async () => {
+        const config = { 'auto.offset.reset': 'latest' };
+        // Without Millrace, only the commit says where to start.
+        const options = { url: 'http://127.0.0.1:1', startCheckSeconds: 0.1 };
+        const { topic, groupId, run, untilSeen } = await setUp('ab', { config, options });
+        const partitions = [{ partition: 0, offset: '0' }];
+        await services().withAdmin((admin) => admin.setOffsets({ groupId, topic, partitions }));
+        await run();
+        expect(await untilSeen('ab')).toBe('ab');
+      });
+
+      it.concurrent('skips nothing without Millrace if the client hides that a seek has failed', async () => {
+        const change = (kafka: Kafka): void => {
+          const create = kafka.consumer.bind(kafka);
+          kafka.consumer = (config) => {
+            const consumer = create(config);
+            const { seek } = consumer;
+            let seeks = 0;
+            consumer.seek = (to) =>
+              seek.call(consumer, (seeks += 1) > 1 ? to : { ...to, offset: '2' });
+            return consumer;
+          };
         };
-      };
-      const options = { url: 'http://127.0.0.1:1', startCheckSeconds: 0.1 };
-      const config = { 'auto.offset.reset': 'latest' };
-      const service = await setUp('abcd', { change, config, options });
-      const { consumer, topic, groupId, seen } = service;
-      const at = (offset: string) => ({ topic, partitions: [{ partition: 0, offset }] });
-      await services().withAdmin((admin) => admin.setOffsets({ groupId, ...at('0') }));
-      consumer.pause([{ topic, partitions: [0] }]);
-      await service.run();
-      await eventually(() => hasSought, Boolean);
-      await services().withAdmin((admin) =>
-        admin.fetchTopicOffsets(topic).then(() => admin.deleteTopicRecords(at('2'))),
-      );
-      consumer.resume([{ topic }]);
-      await eventually(
-        () => service.send('z'),
-        () => seen.includes('z'),
-      );
-      expect(seen.slice(0, 2)).toEqual(['c', 'd']);
+        const options = { url: 'http://127.0.0.1:1', startCheckSeconds: 0.1 };
+        const { seen, run, untilCommitted } = await setUp('abc', { change, options });
+        await run();
+        await untilCommitted(3);
+        expect(seen).toEqual(['a', 'b', 'c']);
+      });
+
+      it.concurrent('goes on at the start of the log if its offset expires before the first fetch', async () => {
+        let hasSought = false;
+        const change = (kafka: Kafka): void => {
+          const create = kafka.consumer.bind(kafka);
+          kafka.consumer = (config) => {
+            const consumer = create(config);
+            const { seek } = consumer;
+            consumer.seek = (to) => ((hasSought = true), seek.call(consumer, to));
+            return consumer;
+          };
+        };
+        const options = { url: 'http://127.0.0.1:1', startCheckSeconds: 0.1 };
+        const config = { 'auto.offset.reset': 'latest' };
+        const service = await setUp('abcd', { change, config, options });
+        const { consumer, topic, groupId, seen } = service;
+        const at = (offset: string) => ({ topic, partitions: [{ partition: 0, offset }] });
+        await services().withAdmin((admin) => admin.setOffsets({ groupId, ...at('0') }));
+        consumer.pause([{ topic, partitions: [0] }]);
+        await service.run();
+        await eventually(() => hasSought, Boolean);
+        await services().withAdmin((admin) =>
+          admin.fetchTopicOffsets(topic).then(() => admin.deleteTopicRecords(at('2'))),
+        );
+        consumer.resume([{ topic }]);
+        await eventually(
+          () => service.send('z'),
+          () => seen.includes('z'),
+        );
+        expect(seen.slice(0, 2)).toEqual(['c', 'd']);
+      });
     });
 
     it('refuses a second subscription to a topic, and a second run, and goes on', async () => {
@@ -463,24 +491,6 @@ type Assignment = { topic: string; partition: number }[];
       expect(await meanwhile.promise).toBeGreaterThanOrEqual(expected === 'a' ? 1 : 0);
       await untilCommitted(2);
       expect(seen).toEqual([expected, expected]);
-    });
-
-    it('goes on after one of its topics is deleted', async () => {
-      const { topic, groupId, send, run, untilSeen, untilCommitted } = await setUp('a');
-      const other = uniqueName('adopted');
-      await services().createTopics(other);
-      await send('a', other);
-      await run(undefined, [topic, other]);
-      await untilCommitted(1, other);
-      await services().withAdmin((admin) => admin.deleteTopics({ topics: [other] }));
-      // Each commit has another mark. Had they all counted as refused, it would have stopped by now.
-      const marks = new Set<unknown>();
-      await eventually(
-        () => services().withAdmin((admin) => admin.fetchOffsets({ groupId, topics: [topic] })),
-        ([found]) => marks.add(found!.partitions[0]!.metadata).size > 8,
-      );
-      await send('b');
-      expect(await untilSeen('AAB')).toBe('AAB');
     });
 
     it.each([

@@ -22,7 +22,10 @@ const millrace = useMillrace();
 describe('code that worked on kafkajs, under withMillrace', () => {
   const services = useServices(millrace);
   const consumers: Consumer[] = [];
-  afterEach(() => Promise.all(consumers.splice(0).map((consumer) => consumer.disconnect())));
+  const disconnect = () => Promise.all(consumers.splice(0).map((each) => each.disconnect()));
+  afterEach(disconnect);
+  // Jest runs no `afterEach` for concurrent tests.
+  afterAll(disconnect);
 
   /** A consumer of a new topic with a record for each letter, which is also its key. */
   async function setUp(
@@ -84,7 +87,7 @@ describe('code that worked on kafkajs, under withMillrace', () => {
     return { topic, groupId, kafka, consumer, logs, seen, send, run, untilSeen, untilCommitted };
   }
 
-  it('has its events, its patterns, and topics that stay on Kafka', async () => {
+  it.concurrent('has its events, its patterns, and topics that stay on Kafka', async () => {
     const { topic, consumer, send, run, untilSeen, untilCommitted } = await setUp('ab', {
       forTopic: (name) => (name.endsWith('.left') ? false : undefined),
     });
@@ -106,7 +109,7 @@ describe('code that worked on kafkajs, under withMillrace', () => {
     );
   });
 
-  it('is one service in Millrace, with an arrow to the topic that its plain producer writes to', async () => {
+  it.concurrent('is one service in Millrace, with an arrow to the topic that its plain producer writes to', async () => {
     const groupId = uniqueName('millrace.billing');
     const { topic, kafka, run, untilSeen } = await setUp('ab', {}, { groupId });
     const paid = await millrace().createTopic({ partitions: 1 });
@@ -132,7 +135,7 @@ describe('code that worked on kafkajs, under withMillrace', () => {
     });
   });
 
-  it('pauses and resumes', async () => {
+  it.concurrent('pauses and resumes', async () => {
     const { topic, consumer, run, untilSeen, untilCommitted } = await setUp('abc');
     await run(({ message }) => message.offset === '0' && consumer.pause([{ topic }]));
     await untilCommitted(1);
@@ -152,7 +155,7 @@ describe('code that worked on kafkajs, under withMillrace', () => {
     );
   });
 
-  it('returns to Kafka when it seeks, and skips no record that waits for its retry', async () => {
+  it.concurrent('returns to Kafka when it seeks, and skips no record that waits for its retry', async () => {
     const { topic, consumer, logs, run, untilSeen, untilCommitted } = await setUp('ab');
     await run((payload) => {
       if (!jobOf(payload)) return;
@@ -201,7 +204,7 @@ describe('code that worked on kafkajs, under withMillrace', () => {
     ).toMatchObject([{ partitions: [{ offset: '1' }] }]);
   });
 
-  it('keeps its queue if a listener runs it again after a stop', async () => {
+  it.concurrent('keeps its queue if a listener runs it again after a stop', async () => {
     const { consumer, send, run, untilSeen, untilCommitted } = await setUp('a');
     await run();
     await untilCommitted(1);
@@ -309,7 +312,7 @@ describe('code that worked on kafkajs, under withMillrace', () => {
     expect(await ended.promise).toMatchObject({ message: expect.stringContaining('within 1 s') });
   });
 
-  it('commits past its dead letters although it commits by hand, unless it buffers a record', async () => {
+  it.concurrent('commits past its dead letters although it commits by hand, unless it buffers a record', async () => {
     const { topic, groupId, consumer, send, run, untilSeen, untilCommitted } = await setUp('ax');
     const commit = (offset: number) =>
       consumer.commitOffsets([{ topic, partition: 0, offset: String(offset) }]);

@@ -230,7 +230,9 @@ describe("the client's worker", () => {
 
   it('acknowledges, returns and rejects messages', async () => {
     const topic = await millrace().createTopic({ partitions: 1 });
-    const queue = await millrace().createQueue(topic);
+    const queue = await millrace().createQueue(topic, {
+      queue: { retry: { backoffSeconds: [0] } },
+    });
     await publishLabels(millrace(), topic, 'good', 'flaky', 'bad');
     const [seen, errors]: [string[], unknown[]] = [[], []];
     const handle: WorkHandler = ({ event: { data }, attempts }) => {

@@ -62,6 +62,8 @@ const FORMS: Message[] = [
 
 describe('MillraceServer', () => {
   const services = useServices(millrace);
+  // Jest runs no `afterEach` for concurrent tests.
+  afterAll(() => services().stop());
   const client = () => millrace().library();
   /** On a busy machine, a start with the default would go on without its queue. */
   const connection = () => ({ ...millrace().connection(), startCheckSeconds: 600 });
@@ -126,7 +128,7 @@ describe('MillraceServer', () => {
       )
     ).data.toSorted((a, b) => a.offset - b.offset);
 
-  it.each([
+  it.concurrent.each([
     ['its parser', {}],
     ['keepBinary', { parser: { keepBinary: true } }],
   ])(
@@ -486,7 +488,7 @@ describe('MillraceServer', () => {
     );
   });
 
-  it.each(['bindEvents', 'handleEvent', 'handleMessage'] as const)(
+  it.concurrent.each(['bindEvents', 'handleEvent', 'handleMessage'] as const)(
     'serves a subclass that replaces %s',
     async (method) => {
       const [topic, seen] = [await newTopic(), [] as string[]];
@@ -548,7 +550,7 @@ describe('MillraceServer', () => {
     const attemptOf = (context: MillraceContext) =>
       `${String(context.getMessage().value)} ${context.getJob().attempts}`;
 
-    it('commits by hand, after a heartbeat and a KafkaRetriableException', async () => {
+    it.concurrent('commits by hand, after a heartbeat and a KafkaRetriableException', async () => {
       const [topic, attempts] = [await newTopic(), [] as string[]];
       @Controller()
       class Handlers {
@@ -569,7 +571,7 @@ describe('MillraceServer', () => {
       expect(attempts).toEqual(['commits 1', 'commits 2', 'buffers 1']);
     });
 
-    it.each([true, false])(
+    it.concurrent.each([true, false])(
       'lets a filter republish and commit, with autoCommit: %s',
       async (autoCommit) => {
         const [topic, tries] = [await newTopic(), [] as string[]];
@@ -605,7 +607,7 @@ describe('MillraceServer', () => {
       },
     );
 
-    it('pauses and resumes a topic through its consumer', async () => {
+    it.concurrent('pauses and resumes a topic through its consumer', async () => {
       const [topic, other] = await Promise.all([newTopic(), newTopic()]);
       const attempts: string[] = [];
       @Controller()
@@ -625,7 +627,7 @@ describe('MillraceServer', () => {
       expect(attempts).toEqual(['pause 1', 'resume 1', 'held 1']);
     });
 
-    it('answers and commits requests on Kafka, beside the queues of a RegExp', async () => {
+    it.concurrent('answers and commits requests on Kafka, beside the queues of a RegExp', async () => {
       const [asked, events] = [await newTopic(), await Promise.all([newTopic(), newTopic()])];
       await services().createTopics(`${asked}.reply`);
       const attempts: string[] = [];

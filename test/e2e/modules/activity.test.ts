@@ -32,8 +32,25 @@ const brief = (attempts: readonly Attempt[]): readonly string[] =>
     )
     .sort();
 
-// The modules that deliver report their attempts to `activity`.
-describe('the attempt log', () => {
+const success = { state: 'completed', deliveredAt: expect.any(String) };
+
+/** What proves a delivery for each kind. */
+const evidence: Readonly<Record<SubscriptionKind, object>> = {
+  stream: { state: 'completed' },
+  queue: success,
+  webhook: success,
+  batch: { state: 'completed', file: { url: expect.stringContaining('s3://lake/') } },
+};
+
+const shows = (client: MillraceClient, satisfied: (overview: Overview) => boolean) =>
+  eventually(
+    () => client.must<Overview>('GET', '/v1/activity/overview'),
+    (overview) => overview.unavailable.length === 0 && satisfied(overview),
+  );
+
+// The modules that deliver report their attempts to `activity`. The three long tests mostly wait, and
+// Jest runs tests side by side only within one `describe`.
+describe('activity', () => {
   const subscribe = webhooksOf(millrace);
   const logged = (id: string, count: number, query?: string) =>
     waitForAttempts(millrace(), id, count, query);
@@ -204,38 +221,26 @@ describe('the attempt log', () => {
 
   // Side by side, because each one waits for a report.
   // oxlint-disable-next-line jest/expect-expect -- each part has its own assertions
-  it('shows requests, probes, batches, leases and files', async () => {
+  it.concurrent('logs requests, probes, batches, leases and files', async () => {
     const parts = [ofWebhook, ofDelivery, ofProbe, ofBatchedWebhook, ofQueue, ofFile];
     await Promise.all(
       parts.map(async (part) => part(await millrace().createTopic({ partitions: 1 }))),
     );
   });
-});
 
-const success = { state: 'completed', deliveredAt: expect.any(String) };
-
-/** What proves a delivery for each kind. */
-const evidence: Readonly<Record<SubscriptionKind, object>> = {
-  stream: { state: 'completed' },
-  queue: success,
-  webhook: success,
-  batch: { state: 'completed', file: { url: expect.stringContaining('s3://lake/') } },
-};
-
-// `activity` joins the attempt log with the replies of all four modules that deliver.
-describe("an event's deliveries", () => {
   const open: (Consumer & { id: string; path: string; kind: SubscriptionKind })[] = [];
   const inEachKind = (step: (each: (typeof open)[number]) => Promise<unknown>) =>
     Promise.all(open.map(step));
 
-  afterEach(() =>
+  afterAll(() =>
     inEachKind(async ({ path, close }) => {
       await millrace().must('DELETE', path);
       await close();
     }),
   );
 
-  it('shows a delivery of every kind, and does not take a seek for one', async () => {
+  // It joins the attempt log with the replies of all four modules that deliver.
+  it.concurrent('shows a delivery of every kind, and does not take a seek for one', async () => {
     const topic = await millrace().createTopic({ partitions: 1 });
     for (const kind of subscriptionKinds) {
       const id = uniqueName(kind);
@@ -290,17 +295,7 @@ describe("an event's deliveries", () => {
       await reachesDeliveries(millrace(), first!, id, evidence[kind]);
     });
   });
-});
 
-const shows = (client: MillraceClient, satisfied: (overview: Overview) => boolean) =>
-  eventually(
-    () => client.must<Overview>('GET', '/v1/activity/overview'),
-    (overview) => overview.unavailable.length === 0 && satisfied(overview),
-  );
-
-// A tenant learns what flows, lags and fails: from the overview, and from notifications.
-describe('the overview of a tenant', () => {
-  const subscribe = webhooksOf(millrace);
   const as = async (tenant: string) =>
     millrace().as(await millrace().createKey({ scopes: ['publish', 'consume', 'manage'], tenant }));
 
@@ -310,7 +305,8 @@ describe('the overview of a tenant', () => {
       notificationsTopicOf(millrace().installation.kafka.prefix),
     );
 
-  it('counts the deliveries and the lag of every kind, and announces losses during a pause', async () => {
+  // A tenant learns what flows, lags and fails: from the overview, and from notifications.
+  it.concurrent('counts the deliveries and the lag of every kind, and announces losses during a pause', async () => {
     const alerts = await alertsTopic();
     const [topic, client] = await Promise.all([
       millrace().createTopic({ partitions: 1, retentionSeconds: 86_400 }),

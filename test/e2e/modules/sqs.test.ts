@@ -29,7 +29,7 @@ describe('the SQS front', () => {
     sqsFrontOf(millrace);
 
   describe('a message', () => {
-    it('reaches a waiting worker with its attributes, and is gone after its delete', async () => {
+    it.concurrent('reaches a waiting worker with its attributes, and is gone after its delete', async () => {
       const QueueUrl = await createQueue();
       const waiting = receive(QueueUrl);
       const MessageBody = '{"specversion":"1.0", "n":9007199254740993} \u{1f600}';
@@ -53,7 +53,7 @@ describe('the SQS front', () => {
       expect(await sqs().receiveMessage({ QueueUrl })).not.toHaveProperty('Messages');
     });
 
-    it("can be posted to its queue's URL", async () => {
+    it.concurrent("can be posted to its queue's URL", async () => {
       const [QueueUrl, key] = await Promise.all([createQueue(), createKey()]);
       for (const end of ['', '/']) expect(await postToQueue(QueueUrl + end, key)).toBe(200);
       expect(await postToQueue(`${url()}v1/nothing`, key)).toBe(404);
@@ -77,7 +77,7 @@ describe('the SQS front', () => {
       expect(new Set(sizes)).toEqual(new Set([1_048_568, 1_048_576]));
     });
 
-    it('comes again without a limit, and an outdated handle deletes nothing', async () => {
+    it.concurrent('comes again without a limit, and an outdated handle deletes nothing', async () => {
       const QueueUrl = await createQueue({ VisibilityTimeout: '0' });
       await sqs().sendMessage({ QueueUrl, MessageBody: 'again' });
       const [first] = await receive(QueueUrl, 11, { VisibilityTimeout: undefined });
@@ -95,7 +95,7 @@ describe('the SQS front', () => {
       await untilCounts(QueueUrl, 0, 1, 0);
     });
 
-    it("waits for the queue's delay unless it asks for none, and a purge ends both", async () => {
+    it.concurrent("waits for the queue's delay unless it asks for none, and a purge ends both", async () => {
       const QueueUrl = await createQueue({ DelaySeconds: '900' });
       await sqs().sendMessage({ QueueUrl, MessageBody: 'later' });
       await sqs().sendMessage({ QueueUrl, MessageBody: 'now', DelaySeconds: 0 });
@@ -128,7 +128,7 @@ describe('the SQS front', () => {
       expect([...stored]).toEqual([10]);
     });
 
-    it('has its own result in a batch', async () => {
+    it.concurrent('has its own result in a batch', async () => {
       const QueueUrl = await createQueue();
       const Entries = ['good', '\0'].map((MessageBody, at) => ({ Id: `e${at}`, MessageBody }));
       expect(await sqs().sendMessageBatch({ QueueUrl, Entries })).toMatchObject({
@@ -159,7 +159,7 @@ describe('the SQS front', () => {
       );
     });
 
-    it('keeps its place in a FIFO group, and is dropped as a repeat after a delete, but not after a purge', async () => {
+    it.concurrent('keeps its place in a FIFO group, and is dropped as a repeat after a delete, but not after a purge', async () => {
       const QueueUrl = await createQueue({ FifoQueue: 'true', ContentBasedDeduplication: 'true' });
       const send = (MessageBody: string) =>
         sqs().sendMessage({ QueueUrl, MessageBody, MessageGroupId: MessageBody[0] });
@@ -202,7 +202,7 @@ describe('the SQS front', () => {
       });
     });
 
-    it("does not take another program's topic, although its settings fit", async () => {
+    it.concurrent("does not take another program's topic, although its settings fit", async () => {
       const topic = uniqueName('adopted');
       const admin = foreignKafka(millrace().installation.kafka.brokers).admin();
       const configEntries = [{ name: 'retention.ms', value: '345600000' }];
@@ -213,7 +213,7 @@ describe('the SQS front', () => {
       expect(await statusOf(`/v1/topics/${topic}`)).toBe(404);
     });
 
-    it('gets a short retention and a shorter delay at once, also if its topic kept events for ever', async () => {
+    it.concurrent('gets a short retention and a shorter delay at once, also if its topic kept events for ever', async () => {
       const QueueUrl = await createQueue({ DelaySeconds: '900' });
       await millrace().must('PUT', `/v1/topics/${nameOf(QueueUrl)}`, {
         json: { retentionSeconds: -1 },
@@ -223,7 +223,7 @@ describe('the SQS front', () => {
       expect(await attributes(QueueUrl)).toMatchObject(Attributes);
     });
 
-    it('takes its topic along when it is deleted, and ends the polls that wait', async () => {
+    it.concurrent('takes its topic along when it is deleted, and ends the polls that wait', async () => {
       const QueueUrl = await createQueue();
       const waiting = codeOf(receive(QueueUrl));
       await sqs().deleteQueue({ QueueUrl });
@@ -231,7 +231,7 @@ describe('the SQS front', () => {
       expect(await statusOf(`/v1/topics/${nameOf(QueueUrl)}`)).toBe(404);
     });
 
-    it('shares its messages with a webhook, whose topic outlives the queue', async () => {
+    it.concurrent('shares its messages with a webhook, whose topic outlives the queue', async () => {
       const QueueUrl = await createQueue({ ReceiveMessageWaitTimeSeconds: '9' });
       const QueueName = nameOf(QueueUrl);
       const receiver = await Receiver.listen();
@@ -252,7 +252,7 @@ describe('the SQS front', () => {
       }
     });
 
-    it('from REST works under its id, and its topic is never changed or deleted', async () => {
+    it.concurrent('from REST works under its id, and its topic is never changed or deleted', async () => {
       const topic = await millrace().createTopic({ maxEventBytes: MAX_EVENT_BYTES });
       const QueueUrl = await millrace().createQueue(topic, { filter: { exact: { type: 'paid' } } });
       const body = '{"n": 9007199254740993}';
@@ -286,7 +286,7 @@ describe('the SQS front', () => {
     const lastTask = async (dead: string) =>
       (await sqs().listMessageMoveTasks({ SourceArn: arnOf(dead) })).Results![0]!;
 
-    it('gets a message with its id and count, and a move task returns it', async () => {
+    it.concurrent('gets a message with its id and count, and a move task returns it', async () => {
       const dead = await createQueue();
       const QueueUrl = await createQueue(redriveTo(dead, 2));
       expect(await attributes(QueueUrl)).toMatchObject(redriveTo(dead, 2));
@@ -324,7 +324,7 @@ describe('the SQS front', () => {
       });
     });
 
-    it('keeps its messages if a task fails, is cancelled or loses its key', async () => {
+    it.concurrent('keeps its messages if a task fails, is cancelled or loses its key', async () => {
       const dead = await createQueue();
       const task = {
         SourceArn: arnOf(dead),
@@ -358,14 +358,14 @@ describe('the SQS front', () => {
       await untilCounts(dead, 0, 1, 0);
     });
 
-    it('is not deleted while its topic would take dead letters that no queue gets', async () => {
+    it.concurrent('is not deleted while its topic would take dead letters that no queue gets', async () => {
       const dead = await createQueue();
       await createQueue(redriveTo(dead));
       await millrace().createStream(nameOf(dead));
       await expect(sqs().deleteQueue({ QueueUrl: dead })).rejects.toThrow(/would reach no queue/);
     });
 
-    it('is a target only for a key that may publish there', async () => {
+    it.concurrent('is a target only for a key that may publish there', async () => {
       const [dead, QueueUrl] = await Promise.all([createQueue(), createQueue()]);
       const manager = connect(await createKey({ scopes: ['manage'] }));
       const limited = connect(
