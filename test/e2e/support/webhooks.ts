@@ -114,10 +114,13 @@ export class WebhookSubscription extends LabelledReceiver {
   }
 }
 
-/** Creates the webhook subscriptions of a test, and deletes them after each test. */
-export function webhooksOf(millrace: () => MillraceClient) {
+/**
+ * Creates the webhook subscriptions of a test, and deletes them after each test.
+ * @param after `afterAll` for tests that run side by side, because Jest gives those no `afterEach`
+ */
+export function webhooksOf(millrace: () => MillraceClient, after = afterEach) {
   const open: WebhookSubscription[] = [];
-  afterEach(async () => {
+  after(async () => {
     await Promise.all(open.splice(0).map((subscription) => subscription.close()));
   });
 

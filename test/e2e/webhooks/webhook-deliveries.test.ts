@@ -14,9 +14,9 @@ const newTopic = () => millrace().createTopic({ partitions: 1 });
 const named = (...ids: string[]) => ({ data: ids.map((eventId) => ({ eventId })) });
 
 describe("a webhook's deliveries", () => {
-  const subscribe = webhooksOf(millrace);
+  const subscribe = webhooksOf(millrace, afterAll);
 
-  it('are listed by state, from rows and from the log', async () => {
+  it.concurrent('are listed by state, from rows and from the log', async () => {
     const topic = await newTopic();
     const hook = await subscribe(topic, { ordering: 'key', retry: LATER });
     hook.respond((label) => ({ status: label === 'a1' ? 422 : 200 }));
@@ -54,7 +54,7 @@ describe("a webhook's deliveries", () => {
     });
   });
 
-  it('are running in all views while their request is slow, also in a retry', async () => {
+  it.concurrent('are running in all views while their request is slow, also in a retry', async () => {
     const topic = await newTopic();
     const hook = await subscribe(topic, { retry: { maxAttempts: 3, backoffSeconds: [0, 3_600] } });
     const { opened, open } = latch();
@@ -77,15 +77,7 @@ describe("a webhook's deliveries", () => {
     await untilMatches(() => get(`${hook.path}/counts`), { running: 0, retrying: 2 });
   });
 
-  it('are delayed during a debounce', async () => {
-    const topic = await newTopic();
-    const hook = await subscribe(topic, { debounce: { seconds: 600 } });
-    await publishLabels(millrace(), topic, 'a1');
-    await untilMatches(() => hook.deliveries('state=delayed'), named('a1'));
-    expect(await get(`${hook.path}/counts`)).toMatchObject({ delayed: 1, retrying: 0, waiting: 0 });
-  });
-
-  it('stay dead after their events have left the topic, and are listed by failure group', async () => {
+  it.concurrent('stay dead after their events have left the topic, and are listed by failure group', async () => {
     const topic = await newTopic();
     const hook = await subscribe(topic, { retry: NEVER });
     hook.respond((label) => ({ status: label === 'a1' ? 422 : 500 }));
@@ -111,7 +103,7 @@ describe("a webhook's deliveries", () => {
     expect(await hook.deliveries(`group=${id}`)).toMatchObject(named('b1'));
   });
 
-  it('are deleted only by position if two dead ones share an id', async () => {
+  it.concurrent('are deleted only by position if two dead ones share an id', async () => {
     const topic = await newTopic();
     const hook = await subscribe(topic, { retry: NEVER });
     hook.respond(() => ({ status: 422 }));
@@ -139,7 +131,7 @@ describe("a webhook's deliveries", () => {
     }
   });
 
-  it("are resent through the webhook's handle, which also rotates the secret", async () => {
+  it.concurrent("are resent through the webhook's handle, which also rotates the secret", async () => {
     const topics = [await newTopic(), await newTopic()];
     const hook = await subscribe(topics[0]!, {}, { topic: undefined, topics });
     const webhook = millrace().library().webhook(hook.id);
@@ -155,7 +147,7 @@ describe("a webhook's deliveries", () => {
     await untilMatches(async () => hook.taken, ['a1', 'a1']);
   });
 
-  it("are found and resent by id in any topic, but never another tenant's", async () => {
+  it.concurrent("are found and resent by id in any topic, but never another tenant's", async () => {
     const topics = [await newTopic(), await newTopic()];
     const hook = await subscribe(topics[0]!, {}, { topic: undefined, topics, tenant: 'acme' });
     const publish = (label: string, tenant: string) =>

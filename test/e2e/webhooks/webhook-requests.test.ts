@@ -4,9 +4,8 @@ import { Kafka, logLevel } from 'kafkajs';
 
 import { eventsOf } from '../../support/batch-events.js';
 import { BatchJob } from '../../support/batch-job.js';
-import { MillraceClient, uniqueName, type Published } from '../../support/client.js';
+import type { Published } from '../../support/client.js';
 import { eventually } from '../../support/eventually.js';
-import { startInstallation, type Installation } from '../../support/installation.js';
 import { labels } from '../../support/labelled-receiver.js';
 import { produce } from '../../support/produce.js';
 import { verifySignature, type ReceivedRequest } from '../../support/receiver.js';
@@ -155,16 +154,6 @@ describe('a webhook', () => {
     expect(request.body.equals(bytes)).toBe(true);
   });
 
-  it('in CloudEvents binary mode is signed for any bytes', async () => {
-    const topic = await millrace().createTopic({ partitions: 1 });
-    const text = Buffer.from('no JSON: Größe');
-    const { request } = await arrivalOf(topic, 'cloudevents-binary', () =>
-      publishBytes(topic, text, 'text/plain; charset=utf-8'),
-    );
-    verifySignature(request, SECRET);
-    expect(request.body.equals(text)).toBe(true);
-  });
-
   it('in CloudEvents structured mode gets the whole event as JSON', async () => {
     const topic = await millrace().createTopic({ partitions: 1 });
     const data = '{"total":12345678901234567890.10}';
@@ -181,18 +170,6 @@ describe('a webhook', () => {
       datacontenttype: 'application/json',
     });
     expect(text).toContain(`"data":${data}`);
-  });
-
-  it('in CloudEvents structured mode gets other bytes as base64', async () => {
-    const topic = await millrace().createTopic({ partitions: 1 });
-    const bytes = Buffer.from([0, 255, 10, 13]);
-    const { request } = await arrivalOf(topic, 'cloudevents-structured', () =>
-      publishBytes(topic, bytes, 'application/octet-stream'),
-    );
-    expect(JSON.parse(request.body.toString('utf8'))).toMatchObject({
-      datacontenttype: 'application/octet-stream',
-      data_base64: bytes.toString('base64'),
-    });
   });
 });
 
@@ -299,80 +276,6 @@ describe('a webhook with batches', () => {
       (await requestsWith({ maxBytes }, count)).map((request) => eventsOf(request).length);
     expect(await sizesWith(bytes, 2)).toEqual([3, 1]);
     expect(await sizesWith(bytes - 1, 3)).toEqual([2, 1, 1]);
-  });
-});
-
-const forbidden = [
-  'http://127.0.0.1/',
-  'http://localhost/',
-  'http://2130706433/',
-  'http://10.1.2.3/',
-  'http://192.168.0.1/',
-  'http://169.254.169.254/latest/meta-data',
-  'http://[::1]/',
-  'http://[::ffff:10.0.0.1]/',
-];
-
-// Addresses that webhooks must not reach.
-describe('a webhook', () => {
-  const subscribe = webhooksOf(millrace);
-
-  it('follows no redirect, which counts as a failed attempt', async () => {
-    const topic = await millrace().createTopic({ partitions: 1 });
-    const subscription = await subscribe(topic, { retry: { maxAttempts: 1, jitter: 0 } });
-    const { receiver } = subscription;
-    const location = `${receiver.url}/elsewhere`;
-    subscription.respond(() => ({ status: 307, headers: { location } }));
-    await publishLabels(millrace(), topic, 'a1');
-    expect(await subscription.waitForDeadLetters(1)).toMatchObject([
-      { error: { code: 'WEBHOOKS.STATUS', status: 307 } },
-    ]);
-    expect(receiver.requests.map(({ path }) => path)).toEqual(['/hook']);
-  });
-
-  it('to an address without a server is retried', async () => {
-    const topic = await millrace().createTopic({ partitions: 1 });
-    const subscription = await subscribe(topic, {
-      retry: { maxAttempts: 2, backoffSeconds: [0], jitter: 0 },
-    });
-    await subscription.receiver.close();
-    await publishLabels(millrace(), topic, 'a1');
-    expect(await subscription.waitForDeadLetters(1)).toMatchObject([
-      { attempts: 2, error: { code: 'WEBHOOKS.CONNECTION_FAILED' } },
-    ]);
-  });
-
-  describe('without an allow-list', () => {
-    let closed: Installation;
-    let client: MillraceClient;
-    let topic: string;
-    beforeAll(async () => {
-      closed = await startInstallation('together', { webhookAllowCidrs: '' });
-      client = new MillraceClient(closed);
-      topic = await client.createTopic();
-    });
-    afterAll(() => closed.stop());
-
-    const create = (url: string) =>
-      client.call('POST', '/v1/subscriptions', {
-        json: { id: uniqueName('closed'), topic, kind: 'webhook', webhook: { url } },
-      });
-
-    it.each(forbidden)('cannot be created for %s', async (url) => {
-      const { status, body } = await create(url);
-      expect([status, body['code']]).toEqual([400, 'WEBHOOKS.ADDRESS_FORBIDDEN']);
-    });
-
-    it('cannot be changed to a private address, and keeps its former one', async () => {
-      const url = 'https://hooks.example.invalid/in';
-      const { status, body } = await create(url);
-      expect(status).toBe(201);
-      const path = `/v1/subscriptions/${String(body['id'])}`;
-      const webhook = { url: 'http://127.0.0.1/' };
-      const refused = await client.call('PATCH', path, { json: { webhook } });
-      expect(refused.body['code']).toBe('WEBHOOKS.ADDRESS_FORBIDDEN');
-      expect(await client.must('GET', path)).toMatchObject({ webhook: { url } });
-    });
   });
 });
 

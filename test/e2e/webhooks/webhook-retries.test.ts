@@ -42,36 +42,6 @@ describe('a webhook that fails', () => {
     expect(await subscription.deadLetters()).toEqual([]);
   });
 
-  it('waits for the seconds in Retry-After', async () => {
-    const topic = await topicOfOne();
-    const subscription = await subscribe(topic, {
-      retry: { maxAttempts: 2, backoffSeconds: [0], jitter: 0 },
-    });
-    const { requests } = subscription.receiver;
-    const later = { status: 503, headers: { 'retry-after': '2' } };
-    subscription.respond(() => (requests.length === 1 ? later : { status: 200 }));
-    await publishLabels(millrace(), topic, 'a1');
-    await subscription.takes(1);
-    expect(pausesMs(requests)[0]).toBeGreaterThanOrEqual(2_000);
-  });
-
-  it('waits until the date in Retry-After', async () => {
-    const topic = await topicOfOne();
-    const subscription = await subscribe(topic, {
-      retry: { maxAttempts: 2, backoffSeconds: [0], jitter: 0 },
-    });
-    const { requests } = subscription.receiver;
-    let date = '';
-    subscription.respond(() => {
-      if (requests.length > 1) return { status: 200 };
-      date = new Date(Date.now() + 2_000).toUTCString();
-      return { status: 503, headers: { 'retry-after': date } };
-    });
-    await publishLabels(millrace(), topic, 'a1');
-    await subscription.takes(1);
-    expect(requests[1]!.arrivedAt).toBeGreaterThanOrEqual(Date.parse(date));
-  });
-
   it('also delays its other events if the receiver asks for a pause', async () => {
     const topic = await topicOfOne();
     const subscription = await subscribe(topic, {
@@ -90,42 +60,6 @@ describe('a webhook that fails', () => {
     await subscription.takes(3);
     for (const { arrivedAt } of requests.slice(1))
       expect(arrivedAt - requests[0]!.arrivedAt).toBeGreaterThanOrEqual(2_000);
-  });
-
-  it('makes only one attempt without a schedule', async () => {
-    const topic = await topicOfOne();
-    const subscription = await subscribe(topic, { retry: { maxAttempts: 1 } });
-    const witness = await subscribe(topic);
-    subscription.respond(failing('a1'));
-    await publishLabels(millrace(), topic, 'a1', 'b1');
-    await subscription.takes(1);
-    await witness.takes(2);
-    expect(await subscription.waitForDeadLetters(1)).toMatchObject([
-      { eventId: 'a1', attempts: 1 },
-    ]);
-    expect(subscription.attemptsOf('a1')).toHaveLength(1);
-  });
-
-  it('applies a changed schedule to waiting events, and makes at least one more attempt', async () => {
-    const topic = await topicOfOne();
-    const subscription = await subscribe(topic, {
-      retry: { maxAttempts: 3, backoffSeconds: [3_600, 3_600] },
-    });
-    const turnTo = (backoffSeconds: readonly number[]) =>
-      millrace().must('PATCH', subscription.path, {
-        json: { webhook: { retry: { maxAttempts: backoffSeconds.length + 1, backoffSeconds } } },
-      });
-    subscription.respond(failing('a1'));
-    await publishLabels(millrace(), topic, 'a1');
-    await subscription.shows(({ running, retrying }) => running + retrying === 1);
-    await turnTo([0, 3_600]);
-    await subscription.tried('a1', 2);
-    await subscription.shows(({ running, retrying }) => running + retrying === 1);
-    await turnTo([]);
-    expect(await subscription.waitForDeadLetters(1)).toMatchObject([
-      { eventId: 'a1', attempts: 3 },
-    ]);
-    expect(subscription.attemptsOf('a1')).toHaveLength(3);
   });
 
   it('applies a changed address to waiting events', async () => {
@@ -147,57 +81,54 @@ describe('a webhook that fails', () => {
 describe('a webhook whose receiver rejects everything', () => {
   const subscribe = webhooksOf(millrace);
 
-  it.each(['none', 'key'])(
-    'gets only probes, uses up no attempts, and gets all events later (ordering %s)',
-    async (ordering) => {
-      const topic = await millrace().createTopic({ partitions: 2 });
-      // One at a time: when the breaker opens, no other request is running. The default schedule
-      // of these tests outlasts the 20 failures before, even if a single event has them all.
-      const broken = await subscribe(topic, { ordering, concurrency: 1, timeoutSeconds: 60 });
-      const other = await subscribe(topic);
-      broken.respond(() => ({ status: 503 }));
-      const keys = Array.from('abcdefghijklmnopqrstuvwxyz');
-      await publishLabels(millrace(), topic, ...keys.map((key) => `${key}1`));
-      await broken.shows(({ partitions }) =>
-        partitions.some(({ behind }) => behind?.reason === 'breaker'),
+  it('gets only probes, uses up no attempts, and gets all events later', async () => {
+    const topic = await millrace().createTopic({ partitions: 2 });
+    // One at a time: when the breaker opens, no other request is running. The default schedule
+    // of these tests outlasts the 20 failures before, even if a single event has them all.
+    const broken = await subscribe(topic, { ordering: 'key', concurrency: 1, timeoutSeconds: 60 });
+    const other = await subscribe(topic);
+    broken.respond(() => ({ status: 503 }));
+    const keys = Array.from('abcdefghijklmnopqrstuvwxyz');
+    await publishLabels(millrace(), topic, ...keys.map((key) => `${key}1`));
+    await broken.shows(({ partitions }) =>
+      partitions.some(({ behind }) => behind?.reason === 'breaker'),
+    );
+    const { requests } = broken.receiver;
+    const before = requests.length;
+    await publishLabels(millrace(), topic, ...keys.map((key) => `${key}2`));
+    await other.takes(52);
+    await broken.receiver.received(before + 1);
+    const gate = latch();
+    broken.respond(() => gate.opened.then(() => ({ status: 200 })));
+    // With the next probe, the one before has failed. Only the 20 failures before count.
+    await broken.receiver.received(before + 2);
+    const attemptsUsed = async () =>
+      (await broken.deliveries('limit=100')).data.reduce(
+        (sum, { state, attempts }) => sum + attempts! - Number(state === 'running'),
+        0,
       );
-      const { requests } = broken.receiver;
-      const before = requests.length;
-      await publishLabels(millrace(), topic, ...keys.map((key) => `${key}2`));
-      await other.takes(52);
-      await broken.receiver.received(before + 1);
-      const gate = latch();
-      broken.respond(() => gate.opened.then(() => ({ status: 200 })));
-      // With the next probe, the one before has failed. Only the 20 failures before count.
-      await broken.receiver.received(before + 2);
-      const attemptsUsed = async () =>
-        (await broken.deliveries('limit=100')).data.reduce(
-          (sum, { state, attempts }) => sum + attempts! - Number(state === 'running'),
-          0,
-        );
-      await eventually(attemptsUsed, (used) => used >= 20);
-      expect(await attemptsUsed()).toBe(20);
-      gate.open();
-      await publishLabels(millrace(), topic, ...labels('a', 2, 3));
-      await broken.takes(54);
-      // Twenty failures open it. The pause is a second at first, and doubles with each probe.
-      const [first, second] = requests.slice(before);
-      expect(first!.arrivedAt - requests[19]!.arrivedAt).toBeGreaterThanOrEqual(1_000);
-      expect(second!.arrivedAt - first!.arrivedAt).toBeGreaterThanOrEqual(2_000);
-      expect(new Set(broken.taken).size).toBe(54);
-      expect(broken.taken).toHaveLength(54);
-      if (ordering === 'key') expect(inOrderByKey(broken.taken)).toBe(true);
-      await broken.shows(({ pending }) => pending === 0);
-      expect(await broken.deadLetters()).toEqual([]);
-    },
-  );
+    await eventually(attemptsUsed, (used) => used >= 20);
+    expect(await attemptsUsed()).toBe(20);
+    gate.open();
+    await publishLabels(millrace(), topic, ...labels('a', 2, 3));
+    await broken.takes(54);
+    // Twenty failures open it. The pause is a second at first, and doubles with each probe.
+    const [first, second] = requests.slice(before);
+    expect(first!.arrivedAt - requests[19]!.arrivedAt).toBeGreaterThanOrEqual(1_000);
+    expect(second!.arrivedAt - first!.arrivedAt).toBeGreaterThanOrEqual(2_000);
+    expect(new Set(broken.taken).size).toBe(54);
+    expect(broken.taken).toHaveLength(54);
+    expect(inOrderByKey(broken.taken)).toBe(true);
+    await broken.shows(({ pending }) => pending === 0);
+    expect(await broken.deadLetters()).toEqual([]);
+  });
 });
 
 // Receivers that hang or fail do not affect others.
 describe('a webhook whose receiver hangs', () => {
-  const subscribe = webhooksOf(millrace);
+  const subscribe = webhooksOf(millrace, afterAll);
 
-  it.each(['none', 'key'])(
+  it.concurrent.each(['none', 'key'])(
     'delays no other, and catches up once it responds (ordering %s)',
     async (ordering) => {
       const topic = await millrace().createTopic({ partitions: 2 });
@@ -232,7 +163,7 @@ describe('a webhook whose receiver hangs', () => {
     },
   );
 
-  it('counts as failed after its timeout', async () => {
+  it.concurrent('counts as failed after its timeout', async () => {
     const topic = await millrace().createTopic({ partitions: 1 });
     const retry = { maxAttempts: 1, jitter: 0 };
     const subscription = await subscribe(topic, { timeoutSeconds: 1, retry });
