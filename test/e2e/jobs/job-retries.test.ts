@@ -38,7 +38,7 @@ describe('a snoozed job', () => {
 describe("a job's own attempts and backoff", () => {
   const extensions = { maxattempts: 2, backoffseconds: 0 };
 
-  it('apply again after a retry of the dead job', async () => {
+  it.concurrent('apply again after a retry of the dead job', async () => {
     const { topic, id, client, queue, worker } = await setUp({
       retry: { backoffSeconds: [3_600] },
     });
@@ -55,22 +55,22 @@ describe("a job's own attempts and backoff", () => {
     }
   });
 
-  it.each([
-    { maxattempts: 0 },
-    { maxattempts: 1_001 },
-    { backoffseconds: '1,,2' },
-    { backoffseconds: '1,7200' },
-    { backoffseconds: Array(33).fill(1).join() },
-  ])('are refused as %j', async (wrong) => {
+  it('are refused beyond their limits, or in another form', async () => {
     const topic = await millrace().createTopic({ partitions: 1, retentionSeconds: 3_600 });
-    await expect(
-      millrace()
-        .library()
-        .publish(topic, { extensions: wrong as never }),
-    ).rejects.toThrow(/`(maxAttempts|backoffSeconds)`/);
+    const client = millrace().library();
+    for (const wrong of [
+      { maxattempts: 0 },
+      { maxattempts: 1_001 },
+      { backoffseconds: '1,,2' },
+      { backoffseconds: '1,7200' },
+      { backoffseconds: Array(33).fill(1).join() },
+    ])
+      await expect(client.publish(topic, { extensions: wrong as never })).rejects.toThrow(
+        /`(maxAttempts|backoffSeconds)`/,
+      );
   });
 
-  it.each([
+  it.concurrent.each([
     ["a tenant's", 'acme', 1],
     ["the operator's", undefined, 2],
   ])('from %s key give a published or scheduled job its limit', async (_, tenant, maxAttempts) => {
@@ -106,45 +106,48 @@ describe("a job's own attempts and backoff", () => {
 });
 
 describe('a worker on the outcomes', () => {
-  it.each([false, true])('gets each dead job with its data (moved: %s)', async (isMoved) => {
-    const outcomeTopic = await millrace().createTopic({ partitions: 1, openToTenants: false });
-    const deadLetterTopic = isMoved ? await millrace().createTopic({ partitions: 1 }) : null;
-    const retry = { maxAttempts: 1, maxLostLeases: 2, backoffSeconds: [] };
-    const { id, client, queue, worker } = await setUp({ outcomeTopic, deadLetterTopic, retry });
-    const ends = [
-      ['QUEUES.RETURNED', 'nack', {}],
-      ['QUEUES.REJECTED', 'reject', {}],
-      ['QUEUES.NO_HANDLER', 'release', { unhandledSeconds: 0 }],
-      ['QUEUES.DELAY_INVALID', 'release', { delaySeconds: 30 * 86_400 }],
-      ['QUEUES.LEASE_EXPIRED', 'extend', { leaseSeconds: 1 }],
-    ] as const;
-    const dead: unknown[] = [];
-    const stop = new AbortController();
-    const filter = { exact: { type: 'millrace.message.dead' } };
-    const working = client
-      .queue(`${id}-dead`, { topic: outcomeTopic, filter })
-      .work(async ({ data }) => void dead.push(await queue.get(data as JobOutcome)), {
-        signal: stop.signal,
-        concurrency: 1,
-      });
-    try {
-      for (const [code, verb, more] of ends) {
-        await queue.add('import', { code });
-        await worker.settle(verb, await worker.lease(1), more);
+  it.concurrent.each([false, true])(
+    'gets each dead job with its data (moved: %s)',
+    async (isMoved) => {
+      const outcomeTopic = await millrace().createTopic({ partitions: 1, openToTenants: false });
+      const deadLetterTopic = isMoved ? await millrace().createTopic({ partitions: 1 }) : null;
+      const retry = { maxAttempts: 1, maxLostLeases: 2, backoffSeconds: [] };
+      const { id, client, queue, worker } = await setUp({ outcomeTopic, deadLetterTopic, retry });
+      const ends = [
+        ['QUEUES.RETURNED', 'nack', {}],
+        ['QUEUES.REJECTED', 'reject', {}],
+        ['QUEUES.NO_HANDLER', 'release', { unhandledSeconds: 0 }],
+        ['QUEUES.DELAY_INVALID', 'release', { delaySeconds: 30 * 86_400 }],
+        ['QUEUES.LEASE_EXPIRED', 'extend', { leaseSeconds: 1 }],
+      ] as const;
+      const dead: unknown[] = [];
+      const stop = new AbortController();
+      const filter = { exact: { type: 'millrace.message.dead' } };
+      const working = client
+        .queue(`${id}-dead`, { topic: outcomeTopic, filter })
+        .work(async ({ data }) => void dead.push(await queue.get(data as JobOutcome)), {
+          signal: stop.signal,
+          concurrency: 1,
+        });
+      try {
+        for (const [code, verb, more] of ends) {
+          await queue.add('import', { code });
+          await worker.settle(verb, await worker.lease(1), more);
+        }
+        expect(await worker.lease(1, { leaseSeconds: 1 })).toMatchObject([
+          { deliveryCount: 1, alone: true },
+        ]);
+        await eventually(
+          async () => dead.length,
+          (count) => count >= ends.length,
+        );
+        expect(dead).toMatchObject(
+          ends.map(([code]) => ({ state: 'dead', data: { code }, error: { code } })),
+        );
+      } finally {
+        stop.abort();
+        await working;
       }
-      expect(await worker.lease(1, { leaseSeconds: 1 })).toMatchObject([
-        { deliveryCount: 1, alone: true },
-      ]);
-      await eventually(
-        async () => dead.length,
-        (count) => count >= ends.length,
-      );
-      expect(dead).toMatchObject(
-        ends.map(([code]) => ({ state: 'dead', data: { code }, error: { code } })),
-      );
-    } finally {
-      stop.abort();
-      await working;
-    }
-  });
+    },
+  );
 });

@@ -64,6 +64,7 @@ describe('events that wait for a limit', () => {
       () => heldBy(topic, 3),
       (limit) => limit !== 'perTenant.concurrency',
     );
+    await millrace().must('DELETE', `/v1/subscriptions/${id}`);
   });
 
   it('show for a webhook, but the scope read sees no key', async () => {

@@ -24,7 +24,7 @@ describe('an add whose response is lost', () => {
     return client.queue(uniqueName('topic'), ordering && { ordering });
   }
 
-  it('makes one job for each call, also if the calls share an id', async () => {
+  it.concurrent('makes one job for each call, also if the calls share an id', async () => {
     const queue = queueWithLostResponses();
     await queue.add('t', 'generated');
     for (const _ of [1, 2]) await queue.add('t', 'own', { id: 'report' });
@@ -32,7 +32,7 @@ describe('an add whose response is lost', () => {
     expect(jobs.map(({ data }) => data).sort()).toEqual(['generated', 'own', 'own']);
   });
 
-  it('is cancelled with all its copies, but without other calls of its id', async () => {
+  it.concurrent('is cancelled with all its copies, but without other calls of its id', async () => {
     const queue = queueWithLostResponses(false);
     const generated = await queue.add('t', 'generated');
     await queue.add('t', 'earlier', { id: 'report' });
@@ -47,7 +47,7 @@ describe('an add whose response is lost', () => {
     expect(await queue.counts()).toMatchObject({ waiting: 1 });
   });
 
-  it('is cancelled without running the copy that waits behind its retry', async () => {
+  it.concurrent('is cancelled without running the copy that waits behind its retry', async () => {
     const queue = queueWithLostResponses(false, 'key');
     const { id } = await queue.add('t', 1, { key: 'k' });
     const worker = new QueueWorker(millrace(), queue.id);
@@ -58,7 +58,7 @@ describe('an add whose response is lost', () => {
     expect(await next).toMatchObject([{ event: { data: 2 } }]);
   });
 
-  it('is cancelled if a copy is older than the queue, and spares other data with its id', async () => {
+  it.concurrent('is cancelled if a copy is older than the queue, and spares other data with its id', async () => {
     const client = millrace().library();
     const topic = await millrace().createTopic();
     const { id, messageId } = await client.publish(topic, { data: 1 });
@@ -71,7 +71,7 @@ describe('an add whose response is lost', () => {
     expect(jobs).toMatchObject([{ data: 'another job' }]);
   });
 
-  it('is not called cancelled while a copy runs, or after one has run', async () => {
+  it.concurrent('is not called cancelled while a copy runs, or after one has run', async () => {
     const queue = queueWithLostResponses(false);
     const worker = new QueueWorker(millrace(), queue.id);
     const finished = await queue.add('t', 1);

@@ -51,34 +51,41 @@ describe('ordering', () => {
     expect(messages).toHaveLength(count);
   });
 
-  it.each(['partition', 'key-or-partition'])('%s holds for a webhook', async (ordering) => {
-    const ended: number[] = [];
-    const receiver = await Receiver.listen();
-    receiver.respond(async ({ body }) => {
-      const { index } = JSON.parse(body.toString()).data;
-      // The first one is the slowest, so any other could overtake it.
-      await sleep(50 - 10 * index);
-      ended.push(index);
-      return { status: 200 };
-    });
-    try {
-      const topic = await millrace().createTopic({ partitions: 1 });
-      for (const index of [0, 1, 2, 3])
-        await millrace().publish(
+  it.concurrent.each(['partition', 'key-or-partition'])(
+    '%s holds for a webhook',
+    async (ordering) => {
+      const ended: number[] = [];
+      const receiver = await Receiver.listen();
+      receiver.respond(async ({ body }) => {
+        const { index } = JSON.parse(body.toString()).data;
+        // The first one is the slowest, so any other could overtake it.
+        await sleep(50 - 10 * index);
+        ended.push(index);
+        return { status: 200 };
+      });
+      try {
+        const topic = await millrace().createTopic({ partitions: 1 });
+        for (const index of [0, 1, 2, 3])
+          await millrace().publish(
+            topic,
+            { index },
+            ordering === 'partition' ? { key: `${index}` } : {},
+          );
+        await millrace().createWebhook(
           topic,
-          { index },
-          ordering === 'partition' ? { key: `${index}` } : {},
+          { url: receiver.url, ordering },
+          { start: 'earliest' },
         );
-      await millrace().createWebhook(topic, { url: receiver.url, ordering }, { start: 'earliest' });
-      await eventually(
-        () => ended.length,
-        (count) => count === 4,
-      );
-      expect(ended).toEqual([0, 1, 2, 3]);
-    } finally {
-      await receiver.close();
-    }
-  });
+        await eventually(
+          () => ended.length,
+          (count) => count === 4,
+        );
+        expect(ended).toEqual([0, 1, 2, 3]);
+      } finally {
+        await receiver.close();
+      }
+    },
+  );
 
   it('lets a resent event wait for the job that runs in its partition', async () => {
     const topic = await millrace().createTopic({ partitions: 1 });
@@ -103,7 +110,7 @@ describe('ordering', () => {
     expect((await receive({ ack: [second!.receipt] })).messages).toMatchObject([{ offset: 0 }]);
   });
 
-  it('warns in the health if events lack the key, until the setting covers them', async () => {
+  it.concurrent('warns in the health if events lack the key, until the setting covers them', async () => {
     const client = millrace().library();
     const topic = await millrace().createTopic({ partitions: 1 });
     const id = await millrace().createQueue(topic, { queue: { ordering: 'key' } });
@@ -115,13 +122,13 @@ describe('ordering', () => {
     await eventually(warning, (text) => text === undefined);
   });
 
-  it.each([
+  it.concurrent.each([
     ['key', { ordering: 'partition' }],
     ['partition', { ordering: 'key-or-partition' }],
     ['partition', { perKey: { maxPerSecond: 1 } }],
     ['key-or-partition', { debounce: { seconds: 1 } }],
   ])('%s refuses the change %j', async (ordering, queue) => {
-    const id = await millrace().createQueue(await millrace().createTopic(), {
+    const id = await millrace().createQueue(await millrace().createTopic({ partitions: 1 }), {
       queue: { ordering },
     });
     const { body } = await millrace().call('PATCH', `/v1/subscriptions/${id}`, { json: { queue } });

@@ -41,7 +41,7 @@ async function setUp(queue: object = {}, ofTarget: object = {}) {
 }
 
 describe('the outcomes of a queue', () => {
-  it('have the error of a dead job, and its result after a redrive, with no step beside `work`', async () => {
+  it.concurrent('have the error of a dead job, and its result after a redrive, with no step beside `work`', async () => {
     const client = millrace().library();
     const topic = await millrace().createTopic();
     const [id, outcomeTopic] = [uniqueName('queue'), `${topic}-ends`];
@@ -105,7 +105,7 @@ describe('the outcomes of a queue', () => {
     }
   });
 
-  it('name a superseded unique job, and a cancelled one that has left memory', async () => {
+  it.concurrent('name a superseded unique job, and a cancelled one that has left memory', async () => {
     const { topic, target, id, client, worker } = await setUp();
     await client.subscriptions.pause(id);
     const late = await client.publish(topic, {
@@ -125,7 +125,7 @@ describe('the outcomes of a queue', () => {
     ]);
   });
 
-  it('announce a purge and a seek, and a replayed job ends again', async () => {
+  it.concurrent('announce a purge and a seek, and a replayed job ends again', async () => {
     const { topic, target, id, client, worker, finish } = await setUp();
     await finish({ id: 'a' });
     await client.publish(topic, { id: 'b' });
@@ -144,7 +144,7 @@ describe('the outcomes of a queue', () => {
     ]);
   });
 
-  it('leave out a result that is too large, and then the extensions', async () => {
+  it.concurrent('leave out a result that is too large, and then the extensions', async () => {
     const { target, finish } = await setUp({}, { maxEventBytes: 2_048 });
     await finish({ id: 'large' }, { text: 'x'.repeat(3_000) });
     expect(await eventsIn(target, 1)).toMatchObject([
@@ -154,7 +154,7 @@ describe('the outcomes of a queue', () => {
     expect((await eventsIn(target, 2))[1]).toMatchObject({ data: { id: 'long', shortened: true } });
   });
 
-  it('wait and are reported while their topic is open to tenants, or leads back', async () => {
+  it.concurrent('wait and are reported while their topic is open to tenants, or leads back', async () => {
     const opened = await setUp();
     const { client } = opened;
     const open = () => client.topics.put(opened.target, { openToTenants: true });
@@ -189,7 +189,7 @@ describe('the outcomes of a queue', () => {
     await untilMatches(() => client.subscriptions.get(id), { health: { state: 'healthy' } });
   });
 
-  it('include a cancelled job whose lease a seek has ended', async () => {
+  it.concurrent('include a cancelled job whose lease a seek has ended', async () => {
     const { topic, target, id, client, worker } = await setUp();
     const job = await client.publish(topic, { id: 'a', tenant: 'acme' });
     await worker.lease(1);
@@ -201,12 +201,12 @@ describe('the outcomes of a queue', () => {
     ]);
   });
 
-  it('outlast the deletion of their topic, and follow the queue to another', async () => {
+  it.concurrent('outlast the deletion of their topic, and follow the queue to another', async () => {
     const { target, id, client, finish } = await setUp({}, { requireSchemas: true });
     await finish({ id: 'a' });
     await client.topics.delete(target, { data: 'delete' });
     await finish({ id: 'b' });
-    const outcomeTopic = await millrace().createTopic({ openToTenants: false });
+    const outcomeTopic = await millrace().createTopic({ partitions: 1, openToTenants: false });
     await client.subscriptions.update(id, { queue: { outcomeTopic } });
     expect((await eventsIn(outcomeTopic, 2)).map(({ data }) => data!.id).sort()).toEqual([
       'a',
@@ -214,9 +214,10 @@ describe('the outcomes of a queue', () => {
     ]);
   });
 
-  it('need a fit topic, and the right to publish there', async () => {
+  it.concurrent('need a fit topic, and the right to publish there', async () => {
     const customerTransform = { omit: ['result.cost'] };
     const topic = await millrace().createTopic({
+      partitions: 1,
       openToTenants: false,
       customerTransform: { omit: ['cost'] },
     });
@@ -233,12 +234,16 @@ describe('the outcomes of a queue', () => {
     ];
     const targets = await Promise.all(
       unfit.map((each) =>
-        millrace().createTopic({ openToTenants: false, customerTransform, ...each }),
+        millrace().createTopic({ partitions: 1, openToTenants: false, customerTransform, ...each }),
       ),
     );
     for (const target of [topic, ...targets])
       expect(await codeFor(target)).toBe('QUEUES.OUTCOME_TOPIC_INVALID');
-    const fit = await millrace().createTopic({ openToTenants: false, customerTransform });
+    const fit = await millrace().createTopic({
+      partitions: 1,
+      openToTenants: false,
+      customerTransform,
+    });
     const manager = millrace().as(await millrace().createKey({ scopes: ['manage'] }));
     expect([await codeFor(fit, manager), await codeFor(fit)]).toEqual([
       'AUTH.SCOPE_MISSING',

@@ -1,4 +1,4 @@
-import type { Millrace, Queue, RunningWorker } from '@millrace/client';
+import type { Queue, RunningWorker } from '@millrace/client';
 
 import { uniqueName } from '../../support/client.js';
 import { eventually } from '../../support/eventually.js';
@@ -7,8 +7,12 @@ import { useMillrace } from '../../support/use-millrace.js';
 const millrace = useMillrace();
 
 const workers: RunningWorker[] = [];
-let client: Millrace;
-let name: string;
+
+/** The name is also that of the topic, and a Kafka with ACLs allows only this prefix. */
+const setUp = () => ({
+  client: millrace().library({ onRetry: () => {} }),
+  name: uniqueName('topic'),
+});
 
 const work = (queue: Queue, handler: Parameters<Queue['work']>[0], concurrency = 1) =>
   workers.push(queue.work(handler, { concurrency, onError: () => {} }));
@@ -20,15 +24,12 @@ const addMany = (
 ) => Promise.all(Array.from({ length: count }, (_, at) => queue.add(type, at, options)));
 
 describe('a queue', () => {
-  beforeEach(() => {
-    client = millrace().library({ onRetry: () => {} });
-    name = uniqueName('topic');
-  });
   afterEach(() => Promise.all(workers.splice(0).map((worker) => worker.close())));
 
-  it.each([{}, { uniqueKey: 'u' }])(
+  it.concurrent.each([{}, { uniqueKey: 'u' }])(
     'with priorities warns before a waiting job expires: %j',
     async (options) => {
+      const { client, name } = setUp();
       await client.topics.put(name, { retentionSeconds: 16 });
       await client.queue(name, { priorities: true }).add('t', 0, { priority: 'low', ...options });
       const { health } = await eventually(
@@ -40,16 +41,18 @@ describe('a queue', () => {
   );
 
   it('with priorities runs a backlog of all partitions by priority, and lists and counts them', async () => {
-    await client.topics.put(name, { partitions: 3 });
+    const { client, name } = setUp();
+    await client.topics.put(name, { partitions: 2 });
     const queue = client.queue(name, { priorities: true, resultSeconds: null });
-    const [low] = await addMany(queue, 2_500, 'low', { priority: 'low' });
-    await addMany(queue, 2_500, 'normal');
+    // A partition holds 512 jobs of a priority in memory, so some of each stay in the log.
+    const [low] = await addMany(queue, 1_300, 'low', { priority: 'low' });
+    await addMany(queue, 1_300, 'normal');
     await queue.add('high', 0, { priority: 'high' });
     const { waitingByPriority } = await eventually(
       () => queue.counts(),
-      (counts) => counts.waitingByPriority?.high === 1 && counts.waitingByPriority.normal === 2_500,
+      (counts) => counts.waitingByPriority?.high === 1 && counts.waitingByPriority.normal === 1_300,
     );
-    expect(waitingByPriority).toEqual({ high: 1, normal: 2_500, low: 2_500 });
+    expect(waitingByPriority).toEqual({ high: 1, normal: 1_300, low: 1_300 });
     expect((await queue.list({ state: 'waiting', priority: 'high' })).data).toMatchObject([
       { type: 'high' },
     ]);
@@ -58,15 +61,16 @@ describe('a queue', () => {
 
     const ends = Promise.all([queue.waitFor(low!.id), queue.waitFor(last.id)]);
     const types: string[] = [];
-    // On a busy machine a round trip outlasts the prefetch, and one handler would need 5,000 of them.
+    // On a busy machine a round trip outlasts the prefetch, and one handler would need 2,600 of them.
     work(queue, ({ type }) => void types.push(type), 100);
     expect(await ends).toMatchObject([{ state: 'completed' }, { state: 'completed' }]);
     await client.waitUntilEmpty(name);
     expect(types.filter((type, at) => type !== types[at - 1])).toEqual(['high', 'normal', 'low']);
-    expect(types).toHaveLength(5_002);
+    expect(types).toHaveLength(2_602);
   });
 
   it('refuses a priority that it would ignore, and the setting beside an order', async () => {
+    const { client, name } = setUp();
     const high = { priority: 'high' } as const;
     await expect(client.queue(name).add('a', 1, high)).rejects.toThrow('`priorities: true`');
     await client.queue(name).ensure();
@@ -85,6 +89,7 @@ describe('a queue', () => {
   });
 
   it('gives all who have joined a job its result, or its cancellation', async () => {
+    const { client, name } = setUp();
     const queue = client.queue(name);
     const join = (uniqueKey: string) => queue.add('a', 0, { uniqueKey, onDuplicate: 'join' });
     const [started, done] = [Promise.withResolvers<unknown>(), Promise.withResolvers<unknown>()];
@@ -110,6 +115,7 @@ describe('a queue', () => {
   });
 
   it('says how a job has ended whatever its value, and keeps larger values on request', async () => {
+    const { client, name } = setUp();
     const queue = client.queue<Record<string, number>>(name, { retry: { maxAttempts: 1 } });
     work(queue as Queue, ({ data }) => '"'.repeat(data as number));
     const [large, failing] = [await queue.add('a', 99_000), await queue.add('a', -1)];
@@ -131,6 +137,7 @@ describe('a queue', () => {
   it.each([false, true])(
     'purges some states and types in steps; priorities: %s',
     async (priorities) => {
+      const { client, name } = setUp();
       await client.topics.put(name, { partitions: 2 });
       const queue = client.queue(name, { priorities, retry: { backoffSeconds: [600] } });
       const [started, done] = [Promise.withResolvers<void>(), Promise.withResolvers<unknown>()];
@@ -170,6 +177,7 @@ describe('a queue', () => {
   );
 
   it('runs no job that a purge is about to remove, and removes a key from its end', async () => {
+    const { client, name } = setUp();
     await client.topics.put(name, { partitions: 1 });
     const queue = client.queue(name, { ordering: 'key', retry: { backoffSeconds: [600] } });
     const ran: unknown[] = [];
@@ -177,7 +185,7 @@ describe('a queue', () => {
       Promise.all(Array.from({ length: 10 }, (_, at) => queue.add('t', step, { key: `k${at}` })));
     await addSteps(0);
     const [second] = await addSteps(1);
-    for (let step = 2; step < 60; step += 1) await addSteps(step);
+    await Promise.all(Array.from({ length: 58 }, (_, at) => addSteps(at + 2)));
     work(queue, ({ data }) => (ran.push(data), Promise.reject(new Error('No.'))));
     await eventually(
       () => queue.counts(),
@@ -200,6 +208,7 @@ describe('a queue', () => {
   it.each([{}, { key: 'k' }])(
     'retries a delayed job right after it was added: %j',
     async (more) => {
+      const { client, name } = setUp();
       await client.topics.put(name, { partitions: 1 });
       const queue = client.queue(name, { ordering: 'key' });
       for (let round = 0; round < 10; round += 1) {
@@ -213,6 +222,7 @@ describe('a queue', () => {
   );
 
   it('keeps the jobs that are added during a purge, and refuses states at the route that drops all', async () => {
+    const { client, name } = setUp();
     await client.topics.put(name, { partitions: 1 });
     const queue = client.queue(name);
     await addMany(queue, 501, 'early');
@@ -233,5 +243,6 @@ describe('a queue', () => {
     });
     expect(whole.status).toBe(400);
     expect(await queue.purge({ states: ['waiting'], dryRun: true })).toEqual({ count: 600 });
+    await client.subscriptions.delete(name);
   });
 });

@@ -12,7 +12,7 @@ describe('a unique job', () => {
     });
 
   it('refuses another key', async () => {
-    const topic = await millrace().createTopic();
+    const topic = await millrace().createTopic({ partitions: 1 });
     const keys = [{ partitionkey: 'k' }, { partitionkeybase64: 'AA==' }, { uniquekey: '' }];
     for (const more of keys)
       expect(await publish(topic, 'a', more)).toMatchObject({
@@ -59,7 +59,7 @@ describe('a unique job', () => {
     );
   });
 
-  it.each([
+  it.concurrent.each([
     ['in memory', 0],
     ['among many that have left memory', 1_100],
   ])('passes a retry and a cancellation on to the job that runs, %s', async (_where, others) => {
@@ -101,6 +101,7 @@ describe('a unique job', () => {
     } finally {
       await worker.close();
     }
+    await subscriptions.delete(topic);
   });
 
   it('is cancelled with duplicates that the queue has not read, and while more arrive', async () => {
@@ -119,7 +120,7 @@ describe('a unique job', () => {
     expect(await cancelling).toMatchObject({ state: 'cancelled' });
   });
 
-  it('is not superseded after a redrive, and does not run beside its duplicate', async () => {
+  it.concurrent('is not superseded after a redrive, and does not run beside its duplicate', async () => {
     const topic = await millrace().createTopic({ partitions: 3 });
     const worker = new QueueWorker(millrace(), await millrace().createQueue(topic));
     await publish(topic, 'dead');
@@ -142,8 +143,11 @@ describe('a unique job', () => {
     }
   });
 
-  it('is an ordinary event in a dead-letter topic', async () => {
-    const [topic, target] = [await millrace().createTopic(), await millrace().createTopic()];
+  it.concurrent('is an ordinary event in a dead-letter topic', async () => {
+    const [topic, target] = [
+      await millrace().createTopic({ partitions: 1 }),
+      await millrace().createTopic({ partitions: 1 }),
+    ];
     const queue = { deadLetterTopic: target };
     const worker = new QueueWorker(millrace(), await millrace().createQueue(topic, { queue }));
     const next = new QueueWorker(millrace(), await millrace().createQueue(target));

@@ -56,7 +56,7 @@ const browse = (topic: string, client = millrace()) =>
   list(`/v1/topics/${topic}/events?from=earliest`, client);
 
 describe('a topic that ignores CloudEvents headers', () => {
-  it.each(subscriptionKinds)('gives a %s the attributes of the record', async (kind) => {
+  it.concurrent.each(subscriptionKinds)('gives a %s the attributes of the record', async (kind) => {
     const topic = await newTopic(ignore);
     const filter = { all: [{ exact: { type: topic } }, { exact: { partitionkey: 'b' } }] };
     const consumer = await consumers[kind](millrace(), (settings) =>
@@ -74,7 +74,7 @@ describe('a topic that ignores CloudEvents headers', () => {
     await consumer.close();
   });
 
-  it('neither merges nor delays results, and gives them to no tenant', async () => {
+  it.concurrent('neither merges nor delays results, and gives them to no tenant', async () => {
     const topic = await newTopic(ignore);
     const worker = new QueueWorker(millrace(), await millrace().createQueue(topic));
     const ofTenant = await millrace().createQueue(topic, { tenant: 'acme' });
@@ -102,7 +102,7 @@ describe('a topic that ignores CloudEvents headers', () => {
     expect(await browse(topic, millrace().as(key))).toEqual([]);
   });
 
-  it('lets a dead letter keep the identity that it had, before and after the change', async () => {
+  it.concurrent('lets a dead letter keep the identity that it had, before and after the change', async () => {
     const topic = await newTopic();
     const receiver = await Receiver.listen();
     receiver.respond(() => ({ status: 500 }));
@@ -136,7 +136,7 @@ describe('a topic that ignores CloudEvents headers', () => {
     await receiver.close();
   });
 
-  it('cannot become one while a message or a batch job is under way', async () => {
+  it.concurrent('cannot become one while a message or a batch job is under way', async () => {
     const topic = await newTopic();
     const worker = new QueueWorker(millrace(), await millrace().createQueue(topic));
     await write(topic, { a: '1' });
@@ -154,7 +154,7 @@ describe('a topic that ignores CloudEvents headers', () => {
     await untilPasses(async () => expect(await browse(topic)).toMatchObject([{ key: 'a' }]));
   });
 
-  it('cannot become one while it is meant for tenants, or Millrace publishes there', async () => {
+  it.concurrent('cannot become one while it is meant for tenants, or Millrace publishes there', async () => {
     const topic = await newTopic({ portal: true });
     expect((await put(topic, ignore)).body).toMatchObject({ field: 'portal' });
     const queue = await millrace().createQueue(await newTopic(), {

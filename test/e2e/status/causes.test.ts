@@ -89,7 +89,7 @@ describe('the cause of an event', () => {
     });
   });
 
-  it.each([true, undefined])(
+  it.concurrent.each([true, undefined])(
     "shows its webhook handler's error with exposeErrors: %s",
     async (exposeErrors) => {
       const { client, topic } = await setUp();
@@ -112,7 +112,7 @@ describe('the cause of an event', () => {
     },
   );
 
-  it('may differ in a repeat', async () => {
+  it.concurrent('may differ in a repeat', async () => {
     const { client, topic } = await setUp();
     const send = (messageId: string) => {
       const event = { id: '1', cause: { messageId, event: {}, subscription: messageId } };
@@ -125,7 +125,7 @@ describe('the cause of an event', () => {
     expect(await send('b')).toMatchObject([{ duplicate: true }, { duplicate: true }]);
   });
 
-  it.each([
+  it.concurrent.each([
     { payload: 'standard' },
     { payload: 'cloudevents-binary' },
     { payload: 'cloudevents-structured' },

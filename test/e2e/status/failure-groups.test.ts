@@ -33,7 +33,7 @@ describe('failure groups', () => {
     });
   });
 
-  it('of a queue select the letters of a deletion and of a redrive', async () => {
+  it.concurrent('of a queue select the letters of a deletion and of a redrive', async () => {
     const topic = await millrace().createTopic({ partitions: 1 });
     const worker = new QueueWorker(millrace(), await millrace().createQueue(topic));
     const path = `/v1/subscriptions/${worker.id}`;
@@ -54,7 +54,7 @@ describe('failure groups', () => {
     ).toMatchObject({ status: 'done', total: 1 });
   });
 
-  it('of a queue differ by the place of their error, which only the operator sees', async () => {
+  it.concurrent('of a queue differ by the place of their error, which only the operator sees', async () => {
     const topic = await millrace().createTopic({ partitions: 1 });
     const blue = millrace().as(
       await millrace().createKey({ scopes: ['manage', 'publish', 'consume'], tenant: 'blue' }),
@@ -73,7 +73,7 @@ describe('failure groups', () => {
     expect(own.data.map(({ debug }) => debug)).toEqual([undefined, undefined]);
   });
 
-  it('are deleted in the background if they are large', async () => {
+  it.concurrent('are deleted in the background if they are large', async () => {
     const topic = await millrace().createTopic({ partitions: 1 });
     const worker = new QueueWorker(millrace(), await millrace().createQueue(topic));
     const path = `/v1/subscriptions/${worker.id}`;
@@ -88,7 +88,7 @@ describe('failure groups', () => {
   });
 
   it("reject an unclear choice, and another tenant's key", async () => {
-    const { path } = await subscribe(await millrace().createTopic());
+    const { path } = await subscribe(await millrace().createTopic({ partitions: 1 }));
     const group = '0123456789abcdef';
     for (const [route, json] of [
       ['dead-letters/delete', {}],

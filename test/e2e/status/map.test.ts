@@ -20,7 +20,7 @@ describe('the map', () => {
 
   const brokers = () => millrace().installation.kafka.brokers;
 
-  it('has each kind of publisher and reader, and a handler that emits straight to Kafka', async () => {
+  it.concurrent('has each kind of publisher and reader, and a handler that emits straight to Kafka', async () => {
     const create = () => millrace().createTopic({ partitions: 1 });
     const [orders, paid, dead] = [await create(), await create(), await create()];
     const [id, group] = [uniqueName('in'), uniqueName('millrace.service')];
@@ -67,7 +67,7 @@ describe('the map', () => {
     );
   });
 
-  it("has one box for tenants' webhooks, and believes a claim only if it fits the tenant", async () => {
+  it.concurrent("has one box for tenants' webhooks, and believes a claim only if it fits the tenant", async () => {
     const create = () => millrace().createTopic({ partitions: 1 });
     const [orders, fitting, forged] = [await create(), await create(), await create()];
     const webhooks: string[] = [];

@@ -72,7 +72,7 @@ async function viewsOf(handle: Queue | Webhook, event: Published) {
 }
 
 describe('all views of a job or a delivery', () => {
-  const subscribe = webhooksOf(millrace);
+  const subscribe = webhooksOf(millrace, afterAll);
 
   async function newJob(extensions = {}, settings = {}) {
     const topic = await newTopic();
@@ -96,7 +96,7 @@ describe('all views of a job or a delivery', () => {
     return { handle, event: await millrace().publish(topic, 'a1') };
   }
 
-  it("agree from a job's delay to its success", async () => {
+  it.concurrent("agree from a job's delay to its success", async () => {
     const { queue, worker, id, expectState } = await newJob(
       { delayseconds: 600 },
       { resultSeconds: 600 },
@@ -124,7 +124,7 @@ describe('all views of a job or a delivery', () => {
     await expectState('completed', 1);
   });
 
-  it('agree on a job that becomes due without a worker, and is cancelled', async () => {
+  it.concurrent('agree on a job that becomes due without a worker, and is cancelled', async () => {
     const { queue, worker, id, expectState } = await newJob({ delayseconds: 1 });
     await expectState('waiting', 0);
     await worker.settle('nack', await worker.lease(1), { delaySeconds: 1 });
@@ -133,7 +133,7 @@ describe('all views of a job or a delivery', () => {
     await expectState('cancelled', 1);
   });
 
-  it("agree from a delivery's delay to its success", async () => {
+  it.concurrent("agree from a delivery's delay to its success", async () => {
     const topic = await newTopic();
     const hook = await subscribe(topic, {
       retry: RETRY,
@@ -165,17 +165,20 @@ describe('all views of a job or a delivery', () => {
     await expectState('completed', 1);
   });
 
-  it.each(['queue', 'webhook'])('agree on what a paused %s holds, and then skips', async (kind) => {
-    const { handle, event } = await paused(kind);
-    const expectState = await viewsOf(handle, event);
-    await expectState('waiting', 0, 'paused');
-    await millrace().must('POST', `/v1/subscriptions/${handle.id}/seek`, {
-      json: { to: 'latest' },
-    });
-    await expectState('skipped', null);
-  });
+  it.concurrent.each(['queue', 'webhook'])(
+    'agree on what a paused %s holds, and then skips',
+    async (kind) => {
+      const { handle, event } = await paused(kind);
+      const expectState = await viewsOf(handle, event);
+      await expectState('waiting', 0, 'paused');
+      await millrace().must('POST', `/v1/subscriptions/${handle.id}/seek`, {
+        json: { to: 'latest' },
+      });
+      await expectState('skipped', null);
+    },
+  );
 
-  it.each(['queue', 'webhook'])('agree on what has expired in a %s', async (kind) => {
+  it.concurrent.each(['queue', 'webhook'])('agree on what has expired in a %s', async (kind) => {
     const [topic, client] = [await newTopic(), millrace().library()];
     const event = await millrace().publish(topic, 'a1');
     await expire(topic, 1);
@@ -206,7 +209,7 @@ describe('all views of a job or a delivery', () => {
     if (kind === 'queue') expect(await millrace().must('GET', job)).toMatchObject(expired);
   });
 
-  it("hide another tenant's job, also from an event that has its message id as its own", async () => {
+  it.concurrent("hide another tenant's job, also from an event that has its message id as its own", async () => {
     const topic = await newTopic();
     const all = millrace()
       .library()

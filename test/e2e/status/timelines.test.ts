@@ -84,7 +84,7 @@ describe('a timeline', () => {
     });
   });
 
-  it.each([false, true])(
+  it.concurrent.each([false, true])(
     'begins with a reminder, and marks it when it has fired; replace: %s',
     async (replace) => {
       const { client, first } = await setUp();
@@ -100,7 +100,7 @@ describe('a timeline', () => {
     },
   );
 
-  it.each(['outcomeTopic', 'deadLetterTopic'])(
+  it.concurrent.each(['outcomeTopic', 'deadLetterTopic'])(
     'goes on while the %s lacks an event',
     async (setting) => {
       const { client, first, second, workerOf } = await setUp();
@@ -123,7 +123,7 @@ describe('a timeline', () => {
     },
   );
 
-  it.each([
+  it.concurrent.each([
     ['a unique job', {}, { uniqueKey: 'u' }],
     ['a debounced event', { debounce: { seconds: 1 } }, { key: 'k' }],
   ])('goes on until the successor of %s has ended in its own chain', async (_, queue, naming) => {
@@ -158,7 +158,7 @@ describe('a timeline', () => {
     });
   });
 
-  it('counts a successor in the same chain only once', async () => {
+  it.concurrent('counts a successor in the same chain only once', async () => {
     const { client, first, id, event, workerOf } = await setUp();
     const worker = await workerOf(first);
     for (const data of 'ab')
@@ -168,7 +168,7 @@ describe('a timeline', () => {
     expect((await client.waitForTimeline(id)).totals).toMatchObject({ events: 2, dead: 1 });
   });
 
-  it('is found by a replacing reminder in its middle', async () => {
+  it.concurrent('is found by a replacing reminder in its middle', async () => {
     const { client, first, event } = await setUp();
     const placed = await client.publish(first, event('placed'));
     for (const type of ['due', 'later']) {
@@ -180,7 +180,7 @@ describe('a timeline', () => {
     }
   });
 
-  it('can end without the tenants that have joined it', async () => {
+  it.concurrent('can end without the tenants that have joined it', async () => {
     const { client, clientWith, first, event } = await setUp();
     const intruder = await clientWith({ tenant: uniqueName('cus') });
     const placed = await client.publish(first, event('placed'));
@@ -199,7 +199,7 @@ describe('a timeline', () => {
     await expect(millrace().library().waitForTimeline('a', options)).rejects.toThrow('view');
   });
 
-  it('waits for a webhook, a stream and a batch', async () => {
+  it.concurrent('waits for a webhook, a stream and a batch', async () => {
     const { client, first: topic } = await setUp();
     const [receiver, s3] = [await Receiver.listen(), await S3StandIn.start()];
     const answer = latch();
@@ -245,7 +245,7 @@ describe('a timeline', () => {
     }
   });
 
-  it('waits for each copy of an event', async () => {
+  it.concurrent('waits for each copy of an event', async () => {
     const { client, first, id, event, workerOf } = await setUp();
     const worker = await workerOf(first);
     await client.publish(first, event('placed', undefined, { id: 'a' }));

@@ -42,7 +42,7 @@ describe('waiting for a result', () => {
     },
   );
 
-  it("gives a duplicate its original's result, but not an event whose offset another has", async () => {
+  it.concurrent("gives a duplicate its original's result, but not an event whose offset another has", async () => {
     const { client, topic, working } = await setUp();
     const publish = (idempotencyKey: string) =>
       client.publish(topic, { data: 7 }, { idempotencyKey });
@@ -56,7 +56,7 @@ describe('waiting for a result', () => {
     await expect(client.waitFor({ ...first, messageId })).rejects.toMatchObject({ status: 404 });
   });
 
-  it.each([1, 9_000])(
+  it.concurrent.each([1, 9_000])(
     'gives all callers of a unique job the result of the one that ran: %i bytes',
     async (bytes) => {
       const { client, topic, working } = await setUp();
@@ -107,7 +107,8 @@ describe('waiting for a result', () => {
 
   it('tells the waiting events of an overflow from the finished ones', async () => {
     const { client, topic, working } = await setUp({ perKey: { maxPerSecond: 1 } });
-    const keys = [...Array<string>(3_000).fill('loud'), 'quiet'];
+    // A limited key has 256 events in memory, and the rest in its overflow.
+    const keys = [...Array<string>(600).fill('loud'), 'quiet'];
     const jobs = await Promise.all(keys.map((key) => client.publish(topic, { key, data: key })));
     const ends = await working([jobs[0]!, jobs.at(-1)!].map((job) => client.waitFor(job)));
     expect(ends).toMatchObject([{ result: 'loud' }, { result: 'quiet' }]);
@@ -115,7 +116,7 @@ describe('waiting for a result', () => {
     await client.subscriptions.delete(topic);
   });
 
-  it("follows a scheduled event that is moved or cancelled, but not another tenant's", async () => {
+  it.concurrent("follows a scheduled event that is moved or cancelled, but not another tenant's", async () => {
     const { client, topic, working } = await setUp();
     const schedule = (id: string) =>
       client.schedule(topic, { id, data: 7 }, { delaySeconds: 3_600, replace: true });
@@ -134,7 +135,7 @@ describe('waiting for a result', () => {
     expect(await working(waits)).toMatchObject([{ result: 7 }, notFound, notFound]);
   });
 
-  it("lets a worker's key wait only for the jobs of its own queue", async () => {
+  it.concurrent("lets a worker's key wait only for the jobs of its own queue", async () => {
     const { client, topic, working } = await setUp();
     const picky = await millrace().createQueue(topic, { filter: { exact: { type: 'other' } } });
     const stream = await millrace().createStream(topic);
@@ -158,7 +159,7 @@ describe('waiting for a result', () => {
     ]);
   });
 
-  it('leaves out a stream that only browsers watch, unless it is named', async () => {
+  it.concurrent('leaves out a stream that only browsers watch, unless it is named', async () => {
     const { client, topic, working } = await setUp();
     const stream = await millrace().createStream(topic);
     await millrace().must('POST', `/v1/streams/${stream}/tokens`, { json: {} });
@@ -170,7 +171,7 @@ describe('waiting for a result', () => {
     );
   });
 
-  it.each([
+  it.concurrent.each([
     ['POST', 'queues/{id}/purge', { outcomes: [{ state: 'skipped' }] }],
     ['DELETE', 'subscriptions/{id}', { code: 'SUBSCRIPTIONS.NOT_FOUND' }],
   ] as const)('ends without a hint after %s %s', async (method, path, end) => {
