@@ -4,7 +4,7 @@
  */
 import { join } from 'node:path';
 import ts from 'typescript';
-import { ENTRIES } from './bundle-packages.mjs';
+import { ENTRIES } from './build/package.mjs';
 
 const source = join(import.meta.dirname, '../packages/client/src');
 const fileOf = (entry) => join(source, `${entry}.ts`);

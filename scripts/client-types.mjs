@@ -8,7 +8,7 @@ import { readDocument } from './openapi-document.mjs';
 const TARGET = join(import.meta.dirname, '../packages/client/src/openapi.generated.ts');
 
 const document = await readDocument();
-// test/e2e/openapi.quick.test.ts compares this hash with the document of the present code.
+// test/e2e/openapi.test.ts compares this hash with the document of the present code.
 const source = JSON.stringify([document.paths, document.components]);
 const header = `/**
  * \`npm run generate\` generates this file from the OpenAPI document. Do not edit it.

@@ -1,6 +1,8 @@
 /** Makes the type declarations of a package. */
-import { dirname, join, relative, resolve } from 'node:path';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { basename, dirname, join, relative, resolve } from 'node:path';
 import ts from 'typescript';
+import { root } from './build/targets.mjs';
 
 function fail(diagnostics) {
   const host = { ...ts.sys, getCanonicalFileName: (path) => path, getNewLine: () => '\n' };
@@ -48,4 +50,24 @@ export function declarations(config, rewrite = (_path, text) => text) {
   for (const entry of parsed.fileNames)
     add(resolve(ts.getOutputFileNames(parsed, entry, false)[0]));
   return needed;
+}
+
+/**
+ * Writes the declarations of packages/NAME into a package's folder. They exist once, as CommonJS,
+ * which both kinds of modules may import.
+ */
+export function declare(name, folder) {
+  const write = (path, text) => {
+    mkdirSync(dirname(join(folder, path)), { recursive: true });
+    writeFileSync(join(folder, path), text);
+  };
+  const source = join(root, 'packages', name);
+  const config = join(source, 'tsconfig.build.json');
+  for (const [path, text] of declarations(config)) write(relative(source, path), text);
+  write('dist/types/package.json', '{ "type": "commonjs" }\n');
+  for (const path of ts.readConfigFile(config, ts.sys.readFile).config.include) {
+    const entry = basename(path, '.ts');
+    for (const extension of ['d.ts', 'd.cts'])
+      write(`dist/${entry}.${extension}`, `export * from './types/${name}/src/${entry}.js';\n`);
+  }
 }

@@ -1,6 +1,6 @@
 /** `npm run demo`: selects the demo by its first argument. */
 import { reportFailure } from '../examples/demo-support.mjs';
-import { bundlePackages } from './bundle-packages.mjs';
+import { buildPackages } from './ready-to-run.mjs';
 
 const [first] = process.argv.slice(2);
 
@@ -14,7 +14,7 @@ if (first === 'shop') {
   await import('../examples/shop/demo/main.js');
 } else if (first === undefined) {
   // The demo imports the client, which a new clone has not built yet.
-  await bundlePackages();
+  await buildPackages();
   await import('../examples/demo/main.mjs');
 } else {
   console.error('Usage: npm run demo, or npm run demo -- shop [--stay]');

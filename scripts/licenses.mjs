@@ -1,20 +1,24 @@
 /** The licenses of other people's packages, which a bundle of their code must bring along. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { join, resolve, sep } from 'node:path';
+import { join } from 'node:path';
+import { lastBuild, root } from './build/targets.mjs';
 
-const root = resolve(import.meta.dirname, '..');
-const PACKAGE_FOLDER = /^.*\/node_modules\/(?:@[^/]+\/)?[^/]+/;
+/** The bundler writes a comment with the path before the code of each file. */
+const PACKAGE_FOLDER = /^\/\/ ((?:\S*\/)?node_modules\/(?:@[^/]+\/)?[^/]+)\/\S+$/gm;
 /** In code after `from`; in a style sheet, a font after `url(`. */
 const IMPORTED_PACKAGE = /\b(?:from '|url\('(?=@))(?!@millrace\/|node:)((?:@[\w-]+\/)?\w[\w-]*)/g;
 
 const manifestOf = (folder) => JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
 
-/** The folders of the packages to which these files belong. */
-export const packagesOf = (files) =>
-  files.flatMap((path) => PACKAGE_FOLDER.exec(path.replaceAll(sep, '/')) ?? []);
+/** The folders of the packages whose code a bundled target contains. */
+const packagesOfBundle = (target) =>
+  Object.keys(lastBuild(target).outputs)
+    .filter((path) => /\.c?js$/.test(path))
+    .flatMap((path) => [...readFileSync(join(root, path), 'utf8').matchAll(PACKAGE_FOLDER)])
+    .map(([, folder]) => join(root, folder));
 
 /** The folders of the packages that the console imports, and of their dependencies. */
-export function packagesOfConsole() {
+function packagesOfConsole() {
   const source = join(root, 'web/src');
   const imported = readdirSync(source, { recursive: true })
     .filter((path) => /(?<!\.spec)\.(?:tsx?|css)$/.test(path))
@@ -35,8 +39,11 @@ function sectionOf(folder) {
   return [`=== ${name}@${version} (${license})`, ...texts].join('\n\n');
 }
 
-/** One text with the name, version and license of each package. */
-export function licensesOf(folders) {
+/** One text with the name, version and license of each package that these targets contain. */
+export function licensesOf(targets) {
+  const folders = targets.flatMap((name) =>
+    name === 'console' ? packagesOfConsole() : packagesOfBundle(name),
+  );
   const sections = [...new Set([...new Set(folders)].map(sectionOf))].sort();
   return `Millrace contains code of these packages.\n\n${sections.join('\n\n')}\n`;
 }

@@ -1,31 +1,51 @@
-/** Prepares dist/ for the scripts that run it. */
-import { spawnSync } from 'node:child_process';
+/** Prepares a checkout for the scripts that run its code. */
+import { fork, spawn } from 'node:child_process';
+import { once } from 'node:events';
+// An older Node lacks some of its names, and must get as far as the check of its version.
 import nodeModule from 'node:module';
 import { join } from 'node:path';
+import { hasBundlers, isUpToDate, MODULES, PACKAGES, root } from './build/targets.mjs';
 import { checkNodeVersion } from './node-version.mjs';
 
+const BUILD = join(import.meta.dirname, 'build.mjs');
+
 /**
- * Compiles changed files in a separate process, so that this one does not keep the compiler's
- * memory.
+ * Builds the targets that are out of date, in a separate process, so that this one does not keep the
+ * compiler's memory. Ends this process if that fails.
+ * @param notes where the build's standard output goes
  */
-async function bringUpToDate(notes) {
-  const { isUpToDate } = await import('./compile.mjs');
-  if (await isUpToDate()) return;
-  const build = join(import.meta.dirname, 'build.mjs');
-  const { status } = spawnSync(process.execPath, [build], { stdio: ['ignore', notes, 'inherit'] });
+export async function bringUpToDate(targets, notes = 'inherit') {
+  checkNodeVersion();
+  const stale = targets.filter((name) => !isUpToDate(name));
+  if (stale.length === 0) return;
+  const build = spawn(process.execPath, [BUILD, ...stale], { stdio: ['ignore', notes, 'inherit'] });
+  const [status] = await once(build, 'exit');
   if (status !== 0) process.exit(status ?? 1);
 }
 
-/**
- * Checks Node's version and compiles changed files. Call it before importing from dist/.
- * @param options `notes` is the descriptor for the compiler's output
- */
-export async function getReadyToRun({ notes = 'inherit' } = {}) {
-  checkNodeVersion();
-  await bringUpToDate(notes);
+/** Builds the client, the command line, the package for Nest and the test kit. */
+export const buildPackages = () => bringUpToDate(PACKAGES, 'ignore');
+
+/** Builds a target in another process, which ends with this one. Millrace works without it. */
+export function buildInBackground(target, onBuilt) {
+  const report = ({ message }) =>
+    process.stderr.write(`The target ${target} was not built. ${message}\n`);
+  try {
+    if (!hasBundlers() || isUpToDate(target)) return;
+    const stdio = ['ignore', 'ignore', 'inherit', 'ipc'];
+    fork(BUILD, [target], { execArgv: [], stdio })
+      .on('error', report)
+      .on('exit', (status) => status === 0 && onBuilt?.());
+  } catch (error) {
+    report(error);
+  }
+}
+
+/** Compiles the changed files. Call it before importing from dist/. */
+export async function getReadyToRun({ notes } = {}) {
+  await bringUpToDate(MODULES, notes);
   process.setSourceMapsEnabled(true);
-  // Node caches compiled code on disk, which makes the next start faster.
-  nodeModule.enableCompileCache(join(import.meta.dirname, '../node_modules/.cache/millrace'));
+  nodeModule.enableCompileCache(join(root, 'node_modules/.cache/millrace'));
 }
 
 /** Ends the process if it has arguments: `npm start -- --port 9000` would ignore them. */
@@ -38,4 +58,4 @@ export function refuseArguments() {
 }
 
 /** Path of a program in dist/ by its name: `platform/split`. */
-export const programPath = (name) => join(import.meta.dirname, '../dist', `${name}.js`);
+export const programPath = (name) => join(root, 'dist', `${name}.js`);

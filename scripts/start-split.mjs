@@ -3,10 +3,9 @@
  * those in DATABASE_URL and KAFKA_BROKERS). A gateway listens on MILLRACE_HTTP_PORT, and the modules
  * on the ports after it (0: any free ports). Ctrl-C drains all processes.
  */
-import { buildInBackground } from './console-state.mjs';
-import { getReadyToRun, refuseArguments } from './ready-to-run.mjs';
+import { buildInBackground, getReadyToRun, refuseArguments } from './ready-to-run.mjs';
 
 refuseArguments();
 await getReadyToRun();
 await import('../dist/platform/split.js');
-await buildInBackground();
+buildInBackground('console');

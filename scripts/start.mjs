@@ -1,32 +1,23 @@
 /**
- * `npm start`: compiles changed files and runs Millrace in the same process. After a change, it runs
- * dist/ as it is, and bundles it in the background for the next start. It builds the console there too.
+ * `npm start`: runs Millrace in this process. After a change, it runs the compiled files as they are,
+ * and bundles them in the background for the next start. It builds the console there too.
  */
-import { spawn } from 'node:child_process';
-import { existsSync } from 'node:fs';
-import { join } from 'node:path';
-import { bundlePath, codePath, compileBundle, runBundle } from './bundled.mjs';
-import { buildInBackground } from './console-state.mjs';
-import { getReadyToRun, refuseArguments } from './ready-to-run.mjs';
+import { isUpToDate } from './build/targets.mjs';
+import { checkNodeVersion } from './node-version.mjs';
+import { buildInBackground, getReadyToRun, refuseArguments } from './ready-to-run.mjs';
 
 refuseArguments();
-await getReadyToRun();
-const path = bundlePath();
-// Before the start, because Millrace sets a flag of V8, and the code's path depends on the flags.
-const hasCode = path !== undefined && existsSync(codePath(path));
-if (path !== undefined && existsSync(path)) {
-  await runBundle(compileBundle(path), path).start();
+checkNodeVersion();
+// An older Node could not load it.
+const { loadBundle, storeCodeInBackground } = await import('./bundle-code.mjs');
+if (isUpToDate('bundle')) {
+  const { start, hasCode } = loadBundle();
+  await start();
+  if (!hasCode) storeCodeInBackground();
 } else {
+  await getReadyToRun();
   const { started } = await import('../dist/main.js');
   await started;
+  buildInBackground('bundle', storeCodeInBackground);
 }
-
-if (path !== undefined && !hasCode) {
-  const bundler = join(import.meta.dirname, 'bundle.mjs');
-  // V8 accepts compiled code only under the same flags. Without a bundle, the next start takes
-  // longer. That is no reason to end this one.
-  spawn(process.execPath, [...process.execArgv, bundler, '--background'], { stdio: 'ignore' })
-    .on('error', () => undefined)
-    .unref();
-}
-await buildInBackground();
+buildInBackground('console');

@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { Pool } from 'pg';
 import { connect } from '../support/embedded-database.mjs';
-import { checkOut } from '../support/former-build.mjs';
+import { buildCheckout, checkOut } from '../support/former-build.mjs';
 import { Platform } from '../webhooks/platform.mjs';
 import { showSpread } from '../webhooks/table.mjs';
 
@@ -12,7 +12,7 @@ const { against } = parseArgs({ options: { against: { type: 'string' } } }).valu
 const [ROUNDS, PATIENCE_MS] = [3, 15_000];
 
 async function clientIn(root) {
-  await (await import(join(root, 'scripts/bundle-packages.mjs'))).bundlePackages();
+  buildCheckout(root);
   const load = (name) => import(join(root, 'packages/client/dist', name));
   return { ...(await load('index.js')), ...(await load('outbox.js')) };
 }

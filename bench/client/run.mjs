@@ -4,7 +4,7 @@ import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { Pool } from 'undici';
-import { bundlePackages } from '../../scripts/bundle-packages.mjs';
+import { buildPackages } from '../../scripts/ready-to-run.mjs';
 import { median } from '../support/statistics.mjs';
 import { Platform } from '../webhooks/platform.mjs';
 
@@ -12,7 +12,7 @@ const STORED = 200_000;
 const ROUNDS = 3;
 const COMMAND = join(import.meta.dirname, '../../packages/cli/bin/millrace.mjs');
 
-await bundlePackages();
+await buildPackages();
 const { Millrace } = await import('@millrace/client');
 const platform = await Platform.create();
 const { origin: url, authorization } = platform;

@@ -4,8 +4,7 @@
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { bundlePackages } from '../../scripts/bundle-packages.mjs';
-import { getReadyToRun } from '../../scripts/ready-to-run.mjs';
+import { buildPackages, getReadyToRun } from '../../scripts/ready-to-run.mjs';
 import { Ledger } from '../soak/ledger.mjs';
 import { Loops } from '../soak/loops.mjs';
 import { comparison } from '../support/comparison.mjs';
@@ -29,7 +28,7 @@ const { positionals, values } = parseArgs({
 const events = Number(values.events);
 
 await getReadyToRun();
-await bundlePackages();
+await buildPackages();
 const { RejectMessage, RetryMessage } = await import('@millrace/client');
 const { Installation } = await import('../soak/installation.mjs');
 

@@ -2,11 +2,9 @@
  * `npm run bench -- console [--rounds 5] [--subscriptions 10000] [--rate 2000]`: the console in
  * Chromium, on a Millrace with 10 subscriptions in turns with one that has many. Prints one table.
  */
-import { execFileSync } from 'node:child_process';
-import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { getReadyToRun } from '../../scripts/ready-to-run.mjs';
+import { bringUpToDate, getReadyToRun } from '../../scripts/ready-to-run.mjs';
 import { launchChromium } from '../../test/console/support/chromium.mjs';
 import { Installation } from '../subscriptions/installation.mjs';
 import { monotonicMs } from '../support/monotonic.mjs';
@@ -97,9 +95,7 @@ async function round(browser, small, large) {
 }
 
 await getReadyToRun();
-execFileSync(process.execPath, [join(import.meta.dirname, '../../scripts/console.mjs')], {
-  stdio: 'inherit',
-});
+await bringUpToDate(['console']);
 const browser = await launchChromium();
 const bench = new Bench(undefined, 1);
 try {

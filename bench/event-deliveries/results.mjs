@@ -5,8 +5,7 @@
 import { randomBytes } from 'node:crypto';
 import { subscribe } from 'node:diagnostics_channel';
 import { parseArgs } from 'node:util';
-import { bundlePackages } from '../../scripts/bundle-packages.mjs';
-import { getReadyToRun } from '../../scripts/ready-to-run.mjs';
+import { buildPackages, getReadyToRun } from '../../scripts/ready-to-run.mjs';
 import { createQueue } from '../support/create-queue.mjs';
 import { usageOfAll } from '../support/meters.mjs';
 import { median } from '../support/statistics.mjs';
@@ -19,7 +18,7 @@ const { values } = parseArgs({ options });
 const KILOBYTES = [3, ...values.sizes.split(',').map(Number)];
 
 await getReadyToRun();
-await bundlePackages();
+await buildPackages();
 const { Millrace } = await import('../../packages/client/dist/index.js');
 const platform = await Platform.create({ without: ['KAFKA_BROKERS', 'DATABASE_URL'] });
 let requests = 0;

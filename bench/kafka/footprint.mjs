@@ -9,8 +9,7 @@ import { json } from 'node:stream/consumers';
 import { setTimeout as pause } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { Kafka, logLevel } from 'kafkajs';
-import { bundlePackages } from '../../scripts/bundle-packages.mjs';
-import { getReadyToRun } from '../../scripts/ready-to-run.mjs';
+import { buildPackages, getReadyToRun } from '../../scripts/ready-to-run.mjs';
 import { saslUser } from '../../test/kafka/apache-kafka.mjs';
 import { grantOnPrefix, grantOptionalPermissions } from '../../test/kafka/permissions.mjs';
 import { ThreeNodes } from '../../test/kafka/three-nodes.mjs';
@@ -39,7 +38,7 @@ const runs = (name) => positionals.length === 0 || positionals.includes(name);
 const say = (text) => console.error(`[${process.uptime().toFixed(0)} s] ${text}`);
 
 await getReadyToRun();
-await bundlePackages();
+await buildPackages();
 const { Millrace } = await import('@millrace/client');
 const former = values.against && (await checkOut(values.against));
 const builds = [{ name: 'this build' }, ...(former ? [{ name: values.against, ...former }] : [])];

@@ -16,6 +16,7 @@ import { queuesInstanceOf } from '../support/queues-instance.mjs';
 import { median } from '../support/statistics.mjs';
 import { Platform } from '../webhooks/platform.mjs';
 import { showSpread } from '../webhooks/table.mjs';
+import { buildCheckout } from '../support/former-build.mjs';
 
 const { values, positionals } = parseArgs({
   options: { against: { type: 'string' }, sides: { type: 'string' } },
@@ -139,7 +140,7 @@ async function measure(transport, site, load) {
 
 /** Starts a checkout's Millrace. The service calls the first of its instances. */
 async function install({ root }) {
-  await (await import(join(root, 'scripts/bundle-packages.mjs'))).bundlePackages();
+  buildCheckout(root);
   const platform = await Platform.create({ root });
   running.unshift(platform);
   const { KAFKA_BROKERS, MILLRACE_KAFKA_PORT, MILLRACE_ADMIN_KEY } = platform.environment;

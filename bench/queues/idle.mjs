@@ -11,7 +11,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { getReadyToRun } from '../../scripts/ready-to-run.mjs';
 import { cpuSecondsOf } from '../support/cpu-seconds.mjs';
-import { checkOut } from '../support/former-build.mjs';
+import { buildCheckout, checkOut } from '../support/former-build.mjs';
 import { cpuDuring, residentMegabytes } from '../support/meters.mjs';
 import { Platform } from '../webhooks/platform.mjs';
 import { formatTable, showSpread } from '../webhooks/table.mjs';
@@ -134,8 +134,7 @@ async function compare(measure) {
   if (former && measure === idleWorkers) pairs.push(['former', 'former']);
   const rows = [];
   for (const [server, client] of pairs) {
-    const { bundlePackages } = await import(join(roots[client], 'scripts/bundle-packages.mjs'));
-    await bundlePackages();
+    buildCheckout(roots[client]);
     const library = createRequire(join(roots[client], 'package.json'))('@millrace/client');
     const platform = await Platform.create({ root: roots[server] });
     const apiKey = platform.environment.MILLRACE_ADMIN_KEY;

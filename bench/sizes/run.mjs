@@ -7,8 +7,7 @@ import { spawnSync } from 'node:child_process';
 import { setMaxListeners } from 'node:events';
 import { setTimeout as pause } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { bundlePackages } from '../../scripts/bundle-packages.mjs';
-import { getReadyToRun } from '../../scripts/ready-to-run.mjs';
+import { buildPackages, getReadyToRun } from '../../scripts/ready-to-run.mjs';
 import { choose, positive } from '../queues/options.mjs';
 import { comparison } from '../support/comparison.mjs';
 import { usageOfAll } from '../support/meters.mjs';
@@ -66,7 +65,7 @@ async function measure(name) {
 }
 
 await getReadyToRun();
-await bundlePackages();
+await buildPackages();
 const rows = [];
 for (const name of names) if (name !== 'small') rows.push(await measure(name));
 if (rows.length > 0) process.stdout.write(`\n${formatTable(rows)}\n`);

@@ -7,8 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { bundlePackages } from '../../scripts/bundle-packages.mjs';
-import { getReadyToRun } from '../../scripts/ready-to-run.mjs';
+import { buildPackages, getReadyToRun } from '../../scripts/ready-to-run.mjs';
 import { formatTable } from '../webhooks/table.mjs';
 import { Ledger } from './ledger.mjs';
 import { Loops } from './loops.mjs';
@@ -45,7 +44,7 @@ mkdirSync(out, { recursive: true });
 writeFileSync(join(out, 'samples.ndjson'), '');
 
 await getReadyToRun();
-await bundlePackages();
+await buildPackages();
 const { RejectMessage, RetryMessage } = await import('@millrace/client');
 const { Installation } = await import('./installation.mjs');
 const { Latencies, sample } = await import('./gauges.mjs');

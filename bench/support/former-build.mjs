@@ -4,9 +4,24 @@ import { existsSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import { PACKAGES } from '../../scripts/build/targets.mjs';
 
 const root = join(import.meta.dirname, '../..');
 const git = (...args) => execFileSync('git', args, { cwd: root, encoding: 'utf8' });
+
+/**
+ * Builds a checkout's server and packages, so that no build runs beside a measurement.
+ * @param flags those of Node under which the server will run
+ */
+export function buildCheckout(folder, flags = []) {
+  const run = (...args) => execFileSync(process.execPath, args, { cwd: folder });
+  run('scripts/build.mjs', 'bundle', ...PACKAGES);
+  if (existsSync(join(folder, 'scripts/bundle-code.mjs')))
+    return void run(...flags, 'scripts/bundle-code.mjs');
+  // Up to 0.5.0, the first script only compiled.
+  run(...flags, 'scripts/bundle.mjs');
+  run('scripts/packages.mjs', '--build');
+}
 
 /**
  * Checks the commit out into a temporary folder. It shares the installed packages if it has the same

@@ -5,6 +5,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { buildPackages } from '../../scripts/ready-to-run.mjs';
 
 const root = resolve(import.meta.dirname, '../..');
 /** Inside the checkout, where the package finds its dependencies. */
@@ -52,7 +53,7 @@ async function test(startMillrace) {
 }
 
 rmSync(installed, { recursive: true, force: true });
-execFileSync(process.execPath, [join(root, 'scripts/packages.mjs'), '--build']);
+await buildPackages();
 execFileSync(process.execPath, [join(root, 'scripts/server-package.mjs'), installed, '--with-kit']);
 const kit = await import(pathToFileURL(join(installed, 'packages/testing/dist/index.js')).href);
 await (await kit.startMillrace()).stop();

@@ -9,7 +9,7 @@ import { parseArgs } from 'node:util';
 import { Pool } from 'pg';
 import { getReadyToRun } from '../../scripts/ready-to-run.mjs';
 import { startTestKafka, startTestPostgres } from '../../test/support/servers.mjs';
-import { checkOut } from '../support/former-build.mjs';
+import { buildCheckout, checkOut } from '../support/former-build.mjs';
 import { freePort } from '../support/free-port.mjs';
 import { Platform } from '../webhooks/platform.mjs';
 import { formatTable } from '../webhooks/table.mjs';
@@ -37,7 +37,7 @@ const say = (text) => console.log(`[${process.uptime().toFixed(0)} s] ${text}`);
 const isRunning = (kind) => kind.startsWith('running');
 
 async function clientOf(root, options) {
-  await (await import(join(root, 'scripts/bundle-packages.mjs'))).bundlePackages();
+  buildCheckout(root);
   const { Millrace } = await import(join(root, 'packages/client/dist/index.js'));
   const { outbox } = await import(join(root, 'packages/client/dist/outbox.js'));
   return { client: new Millrace({ ...options, onRetry() {} }), outbox };

@@ -1,10 +1,10 @@
 /** The Millrace that is measured: `npm start` as a process, on a directory of its own. */
-import { fork, spawnSync } from 'node:child_process';
+import { fork } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { existsSync } from 'node:fs';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { buildCheckout } from '../support/former-build.mjs';
 import { freePort } from '../support/free-port.mjs';
 import { startArguments } from '../support/start-arguments.mjs';
 
@@ -18,12 +18,6 @@ function nodeFlags(root) {
   const { BENCH_CPU_PROF: profiles, BENCH_NODE_FLAGS: flags } = process.env;
   const profiling = profiles ? ['--cpu-prof', `--cpu-prof-dir=${profiles}`] : [];
   return [...startArguments(root), ...profiling, ...(flags ? flags.split(' ') : [])];
-}
-
-/** `npm start` runs a bundle. Without one, it would make it beside the first measurement. */
-function bundle(root) {
-  const bundler = join(root, 'scripts/bundle.mjs');
-  if (existsSync(bundler)) spawnSync(process.execPath, [...startArguments(root), bundler]);
 }
 
 const ended = (child) =>
@@ -76,7 +70,7 @@ export class Platform {
   /** The next start runs the checkout in this folder. */
   use(root = ROOT) {
     this.root = root;
-    bundle(root);
+    buildCheckout(root, startArguments(root));
   }
 
   get authorization() {

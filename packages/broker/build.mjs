@@ -5,8 +5,8 @@
 import { cp, mkdir, rm, writeFile } from 'node:fs/promises';
 import { dirname, join, relative, resolve, sep } from 'node:path';
 import { rolldown } from 'rolldown';
-import { compile, WORKSPACES } from '../../scripts/compile.mjs';
 import { declarations } from '../../scripts/declarations.mjs';
+import { bringUpToDate } from '../../scripts/ready-to-run.mjs';
 
 const here = import.meta.dirname;
 const root = resolve(here, '../..');
@@ -30,9 +30,9 @@ function withOwnProtocol(path, text) {
   return text.replaceAll('@millrace/kafka-protocol', protocol.replaceAll(sep, '/'));
 }
 
-await compile(WORKSPACES);
+await bringUpToDate(['protocol', 'broker'], 'ignore');
 const files = [...(await bundle()), ...declarations(join(here, 'tsconfig.json'), withOwnProtocol)];
-// In the workspace this removes the compiler's manifest too, so the next start compiles again.
+// In the workspace, the next start misses the compiled files, and compiles them again.
 await rm(join(target, 'dist'), { recursive: true, force: true });
 for (const [path, text] of files) {
   const file = join(target, relative(here, path));

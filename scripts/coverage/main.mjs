@@ -16,12 +16,11 @@ import {
   rmSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
-import { filesIn, isCompiled } from '../compile.mjs';
+import { join, relative } from 'node:path';
+import { root, sourcesIn } from '../build/targets.mjs';
 import { isInGate, testFiles } from '../test/suites.mjs';
 import { instrument } from './marks.mjs';
 
-const root = resolve(import.meta.dirname, '../..');
 const DEFAULT_TESTS = testFiles().filter(
   (path) => /^(src|test\/(modules|e2e))\//.test(path) && isInGate(path),
 );
@@ -63,7 +62,9 @@ try {
   chmodSync(copy, 0o755);
   copyCheckout(copy);
   const src = join(copy, 'src');
-  const paths = await filesIn(src, isCompiled);
+  const paths = sourcesIn('src')
+    .filter((path) => /(?<!\.d)\.ts$/.test(path))
+    .map((path) => relative('src', path));
   // The checkout may change while the tests run.
   const sources = new Map(paths.map((path) => [path, readFileSync(join(src, path), 'utf8')]));
   const readCoverage = instrument(src, paths);

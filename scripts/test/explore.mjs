@@ -18,7 +18,7 @@ const selected = selection(args);
 const takes = (path) =>
   selected.isNamed || isSpec(path) || USES_THE_SEED.test(readFileSync(join(root, path), 'utf8'));
 
-await build({ withPrograms: !selected.files.filter(takes).every(isSpec) });
+await build(selected.files.filter(takes));
 for (let round = 1; round <= rounds; round += 1) {
   const seed = String(randomInt(2, 1_000_000));
   const name = `Round ${round} of ${rounds}, seed ${seed}`;

@@ -1,7 +1,7 @@
 /**
  * `npm run test:python [-- PYTEST'S ARGUMENTS]`: lint, format, types and tests of packages/python.
- * The tests then run again on the oldest Python and Django that the client supports. With
- * arguments, it runs only pytest, once.
+ * With arguments, it runs only pytest. `--oldest` runs that on the oldest Python and Django that the
+ * client supports.
  */
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -13,8 +13,7 @@ import {
   oldestPythonClientTools,
   pythonClientTools,
 } from '../../test/kafka/cached-tools.mjs';
-import { bundlePackages } from '../bundle-packages.mjs';
-import { getReadyToRun } from '../ready-to-run.mjs';
+import { bringUpToDate } from '../ready-to-run.mjs';
 import { root } from './suites.mjs';
 
 const cwd = join(root, 'packages/python');
@@ -25,8 +24,7 @@ if (!(await hasPython())) {
   process.exit();
 }
 const tools = await pythonClientTools();
-await getReadyToRun();
-await bundlePackages();
+await bringUpToDate(['bundle', 'client', 'testing']);
 
 const env = { ...process.env, PYTHONPATH: join(cwd, 'src'), MILLRACE_IGNORE_ENV_FILE: 'true' };
 const fails = (environment, [tool, ...rest]) =>
@@ -50,10 +48,8 @@ function runPytest(environment, pytestArgs) {
   failed += Math.max(failures, Number(hasFailed));
 }
 
-runPytest(tools, args);
-if (args.length === 0) {
-  if (await hasMicromamba()) runPytest(await oldestPythonClientTools(), []);
-  else console.log('== no micromamba here: the tests on Python 3.11 and Django 5.2 were left out');
-}
+if (args[0] !== '--oldest') runPytest(tools, args);
+else if (await hasMicromamba()) runPytest(await oldestPythonClientTools(), args.slice(1));
+else console.log('== no micromamba here: the tests on Python 3.11 and Django 5.2 were left out');
 console.log(`${passed} passed, ${failed} failed`);
 process.exitCode = failed > 0 ? 1 : 0;

@@ -6,27 +6,24 @@ import { tmpdir } from 'node:os';
 import { join, relative, resolve, sep } from 'node:path';
 import { createInterface } from 'node:readline';
 import { stripVTControlCharacters } from 'node:util';
+import { MODULES, PACKAGES } from '../build/targets.mjs';
 import { storeSeconds } from './seconds.mjs';
-import { root, testFiles, withoutGrouped } from './suites.mjs';
+import { isSpec, root, suiteOf, testFiles, withoutGrouped } from './suites.mjs';
 
 const bin = (path) => join(root, 'node_modules', path);
 
-/** A step: its name, Node's arguments, and the command that repeats it. */
-function script(name, ...flags) {
-  const args = [`scripts/${name}.mjs`, ...flags];
-  return [name, args, `node ${args.join(' ')}`];
-}
-
-/** `npm start` runs the bundle, so tests of whole programs must not run anything else. */
-const PROGRAMS = [script('bundle'), script('packages', '--build'), script('console')];
 /** TypeScript 7. Nest's command line and other tools still need the API of TypeScript 6. */
 const TSC = [bin('typescript-native/bin/tsc'), '--singleThreaded', '-p'];
+/** Each step has its name, Node's arguments, and the command that repeats it. */
 const CHECKS = [
-  ['types', [...TSC, 'tsconfig.json'], 'npm run typecheck'],
+  ['types', [...TSC, 'tsconfig.check.json'], 'npm run typecheck'],
   ['types of web/', [...TSC, 'web/tsconfig.json'], 'npm run typecheck'],
   ['lint', [bin('oxlint/bin/oxlint')], 'npm run lint'],
   ['format', [bin('oxfmt/bin/oxfmt'), '--check'], 'npm run format:check'],
 ];
+/** The type checker and the linter are Go programs. This saves a third of their time. */
+const LESS_COLLECTING = { GOGC: '400' };
+const CODE = 'scripts/bundle-code.mjs';
 const JEST = ['--experimental-vm-modules', bin('jest/bin/jest.js')];
 const REPORTER = join(root, 'test/support/jest/reporter.mjs');
 const STOP_SIGNALS = ['SIGINT', 'SIGTERM'];
@@ -68,7 +65,7 @@ const startNode = (args, stdio, env) =>
 
 /** Runs a build or a check. Only a failed one shows its output. */
 async function runStep([name, args, command]) {
-  const child = startNode(args, ['ignore', 'pipe', 'pipe']);
+  const child = startNode(args, ['ignore', 'pipe', 'pipe'], LESS_COLLECTING);
   let output = '';
   for (const stream of [child.stdout, child.stderr])
     stream.setEncoding('utf8').on('data', (text) => (output += text));
@@ -77,10 +74,13 @@ async function runStep([name, args, command]) {
   console.log(status === 0 ? `ok     ${name}` : `${output}failed ${name}`);
 }
 
-/** Compiles the sources, and builds the programs unless only specs will run. Ends on a failure. */
-export async function build({ withPrograms = true } = {}) {
-  await runStep(script('build'));
-  if (withPrograms && total.failed === 0) await Promise.all(PROGRAMS.map(runStep));
+/** Builds what these tests need. The quick ones start no built Millrace. Ends on a failure. */
+export async function build(paths) {
+  const areQuick = paths.every((path) => isSpec(path) || suiteOf(path) === 'quick');
+  const targets = [...MODULES, ...PACKAGES, ...(areQuick ? [] : ['bundle', 'console'])];
+  const args = ['scripts/build.mjs', ...targets];
+  await runStep(['build', args, `node ${args.join(' ')}`]);
+  if (!areQuick && total.failed === 0) await runStep(['code', [CODE], `node ${CODE}`]);
   if (total.failed > 0) await finish();
 }
 
@@ -183,16 +183,26 @@ function jestArguments(paths, { workers }, options, isVerbose) {
 }
 
 /**
- * Runs the selected files that a pass takes. A single named file gets Jest's own report, with all
- * that it prints. So does any run with MILLRACE_TEST_LOG_LEVEL.
+ * Runs the selected files that a pass takes. Those that start servers get workers of their own,
+ * because a library may leave a timer behind, which a later spec's fake timers would catch.
  * @param pass see suites.mjs; its `command` is needed if `npm test` cannot repeat its failures
  * @param selected the result of `selection`
  * @returns whether nothing failed
  */
 export async function runPass(pass, { files, isNamed, options }) {
   const paths = withoutGrouped(files.filter(pass.takes));
-  if (paths.length === 0 || isInterrupted) return !isInterrupted;
+  // A single named file gets Jest's own report, with all that it prints.
   const isVerbose = (isNamed && paths.length === 1) || 'MILLRACE_TEST_LOG_LEVEL' in process.env;
+  const { withServers = [], without = [] } = Object.groupBy(paths, (path) =>
+    isSpec(path) || path.startsWith('test/architecture/') ? 'without' : 'withServers',
+  );
+  const isGreen = await runFiles(withServers, pass, options, isVerbose);
+  return (await runFiles(without, pass, options, isVerbose)) && isGreen;
+}
+
+/** One run of Jest. @returns whether nothing failed */
+async function runFiles(paths, pass, options, isVerbose) {
+  if (paths.length === 0 || isInterrupted) return !isInterrupted;
   const command = pass.command ?? commandOf(pass);
   const began = performance.now();
   /** In the order of their starts. */

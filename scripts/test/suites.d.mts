@@ -1,6 +1,6 @@
 export type Suite = 'quick' | 'gate' | 'kafka' | 'slow' | 'clients' | 'console';
 
-/** One run of Jest. */
+/** Test files that run with the same settings. */
 export interface Pass {
   readonly name: string;
   readonly takes: (path: string) => boolean;

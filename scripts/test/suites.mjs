@@ -1,17 +1,19 @@
 /** Says when each test file runs, from its folder and its suffix alone. See test/README.md. */
 import { readdirSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
 import { join, posix, resolve } from 'node:path';
 
 export const root = resolve(import.meta.dirname, '../..');
 
 /** The first rule that matches a file's path gives its suite. */
 const RULES = [
-  [/\.(slow|alone)\.test\.ts$/, 'slow'],
+  [/\.(slow|alone)\.test\.ts$|^examples\/|^test\/(workers|e2e\/(jobs|payloads|status))\//, 'slow'],
   [/^test\/kafka\/faults\//, 'kafka'],
   [/^test\/(clients|kafka|sqs)\//, 'clients'],
   [/^test\/console\//, 'console'],
   [/^packages\/(broker|kafka-protocol)\//, 'gate'],
-  [/\.spec\.ts$|\.quick\.test\.ts$|^test\/(architecture|e2e\/core)\//, 'quick'],
+  [/^src\/modules\/.*\/runtime\/|^test\/architecture\/boundaries\./, 'gate'],
+  [/\.spec\.ts$|\.quick\.test\.ts$|^test\/architecture\//, 'quick'],
   [/./, 'gate'],
 ];
 
@@ -24,26 +26,32 @@ export const isInGate = (path) => ['quick', 'gate', 'kafka'].includes(suiteOf(pa
 export const isSpec = (path) => path.endsWith('.spec.ts');
 
 /** Whether the gate runs a file again with a process per module. */
-export const dependsOnLayout = (path) => /^test\/e2e\/(core|modules|status)\//.test(path);
+export const dependsOnLayout = (path) => path.startsWith('test/e2e/core/');
 
 /** Whether the gate runs a file again on Apache Kafka. */
 export const dependsOnBroker = (path) =>
   /^test\/e2e\/(core\/|broker\/|kafka-consumers\.)/.test(path);
 
 /** These keep a Millrace busy, so with more than three at once they starve each other. */
-const makesLoad = (path) => /^test\/(crash|docs)\//.test(path);
+const makesLoad = (path) => /^test\/(crash\/|docs\/|e2e\/kafka-consumers\.)/.test(path);
 
 const isAlone = (path) => path.endsWith('.alone.test.ts');
 
 const ALL_CASES = { MILLRACE_TEST_CASES: '1' };
 
 /**
- * The passes of each command, in order. A pass is one run of Jest. There are more workers than a
- * small machine has cores, because most tests also wait for servers and receivers. A pass
+ * The passes of each command, in order. Most have more workers than a small machine has
+ * cores, because their tests also wait for servers and receivers. A pass
  * with `isRepeat` runs files in another set-up, so its seconds are not stored.
  */
 export const passes = {
-  quick: [{ name: 'Quick tests', takes: (path) => suiteOf(path) === 'quick', workers: 4 }],
+  quick: [
+    {
+      name: 'Quick tests',
+      takes: (path) => suiteOf(path) === 'quick',
+      workers: availableParallelism(),
+    },
+  ],
   gate: [
     {
       name: 'Crashes and pages',
@@ -52,8 +60,8 @@ export const passes = {
       env: ALL_CASES,
     },
     {
-      name: 'Features, modules, the broker, and all cases of the properties',
-      takes: (path) => isSpec(path) || (suiteOf(path) === 'gate' && !makesLoad(path)),
+      name: 'Features, modules and the broker',
+      takes: (path) => suiteOf(path) === 'gate' && !makesLoad(path),
       workers: 5,
       env: ALL_CASES,
     },

@@ -4,8 +4,7 @@ import { join, resolve } from 'node:path';
 const ROOT = resolve(import.meta.dirname, '../..');
 const FOLDER = join(ROOT, 'docs/adr');
 const RECORDS = readdirSync(FOLDER).filter((file) => file !== 'README.md');
-const SEARCHED =
-  /^(?:\.ci|\.github|bench|deploy|docs|examples|findings|packages|scripts|src|test|web)\b/;
+const SEARCHED = /^(?:\.ci|\.github|bench|deploy|docs|examples|packages|scripts|src|test|web)\b/;
 const GENERATED = /\b(?:node_modules|dist)\b/;
 const TEXT = /\.(?:[cm]?[jt]sx?|md|ya?ml|sh|cmd)$|^Dockerfile$|^\.ci\/run$/;
 /** A comment may wrap between "ADR" and its number. */
@@ -86,7 +85,7 @@ describe('references to decision records and design notes', () => {
       ),
     );
     expect(files).toEqual(
-      expect.arrayContaining(['Dockerfile', 'scripts/bundle.mjs', 'src/main.ts']),
+      expect.arrayContaining(['Dockerfile', 'scripts/build/bundle.mjs', 'src/main.ts']),
     );
     expect(broken).toEqual([]);
   });

@@ -44,7 +44,7 @@ describe('routes and commands', () => {
 
   it('each have a row in test/support/access-table.ts, which says who may use them', () => {
     const rows = Object.keys(routes).map((route) => route.replace(' /v1/', ' /'));
-    // Only `millrace dev` has these, and test/crash/dev.test.ts checks who may use them.
+    // Only `millrace dev` has these, and test/crash/dev.slow.test.ts checks who may use them.
     rows.push('POST /dev/links', 'GET /dev/links/{code}', 'POST /dev/records');
     expect(declaredRoutes(readSources(root, 'src')).toSorted()).toEqual(rows.toSorted());
     expect(publicCommands.map(({ name }) => name)).toEqual(Object.keys(commands).toSorted());

@@ -24,11 +24,13 @@ const runsOf = (path: string): readonly string[] =>
 
 describe("a test's path", () => {
   it.each([
-    ['src/modules/shop/price.spec.ts', ['quick', 'gate 1']],
+    ['src/modules/shop/price.spec.ts', ['quick']],
+    ['src/modules/shop/sending/runtime/faults.spec.ts', ['gate 1']],
     ['packages/broker/src/log.spec.ts', ['gate 1']],
-    ['test/crash/new.quick.test.ts', ['quick']],
-    ['test/e2e/core/new.test.ts', ['quick', 'gate split']],
-    ['test/e2e/modules/new.test.ts', ['gate 1', 'gate split']],
+    ['test/e2e/new.quick.test.ts', ['quick']],
+    ['test/e2e/core/new.test.ts', ['gate 1', 'gate split']],
+    ['test/e2e/status/new.test.ts', ['slow 1']],
+    ['test/e2e/modules/new.test.ts', ['gate 1']],
     ['test/e2e/broker/new.test.ts', ['gate 1']],
     ['test/a-new-folder/new.test.ts', ['gate 1']],
     ['test/architecture/new.slow.test.ts', ['slow 1']],

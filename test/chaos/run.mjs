@@ -2,12 +2,12 @@
  * `npm run chaos [-- FAULT…]`: see docs/reference/fault-tests.md. The run has a process group and a temporary
  * folder of its own. This process removes both, however the run ends.
  */
-import { execFileSync, fork } from 'node:child_process';
+import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { chmodSync, mkdtempSync, openSync, renameSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { getReadyToRun } from '../../scripts/ready-to-run.mjs';
+import { bringUpToDate, getReadyToRun } from '../../scripts/ready-to-run.mjs';
 import { canRunApacheKafka } from '../kafka/apache-kafka.mjs';
 import { formatStack, importForTest } from '../support/jest/loader.mjs';
 
@@ -30,14 +30,13 @@ async function supervise() {
     return MISUSED;
   }
   await getReadyToRun();
-  execFileSync(process.execPath, [join(import.meta.dirname, '../../scripts/bundle.mjs')]);
+  await bringUpToDate(['bundle']);
   const folder = mkdtempSync(join(tmpdir(), 'millrace-chaos-'));
   // Started by root, Postgres runs as another user, who must get through.
   chmodSync(folder, 0o755);
   const log = join(folder, 'millrace.log');
   const run = fork(import.meta.filename, process.argv.slice(2), {
     detached: true,
-    execArgv: ['--experimental-vm-modules', '--disable-warning=ExperimentalWarning'],
     env: { MILLRACE_TEST_LOG_LEVEL: 'info', ...process.env, TMPDIR: folder },
     // The instances inherit the output. So a full disk hits their log too.
     stdio: ['ignore', openSync(log, 'a'), 'inherit', 'ipc'],
@@ -59,5 +58,5 @@ if (process.send === undefined) process.exitCode = await supervise();
 else {
   process.once('disconnect', () => killGroup(0));
   Error.prepareStackTrace = formatStack;
-  await importForTest(join(import.meta.dirname, 'main.ts'), 'test');
+  await importForTest(join(import.meta.dirname, 'main.ts'));
 }

@@ -2,7 +2,6 @@ import { isAscii } from 'node:buffer';
 import { execFile } from 'node:child_process';
 import { readdir, readFile, symlink } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { commandLineOf } from '#platform/running-processes.js';
 import { eventually } from '../support/eventually.js';
@@ -12,7 +11,9 @@ const root = resolve(import.meta.dirname, '../..');
 const preloaded = join(import.meta.dirname, 'support/list-modules.cjs');
 
 describe('the bundle that npm start runs', () => {
-  beforeAll(() => promisify(execFile)(process.execPath, [join(root, 'scripts/bundle.mjs')]));
+  beforeAll(() =>
+    promisify(execFile)(process.execPath, [join(root, 'scripts/build.mjs'), 'bundle', 'console']),
+  );
 
   it('contains every package once, finds the console, and names classes as the sources do', () =>
     withDataDir(async (dataDir) => {
@@ -48,22 +49,13 @@ describe('the bundle that npm start runs', () => {
     }));
 
   it('comes with compiled code that V8 accepts under the flags of npm start', async () => {
-    const { scripts } = JSON.parse(await readFile(join(root, 'package.json'), 'utf8')) as {
-      readonly scripts: { readonly start: string };
-    };
+    const { scripts } = JSON.parse(await readFile(join(root, 'package.json'), 'utf8'));
     const flags = scripts.start.split(' ').filter((word) => word.startsWith('--'));
-    const run = promisify(execFile);
-    await run(process.execPath, [...flags, join(root, 'scripts/bundle.mjs')]);
-    const program = `
-      import { bundlePath, compileBundle } from ${JSON.stringify(pathToFileURL(join(root, 'scripts/bundled.mjs')))};
-      console.log(compileBundle(bundlePath()).cachedDataRejected);`;
-    const { stdout } = await run(process.execPath, [
-      ...flags,
-      '--input-type=module',
-      '--eval',
-      program,
-    ]);
-    expect(stdout.trim()).toBe('false');
+    const run = (...args) =>
+      promisify(execFile)(process.execPath, [...flags, ...args], { cwd: root });
+    await run('scripts/bundle-code.mjs');
+    const program = `console.log((await import('./scripts/bundle-code.mjs')).loadBundle().hasCode)`;
+    expect((await run('--input-type=module', '--eval', program)).stdout).toBe('true\n');
   });
 
   it('is pure ASCII, so that V8 keeps one byte for each character', async () => {

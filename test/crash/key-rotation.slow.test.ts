@@ -30,6 +30,7 @@ import { notificationsTopicOf } from '../support/notifications.js';
 import { Receiver } from '../support/receiver.js';
 import { S3StandIn } from '../support/s3-stand-in.js';
 import { untilPasses } from '../support/until-passes.js';
+import { LOG_LEVEL, logOutputOf } from '../support/server-logs.mjs';
 
 const PROGRAM = join(import.meta.dirname, '../support/run-millrace.mjs');
 const ADMIN_KEY = `mr_${'rotation'.padEnd(43, '0')}`;
@@ -76,9 +77,10 @@ class Replica {
       MILLRACE_WEBHOOK_ALLOW_CIDRS: '127.0.0.0/8',
       MILLRACE_WEBHOOK_TENANT_ALLOW_CIDRS: '127.0.0.0/8',
       MILLRACE_FILES_ALLOW_CIDRS: '127.0.0.0/8',
-      MILLRACE_LOG_LEVEL: process.env['MILLRACE_TEST_LOG_LEVEL'] ?? 'fatal',
+      MILLRACE_LOG_LEVEL: LOG_LEVEL,
     };
-    const child = fork(PROGRAM, { env, execArgv: [], stdio: ['ignore', 'inherit', 'pipe', 'ipc'] });
+    const child = fork(PROGRAM, { env, execArgv: [], stdio: ['ignore', 'pipe', 'pipe', 'ipc'] });
+    logOutputOf('Millrace', child);
     this.child = child;
     this.errors = '';
     child.stderr!.on('data', (chunk) => (this.errors += String(chunk)));

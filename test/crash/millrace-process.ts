@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { isRunning } from '#platform/running-processes.js';
 import { copyEmptyInstallation } from '../support/empty-installation.js';
 import { eventually } from '../support/eventually.js';
+import { logOutputOf } from '../support/server-logs.mjs';
 
 const SCRIPTS = join(import.meta.dirname, '../../scripts');
 
@@ -39,6 +40,7 @@ export class MillraceProcess {
     /** Whether the child is npm, which leads a process group of its own. */
     private readonly isNpm = false,
   ) {
+    logOutputOf('npm start', child);
     child.stdout?.on('data', (chunk: Buffer) => (this.output += chunk.toString()));
     child.stderr?.on('data', (chunk: Buffer) => (this.output += chunk.toString()));
     this.ended = new Promise((resolve) => {

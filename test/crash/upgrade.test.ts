@@ -66,6 +66,16 @@ const SCHEMA = String.raw`
 const schemaOf = async (dataDir: string): Promise<string[]> =>
   (await askPostgres<{ line: string }>(dataDir, SCHEMA)).map(({ line }) => line);
 
+let newSchema: Promise<string[]> | undefined;
+
+async function schemaOfNewInstallation() {
+  let schema: string[] = [];
+  await withDataDir(async (fresh) => {
+    schema = await whileRunning(fresh, () => schemaOf(fresh));
+  });
+  return schema;
+}
+
 async function addBackup(dataDir: string): Promise<void> {
   const work = await whileRunning(dataDir, leaveWorkUnderWay);
   await withDataDir(async (folder) => {
@@ -104,9 +114,7 @@ describe.each([...new Set<string>([...released, present])])('an upgrade from %s'
           whileRunning(dataDir, finish, env),
         );
         expect(upgraded).toContainEqual(expect.stringContaining('queues.count_pending()'));
-        await withDataDir(async (fresh) => {
-          expect(upgraded).toEqual(await whileRunning(fresh, () => schemaOf(fresh)));
-        });
+        expect(upgraded).toEqual(await (newSchema ??= schemaOfNewInstallation()));
       }),
     TIME_LIMIT_MS,
   );

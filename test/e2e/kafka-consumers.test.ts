@@ -40,10 +40,12 @@ const INCREMENTAL = {
   ...(folder &&
     isApache && { 'Confluent, new protocol': confluent({ 'group.protocol': 'consumer' }) }),
 };
+/** The gate sends only kafkajs through all tests again on Apache Kafka. `layouts` sends each client. */
+const hasAll = process.env['MILLRACE_TEST_CLIENTS'] === 'all';
 const CLIENTS: Record<string, ClientOptions> = {
   kafkajs: {},
-  ...(folder && { Confluent: confluent() }),
-  ...(isApache && INCREMENTAL),
+  ...(folder && (hasAll || !isApache) && { Confluent: confluent() }),
+  ...(hasAll && INCREMENTAL),
 };
 
 let installation: StartedInstallation;
@@ -419,10 +421,7 @@ describe('consumers with withMillrace under load', () => {
         // The queue follows what the old version has done meanwhile.
         const third = await group.start({ millrace, hasOwnAssigner });
         await group.until('handled', ({ by, isJob }) => isJob && by === third.name, 10);
-        const { repeats, faults } = await group.finish();
-        // A member does not wait long for an overloaded Millrace, and then says what that may cost.
-        const hasWarned = group.lines('log').some(logged('warn', /may run again/));
-        expect({ repeats: repeats.slice(hasWarned ? 20 : 0), faults }).toEqual(EXACT);
+        expect(await group.finish()).toEqual(EXACT);
       }),
     TIMEOUT_MS,
   );

@@ -17,6 +17,7 @@ import { produce } from '../support/produce.js';
 import { Receiver } from '../support/receiver.js';
 import { InstalledServer } from './support/installed-server.js';
 import { KitProject } from './support/kit-project.js';
+import { requestsForOwnNames, SHOW_REQUESTS } from './support/own-names.js';
 
 const root = resolve(import.meta.dirname, '../..');
 
@@ -307,6 +308,19 @@ describe('the tarballs of the libraries, installed in an empty folder', () => {
         'handled',
         'destroyed',
       ]);
+    },
+    SLOW_MS,
+  );
+
+  it(
+    'ask no registry for a name of ours, also if each is installed alone',
+    async () => {
+      for (const tarball of [server, ...libraries]) {
+        const cwd = await mkdtemp(join(packed, 'alone-'));
+        await writeFile(join(cwd, 'package.json'), '{}');
+        const install = `npm install --prefer-offline --no-audit --package-lock-only ${SHOW_REQUESTS}`;
+        expect(requestsForOwnNames(await run(`${install} ${tarball} 2>&1`, cwd))).toEqual([]);
+      }
     },
     SLOW_MS,
   );

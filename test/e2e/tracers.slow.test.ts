@@ -9,7 +9,7 @@ const millrace = useMillrace();
 const ROOT = resolve(import.meta.dirname, '../..');
 const PACKAGES = ['dd-trace@5.138.0', '@sentry/node@11.27.0', 'kafkajs@2.2.4'];
 
-// test/e2e/client/consumer-spans.test.ts has OpenTelemetry.
+// test/e2e/consumer-spans.slow.test.ts has OpenTelemetry.
 describe('a tracer in a service with withMillrace', () => {
   let cwd: string;
 

@@ -3,7 +3,7 @@
  * them in some files and folders. The parts are at the end of this file.
  */
 import { build, finish, runPass, selection } from '../../scripts/test/run.mjs';
-import { dependsOnBroker, isInGate, suiteOf } from '../../scripts/test/suites.mjs';
+import { dependsOnBroker, suiteOf } from '../../scripts/test/suites.mjs';
 import { memoryFolder } from '../support/memory-folder.mjs';
 import {
   canCompileJava,
@@ -47,7 +47,7 @@ const below = (folders) => (path) => new RegExp(`^${folders}`).test(path);
 const isKafkaClient = below('test/(clients/[^/]+$|kafka/librdkafka)');
 const isSignIn = below('test/kafka/sign-in/');
 /** The e2e tests in folders share an installation, which follows the layout and broker of the pass. */
-const isFeature = (path) => isInGate(path) && below('test/e2e/[^/]+/')(path);
+const isFeature = below('test/e2e/[^/]+/');
 const isReadYourWrites = below('test/e2e/read-your-writes');
 const SPLIT = { MILLRACE_TEST_LAYOUT: 'split' };
 
@@ -150,7 +150,6 @@ const runEndToEnd = (pass) => withSystemPostgres((env) => runOnGuardedKafka(pass
 const parts = {
   /** The default, which `.ci/run` runs. */
   async broker() {
-    await runEndToEnd({ name: 'What depends on the broker', takes: dependsOnBroker });
     await run({
       name: 'Faults of a cluster',
       takes: (path) => suiteOf(path) === 'kafka',
@@ -158,6 +157,7 @@ const parts = {
       workers: 1,
       isRepeat: false,
     });
+    await runEndToEnd({ name: 'What depends on the broker', takes: dependsOnBroker });
   },
 
   /** All features with a process per module, and some on a Kafka with unusual defaults. */
@@ -167,6 +167,11 @@ const parts = {
       takes: (path) => isFeature(path) || isReadYourWrites(path),
       workers: 2,
       env: SPLIT,
+    });
+    await runEndToEnd({
+      name: "Consumers with each of Confluent's modes",
+      takes: below('test/e2e/kafka-consumers'),
+      env: { MILLRACE_TEST_CLIENTS: 'all' },
     });
     await runOnGuardedKafka(
       { name: 'Each kind of topic', takes: isFeature },
@@ -208,6 +213,6 @@ if (!(await canRunApacheKafka())) {
   console.error('Apache Kafka needs a JVM (25 or newer) and Maven on the PATH.');
   process.exit(1);
 }
-await build();
+await build(selected.files);
 await parts[part]();
 await finish();

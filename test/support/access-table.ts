@@ -344,7 +344,7 @@ export const routes: Readonly<Record<string, Route>> = {
   'GET /v1/activity/series': { scope: manage, orRead: true, limit: 'list' },
   'GET /v1/activity/subscriptions': { scope: manage, limit: 'list' },
   'GET /v1/activity/topics': { scope: manage, orRead: true, limit: 'list' },
-  // Their limits: see test/modules/activity/groups.test.ts and the e2e test of the map.
+  // Their limits: see test/modules/activity/groups.slow.test.ts and the e2e test of the map.
   'GET /v1/activity/groups': { scope: manage, orRead: true, limit: 'list' },
   'GET /v1/activity/groups/{group}': { scope: manage, orRead: true, limit: 'list' },
   'GET /v1/activity/groups/{group}/partitions': { scope: admin, limit: 'none' },

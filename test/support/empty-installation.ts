@@ -2,10 +2,10 @@ import { execFile, fork } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, readdir, rename, rm } from 'node:fs/promises';
-import { basename, join } from 'node:path';
+import { join } from 'node:path';
 import { promisify } from 'node:util';
 
-import { bundlePath } from '../../scripts/bundled.mjs';
+import { buildId } from './build-id.js';
 import { eventually } from './eventually.js';
 
 const CACHE = join(import.meta.dirname, '../../node_modules/.cache/millrace-installations');
@@ -42,7 +42,7 @@ async function startOnce(dataDir: string): Promise<void> {
  * a first start copy it, which saves initdb and the migrations. Do not change its files.
  */
 export async function emptyInstallation(): Promise<string> {
-  const name = basename(bundlePath()!, '.cjs');
+  const name = buildId('bundle');
   const path = join(CACHE, name);
   if (existsSync(path)) return path;
   await mkdir(CACHE, { recursive: true });

@@ -23,8 +23,11 @@ async function administer(...statements: readonly string[]): Promise<void> {
 export const newDatabaseName = (): string => `t${randomBytes(6).toString('hex')}`;
 
 /** Makes an empty database on the test server (MILLRACE_TEST_DATABASE_URL). */
-export async function freshDatabase(name = newDatabaseName()): Promise<TestDatabase> {
-  await administer(`CREATE DATABASE ${name}`);
+export async function freshDatabase(
+  name = newDatabaseName(),
+  template = 'template1',
+): Promise<TestDatabase> {
+  await administer(`CREATE DATABASE ${name} TEMPLATE ${template}`);
   const url = new URL(process.env['MILLRACE_TEST_DATABASE_URL']!);
   url.pathname = `/${name}`;
   return {

@@ -10,6 +10,7 @@ import { freshDatabase, newDatabaseName, privateDatabase } from './fresh-databas
 import { notificationsTopicOf } from './notifications.js';
 import { OpenApiContract, type Exchange } from './openapi-contract.js';
 import { openApiOf, routesOf, type Route } from './routes-of.js';
+import { LOG_LEVEL, logOutputOf } from './server-logs.mjs';
 
 const main = join(import.meta.dirname, 'run-millrace.mjs');
 const ADMIN_KEY = `mr_${'test-admin-key-of-an-installation'.padEnd(43, '0')}`;
@@ -90,10 +91,10 @@ function splitSets({ eachAlone, onlyApart }: InstallationOptions): readonly stri
 async function startProcess(env: Readonly<Record<string, string>>): Promise<Process> {
   const child = fork(main, [], {
     env: { ...process.env, ...env },
-    // V8 accepts the bundle's compiled code only under the bundler's flags.
     execArgv: [],
-    stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
+    stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
   });
+  logOutputOf(`Millrace with the modules ${env['MILLRACE_MODULES']}`, child);
   const url = await new Promise<string>((resolve, reject) => {
     child.once('message', (message) => resolve((message as { url: string }).url));
     child.once('exit', (code) => reject(new Error(`Millrace ended with ${code} at its start`)));
@@ -168,7 +169,7 @@ export async function startInstallation(
         MILLRACE_WEBHOOK_ALLOW_CIDRS: webhookAllowCidrs,
         MILLRACE_WEBHOOK_TENANT_ALLOW_CIDRS: webhookAllowCidrs,
         MILLRACE_FILES_ALLOW_CIDRS: '127.0.0.0/8',
-        MILLRACE_LOG_LEVEL: process.env['MILLRACE_TEST_LOG_LEVEL'] ?? 'fatal',
+        MILLRACE_LOG_LEVEL: LOG_LEVEL,
         ...env,
       }),
     ),

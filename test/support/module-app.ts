@@ -15,10 +15,13 @@ import { HealthRegistry } from '#lib/health/health-registry.js';
 import type { KeyState } from '#model/access/key-state.js';
 import type { ModuleName } from '#model/module-names.js';
 import type { TopicState } from '#model/topics/topic-state.js';
+import { ApplicationLogger } from '#platform/application-logger.js';
 import { startApp, stopApp, urlOf } from '#platform/application.js';
 import { MillraceClient, uniqueName } from './client.js';
-import { freshDatabase, type TestDatabase } from './fresh-database.js';
+import type { TestDatabase } from './fresh-database.js';
 import { untilJoined } from './joined.js';
+import { migratedDatabase } from './migrated-database.js';
+import { LOG_LEVEL, serverLog } from './server-logs.mjs';
 
 /** The encryption key of all test processes, unless their settings have another one. */
 export const ENCRYPTION_KEY = Buffer.alloc(32, 7);
@@ -36,7 +39,7 @@ export interface TestBed {
  * default.
  */
 export async function testBed(broker = process.env['MILLRACE_TEST_KAFKA']!): Promise<TestBed> {
-  const database = await freshDatabase();
+  const database = await migratedDatabase();
   const adminKey = `mr_${randomBytes(32).toString('base64url')}`;
   return { database, adminKey, prefix: `millrace.${database.name}.`, broker };
 }
@@ -162,6 +165,7 @@ export async function startModules(
   more?: Partial<AppSettings>,
 ): Promise<NestFastifyApplication> {
   const app = await startApp(settingsOf(bed, modules, more));
+  if (!more?.log) app.useLogger(new ApplicationLogger(LOG_LEVEL, serverLog(modules.join())));
   await untilJoined(() => app.get(HealthRegistry, { strict: false }).readiness());
   return app;
 }

@@ -2,7 +2,7 @@ import type { NarrowScope } from '#kafka/contracts/access.contracts.js';
 
 /**
  * The narrow scope that opens each route, command and SQS action of access-table.ts. Only those for
- * everybody, for `admin` and for the portal need no line here. See test/e2e/roles.test.ts.
+ * everybody, for `admin` and for the portal need no line here. See test/e2e/roles.slow.test.ts.
  */
 export const openedBy: Readonly<Record<NarrowScope | 'none', readonly string[]>> = {
   inspect: [

@@ -6,4 +6,6 @@ export function startTestPostgres(options?: {
   readonly folder?: string;
   readonly settings?: readonly string[];
 }): Promise<TestServer & { readonly url: string }>;
-export function startTestKafka(): Promise<TestServer & { readonly address: string }>;
+export function startTestKafka(options?: {
+  readonly folder?: string;
+}): Promise<TestServer & { readonly address: string }>;

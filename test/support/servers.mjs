@@ -89,8 +89,8 @@ export async function startTestPostgres({ folder = tmpdir(), settings = [] } = {
 }
 
 /** Our broker in a process of its own, on a port of its own. Needs a build (dist/). */
-export async function startTestKafka() {
-  const directory = await mkdtemp(join(tmpdir(), 'millrace-test-kafka-'));
+export async function startTestKafka({ folder = tmpdir() } = {}) {
+  const directory = await mkdtemp(join(folder, 'millrace-test-kafka-'));
   const args = ['--port', '0', '--data-dir', directory, '--fsync', 'never'];
   const child = fork(brokerMain, args, { stdio: ['ignore', 'ignore', 'inherit', 'ipc'] });
   const port = await new Promise((resolve, reject) => {

@@ -2,13 +2,15 @@ import { setTimeout as delay } from 'node:timers/promises';
 
 /** Like `eventually`, for a check that throws: repeats it, and rejects with its last error. */
 export async function untilPasses<T>(check: () => Promise<T>, boundSeconds = 120): Promise<T> {
-  const deadline = performance.now() + boundSeconds * 1000;
+  const began = performance.now();
+  const deadline = began + boundSeconds * 1000;
   for (;;) {
     try {
       return await check();
     } catch (error) {
       if (performance.now() > deadline) throw error;
-      await delay(200);
+      // Each check takes processor time from all tests.
+      await delay(Math.min(Math.max((performance.now() - began) / 4, 200), 500));
     }
   }
 }

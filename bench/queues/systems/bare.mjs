@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { bundlePackages } from '../../../scripts/bundle-packages.mjs';
+import { buildPackages } from '../../../scripts/ready-to-run.mjs';
 import { freePort } from '../../support/free-port.mjs';
 import { startServer } from '../servers.mjs';
 import { millrace } from './millrace.mjs';
@@ -7,7 +7,7 @@ import { millrace } from './millrace.mjs';
 /** Millrace's own senders and receivers, against a server that does nothing but sync. */
 export const bare = {
   async start() {
-    await bundlePackages();
+    await buildPackages();
     const port = await freePort();
     const args = [join(import.meta.dirname, '../bare-server.mjs'), port];
     const { pid, stop } = await startServer(process.execPath, args, { ready: /listening/ });

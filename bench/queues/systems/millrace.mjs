@@ -2,6 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Platform } from '../../webhooks/platform.mjs';
 import { JsonClient, pull } from '../clients.mjs';
+import { buildCheckout } from '../../support/former-build.mjs';
 
 const BATCH = 'application/cloudevents-batch+json';
 
@@ -62,8 +63,7 @@ const separateCalls = (call, name, max) => ({
 /** Millrace as `npm start` runs it: a topic of four partitions, and a queue with default settings. */
 export const millrace = {
   async start({ root = join(import.meta.dirname, '../../..'), variables } = {}) {
-    const { bundlePackages } = await import(join(root, 'scripts/bundle-packages.mjs'));
-    await bundlePackages();
+    buildCheckout(root);
     const platform = await Platform.create({ root, variables });
     const { origin, authorization } = platform;
     return {

@@ -1,9 +1,7 @@
 /** `npm run demo -- shop [--stay] [--kafka BROKERS]`: see ../README.md. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { bundlePackages } from '../../../scripts/bundle-packages.mjs';
-import { buildInBackground } from '../../../scripts/console-state.mjs';
-import { getReadyToRun } from '../../../scripts/ready-to-run.mjs';
+import { buildInBackground, buildPackages, getReadyToRun } from '../../../scripts/ready-to-run.mjs';
 import { reportFailure, withProgress } from '../../demo-support.mjs';
 import { compilePayments } from './compile.js';
 import { Customers } from './customers.js';
@@ -18,7 +16,7 @@ if (process.env.KAFKA_BROKERS && !options.kafka)
 console.log('Starting Millrace, a Postgres for the shop, and six services.');
 console.log('   … building, which takes longer the first time');
 await getReadyToRun();
-await withProgress(() => 'building the client', bundlePackages());
+await withProgress(() => 'building the client', buildPackages());
 await compilePayments();
 // This module imports the client, which did not exist before the build.
 const { Shop } = await import('./shop.js');
@@ -32,7 +30,7 @@ const shop = new Shop(run, options.kafka);
 const customers = new Customers(shop);
 
 async function stayOpen() {
-  await buildInBackground();
+  buildInBackground('console');
   console.log(`\nThe console is at ${shop.url('millrace')}/console. Its key is in ${shop.keyFile}`);
   console.log(`\nThe shop stays open at ${shop.url('live')}. Try two tabs. Ctrl-C closes it.`);
   for (;;) {

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 
 // Only a checkout has the sources. There the command builds itself when they have changed.
 if (existsSync(new URL('../src/main.ts', import.meta.url))) {
-  const { bundlePackages } = await import('../../../scripts/bundle-packages.mjs');
-  await bundlePackages();
+  const { buildPackages } = await import('../../../scripts/ready-to-run.mjs');
+  await buildPackages();
 }
 await import('../dist/main.js');

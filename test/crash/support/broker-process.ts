@@ -3,6 +3,8 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
+import { logOutputOf } from '../../support/server-logs.mjs';
+
 const program = join(import.meta.dirname, '../../../packages/broker/dist/main.js');
 
 /** How a server fails: its port is closed and connections break, or it stops responding. */
@@ -60,9 +62,10 @@ export class BrokerProcess {
   private async run(): Promise<void> {
     const args = ['--port', String(this.port), '--data-dir', this.directory, '--fsync', 'always'];
     const child = fork(program, [...args, ...this.more], {
-      stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
+      stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
     });
     this.child = child;
+    logOutputOf('the broker', child);
     this.port = await new Promise<number>((resolve, reject) => {
       child.once('message', (message) => resolve((message as { port: number }).port));
       child.once('exit', (code) => reject(new Error(`the broker ended with ${code}`)));

@@ -1,10 +1,9 @@
 /** `OPTIONS STEP…`: a move that prints the first step that is not listed, and kills itself there. */
 import { writeSync } from 'node:fs';
-import { bundlePath, compileBundle, runBundle } from '../../../scripts/bundled.mjs';
+import { loadBundle } from '../../../scripts/bundle-code.mjs';
 
 // As in the package.
-const path = bundlePath();
-const { commands } = await runBundle(compileBundle(path), path).backup();
+const { commands } = await loadBundle().backup();
 const [options, ...passed] = process.argv.slice(2);
 
 function reach(line) {

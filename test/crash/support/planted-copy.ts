@@ -2,8 +2,6 @@ import { randomUUID } from 'node:crypto';
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 
-import { bundlePath } from '../../../scripts/bundled.mjs';
-
 /** A bug: a replacement for a line of the compiled program. */
 export interface Plant {
   /** Path in `dist/`. */
@@ -46,7 +44,7 @@ export class PlantedCopy {
 
   /** @throws Error unless each text occurs exactly once: then update the planted bug */
   static async make(...plants: readonly Plant[]): Promise<PlantedCopy> {
-    const path = bundlePath()!;
+    const path = join(import.meta.dirname, '../../../dist/bundle/main.cjs');
     const bundle = await readFile(path, 'utf8');
     const code = plants.reduce((planted, plant) => withPlant(planted, plant), bundle);
     // Beside the bundle, because it finds the broker and other files from there.

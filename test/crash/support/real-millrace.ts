@@ -8,6 +8,7 @@ import { isRunning } from '#platform/running-processes.js';
 import { copyEmptyInstallation } from '../../support/empty-installation.js';
 import { eventually } from '../../support/eventually.js';
 import { untilJoined } from '../../support/joined.js';
+import { addLogFile, LOG_LEVEL, logOutputOf } from '../../support/server-logs.mjs';
 import { call } from './rest.js';
 
 const start = join(import.meta.dirname, '../../support/run-millrace.mjs');
@@ -80,7 +81,8 @@ export class RealMillrace {
    */
   async start(variables: Readonly<Record<string, string>> = {}): Promise<void> {
     const child = fork(this.program, [], {
-      stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
+      execArgv: [],
+      stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
       env: {
         ...process.env,
         MILLRACE_HTTP_PORT: '0',
@@ -89,12 +91,14 @@ export class RealMillrace {
         MILLRACE_ADMIN_KEY: this.adminKey,
         MILLRACE_WEBHOOK_ALLOW_CIDRS: '127.0.0.0/8',
         MILLRACE_WEBHOOK_TENANT_ALLOW_CIDRS: '127.0.0.0/8',
-        MILLRACE_LOG_LEVEL: process.env['MILLRACE_TEST_LOG_LEVEL'] ?? 'fatal',
+        MILLRACE_LOG_LEVEL: LOG_LEVEL,
         ...this.settings,
         ...variables,
       },
     });
     this.child = child;
+    logOutputOf('Millrace', child);
+    for (const name of ['broker', 'postgres']) addLogFile(join(this.dataDir, `logs/${name}.log`));
     this.address = await new Promise<string>((resolve, reject) => {
       child.once('message', (message) => resolve((message as Listening).url));
       child.once('exit', (code) => reject(new Error(`Millrace ended with ${code} at its start`)));

@@ -10,10 +10,15 @@ const KILLS = 2;
 
 const moreThan = (count: number) => (now: number) => now > count;
 
-/** Kills a part twice while events are published and read. @returns lost and reordered events */
+/**
+ * Kills a part twice while events are published and read.
+ * @param others further loads, which end with its own
+ * @returns lost and reordered events
+ */
 export async function faultsOfStreams(
   millrace: RealMillrace,
   part: Part,
+  others: readonly Load[] = [],
 ): Promise<readonly string[]> {
   const [live, afterwards] = [`live-${part}`, `afterwards-${part}`];
   await createLoadTopic(millrace, part, [live, afterwards]);
@@ -25,7 +30,7 @@ export async function faultsOfStreams(
     if (part === 'everything' || part === 'application') await millrace.start();
   }
   await eventually(() => load.count, moreThan(load.count + EVENTS_BETWEEN), 60);
-  const acknowledged = await load.stop();
+  const [acknowledged] = await Promise.all([load.stop(), ...others.map((each) => each.stop())]);
   const arrived = [await reader.readUntil(acknowledged), await readAll(millrace, afterwards)];
   return arrived.flatMap((events) => checkDelivery(acknowledged, events).faults);
 }

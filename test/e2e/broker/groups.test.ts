@@ -6,7 +6,7 @@ import { useMillrace } from '../../support/use-millrace.js';
 
 const millrace = useMillrace();
 
-// test/modules/activity/groups.test.ts has the alarms.
+// test/modules/activity/groups.slow.test.ts has the alarms.
 describe("another program's consumer group", () => {
   it('shows on the command line: in the list, beside an event, in a timeline and on the map', async () => {
     // Outside the installation's prefix, but within its permissions.

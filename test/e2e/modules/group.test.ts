@@ -1,4 +1,4 @@
-/** What several modules do together. The gate runs this folder again with a process per module. */
+/** What several modules do together. */
 import { importGroup } from '../support/import-group.js';
 
 await importGroup(import.meta.dirname);

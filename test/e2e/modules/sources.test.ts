@@ -74,13 +74,12 @@ describe('a source', () => {
     const { receiver } = await subscribe(topic, { payload: 'cloudevents-binary' });
     receiver.respond(() => ({ status: 200 }));
 
-    const oneOfEachEvent = new Map(githubEvents().map((each) => [each.type.split('.')[0], each]));
-    const real = [...oneOfEachEvent.values()].map(deliveryOf);
-    expect(real.length).toBeGreaterThan(40);
+    const real = githubEvents().map(deliveryOf);
+    expect(real).toHaveLength(329);
     // Some repeats come beside the first request, and some long after it.
     const sent = [
       ...real.flatMap((each, index) => (index % 5 === 0 ? [each, each] : [each])),
-      ...real.slice(0, 10),
+      ...real.slice(0, 50),
     ];
     await pLimit(16).map(sent, (each) => deliver(source, each));
 

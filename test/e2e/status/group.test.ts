@@ -1,7 +1,4 @@
-/**
- * What Millrace reports about an event and its deliveries. The gate runs this folder again with a
- * process per module.
- */
+/** What Millrace reports about an event and its deliveries. */
 import { importGroup } from '../support/import-group.js';
 
 await importGroup(import.meta.dirname);

@@ -31,7 +31,9 @@ describe('the built console', () => {
       .filter((name) => pattern.test(name))
       .map((name) => join(root, 'web/dist', name));
 
-  beforeAll(() => promisify(execFile)(process.execPath, [join(root, 'scripts/console.mjs')]));
+  beforeAll(() =>
+    promisify(execFile)(process.execPath, [join(root, 'scripts/build.mjs'), 'console']),
+  );
 
   it('has a portal of less than 150 kB with Brotli, whose code names no internals', () => {
     const bytes = filesLike(/^portal.*\.br$/).reduce((sum, path) => sum + statSync(path).size, 0);
@@ -78,7 +80,7 @@ describe('the built console', () => {
     '/console',
     '/console/',
     '/console/topics/node.js?q=a',
-    '/console/.built',
+    '/console/.built.json',
     '/console/..%2findex.html',
     '/console/%25.js',
   ])('returns its page for %s', async (path) => {
@@ -123,16 +125,16 @@ describe("the console's build", () => {
   afterEach(() => rm(project.directory, { recursive: true }));
 
   it('runs beside itself, only after a change, and keeps the last good result', async () => {
-    await Promise.all([project.run('console'), project.run('console')]);
-    expect(await project.run('console')).toBe('');
+    await Promise.all([project.build('console'), project.build('console')]);
+    expect(await project.build('console')).toEqual([]);
     const first = await script();
 
     await write('web/main.js', 'alert(');
-    await expect(project.run('console')).rejects.toThrow('The console was not built');
+    await expect(project.build('console')).rejects.toThrow('The target console was not built');
     expect((await get(first)).body).toContain('first');
 
     await write('web/main.js', 'alert("second")');
-    await project.run('console');
+    await project.build('console');
     expect((await get(await script())).body).toContain('second');
     expect((await get(first)).statusCode).toBe(404);
   });
@@ -151,12 +153,12 @@ describe("the console's build", () => {
       export default new Promise(() => setInterval(() => {}, 1000));`,
     );
     // The build shares the start's stderr, so this waits for both.
-    await expect(project.run('start-split')).resolves.toContain('Compiled');
+    await expect(project.run('start-split')).resolves.toContain('Built application');
   });
 
   it('says what to do without development dependencies', async () => {
     await rm(join(project.directory, 'node_modules'));
-    await expect(project.run('console')).rejects.toThrow('npm ci --include=dev');
+    await expect(project.build('console')).rejects.toThrow('npm ci --include=dev');
     const { statusCode, body } = await get('/console');
     expect([statusCode, body]).toEqual([503, expect.stringContaining('npm ci --include=dev')]);
   });

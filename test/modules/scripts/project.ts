@@ -1,5 +1,6 @@
 import { execFile } from 'node:child_process';
-import { cp, mkdir, mkdtemp, readFile, stat, symlink, writeFile } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { cp, mkdir, mkdtemp, readFile, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
@@ -7,7 +8,7 @@ import { promisify } from 'node:util';
 const run = promisify(execFile);
 const root = resolve(import.meta.dirname, '../../..');
 
-/** A small project for the real scripts that compile and start Millrace. */
+/** A small project for the real scripts that build and start Millrace. */
 export class Project {
   private constructor(readonly directory: string) {}
 
@@ -29,9 +30,9 @@ export class Project {
     await writeFile(file, text);
   }
 
-  /** Runs the compile script and returns its output without the time. */
-  async build(): Promise<string> {
-    return (await this.run('build')).replace(/ in .*\n/, '');
+  /** Runs the build. @returns the names of the targets that it has built */
+  async build(...targets: string[]) {
+    return (await this.run('build', ...targets)).match(/(?<=^Built )\w+/gm) ?? [];
   }
 
   /** Runs a script and returns its output. */
@@ -40,14 +41,16 @@ export class Project {
     return (await run(process.execPath, [path, ...args])).stdout;
   }
 
-  output(path: string, workspace = '.'): Promise<string> {
-    return readFile(join(this.directory, workspace, 'dist', path), 'utf8');
+  /** The path of a file in dist/. */
+  pathOf(path: string, workspace = '.') {
+    return join(this.directory, workspace, 'dist', path);
   }
 
-  exists(path: string): Promise<boolean> {
-    return stat(join(this.directory, 'dist', path)).then(
-      () => true,
-      () => false,
-    );
+  output(path: string, workspace = '.'): Promise<string> {
+    return readFile(this.pathOf(path, workspace), 'utf8');
+  }
+
+  exists(path: string) {
+    return existsSync(this.pathOf(path));
   }
 }

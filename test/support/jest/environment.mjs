@@ -1,14 +1,29 @@
 /** Runs a test file in the worker's own realm instead of a sandbox. See docs/design/tests.md. */
 import 'reflect-metadata';
+import { ModernFakeTimers } from '@jest/fake-timers';
 import { ByReferenceModuleOpaqueKeyFactory } from '@nestjs/core/injector/opaque-key-factory/by-reference-module-opaque-key-factory.js';
 import { TestEnvironment as Sandbox } from 'jest-environment-node';
 import { ModuleMocker } from 'jest-mock';
 import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
+import { endsOfLogs, forgetLogs } from '../server-logs.mjs';
 import { formatStack } from './loader.mjs';
 
-/** These would reach the code that all files of a worker share. */
-const NEEDS_SANDBOX = /\bjest\.(useFakeTimers|unstable_mockModule)\(/;
+/** It would reach the code that all files of a worker share. */
+const NEEDS_SANDBOX = /\bjest\.unstable_mockModule\(/;
+
+/** As in a sandbox, fake timers replace globals, but nothing that Node itself runs on. */
+const FAKEABLE = new Proxy(globalThis, {
+  get: (global, name) => (name === 'process' ? undefined : global[name]),
+  set: (global, name, value) => Reflect.set(global, name, value),
+});
+
+/** A spy on a fake timer would restore the fake one. */
+const TIMERS = Object.fromEntries(
+  Object.entries(globalThis).filter(([name]) =>
+    /^(set|clear)(Timeout|Interval|Immediate)$/.test(name),
+  ),
+);
 
 /** Jest's test framework keeps the state of one file under these keys of `globalThis`. */
 const FRAMEWORK_STATE = [Symbol.for('EVENT_HANDLERS'), Symbol.for('TEST_TIMEOUT_SYMBOL')];
@@ -28,6 +43,10 @@ class SharedEnvironment {
     env: { ...process.env },
   };
 
+  constructor({ projectConfig }) {
+    this.fakeTimersModern = new ModernFakeTimers({ global: FAKEABLE, config: projectConfig });
+  }
+
   getVmContext() {
     return null;
   }
@@ -37,8 +56,17 @@ class SharedEnvironment {
     Error.prepareStackTrace = formatStack;
   }
 
+  handleTestEvent({ name }) {
+    const logs = ['test_fn_failure', 'hook_failure'].includes(name) && endsOfLogs();
+    // oxlint-disable-next-line no-console -- Jest shows it with the failure
+    if (logs) console.log(logs);
+  }
+
   async teardown() {
+    forgetLogs();
     const { console, exit, random, env } = this.#before;
+    this.fakeTimersModern.dispose();
+    Object.assign(globalThis, TIMERS);
     for (const key of FRAMEWORK_STATE) delete globalThis[key];
     for (const name of Object.keys(process.env)) if (!(name in env)) delete process.env[name];
     Object.assign(process.env, env);
@@ -51,5 +79,5 @@ class SharedEnvironment {
 /** Jest calls this with `new`, and gets the environment that the file needs. */
 export default function Environment(config, context) {
   const needsSandbox = NEEDS_SANDBOX.test(readFileSync(context.testPath, 'utf8'));
-  return needsSandbox ? new Sandbox(config, context) : new SharedEnvironment();
+  return needsSandbox ? new Sandbox(config, context) : new SharedEnvironment(config);
 }

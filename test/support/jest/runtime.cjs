@@ -16,9 +16,8 @@ module.exports = class Runtime extends SandboxRuntime {
 
   async unstable_importModule(path, ...rest) {
     if (this.#isSandbox) return super.unstable_importModule(path, ...rest);
-    const kind = this._testPath.endsWith('.spec.ts') ? 'spec' : 'test';
     const { importForTest } = await import('./loader.mjs');
-    return importForTest(path, kind, this.jestGlobals.jestObjectFor(path));
+    return importForTest(path, this.jestGlobals.jestObjectFor(path));
   }
 
   /** Jest would replace `process.getBuiltinModule`, which belongs to the whole worker here. */

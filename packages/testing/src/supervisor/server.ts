@@ -7,8 +7,8 @@ import { fileURLToPath } from 'node:url';
 import type { Addresses, StartOptions } from '../options.js';
 
 const pathOf = (relative: string): string => fileURLToPath(new URL(relative, import.meta.url));
-/** The server's code. A checkout passes the path, because it has a hash in it. */
-export const BUNDLE = process.argv[2] ?? pathOf('../../../dist/bundle/main.cjs');
+/** The server's code. */
+export const BUNDLE = pathOf('../../../dist/bundle/main.cjs');
 /** The file in the data folder that has V8's compiled code. */
 export const CODE = 'compiled-code';
 /** V8 accepts that code only under the same flags, so the one that Millrace sets later is here too. */

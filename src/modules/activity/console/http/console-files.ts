@@ -9,7 +9,7 @@ const SUFFIXES = { br: '.br', gzip: '.gz' };
 /** The statuses with which `send` reports a malformed, outside or missing path. */
 const NO_SUCH_FILE = [400, 403, 404];
 
-/** Reads the output of scripts/console.mjs. Caches nothing, because a build may run at any time. */
+/** Reads the output of scripts/build/console.mjs. Caches nothing, because a build may run at any time. */
 export class ConsoleFiles {
   /** @param project the folder that contains web/dist */
   constructor(private readonly project: string) {}

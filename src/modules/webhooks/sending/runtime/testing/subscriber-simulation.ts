@@ -82,6 +82,7 @@ export class SubscriberSimulation {
   private url = 'first';
   private offset = 0;
   private sent = 0;
+  private readonly admission: Admission;
   readonly lane: Lane;
   readonly bulk = new BulkPace({ monotonicMs: () => this.nowMs });
   readonly accepts: PushServices['accepts'] = { pause: undefined };
@@ -108,6 +109,7 @@ export class SubscriberSimulation {
       conditions = sendConditions,
     } = {},
   ) {
+    this.admission = admission ?? new Admission(attempts);
     const schedule = { backoffsMs: [1_000], jitter: 0 };
     const attemptTimeoutMs = 15_000;
     this.policy = {
@@ -161,7 +163,7 @@ export class SubscriberSimulation {
       attempts,
       extraAttempts,
       shareQueues,
-      admission: admission ?? new Admission(attempts),
+      admission: this.admission,
       handshakes: handshakes ?? new Handshakes({ monotonicMs: () => this.nowMs }),
       slots,
       bulk: this.bulk,
@@ -242,6 +244,8 @@ export class SubscriberSimulation {
 
   end(): void {
     this.subscriber.end();
+    // Requests that never end would keep it looking for room during later tests.
+    clearTimeout(this.admission['timer']);
   }
 
   private load(delivery: Delivery): Promise<void> {

@@ -1,5 +1,5 @@
-import { useMillrace } from '../../support/use-millrace.js';
-import { EXPECTED_SPANS, spansOf } from '../support/traced-service.js';
+import { useMillrace } from '../support/use-millrace.js';
+import { EXPECTED_SPANS, spansOf } from './support/traced-service.js';
 
 const millrace = useMillrace();
 

@@ -1,27 +1,17 @@
 /**
- * Bundles Millrace, its broker and its encoder's thread, each with the packages that it imports,
- * unless that is done. `npm start` runs this program in the background. See docs/design/start.md.
+ * Links the compiled modules into three programs: Millrace, its broker and its encoder's thread. Each
+ * contains the packages that it imports. See docs/design/start.md.
  */
 import { decode, encode } from '@jridgewell/sourcemap-codec';
-import { existsSync } from 'node:fs';
-import { mkdir, readdir, readFile, rm } from 'node:fs/promises';
-import { constants, setPriority } from 'node:os';
-import { basename, dirname, join, relative, resolve, sep } from 'node:path';
+import { readFile } from 'node:fs/promises';
+import { dirname, join, relative, resolve, sep } from 'node:path';
 import { rolldown } from 'rolldown';
-import { bundlePath, codePath, compileBundle, runBundle } from './bundled.mjs';
-import { PACKAGES, replaceFile } from './compile.mjs';
+import { MODULES, root, TARGETS } from './targets.mjs';
 
-const root = resolve(import.meta.dirname, '..');
 /** Whether a path lies in `src` or `dist` of the application or of a workspace. */
 const isIn = (folder, path) =>
-  PACKAGES.some((each) => path.startsWith(join(root, each, folder, sep)));
-const target = bundlePath();
-const directory = join(root, 'dist/bundle');
-/** Always the same path, because a running Millrace may have to start its broker again. */
-const broker = join(directory, 'broker.cjs');
-const thread = join(directory, 'encoder-thread.cjs');
-/** A copy of the codecs of `@platformatic/kafka`, because the package `millrace` lacks the original. */
-const wasm = join(directory, 'native.wasm');
+  MODULES.some((name) => path.startsWith(join(root, TARGETS[name].folder, folder, sep)));
+const directory = join(root, TARGETS.bundle.output);
 
 /** An expression for a file's URL. It is relative, because the project's folder may move. */
 const urlOf = (path) => {
@@ -37,9 +27,9 @@ const origins = {
   __dirname: (id) => pathOf(dirname(id)),
   // With its own `require`, a module would load a second copy of a package that is bundled.
   'const require = createRequire(import.meta.url);': () => '',
-  "import.meta.resolve('millrace-broker/main')": () => urlOf(broker),
-  "'./encoder-thread.js'": () => urlOf(thread),
-  "'../dist/native.wasm'": () => urlOf(wasm),
+  "import.meta.resolve('millrace-broker/main')": () => urlOf(join(directory, 'broker.cjs')),
+  "'./encoder-thread.js'": () => urlOf(join(directory, 'encoder-thread.cjs')),
+  "'../dist/native.wasm'": () => urlOf(join(directory, 'native.wasm')),
 };
 const ORIGINS =
   /^const require = createRequire\(import\.meta\.url\);$|import\.meta\.resolve\('millrace-broker\/main'\)|'\.\/encoder-thread\.js'|'\.\.\/dist\/native\.wasm'|\bimport\.meta\.url\b|(?<![\w$.])__(?:dirname|filename)\b/gm;
@@ -95,8 +85,8 @@ const entry = {
   load: (id) => (id === 'entry' ? ENTRY : undefined),
 };
 
-async function bundle(input, path) {
-  const build = await rolldown({
+async function link(input, name) {
+  await using bundle = await rolldown({
     cwd: root,
     input,
     platform: 'node',
@@ -104,8 +94,8 @@ async function bundle(input, path) {
     // Nest imports optional packages that are not installed.
     logLevel: 'silent',
   });
-  const { output: chunks } = await build.generate({
-    file: path,
+  const { output: chunks } = await bundle.generate({
+    file: join(directory, name),
     format: 'cjs',
     codeSplitting: false,
     dynamicImportInCjs: false,
@@ -119,53 +109,19 @@ async function bundle(input, path) {
     },
     sourcemap: true,
   });
-  await build.close();
-  return { code: chunks[0].code, map: JSON.stringify(thinOut(chunks[0].map)) };
+  return [
+    [name, chunks[0].code],
+    [`${name}.map`, JSON.stringify(thinOut(chunks[0].map))],
+  ];
 }
 
-/** V8 does not check compiled code for damage, so no power failure may leave half a file. */
-const ONTO_DISK = { flush: true };
-
-async function store(path, { code, map }) {
-  await replaceFile(`${path}.map`, map, ONTO_DISK);
-  await replaceFile(path, code, ONTO_DISK);
-}
-
-async function bundleAll() {
-  await mkdir(directory, { recursive: true });
-  const [main, ofBroker, ofThread] = await Promise.all([
-    bundle('entry', target),
-    bundle('./packages/broker/dist/main.js', broker),
-    bundle('./dist/modules/batches/pipeline/spool/encoder-thread.js', thread),
+export async function build() {
+  // The codecs of `@platformatic/kafka`. The package `millrace` lacks the original.
+  const wasm = await readFile(join(root, 'node_modules/@platformatic/wasm-utils/dist/native.wasm'));
+  const programs = await Promise.all([
+    link('entry', 'main.cjs'),
+    link('./packages/broker/dist/main.js', 'broker.cjs'),
+    link('./dist/modules/batches/pipeline/spool/encoder-thread.js', 'encoder-thread.cjs'),
   ]);
-  // The sources may have changed meanwhile, and another bundler may be done with them.
-  if (bundlePath() !== target) process.exit(0);
-  await store(broker, ofBroker);
-  await store(thread, ofThread);
-  const original = join(root, 'node_modules/@platformatic/wasm-utils/dist/native.wasm');
-  await replaceFile(wasm, await readFile(original), ONTO_DISK);
-  await store(target, main);
+  return [[...programs.flat(), ['native.wasm', wasm]]];
 }
-
-/** Writes V8's compiled code of the bundle. */
-async function compileAll() {
-  const script = compileBundle(target);
-  await runBundle(script, target).load();
-  await replaceFile(codePath(target), script.createCachedData(), ONTO_DISK);
-}
-
-/** Also removes the new bundle if the sources have changed meanwhile. */
-async function removeOld() {
-  const current = basename(bundlePath() ?? '');
-  const old = (await readdir(directory)).filter(
-    (name) => name.startsWith('main-') && !name.startsWith(current),
-  );
-  await Promise.all(old.map((name) => rm(join(directory, name), { force: true })));
-}
-
-if (target === undefined) process.exit(0);
-// In the foreground somebody waits for it, and a busy machine would give it almost no time.
-if (process.argv.includes('--background')) setPriority(constants.priority.PRIORITY_LOW);
-if (!existsSync(target)) await bundleAll();
-if (!existsSync(codePath(target))) await compileAll();
-await removeOld();

@@ -8,7 +8,7 @@ import { createLoadTopic, RealMillrace } from './support/real-millrace.js';
 import { call } from './support/rest.js';
 import { faultsOfStreams } from './support/stream-kills.js';
 
-// The one crash test of `npm test`. kill-parts.test.ts kills each part alone.
+// kill-parts.test.ts kills each part alone.
 describe('kill -9 under load', () => {
   let millrace: RealMillrace;
 
@@ -37,8 +37,7 @@ describe('kill -9 under load', () => {
       once: new Load(millrace, { ...plan, topic: 'once' }),
       keyed: new Load(millrace, { ...plan, topic: 'keyed', hasKeys: true }),
     };
-    expect(await faultsOfStreams(millrace, 'everything')).toEqual([]);
-    await Promise.all(Object.values(loads).map((load) => load.stop()));
+    expect(await faultsOfStreams(millrace, 'everything', Object.values(loads))).toEqual([]);
     for (const [topic, { acknowledged }] of Object.entries(loads)) {
       const verdict = checkDelivery(acknowledged, await readAll(millrace, topic));
       expect(verdict).toMatchObject({ faults: [], repeats: 0 });

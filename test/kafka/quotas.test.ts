@@ -1,12 +1,12 @@
 import { randomBytes } from 'node:crypto';
 
 import { Millrace } from '@millrace/client';
-import { MillraceProcess, withDataDir } from '../../crash/millrace-process.js';
-import { eventually } from '../../support/eventually.js';
-import { Receiver } from '../../support/receiver.js';
-import { untilPasses } from '../../support/until-passes.js';
-import { startApacheKafka } from '../apache-kafka.mjs';
-import { setQuotas } from '../quotas.mjs';
+import { MillraceProcess, withDataDir } from '../crash/millrace-process.js';
+import { eventually } from '../support/eventually.js';
+import { Receiver } from '../support/receiver.js';
+import { untilPasses } from '../support/until-passes.js';
+import { startApacheKafka } from './apache-kafka.mjs';
+import { setQuotas } from './quotas.mjs';
 
 const ADMIN_KEY = `mr_${'quota-test-admin-key'.padEnd(43, '0')}`;
 const QUOTA = 100_000;

@@ -30,6 +30,7 @@ describe('the test runner', () => {
     const red = await shell(`MILLRACE_TEST_SEED=7 ${TWO_FILES}`, 'test');
     expect(red).toMatchObject({ status: 1, lastLine: '5 passed, 1 failed' });
     expect(red.output).toContain('Noise of a test.');
+    expect(red.output).toContain('The log of a server (1):\nNoise of a server.');
     const [, command] = /^REPEAT (MILLRACE_TEST_SEED=7 npm test .*)$/m.exec(red.output)!;
     const repeated = await shell(command!, 'test');
     expect(repeated).toMatchObject({ status: 1, lastLine: '0 passed, 1 failed' });

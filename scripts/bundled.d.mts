@@ -1,2 +1,0 @@
-/** See bundled.mjs. */
-export function bundlePath(): string | undefined;
