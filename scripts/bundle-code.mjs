@@ -53,8 +53,10 @@ export function loadBundle() {
 
 /** Without the code, the next start only takes longer. That is no reason to end this one. */
 export function storeCodeInBackground() {
+  const report = (reason) => process.stderr.write(`The bundle was not compiled. ${reason}\n`);
   spawn(process.execPath, [...process.execArgv, import.meta.filename], { stdio: 'ignore' })
-    .on('error', ({ message }) => process.stderr.write(`The bundle was not compiled. ${message}\n`))
+    .on('error', ({ message }) => report(message))
+    .on('exit', (status) => status > 0 && report('`node scripts/bundle-code.mjs` shows why.'))
     .unref();
 }
 

@@ -26,6 +26,12 @@ export async function bringUpToDate(targets, notes = 'inherit') {
 /** Builds the client, the command line, the package for Nest and the test kit. */
 export const buildPackages = () => bringUpToDate(PACKAGES, 'ignore');
 
+/** Builds all packages with the command line, since its first user will soon import the client. */
+export async function buildCommandLine() {
+  checkNodeVersion();
+  if (!isUpToDate('cli')) await buildPackages();
+}
+
 /** Builds a target in another process, which ends with this one. Millrace works without it. */
 export function buildInBackground(target, onBuilt) {
   const report = ({ message }) =>

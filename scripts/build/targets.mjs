@@ -2,6 +2,7 @@
 import { hash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 
 export const root = resolve(import.meta.dirname, '../..');
 
@@ -92,8 +93,7 @@ export function lastBuild(name) {
 }
 
 /** Whether a target's outputs are those of the present sources. */
-export const isUpToDate = (name) =>
-  JSON.stringify(lastBuild(name).inputs) === JSON.stringify(inputsOf(name));
+export const isUpToDate = (name) => isDeepStrictEqual(lastBuild(name).inputs, inputsOf(name));
 
 /** False after `npm ci --omit=dev`, which leaves only the compiler of the modules. */
 export const hasBundlers = () => statOf('node_modules/vite') !== undefined;

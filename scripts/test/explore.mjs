@@ -6,7 +6,8 @@ import { randomInt } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build, finish, runPass, selection } from './run.mjs';
-import { isSpec, root } from './suites.mjs';
+import { root } from '../build/targets.mjs';
+import { isSpec } from './suites.mjs';
 
 const DEFAULT_ROUNDS = 3;
 /** Any spec uses it too, through `Math.random`. */

@@ -14,7 +14,7 @@ import {
   pythonClientTools,
 } from '../../test/kafka/cached-tools.mjs';
 import { bringUpToDate } from '../ready-to-run.mjs';
-import { root } from './suites.mjs';
+import { root } from '../build/targets.mjs';
 
 const cwd = join(root, 'packages/python');
 const args = process.argv.slice(2);

@@ -6,9 +6,9 @@ import { tmpdir } from 'node:os';
 import { join, relative, resolve, sep } from 'node:path';
 import { createInterface } from 'node:readline';
 import { stripVTControlCharacters } from 'node:util';
-import { MODULES, PACKAGES } from '../build/targets.mjs';
+import { MODULES, PACKAGES, root } from '../build/targets.mjs';
 import { storeSeconds } from './seconds.mjs';
-import { isSpec, root, suiteOf, testFiles, withoutGrouped } from './suites.mjs';
+import { isSpec, suiteOf, testFiles, withoutGrouped } from './suites.mjs';
 
 const bin = (path) => join(root, 'node_modules', path);
 

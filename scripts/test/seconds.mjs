@@ -1,7 +1,7 @@
 /** How long each test file took on two cores. See test/README.md. */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { root } from './suites.mjs';
+import { root } from '../build/targets.mjs';
 
 const FILE = join(root, 'test/seconds.json');
 /** A new file may be a long one, so it starts early. */

@@ -9,7 +9,6 @@ export interface Pass {
   readonly isRepeat?: true;
 }
 
-export const root: string;
 export const passes: Readonly<Record<Exclude<Suite, 'kafka' | 'clients'>, readonly Pass[]>>;
 export function suiteOf(path: string): Suite;
 export function isInGate(path: string): boolean;

@@ -1,9 +1,8 @@
 /** Says when each test file runs, from its folder and its suffix alone. See test/README.md. */
 import { readdirSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
-import { join, posix, resolve } from 'node:path';
-
-export const root = resolve(import.meta.dirname, '../..');
+import { join, posix } from 'node:path';
+import { root } from '../build/targets.mjs';
 
 /** The first rule that matches a file's path gives its suite. */
 const RULES = [

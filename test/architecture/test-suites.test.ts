@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 
+import { root } from '../../scripts/build/targets.mjs';
 import {
   dependsOnBroker,
   isInGate,
   passes,
-  root,
   suiteOf,
   testFiles,
   withoutGrouped,

@@ -150,7 +150,8 @@ const runEndToEnd = (pass) => withSystemPostgres((env) => runOnGuardedKafka(pass
 const parts = {
   /** The default, which `.ci/run` runs. */
   async broker() {
-    await run({
+    // This pass mostly waits for Kafka's timeouts, so the other runs meanwhile.
+    const faults = run({
       name: 'Faults of a cluster',
       takes: (path) => suiteOf(path) === 'kafka',
       // Each file starts three brokers of its own.
@@ -158,6 +159,7 @@ const parts = {
       isRepeat: false,
     });
     await runEndToEnd({ name: 'What depends on the broker', takes: dependsOnBroker });
+    await faults;
   },
 
   /** All features with a process per module, and some on a Kafka with unusual defaults. */

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 
 // Only a checkout has the sources. There the command builds itself when they have changed.
 if (existsSync(new URL('../src/main.ts', import.meta.url))) {
-  const { buildPackages } = await import('../../../scripts/ready-to-run.mjs');
-  await buildPackages();
+  const { buildCommandLine } = await import('../../../scripts/ready-to-run.mjs');
+  await buildCommandLine();
 }
 await import('../dist/main.js');

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
 
-import { root } from '../../../scripts/test/suites.mjs';
+import { root } from '../../../scripts/build/targets.mjs';
 
 const PLANTED = 'test/modules/scripts/planted-failure.spec.ts';
 const TWO_FILES = `node scripts/test/main.mjs ${PLANTED} test/support/jest/repeatable-random.spec.ts`;

@@ -1,7 +1,7 @@
 import Sequencer from '@jest/test-sequencer';
 import { relative, sep } from 'node:path';
 import { secondsOf } from '../../../scripts/test/seconds.mjs';
-import { root } from '../../../scripts/test/suites.mjs';
+import { root } from '../../../scripts/build/targets.mjs';
 
 const expected = ({ path }) => secondsOf(relative(root, path).replaceAll(sep, '/'));
 
