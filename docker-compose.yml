@@ -19,6 +19,8 @@ services:
       KAFKA_LISTENERS: INTERNAL://:9092,HOST://:19092,CONTROLLER://localhost:9093
       KAFKA_ADVERTISED_LISTENERS: INTERNAL://kafka:9092,HOST://127.0.0.1:9092
       KAFKA_LOG_DIRS: /var/lib/kafka/data
+      # With no other broker's copy, a write is safe from a power failure only once it is on disk.
+      KAFKA_LOG_FLUSH_INTERVAL_MESSAGES: '1'
       KAFKA_AUTO_CREATE_TOPICS_ENABLE: 'false'
       # By default a new group waits 3 s for more members, which only delays the start.
       KAFKA_GROUP_INITIAL_REBALANCE_DELAY_MS: '0'

@@ -99,6 +99,7 @@ const millrace = await start(programPath('main'), [], {
   MILLRACE_DATA_DIR: dataDir,
   MILLRACE_HTTP_PORT: '0',
   MILLRACE_KAFKA_PORT: String(brokerPort),
+  MILLRACE_KAFKA_LOGIN: 'false',
   MILLRACE_KAFKA_PREFIX: `${topic}.`,
   MILLRACE_ABANDON_KAFKA: 'always',
   MILLRACE_ADMIN_KEY: adminKey,

@@ -48,6 +48,7 @@ export class Platform {
       MILLRACE_FILES_DIR: join(platform.dataDir, 'files'),
       MILLRACE_HTTP_PORT: String(await freePort()),
       MILLRACE_KAFKA_PORT: String(await freePort()),
+      MILLRACE_KAFKA_LOGIN: 'false',
       MILLRACE_KAFKA_PREFIX: `bench-${Date.now()}.`,
       MILLRACE_ABANDON_KAFKA: 'always',
       MILLRACE_ADMIN_KEY: `mr_${randomBytes(32).toString('base64url')}`,

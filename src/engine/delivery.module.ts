@@ -30,6 +30,7 @@ import { PendingTotals } from './persistence/pending-totals.js';
 import { AVOID_TABLE_SCANS } from './persistence/plans.js';
 import { ProgressQueries } from './persistence/progress-queries.js';
 import { RateBucketStore } from './persistence/rate-buckets.js';
+import { ReplayedLetters } from './persistence/replayed-letters.js';
 import { RequestedRetryStore } from './persistence/requested-retries.js';
 import { RowSweep } from './persistence/row-sweep.js';
 import { SeekStore } from './persistence/seeks.js';
@@ -41,6 +42,7 @@ import { CountAttempts } from './use-cases/count-attempts.js';
 import { DeleteDeadLetters } from './use-cases/delete-dead-letters.js';
 import { DeliverAgain } from './use-cases/deliver-again.js';
 import { DivideFailureStorage } from './use-cases/divide-failure-storage.js';
+import { EndReplayedLetters } from './use-cases/end-replayed-letters.js';
 import { ListFailureGroups } from './use-cases/list-failure-groups.js';
 import { ListWaitingEvents } from './use-cases/list-waiting-events.js';
 import { ManageDeadLetters } from './use-cases/manage-dead-letters.js';
@@ -60,6 +62,7 @@ const stores = [
   ProgressQueries,
   RateBucketStore,
   ManualRetryStore,
+  ReplayedLetters,
   RequestedRetryStore,
   RowSweep,
   SeekStore,
@@ -107,6 +110,7 @@ export class DeliveryModule {
         EngineFactory,
         ListWaitingEvents,
         DeliverAgain,
+        EndReplayedLetters,
         SweepExpired,
         SweepRows,
         DivideFailureStorage,

@@ -8,7 +8,14 @@ import { StartRefused } from '#lib/config/start-refused.js';
 import { isJsonObject } from '#lib/json/json-object.js';
 import { HAS_SMALL_MEMORY } from '#lib/quota/small-memory.js';
 import {
+  keepBrokerLogin,
+  loginArguments,
+  logMissingLogin,
+  type BrokerLogin,
+} from './broker-login.js';
+import {
   checkListener,
+  checkUsersFile,
   listenerArguments,
   listenerWarning,
   logListenerFailures,
@@ -30,6 +37,8 @@ import {
 export interface EmbeddedBroker {
   /** `127.0.0.1:9092`. */
   readonly address: string;
+  /** Undefined if the broker is open. */
+  readonly login?: BrokerLogin;
   /** The broker's process id; undefined during a restart. */
   readonly pid: () => number | undefined;
   stop(): Promise<void>;
@@ -44,6 +53,10 @@ export interface BrokerOptions {
   readonly keepsAll?: boolean;
   /** 0 selects a free port, which the broker keeps after a restart. */
   readonly port: number;
+  /** Clients on this machine need no login. */
+  readonly isOpen?: boolean;
+  /** Who may log in besides Millrace. */
+  readonly usersFile?: string;
   readonly external?: ExternalListener;
   /** The name that containers use. The broker then listens on all addresses, without a login. */
   readonly containerHost?: string;
@@ -117,6 +130,7 @@ function spawnBroker(options: SpawnOptions, port: number, log: number): ChildPro
   // The application needs the broker for its drain, also if a signal goes to all processes.
   const args = ['--port', String(port), '--host', host, '--ignore-signals', '--snapshots'];
   const { external, containerHost, reserve, isFirst } = options;
+  if (!options.isOpen) args.push(...loginArguments(options.dataDir, options.usersFile));
   if (containerHost) args.push(`--container-host=${containerHost}`);
   if (external) args.push(...listenerArguments(external, !isFirst));
   if (reserve) args.push(`--reserve-bytes=${reserve.bytes}`);
@@ -200,6 +214,7 @@ async function startBroker(
     const child = spawnBroker(options, port, output.fd);
     logListenerFailures(child, log);
     logLimits(child, log);
+    logMissingLogin(child, log);
     options.onSpawned?.();
     return { child, port: await portOf(child, options, log) };
   } finally {
@@ -234,7 +249,9 @@ export async function startEmbeddedBroker(
   log: PlatformLog,
 ): Promise<EmbeddedBroker> {
   await stopOrphan(options, log);
+  if (options.usersFile) await checkUsersFile(options.usersFile);
   if (options.external) await checkListener(options.external);
+  const login = options.isOpen ? undefined : await keepBrokerLogin(options.dataDir);
   let { port } = options;
   let isFirst = true;
   const plan: ProcessPlan = {
@@ -251,5 +268,5 @@ export async function startEmbeddedBroker(
   await supervised.start();
   if (options.external) log.warn(listenerWarning(options.external));
   const stop = () => supervised.stop().then(() => removePid(options, log));
-  return { address: `${HOST}:${port}`, pid: () => supervised.pid, stop };
+  return { address: `${HOST}:${port}`, login, pid: () => supervised.pid, stop };
 }

@@ -14,11 +14,15 @@ import type { PlatformLog } from './supervised-process.js';
 const addressOf = ({ host, port }: ExternalListener): string =>
   `${host.includes(':') ? `[${host}]` : host}:${port}`;
 
-/** The broker would find these faults too, but it cannot name the variable. @throws SettingInvalid */
-export async function checkListener(listener: ExternalListener): Promise<void> {
-  await readFile(listener.usersFile).catch((error: unknown) => {
+/** The broker would find this fault too, but it cannot name the variable. @throws SettingInvalid */
+export async function checkUsersFile(usersFile: string): Promise<void> {
+  await readFile(usersFile).catch((error: unknown) => {
     throw new SettingInvalid('MILLRACE_KAFKA_USERS_FILE', `cannot be read: ${messageOf(error)}`);
   });
+}
+
+/** Like `checkUsersFile`, for the address. @throws SettingInvalid */
+export async function checkListener(listener: ExternalListener): Promise<void> {
   await listenBriefly(listener.port, listener.host).catch((error: unknown) => {
     const fault =
       portFault(error) ?? `is no address that Millrace can listen on: ${messageOf(error)}`;
@@ -44,7 +48,7 @@ export const listenerArguments = (
 export function logListenerFailures(broker: ChildProcess, log: PlatformLog): void {
   broker.on('message', (message) => {
     if (typeof message === 'object' && 'listenerFailure' in message)
-      log.error(`The embedded broker's second listener: ${String(message.listenerFailure)}`);
+      log.error(`The embedded broker: ${String(message.listenerFailure)}`);
   });
 }
 

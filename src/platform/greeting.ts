@@ -69,17 +69,21 @@ function adminKeyLine({ requested, newAdminKey }: GreetingInfo): string {
     : 'in MILLRACE_ADMIN_KEY';
 }
 
+function kafkaNote({ kafka }: RequestedSettings): string {
+  if (kafka.brokers !== undefined) return '';
+  return kafka.isOpen ? ' (embedded)' : ' (embedded; "millrace kafka-login" prints its login)';
+}
+
 /** The text that a start prints: URL, admin key, and lines to paste into a shell. */
 export function greeting(info: GreetingInfo): string {
   const { url, requested, envFile, brokers, startedInMs } = info;
-  const embedded = (own: unknown): string => (own === undefined ? ' (embedded)' : '');
   const lines = [
     `Millrace listens on ${url}  (ready in ${(startedInMs / 1_000).toFixed(1)} s)`,
     '',
     ...(requested.modules.includes('activity') ? [`  Console    ${url}/console`] : []),
     ...(envFile === undefined ? [] : [`  Settings   ${describeEnvFile(envFile)}`]),
     `  Modules    ${requested.modules.join(', ')}`,
-    `  Kafka      ${brokers.join(', ')}${embedded(requested.kafka.brokers)}`,
+    `  Kafka      ${brokers.join(', ')}${kafkaNote(requested)}`,
     `  Postgres   ${requested.database.url === undefined ? 'embedded' : 'DATABASE_URL'}`,
     `  Data       ${requested.storage.dataDir}`,
     `  Admin key  ${adminKeyLine(info)}`,

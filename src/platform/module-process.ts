@@ -3,6 +3,7 @@ import { fileURLToPath } from 'node:url';
 import type { Settings } from '#lib/config/settings.js';
 import { keyRingOf } from '#lib/encryption/key-ring.js';
 import { isJsonObject } from '#lib/json/json-object.js';
+import { loginVariables } from './broker-login.js';
 import { readyMessage } from './ready-message.js';
 import { endProcess } from './running-processes.js';
 import {
@@ -35,8 +36,10 @@ export const moduleFlags = (parentFlags: readonly string[]): string[] => [
 ];
 
 function environmentOf(settings: Settings, module: string, port: number): NodeJS.ProcessEnv {
+  const { sasl } = settings.kafka;
   return {
     ...process.env,
+    ...(sasl && 'password' in sasl && loginVariables(sasl)),
     // It inherits the file's variables. A restart must not read a file that has changed since.
     MILLRACE_IGNORE_ENV_FILE: 'true',
     DATABASE_URL: settings.database.url,

@@ -84,10 +84,16 @@ async function brokersOf(
   }
   const topicPrefixes = [...new TopicNames(kafka.prefix).neededOnFullDisk, notifications.topic];
   const reserve = { bytes: reserveBytes, topicPrefixes };
-  const { embeddedPort: port, externalListener: external, containerHost } = kafka;
+  const {
+    embeddedPort: port,
+    externalListener: external,
+    containerHost,
+    isOpen,
+    usersFile,
+  } = kafka;
   if (isDisposable) log.warn('With MILLRACE_DISPOSABLE, a power failure loses events.');
   const options = { dataDir, isDisposable, port, external, reserve, onSpawned, draining };
-  started.broker = await startEmbeddedBroker({ ...options, containerHost }, log);
+  started.broker = await startEmbeddedBroker({ ...options, containerHost, isOpen, usersFile }, log);
   return [started.broker.address];
 }
 
@@ -161,7 +167,7 @@ export async function startPlatform(
     if (toSpawn === 0) onSpawned();
   };
   const { dataDir } = requested.storage;
-  const { ssl, tlsFiles, sasl, prefix, abandoned, declaredRestore } = requested.kafka;
+  const { ssl, tlsFiles, prefix, abandoned, declaredRestore } = requested.kafka;
   try {
     await makeDataDir(dataDir, log);
     const chosen = await withReserve(requested);
@@ -171,6 +177,7 @@ export async function startPlatform(
       dataDir,
       requested.keys,
     );
+    const sasl = started.broker?.login ?? requested.kafka.sasl;
     const settings = {
       ...chosen,
       keys: { ...chosen.keys, ...keys },

@@ -33,7 +33,7 @@ const IN_SLEEP: Record<string, Partial<Record<'guarded' | 'rebuilt' | 'dropped',
   PushSubscriber: {
     guarded: 'breaker suspects running target slots busy extra probe holdUntil gone',
     rebuilt: 'gate holder isStopped',
-    dropped: 'probeSearch limit hasEnded loadAgainAt quietUntil',
+    dropped: 'backlog probeSearch limit hasEnded loadAgainAt quietUntil',
   },
   BatchingSubscriber: { guarded: 'requests', dropped: 'accepted blamesEvents' },
   PullSubscriber: {

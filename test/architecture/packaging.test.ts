@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { parse } from 'yaml';
 
 import { interpolate, variablesIn } from './support/packaging/compose-file.js';
 import { isIgnored } from './support/packaging/docker-ignore.js';
@@ -57,6 +58,11 @@ describe('the packaging', () => {
   ])('has each setting that docs/%s.md names', (page) => {
     const named = read(`docs/${page}.md`).match(/\bMILLRACE_[A-Z_]+/g)!;
     expect(named.filter((name) => !project.variables.has(name))).toEqual([]);
+  });
+
+  it('lets the single Kafka sync each write, because no other broker has a copy', () => {
+    const { kafka } = parse(packaging['docker-compose.yml']).services;
+    expect(kafka.environment).toMatchObject({ KAFKA_LOG_FLUSH_INTERVAL_MESSAGES: '1' });
   });
 
   it('gives the containers no address, port or directory from a .env for npm start', () => {

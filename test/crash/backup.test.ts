@@ -11,6 +11,7 @@ import { PostgresBackup } from '#platform/backup/postgres-backup.js';
 import { startCommand } from '../support/command-line.js';
 import { eventually } from '../support/eventually.js';
 import { untilJoined } from '../support/joined.js';
+import { Receiver } from '../support/receiver.js';
 import { checkDelivery, lostEvents } from './checker/check-delivery.js';
 import { Audience, characters, targets } from './support/audience.js';
 import { Load } from './support/load.js';
@@ -41,18 +42,17 @@ afterAll(async () => {
 const command = (name: string, file: string) =>
   startCommand([name, join(folder, file), '--data-dir', millrace.dataDir]).ended;
 
-/** Loses the data directory of the stopped Millrace, and starts on a backup. @returns the output */
-async function startOn(file: string): Promise<string> {
+/** Loses the data directory of the stopped Millrace, and starts on a backup. */
+async function startOn(file: string): Promise<void> {
   await rm(millrace.dataDir, { recursive: true });
   const restored = await command('restore', file);
   expect(restored).toMatchObject({
     code: 0,
-    stdout: expect.stringMatching(/^Restored the backup of \d{4}-.*\nKeys /),
-    stderr: expect.stringContaining('undoes later revocations and deletions'),
+    stdout: expect.stringMatching(/^Restored the backup of \d{4}-/),
+    stderr: expect.stringContaining('millrace confirm-restore'),
   });
   await millrace.start();
   await untilJoined(millrace.url!);
-  return restored.stdout;
 }
 
 async function newPortalCode(): Promise<string> {
@@ -98,6 +98,7 @@ describe('a backup under load', () => {
           invited.forEach((each, at) => audience.witness(each).attempts.splice(known[at]!));
         });
         await startOn('load.tar.gz');
+        await call(millrace, 'POST', '/v1/restore/confirm');
 
         const acknowledged = await load.stop();
         const restored = await readAll(millrace, 'afterwards');
@@ -183,7 +184,7 @@ describe('a running backup', () => {
 
 describe('a backup of a stopped Millrace', () => {
   it(
-    'lists keys and tenants at its restore, which ends links, tokens and receipts of lost events',
+    'suspends keys and webhooks at its restore, which ends links, tokens and receipts of lost events',
     async () => {
       await call(millrace, 'PUT', '/v1/topics/jobs', { partitions: 1 });
       const queue = await WatchedQueue.create(millrace, 'jobs', { leaseSeconds: 600 });
@@ -198,7 +199,12 @@ describe('a backup of a stopped Millrace', () => {
           (status) => status !== 503,
         );
       expect(await ack(await publishAndReceive())).toBe(200);
-      await call(millrace, 'POST', '/v1/keys', { id: 'shop', scopes: ['read'], tenant: 'Grün' });
+      const rights = { id: 'shop', scopes: ['publish', 'consume'] };
+      const { key } = await call<{ key: string }>(millrace, 'POST', '/v1/keys', rights);
+      const receiver = await Receiver.listen();
+      await call(millrace, 'PUT', '/v1/topics/secrets', { partitions: 1 });
+      const hook = { topic: 'secrets', kind: 'webhook', webhook: { url: receiver.url } };
+      await call(millrace, 'PUT', '/v1/subscriptions/former', hook);
       const code = await newPortalCode();
       await millrace.stop();
       expect(await command('backup', 'stopped.tar.gz')).toMatchObject({ code: 0 });
@@ -207,7 +213,28 @@ describe('a backup of a stopped Millrace', () => {
       const lost = await publishAndReceive();
       await millrace.stop();
 
-      expect(await startOn('stopped.tar.gz')).toContain('Keys (1): shop\nTenants (2): Grün, acme');
+      await startOn('stopped.tar.gz');
+      const withKey = (method: string, json?: object) =>
+        call({ url: millrace.url, adminKey: key }, method, '/v1/topics/secrets/events', json);
+      await withKey('POST', {});
+      await expect(withKey('GET')).rejects.toThrow(
+        /KEY_SUSPENDED.*millrace confirm-restore|millrace confirm-restore.*KEY_SUSPENDED/,
+      );
+      const ask = (...args: string[]) =>
+        startCommand([...args, '--url', millrace.url!], {
+          env: { MILLRACE_API_KEY: millrace.adminKey },
+        }).ended;
+      expect(await ask('doctor')).toMatchObject({
+        code: 1,
+        stdout: expect.stringContaining('confirm-restore'),
+      });
+      expect((await ask('confirm-restore')).stdout).toMatch(/key +shop[^]*subscription +former/);
+      expect(receiver.requests).toEqual([]);
+      expect(await ask('confirm-restore', '--yes')).toMatchObject({ code: 0 });
+      await withKey('GET');
+      await receiver.received(1);
+      await receiver.close();
+
       const list = (adminKey: string) =>
         call({ url: millrace.url, adminKey }, 'GET', '/v1/portal/endpoints');
       await expect(openPortal(code)).rejects.toThrow('AUTH.PORTAL_LINK_INVALID');

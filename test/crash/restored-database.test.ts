@@ -42,6 +42,10 @@ describe('a database that is restored from a backup', () => {
       await ask('POST', '/v1/subscriptions', { ...stream, ...filterOf('old'), id });
     const rights = { id: 'revoked', scopes: ['publish'] };
     const { key } = await ask<{ key: string }>('POST', '/v1/keys', rights);
+    await ask('POST', '/v1/keys', { ...rights, id: 'kept' });
+    const hook = { topic: 'orders', kind: 'webhook', webhook: { url: 'http://127.0.0.1:9/' } };
+    for (const id of ['deleted-hook', 'kept-hook'])
+      await ask('PUT', `/v1/subscriptions/${id}`, hook);
     await ask('PUT', `${TOPIC}/schemas/old`, { schema: { type: 'object' } });
     await millrace.stop();
     const restore = await millrace.backUpDatabase();
@@ -52,6 +56,7 @@ describe('a database that is restored from a backup', () => {
       await ask('PATCH', '/v1/subscriptions/changed', filterOf(type));
     await ask('DELETE', '/v1/subscriptions/deleted');
     await ask('DELETE', '/v1/keys/revoked');
+    await ask('DELETE', '/v1/subscriptions/deleted-hook');
     await millrace.stop();
     await restore();
 
@@ -70,7 +75,10 @@ describe('a database that is restored from a backup', () => {
     await ask('PATCH', '/v1/subscriptions/changed', filterOf('last'));
     await eventually(publish('last'), Boolean);
     expect(await typesIn('changed', 2)).toEqual(['old', 'last']);
-    await expect(ask('GET', '/v1/keys/revoked')).resolves.toBeDefined();
+    expect(await ask('POST', '/v1/restore/confirm')).toMatchObject({
+      keys: [{ id: 'revoked' }],
+      subscriptions: [{ id: 'deleted-hook' }],
+    });
   });
 
   it('gives a verdict on a receipt from after the backup', async () => {

@@ -383,6 +383,8 @@ export const routes: Readonly<Record<string, Route>> = {
   'GET /v1/sign-in/check': { scope: admin, limit: 'none' },
   'GET /v1/people': { scope: admin, limit: 'none' },
   'DELETE /v1/people/{id}': { scope: admin, limit: 'none' },
+  'GET /v1/restore': { scope: admin, limit: 'none' },
+  'POST /v1/restore/confirm': { scope: admin, limit: 'none' },
   'GET /v1/keys': { scope: admin, limit: 'none' },
   'POST /v1/keys': { scope: admin, limit: 'none' },
   'GET /v1/keys/{id}': { scope: admin, limit: 'none' },

@@ -90,7 +90,7 @@ export class Shop {
       MILLRACE_HTTP_PORT: this.#ports.millrace,
       ...(this.brokers
         ? { KAFKA_BROKERS: this.brokers, MILLRACE_KAFKA_PREFIX: `shop-${Date.now()}.` }
-        : { MILLRACE_KAFKA_PORT: this.#ports.kafka }),
+        : { MILLRACE_KAFKA_PORT: this.#ports.kafka, MILLRACE_KAFKA_LOGIN: 'false' }),
       MILLRACE_HTTP_ALLOW_ORIGINS: `${this.url('live')},http://localhost:${this.#ports.live}`,
       MILLRACE_WEBHOOK_ALLOW_CIDRS: '127.0.0.0/8',
       MILLRACE_LOG_LEVEL: 'warn',

@@ -85,6 +85,7 @@ const sasl: Check = (value, setting) => {
         names.every((name) => MECHANISMS.includes(name)),
     ),
     usersFile: text,
+    moreUsersFile: text,
     users: mustBe(
       'an object with at least one user and a string for each',
       (users) =>

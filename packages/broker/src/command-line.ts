@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import type { Address } from './address.js';
 import { SCRAM_MECHANISMS } from './security/mechanism.js';
+import type { SaslSettings } from './security/sasl.js';
 import type { TlsSettings } from './security/tls.js';
 import type { ExternalListener, StartBrokerOptions } from './start-broker.js';
 import type { FsyncMode } from './storage/log-types.js';
@@ -14,7 +15,8 @@ export const USAGE =
   '[--fsync never|interval|always] [--partitions N] [--no-auto-create] [--ended-client ID] ' +
   '[--snapshots] [--no-cleanup] ' +
   '[--reserve-bytes N [--reserve-topic-prefix P]...] ' +
-  '[--tls-cert FILE --tls-key FILE [--tls-client-ca FILE]] [--sasl-users FILE] ' +
+  '[--tls-cert FILE --tls-key FILE [--tls-client-ca FILE]] ' +
+  '[--sasl-users FILE [--sasl-more-users FILE]] ' +
   '[--external H:N --external-users FILE [--external-advertised H:N] [--external-retry]]\n' +
   '       millrace-broker --help | --version\n';
 
@@ -36,6 +38,7 @@ const OPTIONS = {
   'tls-key': { type: 'string' },
   'tls-client-ca': { type: 'string' },
   'sasl-users': { type: 'string' },
+  'sasl-more-users': { type: 'string' },
   external: { type: 'string' },
   'external-users': { type: 'string' },
   'external-advertised': { type: 'string' },
@@ -91,7 +94,7 @@ export function parseCommandLine(args: readonly string[]): CommandLine | 'help' 
     ),
     reserveTopicPrefixes: values['reserve-topic-prefix'] ?? [],
     tls: tlsOf(values),
-    sasl: values['sasl-users'] === undefined ? undefined : { usersFile: values['sasl-users'] },
+    sasl: saslOf(values),
     external: externalOf(values),
     ignoresSignals: values['ignore-signals'],
   };
@@ -119,6 +122,13 @@ function tlsOf(files: Partial<Record<TlsFlag, string>>): TlsSettings | undefined
   };
   const pair = { cert: read('tls-cert'), key: read('tls-key') };
   return files['tls-client-ca'] === undefined ? pair : { ...pair, clientCa: read('tls-client-ca') };
+}
+
+function saslOf(flags: ReturnType<typeof valuesOf>): SaslSettings | undefined {
+  const { 'sasl-users': usersFile, 'sasl-more-users': moreUsersFile } = flags;
+  if (usersFile !== undefined) return { usersFile, moreUsersFile };
+  if (moreUsersFile === undefined) return undefined;
+  throw new UnusableCommandLine('--sasl-more-users also needs --sasl-users');
 }
 
 const EXTERNAL_RETRY_MS = 1_000;

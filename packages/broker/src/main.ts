@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { InvalidSetting } from './check-settings.js';
 import { parseCommandLine, UnusableCommandLine, USAGE } from './command-line.js';
 import { DataDirectoryLost } from './directory-lock.js';
-import { UnusableUsersFile } from './security/security.errors.js';
+import { NotAuthenticated, UnusableUsersFile } from './security/security.errors.js';
 import { ConnectionFailures } from './server/connection-failures.js';
 import { ListenerUnavailable } from './server/server.js';
 import { serveSnapshots } from './snapshots/serve-snapshots.js';
@@ -29,7 +29,10 @@ async function main(): Promise<void> {
     ...options,
     onFailure,
     onLimit,
-    onConnectionFailure: (error, clientHost) => connections.report(error, clientHost),
+    onConnectionFailure: (error, clientHost) => {
+      connections.report(error, clientHost);
+      if (error instanceof NotAuthenticated) reportMissingLogin();
+    },
   });
   const report = (error: unknown): void => printError(`Snapshots: ${String(error)}`);
   const endSnapshots = snapshots ? await serveSnapshots(broker.dataDir, report) : undefined;
@@ -63,6 +66,15 @@ function onFailure(error: unknown): void {
   // Only a person can mend these, so the parent may tell one. If it has ended, the line must do.
   if (error instanceof ListenerUnavailable || error instanceof UnusableUsersFile)
     process.send?.({ listenerFailure: error.message }, undefined, undefined, () => undefined);
+}
+
+let hasReportedMissingLogin = false;
+
+/** The client only sees a closed connection, so the parent may tell a person why. */
+function reportMissingLogin(): void {
+  if (hasReportedMissingLogin) return;
+  hasReportedMissingLogin = true;
+  process.send?.({ missingLogin: true }, undefined, undefined, () => undefined);
 }
 
 function onLimit(message: string): void {

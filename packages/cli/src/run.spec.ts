@@ -428,6 +428,7 @@ describe('millrace', () => {
     isComplete: true,
     longest: { seconds: 1 },
     unbounded: [],
+    data: [],
   };
 
   it.each([
@@ -438,6 +439,17 @@ describe('millrace', () => {
     const fetch = async () => Response.json({ ...HEALTHY, missing });
     const stdout = expect.stringContaining(line);
     expect(await millrace('doctor', { fetch })).toMatchObject({ code, stdout });
+  });
+
+  it('lists the keys that are limited to subscriptions, but publish everywhere', async () => {
+    const key = { scopes: ['publish'], topics: null, subscriptions: ['mail'] };
+    const data = [
+      { ...key, id: 'stored', publishTopics: null },
+      { ...key, id: 'new', publishTopics: ['mail'] },
+    ];
+    const fetch = async () => Response.json({ ...HEALTHY, data });
+    const stdout = expect.stringContaining('other topics too: stored. Replace');
+    expect(await millrace('doctor', { fetch })).toMatchObject({ code: 0, stdout });
   });
 
   it('finds wrong settings of sign-in', async () => {

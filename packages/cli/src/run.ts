@@ -5,6 +5,7 @@ import { addApply } from './commands/apply.js';
 import { addAudit } from './commands/audit.js';
 import { addBackup } from './commands/backup.js';
 import { addCluster } from './commands/cluster.js';
+import { addConfirmRestore } from './commands/confirm-restore.js';
 import { addCopy } from './commands/copy.js';
 import { addDeadLetters } from './commands/dead-letters.js';
 import { addDeliveries } from './commands/deliveries.js';
@@ -15,6 +16,7 @@ import { addExport } from './commands/export.js';
 import { addFind } from './commands/find.js';
 import { addGroups } from './commands/groups.js';
 import { addJobs } from './commands/jobs.js';
+import { addKafkaLogin } from './commands/kafka-login.js';
 import { addKeys } from './commands/keys.js';
 import { addListen } from './commands/listen.js';
 import { addMap } from './commands/map.js';
@@ -59,6 +61,7 @@ const commands = [
   addDeadLetters,
   addSeek,
   addKeys,
+  addConfirmRestore,
   addTenants,
   addEncryption,
   addAudit,
@@ -103,7 +106,7 @@ function requireKnownSubcommand(parent: Command): void {
 /** The tree of all commands, which is also the source of docs/reference/cli.md. */
 export function programOf(host: Host, session: () => Session): Command {
   const program = rootOf(host);
-  for (const add of [addDev, addServe, addBackup, addMigrate]) add(program, host);
+  for (const add of [addDev, addServe, addBackup, addMigrate, addKafkaLogin]) add(program, host);
   for (const add of commands) add(program, session);
   for (const each of program.commands) each.hook('preSubcommand', requireKnownSubcommand);
   return program;

@@ -18,9 +18,6 @@ export interface BackupOutcome {
   readonly sizeBytes: number;
   readonly startedAt: Date;
   readonly dataDir?: string;
-  /** The ids that a restore has brought back. */
-  readonly keys?: readonly string[];
-  readonly tenants?: readonly string[];
   readonly warnings: readonly string[];
 }
 
@@ -47,6 +44,7 @@ export interface MigrateOptions {
 
 /** The export `commands` of the server's program `backup`. */
 export interface DataCommands extends BackupCommands {
+  kafkaLogin(request: { readonly dataDir?: string }): Promise<Record<string, string>>;
   tryKafka(): Promise<readonly { name: string; ok: boolean; detail: string }[]>;
   migrate(
     request: MigrateOptions & {

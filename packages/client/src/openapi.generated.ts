@@ -1,6 +1,6 @@
 /**
  * `npm run generate` generates this file from the OpenAPI document. Do not edit it.
- * Source: 516f69599f5cd9b961fd314576cadbb463a387b9f4ca438f21c17d6fd52adb23
+ * Source: a76768b34cd9103abef312eb20984d81937dfcbce65c331fea436f2271de600d
  */
 export interface paths {
     "/livez": {
@@ -319,6 +319,46 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/restore": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List what a restore has suspended
+         * @description Each of these may have been revoked or deleted after the backup.
+         */
+        get: operations["RestoreController_list"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/restore/confirm": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Confirm a restore
+         * @description Gives the suspended keys their rights back, resumes the subscriptions, and returns both. First revoke and delete those that must stay gone.
+         */
+        post: operations["RestoreController_confirm"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/sign-in": {
         parameters: {
             query?: never;
@@ -527,7 +567,7 @@ export interface paths {
         post?: never;
         /**
          * Delete a topic
-         * @description Deletes a managed topic with its events, which needs `?data=delete`. An adopted topic stays in Kafka. Returns 409 while it has subscriptions.
+         * @description Deletes a managed topic with its events, which needs `?data=delete`. An adopted topic stays in Kafka. Returns 409 while it has subscriptions, and without `force` while anything publishes to it.
          */
         delete: operations["TopicsController_remove"];
         options?: never;
@@ -1003,7 +1043,7 @@ export interface paths {
         post?: never;
         /**
          * Delete a subscription
-         * @description Also deletes its positions, gaps and dead letters. The topic keeps its events.
+         * @description Also deletes its positions, gaps and dead letters. The topic keeps its events. A batch subscription first writes the events that it has collected.
          */
         delete: operations["SubscriptionsController_delete"];
         options?: never;
@@ -1026,7 +1066,7 @@ export interface paths {
         put?: never;
         /**
          * Compare a queue with a definition
-         * @description Says how the queue differs from the given fields, and changes nothing. Clients call it before they use a queue. The scope `consume` shows no filter and compares no transform.
+         * @description Says how the queue differs from the given fields, and changes nothing. Clients call it before they use a queue. The scope `consume` shows no filter and no transform.
          */
         post: operations["SubscriptionsController_compare"];
         delete?: never;
@@ -2954,6 +2994,8 @@ export interface components {
             topics?: string[] | null;
             /** @description Limits the key to these subscriptions, and to the topics in `topics`. */
             subscriptions?: string[] | null;
+            /** @description With `subscriptions`: further topics to which the key may publish, but which it cannot read. Without `topics`, it may publish only to these and to its subscriptions' topics. */
+            publishTopics?: string[] | null;
             /** @description Limits the key to this tenant's events and subscriptions. */
             tenant?: string | null;
             /**
@@ -3060,7 +3102,7 @@ export interface components {
              */
             decode?: "none" | "registry" | "registry-values";
             /**
-             * @description `check`: use the records' `ce_` headers, and warn if they look copied from other events. `trust`: use them, and do not warn. `ignore`: for a stream processor's results; id and key come from the record, events have no tenant, and Millrace refuses to publish here. `check` in a new topic.
+             * @description `check`: use the records' `ce_` headers, warn if they look copied from other events, and withhold a record from tenants if its key is not its `ce_partitionkey`. `trust`: use them as they are. `ignore`: for a stream processor's results; id and key come from the record, events have no tenant, and Millrace refuses to publish here. `check` in a new topic.
              * @enum {string}
              */
             cloudEventsHeaders?: "check" | "trust" | "ignore";
@@ -3074,6 +3116,8 @@ export interface components {
              * @default 0
              */
             deduplicationSeconds?: number;
+            /** @description Allows a change that breaks a queue or a schedule which publishes to the topic, or hides all data from customers. */
+            force?: boolean;
             /** @description Allows more partitions, which breaks the order by key between old and new events, so a debounced key can end with its older event. */
             allowReorder?: boolean;
         };
@@ -3292,7 +3336,7 @@ export interface components {
              */
             leaseSeconds?: number | null;
             /**
-             * @description How long a message is held back after its event's timestamp, at most the topic's retention. The event's extension `delayseconds` overrides it.
+             * @description How long a message is held back after its event's timestamp, leaving a day or half of the topic's retention. The event's extension `delayseconds` overrides it.
              * @default 0
              */
             delaySeconds?: number | null;
@@ -3481,6 +3525,11 @@ export interface components {
              * @default null
              */
             traceHeaders?: boolean | null;
+            /**
+             * @description Whether the portal shows the whole URL, the receiver's responses and a body from a template. It does anyway if the customer has entered the URL.
+             * @default false
+             */
+            showInPortal?: boolean | null;
             /** @description Limits for each tenant. They do not apply to events without a tenant. Null: none. */
             perTenant?: components["schemas"]["GroupLimitBody"] | null;
             /** @description Limits for each key of a tenant. They do not apply to events without a key. Null: none. */
@@ -3597,7 +3646,7 @@ export interface components {
             recordHeaders?: string[] | null;
             /** @description Immutable. */
             tenant?: string | null;
-            /** @description Confirms that it gets the events of all tenants. A topic with `requireTenant` needs this or `tenant`. */
+            /** @description Confirms that it gets the events of all tenants. A topic with `requireTenant` needs this or `tenant`. So does a new webhook or batch subscription on any topic with customers. */
             allTenants?: boolean | null;
             /** @description Gets the bytes of each record, even if the topic has `decode`. The filter then sees those bytes too. */
             raw?: boolean | null;
@@ -3632,7 +3681,7 @@ export interface components {
                  * @enum {string}
                  */
                 otherwise?: "earliest" | "latest";
-            };
+            } | "resume";
             /** @description Required without `topics`. */
             topic?: string;
             /** @description For a webhook, in place of `topic`: a list of topics, or `portal` for all present and future topics of the portal. */
@@ -3677,6 +3726,11 @@ export interface components {
              * @default null
              */
             traceHeaders?: boolean | null;
+            /**
+             * @description Whether the portal shows the whole URL, the receiver's responses and a body from a template. It does anyway if the customer has entered the URL.
+             * @default false
+             */
+            showInPortal?: boolean | null;
             /** @description Limits for each tenant. They do not apply to events without a tenant. Null: none. */
             perTenant?: components["schemas"]["GroupLimitBody"] | null;
             /** @description Limits for each key of a tenant. They do not apply to events without a key. Null: none. */
@@ -3725,7 +3779,7 @@ export interface components {
             recordHeaders?: string[] | null;
             /** @description Immutable. */
             tenant?: string | null;
-            /** @description Confirms that it gets the events of all tenants. A topic with `requireTenant` needs this or `tenant`. */
+            /** @description Confirms that it gets the events of all tenants. A topic with `requireTenant` needs this or `tenant`. So does a new webhook or batch subscription on any topic with customers. */
             allTenants?: boolean | null;
             /** @description Gets the bytes of each record, even if the topic has `decode`. The filter then sees those bytes too. */
             raw?: boolean | null;
@@ -3760,7 +3814,7 @@ export interface components {
                  * @enum {string}
                  */
                 otherwise?: "earliest" | "latest";
-            };
+            } | "resume";
             /** @description Immutable. */
             id?: string;
             /** @description Immutable. */
@@ -3802,7 +3856,7 @@ export interface components {
             recordHeaders?: string[] | null;
             /** @description Immutable. */
             tenant?: string | null;
-            /** @description Confirms that it gets the events of all tenants. A topic with `requireTenant` needs this or `tenant`. */
+            /** @description Confirms that it gets the events of all tenants. A topic with `requireTenant` needs this or `tenant`. So does a new webhook or batch subscription on any topic with customers. */
             allTenants?: boolean | null;
             /** @description Gets the bytes of each record, even if the topic has `decode`. The filter then sees those bytes too. */
             raw?: boolean | null;
@@ -3837,7 +3891,7 @@ export interface components {
                  * @enum {string}
                  */
                 otherwise?: "earliest" | "latest";
-            };
+            } | "resume";
             /** @description Required without `topics`. */
             topic?: string;
             /** @description For a webhook, in place of `topic`: a list of topics, or `portal` for all present and future topics of the portal. */
@@ -4186,7 +4240,7 @@ export interface components {
         };
         CreateJobBody: {
             topic: string;
-            /** @description Confirms that it gets the events of all tenants. A topic with `requireTenant` needs this or `tenant`. */
+            /** @description Confirms that it gets the events of all tenants. A topic with `requireTenant` needs this or `tenant`. So does a new webhook or batch subscription on any topic with customers. */
             allTenants?: boolean | null;
             /** @description Gets the bytes of each record, even if the topic has `decode`. The filter then sees those bytes too. */
             raw?: boolean | null;
@@ -4344,18 +4398,20 @@ export interface components {
             /** @example shop */
             id: string;
             scopes: ("publish" | "read" | "inspect" | "browse" | "operate" | "consume" | "manage" | "admin")[];
-            /** @description null: all. With `subscriptions`, null allows only publishing. */
+            /** @description null: all. With `subscriptions`, null allows no reading of topics. */
             topics: string[] | null;
             /** @description null: all. */
             subscriptions: string[] | null;
+            /** @description Where it may publish besides `topics`. If both are null: everywhere. */
+            publishTopics: string[] | null;
             tenant: string | null;
             /** @description Whether the key has credentials for SQS clients. */
             sqs: boolean;
             /**
-             * @description `expiring`: in its last seven days, or the last quarter of a life under four weeks.
+             * @description `expiring`: in its last seven days, or the last quarter of a life under four weeks. `suspended`: it may only publish until a restore is confirmed.
              * @enum {string}
              */
-            status: "active" | "expiring" | "expired";
+            status: "active" | "expiring" | "expired" | "suspended";
             /** Format: date-time */
             createdAt: string;
             /** @description A person's name or a key's id. null: created by 0.2.0 or older. */
@@ -4386,18 +4442,20 @@ export interface components {
             /** @example shop */
             id: string;
             scopes: ("publish" | "read" | "inspect" | "browse" | "operate" | "consume" | "manage" | "admin")[];
-            /** @description null: all. With `subscriptions`, null allows only publishing. */
+            /** @description null: all. With `subscriptions`, null allows no reading of topics. */
             topics: string[] | null;
             /** @description null: all. */
             subscriptions: string[] | null;
+            /** @description Where it may publish besides `topics`. If both are null: everywhere. */
+            publishTopics: string[] | null;
             tenant: string | null;
             /** @description Whether the key has credentials for SQS clients. */
             sqs: boolean;
             /**
-             * @description `expiring`: in its last seven days, or the last quarter of a life under four weeks.
+             * @description `expiring`: in its last seven days, or the last quarter of a life under four weeks. `suspended`: it may only publish until a restore is confirmed.
              * @enum {string}
              */
-            status: "active" | "expiring" | "expired";
+            status: "active" | "expiring" | "expired" | "suspended";
             /** Format: date-time */
             createdAt: string;
             /** @description A person's name or a key's id. null: created by 0.2.0 or older. */
@@ -4469,6 +4527,18 @@ export interface components {
                 logoUrl: string | null;
                 color: string | null;
             };
+        };
+        RestoreView: {
+            /** @description They may only publish. */
+            keys: {
+                id: string;
+                tenant: string | null;
+            }[];
+            /** @description Webhooks and batch subscriptions. They hold their backlog. */
+            subscriptions: {
+                id: string;
+                tenant: string | null;
+            }[];
         };
         TenantDetailsView: {
             /** Format: uuid */
@@ -4999,7 +5069,7 @@ export interface components {
         QueueView: {
             /** @description How long a worker has a message, unless it asks for another time. */
             leaseSeconds: number;
-            /** @description How long a message is held back after its event's timestamp, at most the topic's retention. The event's extension `delayseconds` overrides it. */
+            /** @description How long a message is held back after its event's timestamp, leaving a day or half of the topic's retention. The event's extension `delayseconds` overrides it. */
             delaySeconds: number;
             /**
              * @description Which events of a tenant go one at a time, in order: those of a `key`, or of a `partition`. With `key`, events without a key have no order. With `key-or-partition`, they keep the order of their partition.
@@ -5109,6 +5179,8 @@ export interface components {
             payload: "standard" | "cloudevents-binary" | "cloudevents-structured";
             /** @description Whether requests have the headers `traceparent` and `tracestate`, and the event's correlation and causation ids. Null: yes, unless the subscription is a tenant's. */
             traceHeaders: boolean | null;
+            /** @description Whether the portal shows the whole URL, the receiver's responses and a body from a template. It does anyway if the customer has entered the URL. */
+            showInPortal: boolean;
             /** @description Limits for each tenant. They do not apply to events without a tenant. Null: none. */
             perTenant?: components["schemas"]["GroupLimitView"] | null;
             /** @description Limits for each key of a tenant. They do not apply to events without a key. Null: none. */
@@ -5172,7 +5244,7 @@ export interface components {
              * @description Null: there is nothing to say.
              * @enum {string|null}
              */
-            reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "workers" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "requested" | "failover" | "gone" | "failing" | "topic-deleted" | "read-from-kafka" | null;
+            reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "workers" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "requested" | "failover" | "restore" | "gone" | "failing" | "topic-deleted" | "read-from-kafka" | null;
             /** @description The reason in words. */
             message: string | null;
             /**
@@ -5189,7 +5261,7 @@ export interface components {
             lastGap: {
                 /** Format: date-time */
                 at: string;
-                reasons: ("expired" | "truncated" | "deleted" | "unreadable")[];
+                reasons: ("expired" | "truncated" | "deleted" | "unreadable" | "withheld")[];
                 /** @description Offsets in these gaps, matching or not; 0: the number is unknown, as always for a tenant's subscription. */
                 events: number;
             } | null;
@@ -5336,6 +5408,7 @@ export interface components {
         PortalEndpointView: {
             id: string;
             name: string | null;
+            /** @description Its path is `/[hidden]` if the operator has entered it, and has not shared it. */
             url: string;
             /** @description Types, or patterns such as `order.*`. Null: all types, also future ones. */
             eventTypes: string[] | null;
@@ -5639,7 +5712,7 @@ export interface components {
             /** Format: date-time */
             at: string;
             /** @enum {string} */
-            action: "key.created" | "key.revoked" | "sign-in.started" | "sign-in.ended" | "tenant.created" | "tenant.changed" | "tenant.deleted" | "tenant.released" | "portal-link.created" | "portal-link.used" | "encryption-key.rotated" | "encryption-key.retired" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "schema.deleted" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "dead-letters.deleted" | "dead-letters.expired" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "message.cancelled" | "secret.read" | "secret.rotated" | "payloads.read" | "schedule.created" | "schedule.changed" | "schedule.deleted" | "schedule.paused" | "schedule.resumed" | "source.created" | "source.changed" | "source.deleted" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted" | "scheduled-event.retried" | "scheduled-event.deleted" | "scheduled-events.expired" | "group.muted" | "group.unmuted" | "database.failed-over" | "change.lost";
+            action: "key.created" | "key.revoked" | "key.confirmed" | "sign-in.started" | "sign-in.ended" | "tenant.created" | "tenant.changed" | "tenant.deleted" | "tenant.released" | "portal-link.created" | "portal-link.used" | "encryption-key.rotated" | "encryption-key.retired" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "schema.deleted" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "dead-letters.deleted" | "dead-letters.expired" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "message.cancelled" | "secret.read" | "secret.rotated" | "payloads.read" | "schedule.created" | "schedule.changed" | "schedule.deleted" | "schedule.paused" | "schedule.resumed" | "source.created" | "source.changed" | "source.deleted" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted" | "scheduled-event.retried" | "scheduled-event.deleted" | "scheduled-events.expired" | "group.muted" | "group.unmuted" | "database.failed-over" | "change.lost";
             /** @description Null for a tenant's key, if the operator has acted. */
             actor: {
                 /** @description `admin` for the installation's admin key; `(portal)` for a customer. */
@@ -6350,7 +6423,7 @@ export interface components {
             uid: string;
             name: string | null;
             topic: string;
-            /** @description Confirms that it gets the events of all tenants. A topic with `requireTenant` needs this or `tenant`. */
+            /** @description Confirms that it gets the events of all tenants. A topic with `requireTenant` needs this or `tenant`. So does a new webhook or batch subscription on any topic with customers. */
             allTenants?: boolean | null;
             /** @description Gets the bytes of each record, even if the topic has `decode`. The filter then sees those bytes too. */
             raw?: boolean | null;
@@ -6480,7 +6553,7 @@ export interface components {
                 fromOffset: number;
                 toOffset: number;
                 /** @enum {string} */
-                reason: "expired" | "truncated" | "deleted" | "unreadable";
+                reason: "expired" | "truncated" | "deleted" | "unreadable" | "withheld";
             }[];
         };
         SlicePageView: {
@@ -7047,6 +7120,7 @@ export interface operations {
                      *             "orders"
                      *           ],
                      *           "subscriptions": null,
+                     *           "publishTopics": null,
                      *           "tenant": null,
                      *           "sqs": false,
                      *           "status": "active",
@@ -7113,6 +7187,7 @@ export interface operations {
                      *         "orders"
                      *       ],
                      *       "subscriptions": null,
+                     *       "publishTopics": null,
                      *       "tenant": null,
                      *       "sqs": false,
                      *       "status": "active",
@@ -7165,6 +7240,7 @@ export interface operations {
                      *         "orders"
                      *       ],
                      *       "subscriptions": null,
+                     *       "publishTopics": null,
                      *       "tenant": null,
                      *       "sqs": false,
                      *       "status": "active",
@@ -7384,6 +7460,94 @@ export interface operations {
                      *     }
                      */
                     "application/json": components["schemas"]["PortalSessionView"];
+                };
+            };
+            /** @description An error; docs/reference/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    RestoreController_list: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "keys": [
+                     *         {
+                     *           "id": "shop",
+                     *           "tenant": null
+                     *         }
+                     *       ],
+                     *       "subscriptions": [
+                     *         {
+                     *           "id": "acme-orders",
+                     *           "tenant": "acme"
+                     *         }
+                     *       ]
+                     *     }
+                     */
+                    "application/json": components["schemas"]["RestoreView"];
+                };
+            };
+            /** @description An error; docs/reference/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    RestoreController_confirm: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "keys": [
+                     *         {
+                     *           "id": "shop",
+                     *           "tenant": null
+                     *         }
+                     *       ],
+                     *       "subscriptions": [
+                     *         {
+                     *           "id": "acme-orders",
+                     *           "tenant": "acme"
+                     *         }
+                     *       ]
+                     *     }
+                     */
+                    "application/json": components["schemas"]["RestoreView"];
                 };
             };
             /** @description An error; docs/reference/errors.md explains the codes. */
@@ -8174,6 +8338,8 @@ export interface operations {
             query?: {
                 /** @description Confirms that a managed topic's events are deleted. */
                 data?: "delete";
+                /** @description Confirms that its schedules and scheduled events are deleted, and that the sources and queues which publish to it break. */
+                force?: boolean;
             };
             header?: never;
             path: {
@@ -10516,6 +10682,7 @@ export interface operations {
                      *             "maxPerSecond": null,
                      *             "payload": "standard",
                      *             "traceHeaders": null,
+                     *             "showInPortal": false,
                      *             "batch": null,
                      *             "headers": {},
                      *             "oauth2": null,
@@ -10642,6 +10809,7 @@ export interface operations {
                      *         "maxPerSecond": null,
                      *         "payload": "standard",
                      *         "traceHeaders": null,
+                     *         "showInPortal": false,
                      *         "batch": null,
                      *         "headers": {},
                      *         "oauth2": null,
@@ -10710,6 +10878,7 @@ export interface operations {
                      *         "maxPerSecond": null,
                      *         "payload": "standard",
                      *         "traceHeaders": null,
+                     *         "showInPortal": false,
                      *         "batch": null,
                      *         "headers": {},
                      *         "oauth2": null,
@@ -10801,6 +10970,7 @@ export interface operations {
                      *         "maxPerSecond": null,
                      *         "payload": "standard",
                      *         "traceHeaders": null,
+                     *         "showInPortal": false,
                      *         "batch": null,
                      *         "headers": {},
                      *         "oauth2": null,
@@ -10925,6 +11095,7 @@ export interface operations {
                      *         "maxPerSecond": null,
                      *         "payload": "standard",
                      *         "traceHeaders": null,
+                     *         "showInPortal": false,
                      *         "batch": null,
                      *         "headers": {},
                      *         "oauth2": null,
@@ -10994,6 +11165,7 @@ export interface operations {
                      *         "maxPerSecond": null,
                      *         "payload": "standard",
                      *         "traceHeaders": null,
+                     *         "showInPortal": false,
                      *         "batch": null,
                      *         "headers": {},
                      *         "oauth2": null,
@@ -11040,7 +11212,10 @@ export interface operations {
     };
     SubscriptionsController_delete: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description Deletes a batch subscription without writing its last events. */
+                force?: boolean;
+            };
             header?: never;
             path: {
                 /** @example mail */
@@ -11136,6 +11311,7 @@ export interface operations {
                      *         "maxPerSecond": null,
                      *         "payload": "standard",
                      *         "traceHeaders": null,
+                     *         "showInPortal": false,
                      *         "batch": null,
                      *         "headers": {},
                      *         "oauth2": null,
@@ -11214,6 +11390,7 @@ export interface operations {
                      *       "tenant": null,
                      *       "conflict": null,
                      *       "warning": null,
+                     *       "refusal": null,
                      *       "patch": null,
                      *       "priorities": false,
                      *       "isDevelopment": false
@@ -11227,6 +11404,8 @@ export interface operations {
                         conflict: string | null;
                         /** @description How its filter, transform or settings differ, and how to change them. */
                         warning: string | null;
+                        /** @description Why a worker must not start: the queue has never had its ordering, filter or transform. */
+                        refusal: string | null;
                         /** @description The body of a PATCH that changes them, if the key may send it. */
                         patch: {
                             [key: string]: unknown;
@@ -11296,6 +11475,7 @@ export interface operations {
                      *         "maxPerSecond": null,
                      *         "payload": "standard",
                      *         "traceHeaders": null,
+                     *         "showInPortal": false,
                      *         "batch": null,
                      *         "headers": {},
                      *         "oauth2": null,
@@ -11387,6 +11567,7 @@ export interface operations {
                      *         "maxPerSecond": null,
                      *         "payload": "standard",
                      *         "traceHeaders": null,
+                     *         "showInPortal": false,
                      *         "batch": null,
                      *         "headers": {},
                      *         "oauth2": null,
@@ -11850,7 +12031,7 @@ export interface operations {
                             fromOffset: number;
                             toOffset: number;
                             /** @enum {string} */
-                            reason: "expired" | "truncated" | "deleted" | "unreadable";
+                            reason: "expired" | "truncated" | "deleted" | "unreadable" | "withheld";
                             /** Format: date-time */
                             at: string;
                         }[];
@@ -13303,7 +13484,7 @@ export interface operations {
                             fromOffset: number;
                             toOffset: number;
                             /** @enum {string} */
-                            reason: "expired" | "truncated" | "deleted" | "unreadable";
+                            reason: "expired" | "truncated" | "deleted" | "unreadable" | "withheld";
                             /** Format: date-time */
                             at?: string;
                         }[];
@@ -13539,7 +13720,7 @@ export interface operations {
                             fromOffset: number;
                             toOffset: number;
                             /** @enum {string} */
-                            reason: "expired" | "truncated" | "deleted" | "unreadable";
+                            reason: "expired" | "truncated" | "deleted" | "unreadable" | "withheld";
                             /** Format: date-time */
                             at?: string;
                         }[];
@@ -14363,7 +14544,7 @@ export interface operations {
                 limit?: number;
                 /** @description `nextCursor` of the previous page. */
                 cursor?: string;
-                action?: "key.created" | "key.revoked" | "sign-in.started" | "sign-in.ended" | "tenant.created" | "tenant.changed" | "tenant.deleted" | "tenant.released" | "portal-link.created" | "portal-link.used" | "encryption-key.rotated" | "encryption-key.retired" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "schema.deleted" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "dead-letters.deleted" | "dead-letters.expired" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "message.cancelled" | "secret.read" | "secret.rotated" | "payloads.read" | "schedule.created" | "schedule.changed" | "schedule.deleted" | "schedule.paused" | "schedule.resumed" | "source.created" | "source.changed" | "source.deleted" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted" | "scheduled-event.retried" | "scheduled-event.deleted" | "scheduled-events.expired" | "group.muted" | "group.unmuted" | "database.failed-over" | "change.lost";
+                action?: "key.created" | "key.revoked" | "key.confirmed" | "sign-in.started" | "sign-in.ended" | "tenant.created" | "tenant.changed" | "tenant.deleted" | "tenant.released" | "portal-link.created" | "portal-link.used" | "encryption-key.rotated" | "encryption-key.retired" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "schema.deleted" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "dead-letters.deleted" | "dead-letters.expired" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "message.cancelled" | "secret.read" | "secret.rotated" | "payloads.read" | "schedule.created" | "schedule.changed" | "schedule.deleted" | "schedule.paused" | "schedule.resumed" | "source.created" | "source.changed" | "source.deleted" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted" | "scheduled-event.retried" | "scheduled-event.deleted" | "scheduled-events.expired" | "group.muted" | "group.unmuted" | "database.failed-over" | "change.lost";
                 /** @description Only what this key has done. */
                 keyId?: string;
                 /** @description Only what the person with this name has done. */
@@ -14546,6 +14727,7 @@ export interface operations {
                      *       "topics": 1,
                      *       "subscriptions": 1,
                      *       "groups": 0,
+                     *       "notificationsTopic": null,
                      *       "published": 120,
                      *       "delivered": 95,
                      *       "failed": 5,
@@ -14631,6 +14813,8 @@ export interface operations {
                         subscriptions: number;
                         /** @description Other programs' consumer groups that the key sees. */
                         groups: number;
+                        /** @description Null: there were none, or the key does not see it. */
+                        notificationsTopic: string | null;
                         /** @description Events that were stored. */
                         published: number;
                         /** @description Events that were delivered, once for each subscription. */
@@ -19345,7 +19529,7 @@ export interface operations {
                             fromOffset: number;
                             toOffset: number;
                             /** @enum {string} */
-                            reason: "expired" | "truncated" | "deleted" | "unreadable";
+                            reason: "expired" | "truncated" | "deleted" | "unreadable" | "withheld";
                         }[];
                         /** @description The start of the next page. */
                         nextOffset: number;

@@ -18,6 +18,7 @@ import type { Millrace } from './millrace.js';
 import { known, noMore } from './options.js';
 import { checkEvent } from './outbox/check-event.js';
 import { checkOldTables } from './outbox/old-tables.js';
+import { claimTables } from './outbox/owner.js';
 import { relay, withTimeLimit, type RelayOptions } from './outbox/relay.js';
 import { cancellation, scheduling, type CancelOptions } from './outbox/reminders.js';
 import { statementsFor } from './outbox/sql.js';
@@ -30,8 +31,8 @@ export type { CancelOptions, Database, Queryable, RelayOptions, TableOptions, Ti
 export interface Outbox<Events = AnyEvents> {
   /**
    * Creates the schema and the tables if they are missing. Several processes may call it at once.
-   * @throws MillraceError CLIENT.ARGUMENT_INVALID if a new schema would leave events behind, or a
-   * wrapper of the database answers wrongly
+   * @throws MillraceError CLIENT.ARGUMENT_INVALID if another service has the default tables, a new
+   * schema would leave events behind, or a wrapper of the database answers wrongly
    */
   setup(): Promise<void>;
   /**
@@ -103,6 +104,10 @@ export function outbox<Client extends Pick<Millrace, 'publish'>>(
   const sql = statementsFor(schema);
   const limitedQuery = withTimeLimit(query);
   const checkOld = () => checkOldTables(limitedQuery, schema);
+  const claim = async (): Promise<void> => {
+    const { connection } = millrace as { connection?: Millrace['connection'] };
+    if (!tables.schema) await claimTables(limitedQuery, sql, connection);
+  };
   const addReminder = (transaction: Transaction, row: unknown[]): Promise<unknown> => {
     requireThat('connection' in millrace, 'For reminders, pass the client itself to outbox().');
     return inside(transaction).query(sql.reminders.add, row);
@@ -120,6 +125,7 @@ export function outbox<Client extends Pick<Millrace, 'publish'>>(
       await probe(query);
       await checkOld();
       await query(sql.setup);
+      await claim();
     },
     add,
     addJob: async (transaction, queue, type, data, options) =>
@@ -135,6 +141,6 @@ export function outbox<Client extends Pick<Millrace, 'publish'>>(
       await addReminder(transaction, cancellation(topic, id, options));
     },
     relay: (options = {}) =>
-      relay(limitedQuery, sql, millrace as Client & Millrace, options, checkOld),
+      relay(limitedQuery, sql, millrace as Client & Millrace, options, { checkOld, claim }),
   };
 }

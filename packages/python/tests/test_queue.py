@@ -20,6 +20,20 @@ def test_add_creates_the_queue_with_its_settings(name: str, millrace: Millrace) 
     assert stored["queue"]["resultSeconds"] == 3_600
 
 
+def test_a_worker_refuses_an_ordering_that_its_queue_never_had(
+    name: str, millrace: Millrace
+) -> None:
+    millrace.queue(name).add("a")
+    changed = millrace.queue(name, ordering="key", update=False)
+
+    @changed.task
+    def send() -> None: ...
+
+    changed.add("a")
+    with pytest.raises(MillraceError, match="does not have the ordering"):
+        changed.work()
+
+
 def test_add_sends_all_of_a_jobs_options(name: str, millrace: Millrace) -> None:
     images = millrace.queue(name, priorities=True)
     job = images.add(

@@ -351,6 +351,10 @@ export class Lane {
     this.overflow.trackAll();
   }
 
+  get halted(): boolean {
+    return this.reading.halted;
+  }
+
   /** Stops sending and freezes the backoffs, because the subscription is paused or disabled. */
   halt(now: number, liveOffset: number): void {
     if (this.reading.haltedAt !== null) return;
@@ -430,6 +434,7 @@ function positionOf(options: LaneSetup): LanePosition {
     seek,
   );
   position.filterRevision = row?.filterRevision ?? options.filterRevision;
-  if (row?.settled != null) position.formerlySettled = new FormerlySettled(row.settled);
+  const settled = row === undefined ? options.startSettled : row.settled;
+  if (settled != null) position.formerlySettled = new FormerlySettled(settled);
   return position;
 }

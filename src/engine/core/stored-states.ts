@@ -51,13 +51,18 @@ export const IS_SENDING = `(${stateIn('attempting', 'e.state')} AND e.sent_attem
 const SEEK = '#seek';
 
 /**
- * The topic id that a seek gives to dead letters whose events it delivers again. Rows are unique by
- * topic id and offset, so this lets such an event get a second row.
+ * The topic id that a seek gives to a dead letter until the lane has read its event again. Rows are
+ * unique by topic id and offset, so this lets the replayed event get a row of its own.
  */
-export const setAsideBy = (seek: { readonly topicId: string; readonly number: number }): string =>
-  `${seek.topicId}${SEEK}${seek.number}`;
+export const setAside = (topicId: string): string => topicId + SEEK;
 
-/** Undoes `setAsideBy`: the offsets of those rows still name the same events. */
+/** SQL: whether the row `pending_records` is such a dead letter. */
+export const AWAITS_REPLAY = `topic_id LIKE '%${SEEK}'`;
+
+/** SQL: `setAside`. */
+export const columnSetAside = (column: string): string => `${column} || '${SEEK}'`;
+
+/** Undoes `setAside`: the offsets of those rows still name the same events. */
 export const withoutSeek = (topicId: string): string => topicId.split(SEEK, 1)[0]!;
 
 /** SQL: `withoutSeek`. */

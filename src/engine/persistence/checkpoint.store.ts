@@ -41,7 +41,6 @@ import { outcomesWithFloors } from './outcomes.js';
 import {
   endPending,
   hasRequests,
-  pendingOf,
   portionsOf,
   retireLost,
   shiftRetries,
@@ -199,9 +198,8 @@ export class PostgresCheckpointStore implements CheckpointStore {
   }
 
   async seek(move: LaneMove): Promise<readonly PendingRecord[] | undefined> {
-    const { subscriptionUid } = move.seek;
     return this.dataSource.transaction(async (manager) =>
-      (await seekLane(manager, move)) ? pendingOf(manager, subscriptionUid, move.seek) : undefined,
+      (await seekLane(manager, move)) ? takePending(manager, [rangeOfOne(move.seek)]) : undefined,
     );
   }
 

@@ -2,6 +2,7 @@ import { CreateTenantFence1798588800004 } from '#kits/auth/tenant-fence/persiste
 import { CreateDelivery1798588800002 } from './migrations/1798588800002-create-delivery.js';
 import { FollowConsumerGroups1798588800200 } from './migrations/1798588800200-follow-consumer-groups.js';
 import { RenameRowStates1798588800222 } from './migrations/1798588800222-rename-row-states.js';
+import { KeepOneLetter1798588800232 } from './migrations/1798588800232-keep-one-letter.js';
 
 /** The migrations of the engine's tables. */
 export const deliveryMigrations = [
@@ -9,4 +10,5 @@ export const deliveryMigrations = [
   CreateTenantFence1798588800004,
   FollowConsumerGroups1798588800200,
   RenameRowStates1798588800222,
+  KeepOneLetter1798588800232,
 ];

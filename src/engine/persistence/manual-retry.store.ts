@@ -9,7 +9,7 @@ import {
 import { columnsOf, lastOfEach } from '#lib/database/columns-of.js';
 import type { EventSummary, OperationState } from '#model/deliveries/delivery-shapes.js';
 import type { KeptRecord } from '../core/checkpoint.js';
-import { stateIn } from '../core/stored-states.js';
+import { AWAITS_REPLAY, stateIn } from '../core/stored-states.js';
 import {
   FIRST_DEAD,
   isRowId,
@@ -177,7 +177,8 @@ export class ManualRetryStore {
   ): Promise<void> {
     const { ids, group } = await this.lettersOf(operation.subscriptionUid, selection);
     const sql = `SELECT id, partition, "offset", dead_at AS version FROM pending_records
-      WHERE subscription_uid = $1 AND state = 'dead' AND ($2::bigint[] IS NULL OR id = ANY ($2))
+      WHERE subscription_uid = $1 AND state = 'dead' AND NOT ${AWAITS_REPLAY}
+        AND ($2::bigint[] IS NULL OR id = ANY ($2))
         AND ($3::text IS NULL OR failure_group = $3) AND ($4::timestamptz IS NULL OR dead_at >= $4)`;
     const parameters = [operation.subscriptionUid, ids, group, deadSince];
     await listParts(this.dataSource, operation, state, sql, parameters);
@@ -238,8 +239,8 @@ interface Revived {
 
 /**
  * Turns one part's dead letters into manual retries. It skips rows that another transaction has
- * locked, because these are about to stop being dead letters. It changes nothing if a purge has
- * started since the operation did.
+ * locked, because these are about to stop being dead letters. It skips those that a replay delivers
+ * anyway, and changes nothing if a purge has started since the operation did.
  */
 const reviveDead: ApplyPart = async (manager, part) => {
   // Wait for running seeks, which lock these floors. A seek also locks dead letters, but they stay
@@ -248,7 +249,8 @@ const reviveDead: ApplyPart = async (manager, part) => {
   const [, revived] = await manager.query<[unknown[], number]>(
     `UPDATE pending_records SET state = 'requested', taken = false, attempts = 0, due = $5,
        operation_id = $2, dead_at = NULL, updated_at = clock_timestamp()
-     WHERE id = ANY (ARRAY(SELECT id FROM ${LISTED} WHERE dead_at = version FOR UPDATE OF e SKIP LOCKED))
+     WHERE id = ANY (ARRAY(SELECT id FROM ${LISTED} WHERE dead_at = version AND NOT ${AWAITS_REPLAY}
+         FOR UPDATE OF e SKIP LOCKED))
        AND NOT EXISTS (SELECT FROM operations WHERE subscription_uid = $1 AND type = 'purge'
          AND created_at > (SELECT created_at FROM operations WHERE id = $2))`,
     [...part, new Date()],

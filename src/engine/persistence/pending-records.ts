@@ -124,24 +124,6 @@ export async function hasRequests(source: DataSource): Promise<boolean> {
   return row?.found === true;
 }
 
-/**
- * Reads the pending records with which a lane is rebuilt after a seek: those that belong in memory,
- * including `done` ones. Manual retries that the owner has not claimed yet are left out.
- */
-export async function pendingOf(
-  manager: EntityManager,
-  subscriptionUid: string,
-  { topic, partition }: PartitionName,
-): Promise<readonly PendingRecord[]> {
-  const rows = await manager.query<PendingRow[]>(
-    `SELECT ${COLUMNS} FROM pending_records e
-     WHERE subscription_uid = $1 AND topic = $2 AND partition = $3
-       AND ${IS_LOADED} AND taken`,
-    [subscriptionUid, topic, partition],
-  );
-  return rows.map(pendingRecordOf);
-}
-
 /** A partition and the owner epoch of the caller. */
 export interface OwnedPartition extends PartitionName {
   readonly ownerEpoch: number;

@@ -11,6 +11,7 @@ import { IS_OWNED, type Statement } from './floors.js';
 import { recordParameters, statementParts } from './kept-records.js';
 import { notingDeadLetters } from './new-dead-letters.js';
 import { NOT_TO_BE_TAKEN, pausedMsOfLane, storedTenant } from './pending-records.js';
+import { replaceLetters } from './replayed-letters.js';
 
 /** A pending record and its partition. */
 type PartitionWrite = PendingWrite & PartitionName;
@@ -192,9 +193,10 @@ export async function storePending(
   checkpoints: readonly PartitionCheckpoint[],
 ): Promise<void> {
   for (const writes of statementParts(writesOf(checkpoints))) {
-    const hasDeadLetters = writes.some(({ state }) => state === 'dead');
-    const sql = hasDeadLetters ? notingDeadLetters(STORE) : prepared('pending', STORE);
+    const dead = writes.filter(({ state }) => state === 'dead');
+    const sql = dead.length > 0 ? notingDeadLetters(STORE) : prepared('pending', STORE);
     await manager.query(sql, parametersOf(writes));
+    if (dead.length > 0) await replaceLetters(manager, dead);
   }
 }
 

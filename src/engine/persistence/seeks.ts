@@ -16,7 +16,7 @@ import {
 import type { OperationState } from '#model/deliveries/delivery-shapes.js';
 import type { LeaderEpochs, PartitionOffsets } from '#model/subscriptions/subscription-state.js';
 import type { LaneMove, PartitionName, StoredSeek } from '../core/checkpoint.js';
-import { IS_LOADED, setAsideBy, WAITS_IN_MEMORY } from '../core/stored-states.js';
+import { IS_LOADED, setAside, WAITS_IN_MEMORY } from '../core/stored-states.js';
 import { unblockFirstRows } from './delayed.store.js';
 import { lastingEnds, restoreEnds } from './early-ends.js';
 import { namesOf } from './floors.js';
@@ -24,6 +24,7 @@ import { storeLanes } from './lanes.js';
 import { announceSeek } from './outcomes.js';
 import { postponed, taking } from './pending-records.js';
 import { filter, FOLLOW_INDEXES } from './plans.js';
+import { keepUnreplayed } from './replayed-letters.js';
 import { SAME_EVENT, stepsOf, type EndedRetry } from './requested-retries.js';
 
 const ENDED_AT_ONCE = 1_000;
@@ -242,10 +243,12 @@ async function clearOutsideMemory(
   purged: readonly string[],
 ): Promise<boolean> {
   await manager.query(FOLLOW_INDEXES);
+  await keepUnreplayed(manager, seek);
   const inLane = [...laneOf(seek), purged];
   const changes: [string, unknown[]][] = [[END_DELAYED, inLane]];
   if (purged.length > 0) changes.push([END_MANUAL_RETRIES, inLane]);
-  changes.push([SET_ASIDE, [...laneOf(seek), seek.topicId, seek.offset, setAsideBy(seek)]]);
+  const { subscriptionUid, topicId, partition, offset } = seek;
+  changes.push([SET_ASIDE, [subscriptionUid, topicId, partition, offset, setAside(topicId)]]);
   const parts: ChangedPart[] = [];
   for (let full = 0; full < PARTS && changes.length > 0;) {
     const [part] = await manager.query<[ChangedPart]>(...changes[0]!);
@@ -343,19 +346,16 @@ const FIRST_UNTAKEN = `${IN_LANE} AND state = 'requested' AND NOT taken
 const TAKE_FIRST = taking(`ARRAY(${FIRST_UNTAKEN})`);
 
 /**
- * Dead letters survive a seek, but their events are delivered again and may become dead letters a
- * second time. To make way for those, the existing rows get a different topic id, as if they
- * belonged to an earlier topic of the same name. So do the manual retries that the rebuilt lane
- * does not load at once. The OFFSET makes Postgres use the only index that skips the rows that were
- * set aside earlier.
+ * The events of dead letters are delivered again, so their rows make way: see replayed-letters.ts.
+ * The OFFSET makes Postgres use the only index that skips the rows that were set aside earlier.
  */
 const SET_ASIDE = changePart(
   `SELECT id FROM (
-     SELECT id, state, taken FROM pending_records WHERE subscription_uid = $1 AND topic_id = $4
-       AND partition = $3 AND "offset" >= $5 ORDER BY "offset" OFFSET 0) AS e
-   WHERE state = 'dead' OR (NOT taken AND id <> ALL (ARRAY(${FIRST_UNTAKEN})))`,
+     SELECT id, state FROM pending_records WHERE subscription_uid = $1 AND topic_id = $2
+       AND partition = $3 AND "offset" >= $4 ORDER BY "offset" OFFSET 0) AS e
+   WHERE state = 'dead'`,
   'false',
-  'topic_id = $6',
+  'topic_id = $5',
 );
 
 /** Where a user wants a subscription to continue. */

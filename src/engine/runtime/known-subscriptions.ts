@@ -7,6 +7,7 @@ import {
   type SubscriptionState,
 } from '#model/subscriptions/subscription-state.js';
 import { readTopics } from '#model/subscriptions/subscription-topics.js';
+import type { LaneOptions } from '../core/lane/lane-options.js';
 import { oneOwnerSetting } from '../core/one-owner.js';
 import type { Definition } from '../core/sleeping-lane.js';
 import type { LaneOwner } from './lane-owner.js';
@@ -86,10 +87,12 @@ export function definitionIn(state: SubscriptionState, topic: string): Definitio
 export function startIn(
   state: SubscriptionState,
   { name, topicId }: Pick<LaneOwner, 'name' | 'topicId'>,
-): { readonly startOffset: number; readonly startEpoch: number | undefined } {
+): Pick<LaneOptions, 'startOffset' | 'startEpoch' | 'startSettled'> {
   const entry = state.topics?.find(({ topic }) => topic === name.topic) ?? state;
   const startOffset = startOffsetOf(entry, { topicId, partition: name.partition });
-  return { startOffset, startEpoch: entry.startEpochs?.[name.partition] };
+  const startSettled =
+    topicId === state.kafkaTopicId ? state.finished?.[name.partition] : undefined;
+  return { startOffset, startEpoch: entry.startEpochs?.[name.partition], startSettled };
 }
 
 /**

@@ -321,10 +321,10 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
 
   /** Applies the subscription's present status, schedule and newest filter. */
   subscriptionChanged(): void {
-    const { state, halted } = this.subscriber;
+    const { state, halted, haltsLate } = this.subscriber;
     const since = Date.parse(state.since);
-    if (halted) this.lane.halt(since, this.owner.liveOffset);
-    else this.lane.resume(since);
+    if (!halted) this.lane.resume(since);
+    else if (!haltsLate) this.lane.halt(since, this.owner.liveOffset);
     this.lane.applySettings(this.owner.liveOffset);
     this.rematch();
     this.progressed();

@@ -154,7 +154,7 @@ export abstract class Subscriber {
    * includes lanes that have stopped for a seek.
    */
   awakeLanes = 0;
-  protected readonly lanes = new Set<SubscriberLane>();
+  readonly lanes = new Set<SubscriberLane>();
   readonly rate: RateLimit;
   private readonly sharedRate: SharedRate;
   /** Whether this process has all partitions that the limits need. See `awaitsPartitions`. */
@@ -327,6 +327,11 @@ export abstract class Subscriber {
   /** Whether the subscription is paused or disabled. */
   get halted(): boolean {
     return this.current.status !== 'active';
+  }
+
+  /** Whether the subscriber halts its lanes itself, because they must first save their backlog. */
+  get haltsLate(): boolean {
+    return false;
   }
 
   /**

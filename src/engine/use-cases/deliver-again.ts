@@ -26,6 +26,7 @@ import type {
   RetryDeadCount,
   ChosenEvent,
 } from '#model/deliveries/delivery-shapes.js';
+import { isShownTo } from '#model/events/codec/event-view.js';
 import { compileFilter } from '#model/events/filter/compile-filter.js';
 import { EventNotFound } from '#model/events/topic.errors.js';
 import { withoutHidden } from '#model/events/transform/hidden-fields.js';
@@ -318,4 +319,4 @@ export class DeliverAgain {
 
 /** A subscription of a tenant gets only that tenant's events. */
 const isVisible = ({ tenant }: SubscriptionState, { event }: ReadEvent): boolean =>
-  tenant === null || event.tenant === tenant;
+  isShownTo(tenant, event);

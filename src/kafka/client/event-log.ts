@@ -12,6 +12,7 @@ import type {
   TopicOffsets,
   TopicPartition,
 } from '#model/log/log-record.js';
+import type { HeaderMode } from '#model/topics/topic-state.js';
 import type { LogError } from './log.errors.js';
 
 /** A record to publish. */
@@ -330,10 +331,13 @@ export interface EventLog {
   readonly clusterId?: string | undefined;
   /** Opens a reader. It fetches nothing before the first `next`. */
   read(options: PartitionReadOptions): PartitionReader;
-  /** Sets whether the records that are fetched from now on lose their CloudEvents headers (ADR 293). */
-  ignoreAttributes(topic: string, ignores: boolean): void;
-  /** The last value that `ignoreAttributes` got for a topic; at first false. */
-  ignoresAttributes(topic: string): boolean;
+  /**
+   * Says what the records that are fetched from now on make of their CloudEvents headers. With
+   * `ignore`, they lack them (ADR 293). With `check`, they have `checksKey`.
+   */
+  setHeaderMode(topic: string, mode: HeaderMode): void;
+  /** The last mode that a topic got; at first `check`. */
+  headerModeOf(topic: string): HeaderMode;
   /**
    * How many partitions a topic has, from memory. A call refreshes a value that is older than 3 s.
    * Undefined: this process does not know the topic, or is just asking Kafka about it.

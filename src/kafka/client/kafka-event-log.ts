@@ -1,3 +1,4 @@
+import type { HeaderMode } from '#model/topics/topic-state.js';
 import { KafkaAdmin } from './admin/kafka-admin.js';
 import { OffsetLookup } from './admin/offset-lookup.js';
 import { createsTopicsByItself } from './admin/topic-configs.js';
@@ -83,12 +84,12 @@ export class KafkaEventLog implements EventLog {
     return this.readers.open(options);
   }
 
-  ignoreAttributes(topic: string, ignores: boolean): void {
-    this.readers.ignoreAttributes(topic, ignores);
+  setHeaderMode(topic: string, mode: HeaderMode): void {
+    this.readers.setHeaderMode(topic, mode);
   }
 
-  ignoresAttributes(topic: string): boolean {
-    return this.readers.ignoresAttributes(topic);
+  headerModeOf(topic: string): HeaderMode {
+    return this.readers.headerModeOf(topic);
   }
 
   partitionCount(topic: string): number | undefined {

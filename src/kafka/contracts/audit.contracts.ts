@@ -5,7 +5,7 @@ import { defineEvent, defineRequest } from './contract.js';
 
 /** What the audit log records. docs/reference/audit-log.md explains each action. */
 export const auditActions = [
-  ...(['key.created', 'key.revoked'] as const),
+  ...(['key.created', 'key.revoked', 'key.confirmed'] as const),
   ...(['sign-in.started', 'sign-in.ended'] as const),
   ...(['tenant.created', 'tenant.changed', 'tenant.deleted', 'tenant.released'] as const),
   ...(['portal-link.created', 'portal-link.used'] as const),

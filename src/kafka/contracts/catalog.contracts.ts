@@ -117,6 +117,10 @@ export const deleteData = s.choice(
   "Confirms that a managed topic's events are deleted.",
 );
 
+/** Describes `force` in the deletion of a topic. */
+export const FORCE_DELETION =
+  'Confirms that its schedules and scheduled events are deleted, and that the sources and queues which publish to it break.';
+
 /** The meaning of the parameter `adopt` of a PUT. */
 export const ADOPT_DESCRIPTION =
   'True: fail instead of creating a topic that Kafka lacks. False: fail instead of adopting a topic that Kafka has. Omitted: create or adopt it.';
@@ -202,7 +206,12 @@ export const deleteTopic = defineChange({
   name: 'catalog.topic.delete.v1',
   owner: 'catalog',
   description: 'Deletes a managed topic with its events. An adopted topic stays in Kafka.',
-  schema: s.closed({ name, data: s.optional(deleteData), ifMatch }),
+  schema: s.closed({
+    name,
+    data: s.optional(deleteData),
+    force: s.optional(s.boolean(FORCE_DELETION)),
+    ifMatch,
+  }),
   replySchema: emptyReply,
   twin: ['DELETE /v1/topics/{topic}'],
   scopes: ['manage'],
@@ -215,4 +224,14 @@ export const deleteTopic = defineChange({
     'TRANSPORT.REQUEST_TIMED_OUT',
   ],
   example: { request: { name: 'orders', data: 'delete' }, reply: {} },
+});
+
+/** Sent with the first notification, so that it is kept although nobody has asked for it. */
+export const createNotificationsTopic = defineRequest({
+  name: 'catalog.notifications-topic.create.v1',
+  owner: 'catalog',
+  description: 'Creates the topic of notifications, unless the catalog has it.',
+  schema: s.closed({ name: s.string() }),
+  replySchema: s.object({}),
+  timeoutMs: 30_000,
 });

@@ -193,6 +193,14 @@ export interface DeadLetterPage {
 /** Operations may read thousands of events, or wait for an owner, before they reply. */
 const OPERATION_TIMEOUT_MS = 30_000;
 
+/** The offsets of a partition from a subscription's position to the end. */
+export interface UnreadRange {
+  readonly topic: string;
+  readonly partition: number;
+  readonly from: number;
+  readonly to: number;
+}
+
 /** Defines internal requests of one owner. */
 const requestsOf =
   (owner: ModuleName) =>
@@ -237,6 +245,12 @@ export function kindRequests<Stats>(owner: ModuleName, kind: string, stats: Stat
     statusList: statusListRequest(owner, kind),
     awaitStatuses: statusWaitsRequest(owner, kind),
     backlogs: backlogRequest(owner),
+    unread: request<AboutSubscription, { readonly ranges: readonly UnreadRange[] }>(
+      'unread.list',
+      `The offsets that a ${kind} subscription has yet to read.`,
+      aboutSubscription({}),
+      s.object({ ranges: anyList }),
+    ),
     gaps: request<PageRequest, GapPage>(
       'gaps.list',
       `Events that were gone before a ${kind} subscription read them.`,

@@ -2,7 +2,7 @@ import * as s from '#lib/json/schema.js';
 import { reminder } from '#model/publishing/reminder.js';
 import * as shapes from '#model/publishing/scheduler-shapes.js';
 import * as sample from '#model/samples.js';
-import { defineChange, defineCommand, defineRequest } from './contract.js';
+import { defineChange, defineCommand, defineRequest, type ReplyOf } from './contract.js';
 import { eventErrors } from './ingest.contracts.js';
 import { dryRun, emptyReply, ifMatch, urlText } from './request-schemas.js';
 
@@ -157,3 +157,16 @@ export const listReminders = defineRequest({
   replySchema: chainReply,
   timeoutMs: 4_000,
 });
+
+/** The catalog asks before it deletes a topic, or lets it require a tenant. */
+export const findScheduled = defineRequest({
+  name: 'scheduler.topic.find.v1',
+  owner: 'scheduler',
+  description: 'Names the schedules of a topic, and counts its waiting events.',
+  schema: s.closed({ topic: s.string(), withoutTenant: s.boolean('Leaves out those of tenants.') }),
+  replySchema: s.object({
+    schedules: s.array(s.string(), 'At most 1,000 ids.'),
+    waiting: s.integer(),
+  }),
+});
+export type Scheduled = ReplyOf<typeof findScheduled>;

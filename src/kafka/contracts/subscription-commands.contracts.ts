@@ -173,13 +173,16 @@ export const resumeSubscription = transition(
   'active',
 );
 
+/** Describes `force` in the deletion of a subscription. */
+export const FORCE_DELETION = 'Deletes a batch subscription without writing its last events.';
+
 export const deleteSubscription = defineChange({
   ...base,
   name: 'subscriptions.subscription.delete.v1',
   description: 'Deletes a subscription with its positions, gaps and dead letters.',
-  schema: s.closed({ id, ifMatch }),
+  schema: s.closed({ id, ifMatch, force: s.optional(s.boolean(FORCE_DELETION)) }),
   replySchema: emptyReply,
   twin: ['DELETE /v1/subscriptions/{id}'],
-  errors: [...subscriptionErrors, 'REQUEST.PRECONDITION_FAILED'],
+  errors: [...subscriptionErrors, 'REQUEST.PRECONDITION_FAILED', 'SUBSCRIPTIONS.EVENTS_UNWRITTEN'],
   example: { request: { id: 'mail' }, reply: {} },
 });

@@ -10,6 +10,7 @@ import {
   type SubscriptionState,
   type SubscriptionStatus,
 } from '#model/subscriptions/subscription-state.js';
+import { auditActorSchema } from './audit.contracts.js';
 import { defineEvent, defineRequest, defineState, type EventContract } from './contract.js';
 
 /** The definitions of subscriptions. */
@@ -80,4 +81,14 @@ export const countSubscriptions = defineRequest({
     count: s.integer({ minimum: 0 }),
     wasRemoved: s.optional(s.boolean('Whether it has none, but a webhook had the topic before.')),
   }),
+});
+
+/** The operator has confirmed a restore. The caller repeats this until it resumes none. */
+export const resumeRestored = defineRequest({
+  name: 'subscriptions.restored.resume.v1',
+  owner: 'subscriptions',
+  description: 'Resumes some of the subscriptions that a restore has paused.',
+  schema: s.closed({ actor: auditActorSchema }),
+  replySchema: s.object({ resumed: s.integer({ minimum: 0 }) }),
+  timeoutMs: 30_000,
 });

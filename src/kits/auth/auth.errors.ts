@@ -1,4 +1,5 @@
 import { errorClass } from '#lib/errors/millrace-error.js';
+import { CONFIRM_RESTORE } from '#model/access/restore.js';
 
 /**
  * The request has no `Authorization: Bearer …`; over Kafka, no header `authorization`.
@@ -30,6 +31,17 @@ export class KeyExpired extends errorClass('AUTH.KEY_EXPIRED', 'unauthenticated'
     super(`The API key expired at ${expiresAt.toISOString()}. Use a new one.`, {
       expiresAt: expiresAt.toISOString(),
     });
+  }
+}
+
+/**
+ * A [restore](docs/operations/backup.md#restore) has brought the API key back, although it may have
+ * been revoked since. So it may only publish.
+ * @remedy Run `millrace confirm-restore` with the admin key.
+ */
+export class KeySuspended extends errorClass('AUTH.KEY_SUSPENDED', 'forbidden') {
+  constructor() {
+    super(`The API key comes from a backup, so it may only publish. ${CONFIRM_RESTORE}`);
   }
 }
 

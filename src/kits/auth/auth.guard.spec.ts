@@ -50,6 +50,7 @@ describe('the guard', () => {
     {} as PortalTokens,
     {} as OpenTopics,
     {} as PayloadReads,
+    { complete: async () => undefined } as never,
   );
 
   const ask = (type: 'http' | 'rpc', name: keyof Handlers, authorization?: string, query = {}) => {

@@ -4,6 +4,7 @@ import type { FastifyReply } from 'fastify';
 
 import type { NarrowScope } from '#kafka/contracts/access.contracts.js';
 import type { MessageInfo } from '#kafka/transport/server/message-context.js';
+import { StateTables } from '#kafka/transport/state/state-tables.js';
 import { requireInTime } from '#kafka/transport/transport.errors.js';
 import { ROUTE_ACCESS, type RouteAccess } from '#lib/http/route-access.js';
 import { CallTracer } from '#lib/tracing/call-tracer.js';
@@ -69,6 +70,7 @@ export class AuthGuard implements CanActivate {
     private readonly portal: PortalTokens,
     private readonly openTopics: OpenTopics,
     private readonly reads: PayloadReads,
+    private readonly tables: StateTables,
     @Optional() private readonly calls?: CallTracer,
   ) {}
 
@@ -99,6 +101,8 @@ export class AuthGuard implements CanActivate {
         ? this.verifier.verify(call.authorization)
         : this.verifier.verifyUid(call.onBehalfOf);
     if (access === undefined) return true;
+    // Unlike HTTP, Kafka handlers start before the process has read all revocations.
+    await this.tables.complete();
     const command = context.switchToRpc().getData<{ readonly topic?: unknown } | undefined>();
     await this.admit(context, access, call, verify, command?.topic);
     requireInTime(call.deadline);

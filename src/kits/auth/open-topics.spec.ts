@@ -6,7 +6,14 @@ import { requirePublishing, requireTopic } from './permissions.js';
 import { principalOf } from './principal.js';
 
 const keyOf = (limits: Partial<KeyState> = {}) =>
-  principalOf({ tenant: 'acme', topics: null, subscriptions: null, ...limits } as KeyState);
+  principalOf({
+    tenant: 'acme',
+    scopes: ['publish'],
+    topics: null,
+    publishTopics: null,
+    subscriptions: null,
+    ...limits,
+  } as KeyState);
 
 describe('the topics of a key', () => {
   let version = 0;
@@ -27,6 +34,7 @@ describe('the topics of a key', () => {
     [{ topics: ['closed'] }, ['closed'], ['closed'], ['closed']],
     [{ topics: [] }, [], [], []],
     [{ subscriptions: ['jobs'] }, ['open'], [], null],
+    [{ subscriptions: ['jobs'], publishTopics: ['closed'] }, [], [], null],
     [{ tenant: null }, null, null, null],
   ])('follow from the limits %j', (limits, publishTopics, topics, subscriptionTopics) => {
     expect(open.grantTo(keyOf(limits))).toMatchObject({

@@ -36,7 +36,8 @@ export class OpenTopics {
       .sort());
     // A key that names subscriptions reads only through them.
     const reading = caller.subscriptions === null && { topics: names, subscriptionTopics: names };
-    const granted = { ...caller, publishTopics: names, ...reading };
+    const publishTopics = caller.publishLimit?.filter((name) => names.includes(name)) ?? names;
+    const granted = { ...caller, publishTopics, ...reading };
     this.granted.set(caller, granted);
     return granted;
   }

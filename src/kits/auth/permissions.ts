@@ -3,6 +3,7 @@ import type { SubscriptionState } from '#model/subscriptions/subscription-state.
 import {
   IdForbidden,
   KeyLimited,
+  KeySuspended,
   ScopeMissing,
   SubscriptionForbidden,
   TenantForbidden,
@@ -16,9 +17,10 @@ export const hasScope = ({ scopes }: Principal, scope: Scope): boolean =>
   scopes.has('admin') ||
   (scope === 'inspect' && (scopes.has('browse') || scopes.has('operate')));
 
-/** @throws ScopeMissing */
+/** @throws ScopeMissing, KeySuspended */
 export function requireScope(principal: Principal, scope: Scope): void {
-  if (!hasScope(principal, scope)) throw new ScopeMissing(scope);
+  if (hasScope(principal, scope)) return;
+  throw principal.isSuspended ? new KeySuspended() : new ScopeMissing(scope);
 }
 
 /** Whether a key has one of these scopes. */

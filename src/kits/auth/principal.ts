@@ -40,6 +40,10 @@ export interface Principal {
   readonly tenant: string | null;
   /** Set for a tenant's key that names no topics. `OpenTopics` fills its lists of topics. */
   readonly usesOpenTopics?: boolean;
+  /** For such a key: it may publish only to those of the open topics. */
+  readonly publishLimit?: readonly string[];
+  /** Set after a restore that nobody has confirmed. The key then keeps only the scope `publish`. */
+  readonly isSuspended?: boolean;
   /** Set if the key expires. */
   readonly keyExpiresAt?: Date;
   /** Set if the request has a read token instead of a key. */
@@ -68,7 +72,8 @@ export const ADMIN: Principal = {
  * topics.
  */
 export function principalOf(key: KeyState): Principal {
-  const { subscriptions } = key;
+  const { subscriptions, publishTopics, isSuspended } = key;
+  const mayPublish = key.scopes.includes('publish') || key.scopes.includes('admin');
   const usesOpenTopics = key.tenant !== null && key.topics === null;
   const topics = usesOpenTopics ? [] : key.topics;
   const namesTopics = topics !== null && topics.length > 0;
@@ -78,8 +83,11 @@ export function principalOf(key: KeyState): Principal {
     keyId: key.id,
     person: key.person?.name,
     role: key.person?.role,
-    scopes: new Set(key.scopes),
-    publishTopics: topics,
+    scopes: new Set<Scope>(isSuspended ? (mayPublish ? ['publish'] : []) : key.scopes),
+    isSuspended,
+    publishTopics:
+      publishTopics && !usesOpenTopics ? [...(topics ?? []), ...publishTopics] : topics,
+    publishLimit: publishTopics,
     topics: subscriptionsAlone ? [] : topics,
     subscriptionTopics: subscriptionsAlone ? null : topics,
     subscriptions,

@@ -89,7 +89,7 @@ export class SignedTokens {
   private async holderOf(keyUid: string): Promise<Principal | undefined> {
     if (keyUid === ADMIN.keyUid) return ADMIN;
     const key = await this.keys.lookup(keyUid);
-    return key && principalOf(key);
+    return key && !key.isSuspended ? principalOf(key) : undefined;
   }
 }
 

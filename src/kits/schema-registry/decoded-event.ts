@@ -101,5 +101,5 @@ export function decodedEvent(record: ReadRecord, schemas: RecordSchemas): Decode
   }
 
   if (error !== undefined) extensions = { ...extensions, [DECODE_ERROR]: error };
-  return { event: new EventView(attributes, extensions, data), error };
+  return { event: new EventView(attributes, extensions, data, plain.isWithheld), error };
 }

@@ -1,3 +1,4 @@
+import { isShownTo } from '#model/events/codec/event-view.js';
 import { fromRecord, type ReadRecord } from '#model/events/codec/kafka-binding.js';
 
 /**
@@ -6,4 +7,4 @@ import { fromRecord, type ReadRecord } from '#model/events/codec/kafka-binding.j
  * @param tenant null: the reader sees all tenants
  */
 export const isOfTenant = (tenant: string | null, record: ReadRecord): boolean =>
-  tenant === null || fromRecord(record).tenant === tenant;
+  tenant === null || isShownTo(tenant, fromRecord(record));

@@ -14,7 +14,7 @@ import {
   MetricsRegistry,
   type Sample,
 } from '#lib/metrics/metrics-registry.js';
-import { ignoresHeaders, type TopicState } from '#model/topics/topic-state.js';
+import { type TopicState } from '#model/topics/topic-state.js';
 import { decodeErrors } from './decoded-event.js';
 import { RecordDecoder } from './record-decoder.js';
 import { SchemaCache } from './schema-cache.js';
@@ -60,7 +60,7 @@ class Decoding {
     });
     metrics.addCollector(() => (this.isInUse ? this.samples() : []));
     const applyHeaders = (topic: TopicState): void =>
-      log.ignoreAttributes(topic.name, ignoresHeaders(topic));
+      log.setHeaderMode(topic.name, topic.cloudEventsHeaders ?? 'check');
     for (const topic of topics.values()) applyHeaders(topic);
     // A deleted topic keeps its rule, because its readers may end later.
     topics.onChange((_, topic) => topic && applyHeaders(topic));

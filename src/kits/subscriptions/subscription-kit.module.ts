@@ -25,6 +25,7 @@ import { HealthSignals } from './health/health-signals.js';
 import { PartitionWatch } from './health/partition-watch.js';
 import { QuietSubscriptions } from './health/quiet-subscriptions.js';
 import { TransformWatchModule } from './health/transform-watch.js';
+import { WithheldEvents } from './health/withheld-events.js';
 import { subscriptionHandlers } from './kafka/subscription.handlers.js';
 import { KIND_ADAPTER, type KindAdapter, type KindTables } from './kind-adapter.js';
 import { DeliveryMetrics } from './metrics/delivery-metrics.js';
@@ -127,6 +128,7 @@ export class SubscriptionKitModule {
         CheckHealth,
         CountUndelivered,
         DecodingReports,
+        WithheldEvents,
         DeliveryMetrics,
         EventSampler,
         ExpireOperations,

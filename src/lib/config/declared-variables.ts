@@ -78,7 +78,7 @@ const runtime = {
   MILLRACE_NOTIFICATIONS_TOPIC: {
     default: 'millrace-notifications',
     about:
-      'The topic that gets [notifications](../operations/health.md), once you have created it.',
+      'The topic that gets [notifications](../operations/health.md). The first one creates it.',
   },
   MILLRACE_GROUP_STUCK_SECONDS: {
     default: 300,
@@ -262,6 +262,11 @@ const kafka = {
     default: 9092,
     about: 'Port of the embedded broker on 127.0.0.1; `0` means any free one.',
   },
+  MILLRACE_KAFKA_LOGIN: {
+    default: true,
+    about:
+      "`false` opens that port without [a login](deployment.md#the-embedded-brokers-login), which gives each user of this machine the admin key's power.",
+  },
   MILLRACE_KAFKA_LISTEN: {
     about:
       '`host:port` of a second listener of the embedded broker, for [clients in other containers](deployment.md#kafka-clients-in-other-containers).',
@@ -272,7 +277,7 @@ const kafka = {
   },
   MILLRACE_KAFKA_USERS_FILE: {
     about:
-      'A file with the names and passwords of these clients, which the second listener requires. Each user has as much power as the admin key.',
+      'A file with names and passwords for both listeners. The second one requires it. Each user has as much power as the admin key.',
   },
   MILLRACE_KAFKA_PREFIX: {
     default: 'millrace.',

@@ -69,6 +69,10 @@ export interface RequestedKafka extends Omit<KafkaSettings, 'brokers'> {
   readonly brokers?: readonly string[];
   /** Port of the embedded broker; 0 selects a free one. */
   readonly embeddedPort: number;
+  /** Whether the embedded broker admits clients on this machine without a login. */
+  readonly isOpen: boolean;
+  /** An absolute path: who may log in to the embedded broker besides Millrace. */
+  readonly usersFile?: string;
   readonly externalListener?: ExternalListener;
   /** The name of `millrace dev --advertise`, which opens the embedded broker without a login. */
   readonly containerHost?: string;
@@ -87,6 +91,7 @@ function brokerAddress(value: string): string {
   throw new SettingInvalid('KAFKA_BROKERS', `must be a list of host:port, not "${value}"`);
 }
 
+const LOGIN = 'MILLRACE_KAFKA_LOGIN';
 const LISTEN = 'MILLRACE_KAFKA_LISTEN';
 const ADVERTISE = 'MILLRACE_KAFKA_ADVERTISE';
 const USERS_FILE = 'MILLRACE_KAFKA_USERS_FILE';
@@ -108,6 +113,7 @@ function loadExternalListener(variables: Variables): ExternalListener | undefine
   if (variables.optional('KAFKA_BROKERS') !== undefined)
     throw new SettingInvalid(given, 'is only for the embedded broker, but KAFKA_BROKERS is set');
   const listen = variables.optional(LISTEN);
+  if (listen === undefined && given === USERS_FILE) return undefined;
   if (listen === undefined) throw new SettingInvalid(given, `needs ${LISTEN}, which is not set`);
   const address = hostAndPort(LISTEN, listen);
   const usersFile = variables.optional(USERS_FILE);
@@ -150,6 +156,10 @@ export function requestedKafka(env: Environment): RequestedKafka {
   const containerHost = variables.optional('MILLRACE_DEV_ADVERTISE');
   if (containerHost !== undefined && !isDevMode(env))
     throw new SettingInvalid('MILLRACE_DEV_ADVERTISE', 'is only for "millrace dev --advertise"');
+  const isOpen = isDevMode(env) || !variables.flag(LOGIN, declared[LOGIN].default);
+  const usersFile = variables.optional(USERS_FILE);
+  if (usersFile !== undefined && isOpen && !externalListener && !isDevMode(env))
+    throw new SettingInvalid(USERS_FILE, `has no effect with ${LOGIN}=false. Remove one of them`);
   return {
     brokers,
     ...signIn,
@@ -158,6 +168,8 @@ export function requestedKafka(env: Environment): RequestedKafka {
     abandoned: variables.optional('MILLRACE_ABANDON_KAFKA'),
     declaredRestore: variables.optional('MILLRACE_KAFKA_RESTORED'),
     embeddedPort,
+    isOpen,
+    usersFile: usersFile && resolve(usersFile),
     externalListener,
     containerHost,
   };

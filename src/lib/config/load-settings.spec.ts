@@ -143,7 +143,10 @@ describe('settings', () => {
     ['MILLRACE_KAFKA_LISTEN', { ...listener, KAFKA_BROKERS: 'kafka' }],
     ['MILLRACE_KAFKA_ADVERTISE', { ...listener, MILLRACE_KAFKA_LISTEN: '0.0.0.0:9094' }],
     ['MILLRACE_KAFKA_ADVERTISE', { ...listener, MILLRACE_KAFKA_ADVERTISE: '[::]:9094' }],
-    ['MILLRACE_KAFKA_USERS_FILE', { MILLRACE_KAFKA_USERS_FILE: 'users' }],
+    [
+      'MILLRACE_KAFKA_USERS_FILE',
+      { MILLRACE_KAFKA_USERS_FILE: 'users', MILLRACE_KAFKA_LOGIN: 'false' },
+    ],
     ['MILLRACE_KAFKA_PREFIX', { MILLRACE_KAFKA_PREFIX: 'a b' }],
     ['MILLRACE_MODULES', { MILLRACE_MODULES: 'access,webhoks' }],
     ['MILLRACE_MODULES', { MILLRACE_MODULES: ',' }],

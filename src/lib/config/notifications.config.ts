@@ -5,7 +5,7 @@ import { isDevMode, Variables, type Environment } from './variables.js';
 
 /** Where notifications go, and when a consumer group raises one. */
 export interface NotificationSettings {
-  /** A topic of the catalog. It gets notifications once it exists. */
+  /** A topic of the catalog. The first notification creates it. */
   readonly topic: string;
   /** How long events may wait for a consumer group's commit. */
   readonly groupStuckSeconds: number;

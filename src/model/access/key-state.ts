@@ -37,11 +37,15 @@ export const keyStateSchema = s.object({
   scopes: s.array(s.choice(scopes)),
   topics: s.nullable(s.array(s.string()), 'Names that the key is limited to; null: all.'),
   subscriptions: s.nullable(s.array(s.string()), 'Like `topics`.'),
+  publishTopics: s.optional(
+    s.array(s.string(), 'With `subscriptions`: where it may also publish.'),
+  ),
   tenant: s.nullable(s.string("If set, the key sees and creates only this tenant's data.")),
   createdAt: s.time(),
   expiresAt: s.optional(s.time('From this time, every process rejects the key.')),
   encryptedSecretAccessKey: s.optional(s.string('Signs SQS requests. Its context is `uid`.')),
   person: s.optional(person),
+  isSuspended: s.optional(s.boolean('A restore has brought it back, so it may only publish.')),
 });
 export type KeyState = s.Infer<typeof keyStateSchema>;
 

@@ -2,8 +2,8 @@
 import * as s from '#lib/json/schema.js';
 import type { JsonCloudEvent } from '../publishing/published-event.js';
 
-/** Why a subscription did not get events: they were gone before it read them, or unreadable. */
-export const gapReasons = ['expired', 'truncated', 'deleted', 'unreadable'] as const;
+/** Why a subscription did not get events: they were gone before it read them, unreadable, or had copied headers. */
+export const gapReasons = ['expired', 'truncated', 'deleted', 'unreadable', 'withheld'] as const;
 export type GapReason = (typeof gapReasons)[number];
 
 /** Says which topic a partition belongs to. */

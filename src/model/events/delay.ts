@@ -6,6 +6,13 @@ const MAX_DELAY_SECONDS = 604_800;
 
 const SECONDS = /^-?\d+(\.\d+)?$/;
 
+/** A job that is due must be able to wait this long for a worker. */
+const TIME_TO_RUN_SECONDS = 86_400;
+
+/** The longest wait of a job whose event Kafka keeps for so long. It leaves a day, or half. */
+export const longestDelayWithin = (seconds: number): number =>
+  Math.floor(Math.max(seconds / 2, seconds - TIME_TO_RUN_SECONDS));
+
 /**
  * Why a queue cannot hold back a job for this long; undefined: it can.
  * @param retentionSeconds of the topic; negative: for ever; undefined: unknown
@@ -16,9 +23,10 @@ export function delayProblem(
   retentionSeconds: number | undefined,
 ): string | undefined {
   if (seconds > MAX_DELAY_SECONDS) return `may be at most ${MAX_DELAY_SECONDS} (7 days).`;
-  if (retentionSeconds === undefined || retentionSeconds < 0 || seconds <= retentionSeconds)
-    return undefined;
-  return `is ${seconds}, but the topic keeps events for only ${retentionSeconds} s. Shorten the delay, or raise the topic's retentionSeconds.`;
+  if (retentionSeconds === undefined || retentionSeconds < 0) return undefined;
+  const most = longestDelayWithin(retentionSeconds);
+  if (seconds <= most) return undefined;
+  return `is ${seconds}, but the topic keeps events for only ${retentionSeconds} s, and a job that is due needs time to run. Shorten the delay to ${most} s, or raise the topic's retentionSeconds.`;
 }
 
 const SCHEDULE_INSTEAD =

@@ -4,7 +4,8 @@ import { eventErrorClass } from './event.errors.js';
 
 /**
  * The topic [requires a tenant](docs/webhooks/tenants.md), and the event, schedule, source,
- * subscription or batch job has none.
+ * subscription or batch job has none. A new webhook or batch subscription also gets this error on
+ * any other topic with customers.
  * @remedy Name its tenant. A subscription or job that should get the events of all tenants needs
  * `"allTenants": true`.
  */
@@ -41,5 +42,18 @@ export function requireAudience(
     throw new TenantRequired(
       `The topic "${topic.name}" requires a tenant. Set "tenant", or "allTenants": true to get the events of all tenants.`,
       { topic: topic.name },
+    );
+}
+
+/**
+ * Requires that a subscription which sends events away says whose, if a topic has customers. A
+ * variable that was not set would otherwise send all their events to one of them.
+ * @throws TenantRequired
+ */
+export function requireNamedAudience(audience: Audience, topic: string): void {
+  if (lacksTenant(audience))
+    throw new TenantRequired(
+      `The topic "${topic}" has events of customers. Set "tenant", or "allTenants": true to send the events of all of them.`,
+      { topic },
     );
 }

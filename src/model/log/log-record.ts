@@ -25,6 +25,8 @@ export interface LogRecord {
   readonly key: Buffer | null;
   readonly value: Buffer | null;
   readonly headers: readonly RecordHeader[];
+  /** Set while its topic does not trust CloudEvents headers: see `isWithheld`. */
+  readonly checksKey?: boolean;
   /** Approximate size of key, value and headers. */
   readonly bytes: number;
   /**

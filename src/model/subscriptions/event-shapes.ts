@@ -42,4 +42,11 @@ export const groupStartSchema = s.closed({
 export type GroupStart = s.Infer<typeof groupStartSchema>;
 
 /** The start of a subscription. */
-export const subscriptionStartSchema = s.oneOf([...positionForms, groupStartSchema]);
+export const subscriptionStartSchema = s.oneOf([
+  ...positionForms,
+  groupStartSchema,
+  s.choice(
+    ['resume'],
+    'For a queue: with the unfinished jobs of a deleted queue of this id, or else at `earliest`.',
+  ),
+]);

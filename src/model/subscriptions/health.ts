@@ -13,7 +13,7 @@ export const healthReasons = [
   ...(['slow', 'limited', 'retrying', 'short-retention', 'topic-replaced'] as const),
   ...(['endpoint', 'workers', 'destination', 'undecodable', 'transform', 'hidden-field'] as const),
   ...stallReasons,
-  ...(['requested', 'failover', 'gone', 'failing', 'topic-deleted'] as const),
+  ...(['requested', 'failover', 'restore', 'gone', 'failing', 'topic-deleted'] as const),
   'read-from-kafka',
 ] as const;
 export type HealthReason = (typeof healthReasons)[number];

@@ -75,7 +75,7 @@ export const queueFields = {
     s.integer({
       ...queueLimits.delaySeconds,
       description:
-        "How long a message is held back after its event's timestamp, at most the topic's retention. The event's extension `delayseconds` overrides it.",
+        "How long a message is held back after its event's timestamp, leaving a day or half of the topic's retention. The event's extension `delayseconds` overrides it.",
     }),
     0,
   ),

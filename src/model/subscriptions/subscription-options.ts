@@ -9,7 +9,7 @@ import { transformSchema } from './transform-settings.js';
 export const optionFields = {
   allTenants: s.defaulted(
     s.boolean(
-      'Confirms that it gets the events of all tenants. A topic with `requireTenant` needs this or `tenant`.',
+      'Confirms that it gets the events of all tenants. A topic with `requireTenant` needs this or `tenant`. So does a new webhook or batch subscription on any topic with customers.',
     ),
     false,
   ),

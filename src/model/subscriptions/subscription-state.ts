@@ -69,6 +69,9 @@ export type SubscriptionStatus = (typeof subscriptionStatuses)[number];
 /** The `reason` of a subscription that Millrace has paused, because Postgres has lost its last change. */
 export const PAUSED_BY_FAILOVER = 'failover';
 
+/** The `reason` of a subscription that a restore has brought back, until an admin confirms it. */
+export const PAUSED_BY_RESTORE = 'restore';
+
 /** Offsets by partition number, as in JSON. */
 const offsets = s.record(s.integer({ minimum: 0 }));
 export type PartitionOffsets = s.Infer<typeof offsets>;
@@ -79,6 +82,13 @@ export const leaderEpochsSchema = s.record(
   'The leader epochs of the offsets, by partition. They reveal a log that was truncated since.',
 );
 export type LeaderEpochs = s.Infer<typeof leaderEpochsSchema>;
+
+/** The offsets of a partition that are finished: all before `until`, except some. */
+export const finishedSchema = s.record(
+  s.object({ until: s.integer(), except: s.array(s.integer()) }),
+  'By partition: the jobs after `start` that a deleted queue of this id has finished.',
+);
+export type FinishedOffsets = s.Infer<typeof finishedSchema>;
 
 /** A CloudEvents Subscriptions API filter expression; see src/model/events/filter. */
 export type FilterExpression = Readonly<Record<string, unknown>>;
@@ -124,6 +134,7 @@ export const subscriptionBaseSchema = s.object({
   ...s.partial(optionFields),
   start: s.annotated(offsets, 'First offsets. Partitions that are added later start at 0.'),
   startEpochs: s.optional(leaderEpochsSchema),
+  finished: s.optional(finishedSchema),
   filters: s.array(filterRevision, { minItems: 1, description: 'The last one is the present.' }),
   topics: s.optional(
     s.array(subscribedTopic, {

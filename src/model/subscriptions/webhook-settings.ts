@@ -1,6 +1,7 @@
 /** The delivery settings in a webhook subscription's definition. */
 import * as s from '#lib/json/schema.js';
 import { flowFields, orderingField } from './flow-settings.js';
+import { since } from './later-settings.js';
 import { storedUrlSchema, type StoredUrl } from './stored-url.js';
 import { credentialFields, storedCredentialFields } from './webhook-credentials.js';
 
@@ -104,6 +105,13 @@ export const webhookFields = {
     ),
     null,
   ),
+  showInPortal: since(
+    2,
+    s.boolean(
+      "Whether the portal shows the whole URL, the receiver's responses and a body from a template. It does anyway if the customer has entered the URL.",
+    ),
+    false,
+  ),
 };
 
 /** The settings that are no secret. */
@@ -143,8 +151,19 @@ export const webhookSettingsSchema = s.object({
   ),
   ...storedCredentialFields,
   secrets: s.array(secretSchema, { minItems: 1, description: 'Newest first.' }),
+  customerUrlSince: s.optional(s.time('Set if the customer has entered `url`: since when.')),
 });
 export type WebhookSettings = s.Infer<typeof webhookSettingsSchema>;
+
+/**
+ * Whether the portal may show a webhook's URL and responses. The operator's own may hold secrets.
+ * @param at when a request began, in Unix milliseconds; default: now
+ */
+export const isOpenToCustomer = (
+  { showInPortal, customerUrlSince }: WebhookSettings,
+  at = Infinity,
+): boolean =>
+  showInPortal || (customerUrlSince !== undefined && at >= Date.parse(customerUrlSince));
 
 /** The settings with each of their URLs replaced. */
 export const withUrls = (

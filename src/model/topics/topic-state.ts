@@ -167,7 +167,7 @@ export const topicInputSchema = s.closed({
   cloudEventsHeaders: s.optional(
     s.choice(
       headerModes,
-      "`check`: use the records' `ce_` headers, and warn if they look copied from other events. `trust`: use them, and do not warn. `ignore`: for a stream processor's results; id and key come from the record, events have no tenant, and Millrace refuses to publish here. `check` in a new topic.",
+      "`check`: use the records' `ce_` headers, warn if they look copied from other events, and withhold a record from tenants if its key is not its `ce_partitionkey`. `trust`: use them as they are. `ignore`: for a stream processor's results; id and key come from the record, events have no tenant, and Millrace refuses to publish here. `check` in a new topic.",
     ),
   ),
   maxEventBytes: range(
@@ -181,6 +181,9 @@ export const topicInputSchema = s.closed({
     MAX_DEDUPLICATION_SECONDS,
     'For this long, an event with the same tenant, source and id is stored once; 0: off. Publishing then needs Postgres.',
     0,
+  ),
+  force: flag(
+    'Allows a change that breaks a queue or a schedule which publishes to the topic, or hides all data from customers.',
   ),
   allowReorder: flag(
     'Allows more partitions, which breaks the order by key between old and new events, so a debounced key can end with its older event.',

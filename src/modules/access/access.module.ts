@@ -15,14 +15,16 @@ import { EncryptionController } from './http/encryption.controller.js';
 import { KeysController } from './http/keys.controller.js';
 import { PeopleController } from './http/people.controller.js';
 import { PortalLinksController } from './http/portal-links.controller.js';
+import { RestoreController } from './http/restore.controller.js';
 import { SignInController } from './http/sign-in.controller.js';
 import { TenantDeletionController } from './http/tenant-deletion.controller.js';
 import { TenantsController } from './http/tenants.controller.js';
 import { KeysHandlers } from './kafka/keys.handlers.js';
 import { IdentityProvider } from './oidc/identity-provider.js';
 import { KeyEntity } from './persistence/key.entity.js';
-import { KeyStore, revokeAgain } from './persistence/key.store.js';
+import { KeyStore, revokeAgain, suspendKeys } from './persistence/key.store.js';
 import { CreateAccess1798588800010 } from './persistence/migrations/1798588800010-create-access.js';
+import { LimitKeys1798588800230 } from './persistence/migrations/1798588800230-limit-keys.js';
 import { PersonStore } from './persistence/person.store.js';
 import { PortalLinkStore } from './persistence/portal-link.store.js';
 import { TenantDeletionEntity } from './persistence/tenant-deletion.entity.js';
@@ -31,6 +33,7 @@ import { TenantEntity } from './persistence/tenant.entity.js';
 import { TenantStore } from './persistence/tenant.store.js';
 import { AnnounceExpiries } from './use-cases/announce-expiries.js';
 import { ClearTenants } from './use-cases/clear-tenants.js';
+import { ConfirmRestore } from './use-cases/confirm-restore.js';
 import { DeleteTenant } from './use-cases/delete-tenant.js';
 import { EndSignIns } from './use-cases/end-sign-ins.js';
 import { FindTenants } from './use-cases/find-tenants.js';
@@ -50,7 +53,7 @@ import { SurveyRotation } from './use-cases/survey-rotation.js';
     DatabaseModule.forModule({
       module: 'access',
       entities: [KeyEntity, TenantEntity, TenantDeletionEntity],
-      migrations: [CreateTransport1798588800001, CreateAccess1798588800010],
+      migrations: [CreateTransport1798588800001, CreateAccess1798588800010, LimitKeys1798588800230],
       // A link works once, and Postgres may have forgotten its use.
       afterFailover: () => 'DELETE FROM portal_links',
     }),
@@ -62,6 +65,7 @@ import { SurveyRotation } from './use-cases/survey-rotation.js';
     KeysHandlers,
     PeopleController,
     PortalLinksController,
+    RestoreController,
     SignInController,
     TenantsController,
     TenantDeletionController,
@@ -69,6 +73,7 @@ import { SurveyRotation } from './use-cases/survey-rotation.js';
   providers: [
     AnnounceExpiries,
     ClearTenants,
+    ConfirmRestore,
     ManageKeys,
     DeleteTenant,
     ReleaseTenant,
@@ -82,7 +87,7 @@ import { SurveyRotation } from './use-cases/survey-rotation.js';
     IdentityProvider,
     PersonStore,
     TenantDeletionStore,
-    tableSource(keysState, KeyEntity, keyStateOf, revokeAgain),
+    tableSource(keysState, KeyEntity, keyStateOf, revokeAgain, { onRestore: suspendKeys }),
     FindTenants,
     PortalLinks,
     PortalLinkStore,

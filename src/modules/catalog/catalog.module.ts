@@ -30,6 +30,7 @@ import { KafkaTopics } from './provisioning/kafka-topics.js';
 import { TopicIntents } from './provisioning/topic-intents.js';
 import { TopicReconciler } from './provisioning/topic-reconciler.js';
 import { ChangeTopic } from './use-cases/change-topic.js';
+import { CheckDependents } from './use-cases/check-dependents.js';
 import { CheckHeaderChange } from './use-cases/check-header-change.js';
 import { CheckTopicUsers } from './use-cases/check-topic-users.js';
 import { CreateTopic } from './use-cases/create-topic.js';
@@ -64,6 +65,7 @@ import { WarnOfCopiedHeaders } from './use-cases/warn-of-copied-headers.js';
   ],
   providers: [
     ChangeTopic,
+    CheckDependents,
     CheckHeaderChange,
     CheckTopicUsers,
     CreateTopic,

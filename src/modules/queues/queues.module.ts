@@ -39,6 +39,7 @@ import { PullDelivery, pullLimits } from './leasing/runtime/pull-delivery.js';
 import { BreakerStore } from './persistence/breaker.store.js';
 import { ListingStore } from './persistence/listing.store.js';
 import { OutcomeStore } from './persistence/outcome.store.js';
+import { PositionStore } from './persistence/position.store.js';
 import { ResultStore } from './persistence/result.store.js';
 import { StallStore } from './persistence/stall.store.js';
 import { AnswerHeartbeat } from './use-cases/answer-heartbeat.js';
@@ -121,6 +122,7 @@ class QueuePolicies implements DeliveryPolicies<PullPolicy> {
         storeOf(ListingStore, 'queues'),
         storeOf(MemberStore, 'queues'),
         storeOf(OutcomeStore, 'queues'),
+        storeOf(PositionStore, 'queues'),
         storeOf(ResultStore, 'queues'),
         storeOf(StallStore, 'queues'),
         storeOf(BreakerStore, 'queues'),

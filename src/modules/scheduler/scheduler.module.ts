@@ -34,7 +34,6 @@ import { RunSchedules } from './use-cases/run-schedules.js';
 import { ScheduleEvents } from './use-cases/schedule-events.js';
 import { StoreScheduledEvents } from './use-cases/store-scheduled-events.js';
 import { StoreSteps } from './use-cases/store-steps.js';
-import { WarnOfMissingTenants } from './use-cases/warn-of-missing-tenants.js';
 
 /** Publishes events later: once at a given time, or again and again by a schedule. */
 @Module({
@@ -76,7 +75,6 @@ import { WarnOfMissingTenants } from './use-cases/warn-of-missing-tenants.js';
     ManageSchedules,
     RunSchedules,
     StoreSteps,
-    WarnOfMissingTenants,
     ScheduleStore,
     ClearTenant,
     ClearDeletedTopics,

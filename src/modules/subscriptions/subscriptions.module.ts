@@ -35,13 +35,15 @@ import { WebhookDefinitions } from './kinds/webhook-definitions.js';
 import { WebhookEncryption } from './kinds/webhook-encryption.js';
 import { ClearedEntity } from './persistence/cleared-subscription.entity.js';
 import { ClearedSubscriptions } from './persistence/cleared-subscriptions.js';
+import { DeletedQueues } from './persistence/deleted-queues.js';
 import { DeletedTopics } from './persistence/deleted-topics.js';
 import { CreateSubscriptions1798588800013 } from './persistence/migrations/1798588800013-create-subscriptions.js';
 import { EndTakeovers1798588800201 } from './persistence/migrations/1798588800201-end-takeovers.js';
 import { StoreSettingsAsWritten1798588800221 } from './persistence/migrations/1798588800221-store-settings-as-written.js';
+import { RememberQueues1798588800231 } from './persistence/migrations/1798588800231-remember-queues.js';
 import { SubscriptionWriter } from './persistence/subscription-writer.js';
 import { SubscriptionEntity } from './persistence/subscription.entity.js';
-import { SubscriptionStore } from './persistence/subscription.store.js';
+import { pauseRestored, SubscriptionStore } from './persistence/subscription.store.js';
 import { AskDelivery } from './use-cases/ask-delivery.js';
 import { ChangeStatus } from './use-cases/change-status.js';
 import { ChangeSubscription } from './use-cases/change-subscription.js';
@@ -92,6 +94,7 @@ const useCases = [
         CreateSubscriptions1798588800013,
         EndTakeovers1798588800201,
         StoreSettingsAsWritten1798588800221,
+        RememberQueues1798588800231,
         CreateTenantFence1798588800004,
       ],
     }),
@@ -117,6 +120,7 @@ const useCases = [
     cipherProvider,
     ClearedSubscriptions,
     Confirmations,
+    DeletedQueues,
     DeletedTopics,
     DeliveryKinds,
     FilesDefinitions,
@@ -135,6 +139,7 @@ const useCases = [
       SubscriptionEntity,
       (row) => subscriptionStateOf(row as Subscription),
       pauseAfterFailover,
+      { onRestore: pauseRestored },
     ),
   ],
 })

@@ -15,6 +15,7 @@ import { DeletedTopicStore } from './persistence/deleted-topic.store.js';
 import { EndpointStore } from './persistence/endpoint.store.js';
 import { SlotStore } from './persistence/slot.store.js';
 import { SlowRequestStore } from './persistence/slow-request.store.js';
+import { UnsentLetterStore } from './persistence/unsent-letter.store.js';
 import { EndpointMonitor } from './sending/endpoint-monitor.js';
 import { IdleConnections } from './sending/idle-connections.js';
 import { PushDelivery } from './sending/runtime/push-delivery.js';
@@ -22,6 +23,7 @@ import { WebhookSenders } from './sending/webhook-senders.js';
 import { WebhookTargets } from './sending/webhook-targets.js';
 import { DebugWebhook } from './use-cases/debug-webhook.js';
 import { EndDeletedTopics } from './use-cases/end-deleted-topics.js';
+import { ExpireUnsentLetters } from './use-cases/expire-unsent-letters.js';
 import { FindUndelivered } from './use-cases/find-undelivered.js';
 import { GetWebhookStats } from './use-cases/get-webhook-stats.js';
 
@@ -64,7 +66,9 @@ import { GetWebhookStats } from './use-cases/get-webhook-stats.js';
         storeOf(DeletedTopicStore, 'webhooks'),
         storeOf(SlotStore, 'webhooks'),
         storeOf(SlowRequestStore, 'webhooks'),
+        storeOf(UnsentLetterStore, 'webhooks'),
         EndDeletedTopics,
+        ExpireUnsentLetters,
         FindUndelivered,
         PushDelivery,
         DebugWebhook,

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { raiseEpochsIn } from '#lib/database/failover/heartbeat-table.js';
 import { epochAt } from '#lib/database/failover/heartbeat.js';
 import { withSession, type Session } from '#lib/database/session.js';
+import { CONFIRM_RESTORE } from '#model/access/restore.js';
 import { moduleNames } from '#model/module-names.js';
 import type { PlatformLog } from '../supervised-process.js';
 
@@ -12,8 +13,7 @@ import type { PlatformLog } from '../supervised-process.js';
 export const RESTORED = 'restored';
 
 /** Warns the operator after any restore, and names the next steps. */
-export const RESTORE_WARNING =
-  'A restore undoes later revocations and deletions: revoked keys work again, and deleted tenants and webhooks get events again. Revoke and delete them again. To send nothing until then, leave webhooks and batches out of MILLRACE_MODULES. Earlier portal links, sessions and read tokens no longer work.';
+export const RESTORE_WARNING = `A restore undoes later revocations and deletions. So the keys that it brings back may only publish, and its webhooks and batch subscriptions send nothing. ${CONFIRM_RESTORE} Earlier portal links, sessions and read tokens no longer work.`;
 
 /** Whether no start has completed the directory's restore yet. */
 export const isRestored = (dataDir: string): boolean => existsSync(join(dataDir, RESTORED));

@@ -1,4 +1,4 @@
-/** What `millrace backup`, `restore`, `migrate` and `doctor` call. They read the settings as a start does. */
+/** What `millrace backup`, `restore`, `migrate`, `kafka-login` and `doctor` call. They read the settings as a start does. */
 import 'reflect-metadata';
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -7,12 +7,11 @@ import type { Readable, Writable } from 'node:stream';
 import { loadEnvFile } from '#lib/config/env-file.js';
 import { storageConfig, type StorageSettings } from '#lib/config/storage.config.js';
 import { errorCode } from '#lib/errors/error-code.js';
-import { messageOf } from '#lib/errors/message-of.js';
+import { loginVariables, readBrokerLogin } from '../broker-login.js';
 import type { MigrateRequest } from '../migrate/migrate.js';
 import { RESTORE_WARNING } from './after-restore.js';
 import { backUp, type Backup, type Watch } from './back-up.js';
 import { BackupFailed } from './backup.errors.js';
-import { inventoryOf, type Inventory } from './inventory.js';
 import { check, restore } from './restore.js';
 
 const KEYS = { MILLRACE_ADMIN_KEY: 'admin.key', MILLRACE_ENCRYPTION_KEY: 'encryption.key' };
@@ -29,7 +28,7 @@ export interface Request extends Watch {
 }
 
 /** The result of a command. */
-export interface Outcome extends Backup, Partial<Inventory> {
+export interface Outcome extends Backup {
   readonly dataDir?: string;
   /** Warnings about data that the archive lacks, and changes that a restore undoes. */
   readonly warnings: readonly string[];
@@ -87,12 +86,7 @@ export const commands = {
     const backup = await restore(sourceOf(request), dataDir, request).catch(
       explainWritesTo(dataDir),
     );
-    const warnings = [...missingKeys(dataDir), RESTORE_WARNING];
-    const inventory = await inventoryOf(dataDir).catch((error: unknown) => {
-      warnings.push(`Postgres did not list the keys and tenants: ${messageOf(error)}`);
-      return {};
-    });
-    return { ...backup, dataDir, ...inventory, warnings };
+    return { ...backup, dataDir, warnings: [...missingKeys(dataDir), RESTORE_WARNING] };
   },
 
   async check(request: Request): Promise<Outcome> {
@@ -104,6 +98,11 @@ export const commands = {
     // A backup needs neither the Kafka client nor the modules.
     const { migrate } = await import('../migrate/migrate.js');
     return { dataDir, targets: await migrate(dataDir, request, process.env) };
+  },
+
+  async kafkaLogin(request: Pick<Request, 'dataDir'>): Promise<Record<string, string>> {
+    const { dataDir } = await storageOf(request);
+    return loginVariables(await readBrokerLogin(dataDir).catch(explainWritesTo(dataDir)));
   },
 
   async tryKafka() {

@@ -14,7 +14,7 @@ import { describeDatabase, type Session } from '#lib/database/session.js';
 import { newUid } from '#lib/entities/ids.js';
 import { errorCode } from '#lib/errors/error-code.js';
 import { messageOf } from '#lib/errors/message-of.js';
-import { isRestored, raiseOwnerEpochs, RESTORE_WARNING } from '../backup/after-restore.js';
+import { isRestored, raiseOwnerEpochs } from '../backup/after-restore.js';
 import { moveInto, requireOpen } from '../migrate/gates.js';
 import { requireDatabaseFormat } from '../data-format.js';
 import type { PlatformLog } from '../supervised-process.js';
@@ -27,6 +27,8 @@ import { OwnKeys, unreadableFor } from './own-keys.js';
 import { schemasAmong } from './pool-sizes.js';
 import { prepareDatabase, whenAvailable } from './prepare-database.js';
 import { readMarks } from './stored-marks.js';
+
+const TOKENS_END = 'Earlier portal links, sessions and read tokens no longer work.';
 
 interface Schema {
   readonly module: string;
@@ -141,6 +143,12 @@ export function changedHomes(
   );
 }
 
+/** The modules whose restore the operator declares with a name that Kafka does not know yet. */
+function declaredRestores(settings: Settings, known: InstallationFacts): readonly string[] {
+  const name = settings.database.declaredRestore;
+  return schemasAmong(settings).filter((each) => name && known.databaseRestores.get(each) !== name);
+}
+
 /**
  * Lets the rows of the modules that the operator has restored win over Kafka's newer states. Any
  * other database that has gone back counts as a failover.
@@ -155,7 +163,7 @@ async function acceptRestores(
 ) {
   const { url, declaredRestore: name } = settings.database;
   const modules = schemasAmong(settings);
-  const declared = modules.filter((each) => name && known.databaseRestores.get(each) !== name);
+  const declared = declaredRestores(settings, known);
   const isCertain = isRestored(settings.storage.dataDir);
   const restored = modules.filter(
     (each) => isCertain || moved.has(each) || declared.includes(each),
@@ -177,7 +185,7 @@ async function acceptRestores(
       }
     });
   if (declared.length > 0)
-    log.warn(`The rows of ${declared.join(', ')} count as restored. ${RESTORE_WARNING}`);
+    log.warn(`The rows of ${declared.join(', ')} count as restored. ${TOKENS_END}`);
   const change: InstallationChange = {
     heartbeats: new Map(
       restored.filter((each) => known.heartbeats.has(each)).map((each) => [each, null]),
@@ -218,18 +226,27 @@ export async function bindDatabase(
     }));
     const kafka = new KafkaCheck(topic, settings, log, marks);
     const leaders = await topic.patiently(() => topic.leaders());
-    const restores = await topic.patiently(() => kafka.compare(leaders));
+    const homes = changedHomes(known, schemas);
+    const isDatabaseOld =
+      declaredRestores(settings, known).length > 0 ||
+      homes.keys().some((each) => known.homes.has(each));
+    // If both servers have gone back, neither knows what was revoked or deleted since.
+    const restores = await topic.patiently(() =>
+      kafka.compare(leaders, async (isDetected) => {
+        if (isDatabaseOld || !isDetected) await topic.noteRestore(settings.keys);
+      }),
+    );
+    if (isRestored(settings.storage.dataDir)) await topic.noteRestore(settings.keys);
     // The process may be needed to free space in Kafka. Its KafkaWatch tries again.
     await kafka.mark(leaders).catch((error: unknown) => {
       log.warn(`This process may miss a restore of Kafka: ${messageOf(error)}`);
     });
-    const homes = changedHomes(known, schemas);
     const { restored, change } = await acceptRestores(settings, log, known, homes);
     // Before the homes, because afterwards no start would see that `access` has moved.
     if (restored.includes('access') || isRestored(settings.storage.dataDir))
       await topic.write({ tokenSalt: newUid() });
     if (homes.has('access') && known.homes.has('access'))
-      log.warn(`The keys and tenants are in another database now. ${RESTORE_WARNING}`);
+      log.warn(`The keys and tenants are in another database now. ${TOKENS_END}`);
     await topic.write({ keys, homes, ...change });
     // Processes with different keys may have found the topic empty at the same time.
     if (keys !== undefined) new OwnKeys(settings.keys).requireCurrent((await topic.read()).keys);

@@ -2,18 +2,27 @@ import { KafkaEventLog } from '#kafka/client/kafka-event-log.js';
 import { LogTooOld, LogTopicGone } from '#kafka/client/log.errors.js';
 import type { ClusterOptions } from '#kafka/client/network/connection-options.js';
 import { wireIdOf } from '#kafka/client/protocol/fetch.js';
+import { keysState } from '#kafka/contracts/access.contracts.js';
+import type { StateContract } from '#kafka/contracts/contract.js';
 import { allContracts } from '#kafka/contracts/index.js';
+import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
 import { InternalTopics } from '#kafka/transport/connection/internal-topics.js';
+import { keyedRecord, RecordSender } from '#kafka/transport/connection/record-sender.js';
 import {
   InstallationLog,
   type InstallationChange,
   type InstallationFacts,
 } from '#kafka/transport/installation/installation-log.js';
 import { InternalTopicMisshapen } from '#kafka/transport/transport.errors.js';
+import { recordHeaders } from '#kafka/transport/wire/headers.js';
+import { MessageSigner } from '#kafka/transport/wire/message-signer.js';
+import { writeRefreshNote } from '#kafka/transport/wire/refresh-note.js';
 import { TopicNames } from '#kafka/transport/wire/topic-names.js';
 import { retryUntilAborted } from '#lib/async/back-off.js';
 import { unlessAborted, within } from '#lib/async/wait.js';
 import type { ClusterEpochs } from '#lib/config/kafka.config.js';
+import type { KeySettings } from '#lib/config/keys.config.js';
+import { keyRingOf } from '#lib/encryption/key-ring.js';
 import { StartRefused } from '#lib/config/start-refused.js';
 import { messageOf } from '#lib/errors/message-of.js';
 import { kafkaGate, type Gate } from '../migrate/gates.js';
@@ -47,6 +56,7 @@ export class InstallationTopic {
   readonly gate: Gate;
   private readonly kafka: KafkaEventLog;
   private readonly names: TopicNames;
+  private readonly topics: InternalTopics;
   private hasAnswered = false;
 
   /** @param stopping ends all waiting */
@@ -61,8 +71,8 @@ export class InstallationTopic {
     this.gate = kafkaGate(this.kafka.admin, options.prefix);
     const topic = this.names.installation();
     // The state topics have the same configs, and the application warns of those.
-    const topics = new InternalTopics(this.kafka.admin, { warn: () => undefined });
-    this.records = new InstallationLog(this.kafka, topics, topic, {
+    this.topics = new InternalTopics(this.kafka.admin, { warn: () => undefined });
+    this.records = new InstallationLog(this.kafka, this.topics, topic, {
       onChange,
       onUnreadable: (end) => log.warn(`${topic} is unreadable before offset ${end}.`),
     });
@@ -97,6 +107,22 @@ export class InstallationTopic {
       }
       return found;
     });
+  }
+
+  /** Makes the owners of keys and subscriptions suspend them, before any process uses one. */
+  async noteRestore(keys: KeySettings): Promise<void> {
+    const { admin, publisher } = this.kafka;
+    const signer = new MessageSigner(...keyRingOf(keys));
+    for (const contract of [keysState, subscriptionsState] as StateContract<unknown>[])
+      await this.patiently(async () => {
+        const topic = this.names.of(contract);
+        await this.topics.ensure(new Map([[topic, 'state']]));
+        // Beyond the note itself, so that it counts in an empty topic too.
+        const offset = (await admin.offsets(topic, 'latest')).get(0)! + 1;
+        const note = writeRefreshNote(contract, { kind: 'restored', offset }, signer);
+        const record = keyedRecord(note.key, note.value, recordHeaders(note.headers));
+        await new RecordSender(publisher).send([{ topic, records: [record] }]);
+      });
   }
 
   /** Kafka's own epochs, without shifts. Has no patience. @throws LogTopicGone, LogUnavailable */

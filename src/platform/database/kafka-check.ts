@@ -21,10 +21,14 @@ export class KafkaCheck {
 
   /**
    * Records a restore if Kafka has lost a mark, or if the operator declares one.
+   * @param beforeRecording gets whether Postgres has shown the loss, and so is newer than Kafka
    * @returns all restores of this Kafka
    * @throws KafkaRefused for another Kafka; the errors of the log
    */
-  async compare({ topicId, canRepeat, epochs }: Leaders): Promise<readonly KafkaRestore[]> {
+  async compare(
+    { topicId, canRepeat, epochs }: Leaders,
+    beforeRecording?: (isDetected: boolean) => Promise<void>,
+  ): Promise<readonly KafkaRestore[]> {
     const { records } = this.topic;
     const { kafka } = this.settings;
     // A process without a schema has no mark that shows the age of the copy. Another one declares.
@@ -36,7 +40,7 @@ export class KafkaCheck {
     const lostIn = (facts: InstallationFacts) =>
       own.filter((mark) => canRepeat && isLost(mark, facts));
     if (lostIn(known).length > 0) known = await records.readFromLeader();
-    const isDeclared = canRepeat && name !== undefined && !known.restoreNames.includes(name);
+    const isDeclared = name !== undefined && !known.restoreNames.includes(name);
     // Without any mark, nothing shows the age of the copy. Only the operator may rewind that far.
     const unexplained = known.marks.size === 0 && !isDeclared ? lostIn(known) : [];
     const strangers = this.stored
@@ -49,6 +53,12 @@ export class KafkaCheck {
     }
     const lost = unexplained.length > 0 ? [] : lostIn(known);
     if (lost.length === 0 && !isDeclared) return known.restores;
+    await beforeRecording?.(lost.length > 0);
+    if (!canRepeat) {
+      // The embedded broker needs no shift. This follows no restore, so it only stores the name.
+      await records.write({ restore: { epochs, shift: 0, follows: -1, name } });
+      return known.restores;
+    }
     const found = restoreOf(lost.length > 0 ? lost : own, known, Date.now());
     // A new topic lacks the names of former restores, and a forgotten one must rewind nothing.
     const isNewTopic = strangers.length > 0 && known.marks.size === 0;

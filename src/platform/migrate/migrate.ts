@@ -117,13 +117,16 @@ export async function migrate(
     if (embedded.includes('kafka'))
       started.broker = await startEmbeddedBroker({ dataDir, port: 0, keepsAll: true }, log);
     if (embedded.includes('postgres')) started.postgres = await startEmbeddedPostgres(dataDir, log);
-    const { brokers = [started.broker!.address], prefix } = next.kafka;
+    const { prefix } = next.kafka;
+    const { broker } = started;
+    const own = broker && { brokers: [broker.address], prefix, ssl: false, sasl: broker.login };
+    const { brokers } = next.kafka;
     const to = {
-      kafka: { ...next.kafka, brokers },
+      kafka: { ...next.kafka, ...(brokers ? { brokers } : own!) },
       database: next.database.url ?? started.postgres!.url,
     };
     const from = {
-      kafka: started.broker ? { brokers: [started.broker.address], prefix, ssl: false } : to.kafka,
+      kafka: own ?? to.kafka,
       database: started.postgres?.url ?? to.database,
     };
     await unlessAborted(new MoveSteps({ ...request, dataDir, move, from, to }).run(), signal);

@@ -53,6 +53,8 @@ export async function millraceVariables(ports: Ports): Promise<Record<string, st
     MILLRACE_IGNORE_ENV_FILE: 'true',
     MILLRACE_HTTP_PORT: await ports.of('8080'),
     MILLRACE_KAFKA_PORT: await ports.of('9092'),
+    // As under `millrace dev`, for which the pages' Kafka clients are written.
+    MILLRACE_KAFKA_LOGIN: 'false',
     MILLRACE_URL: await ports.replaceIn('http://127.0.0.1:8080'),
   };
 }

@@ -1,6 +1,10 @@
+import { jest } from '@jest/globals';
 import { Millrace, type CloudEvent } from '@millrace/client';
 import { outbox, type RelayOptions } from '@millrace/client/outbox';
 import { once } from 'node:events';
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { Pool } from 'pg';
 
 import { eventually } from '../../support/eventually.js';
@@ -48,6 +52,31 @@ describe("the client's outbox", () => {
   });
   beforeEach(async () => {
     topic = await millrace().createTopic({ partitions: 1 });
+  });
+
+  it('keeps a second service out of the default tables, but not a new key or name', async () => {
+    const [own, folder] = [
+      await freshDatabase(),
+      await mkdtemp(join(tmpdir(), 'millrace-services-')),
+    ];
+    const ownPool = new Pool({ connectionString: own.url });
+    const setUp = async (name: string, apiKey: string, tables = {}) => {
+      await mkdir(join(folder, name), { recursive: true });
+      await writeFile(join(folder, name, 'package.json'), JSON.stringify({ name }));
+      const cwd = jest.spyOn(process, 'cwd').mockReturnValue(join(folder, name));
+      const of = outbox(ownPool, millrace().library({ apiKey }), tables);
+      await of.setup().finally(() => cwd.mockRestore());
+    };
+    try {
+      await setUp('shop', 'first');
+      await setUp('shop', 'rotated');
+      await setUp('store', 'rotated');
+      await expect(setUp('billing', 'other')).rejects.toThrow('Another service uses the outbox');
+      await setUp('billing', 'other', { schema: 'billing' });
+    } finally {
+      await ownPool.end();
+      await Promise.all([own.drop(), rm(folder, { recursive: true })]);
+    }
   });
   afterAll(async () => {
     // `end` does not wait for the connections, so `drop` may break them.

@@ -251,7 +251,7 @@ sources:
     );
     expect(await start(`topics delete ${topic} --with-events`).ended).toMatchObject({
       code: 2,
-      stderr: expect.stringContaining('--abandon-scheduled'),
+      stderr: expect.stringContaining('--force'),
     });
     await must(`scheduled-events cancel ${topic} dropped`);
     await must(`scheduled-events move ${topic} a/b --tenant blue --in 0s`);

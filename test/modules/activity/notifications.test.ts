@@ -292,13 +292,16 @@ describe('notifications', () => {
     expect([await typesAbout(own), await typesAbout(other)]).toEqual([[], ['recovered']]);
   });
 
-  it('are discarded while the catalog lacks the topic', async () => {
+  it('have the catalog create their topic, and wait until it has', async () => {
     const state = subscribe(app, orders);
     app.apply(topicsState, alerts.uid, null);
+    const request = jest.spyOn(app.app.get(SendNotifications)['requests'], 'request');
+    request.mockRejectedValueOnce(new Error('The catalog is down.'));
+    request.mockImplementation(async (_, { name }) => {
+      alerts = topicState(name, alerts.kafkaTopicId);
+      app.apply(topicsState, alerts.uid, alerts);
+    });
     await raise(failing(state, 1));
-    alerts = topicState(alerts.name, alerts.kafkaTopicId);
-    app.apply(topicsState, alerts.uid, alerts);
-    await raise(recovered(state, 2));
-    expect(await typesAbout(state)).toEqual(['recovered']);
+    expect(await typesAbout(state)).toEqual(['failing']);
   });
 });

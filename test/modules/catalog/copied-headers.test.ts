@@ -90,7 +90,7 @@ describe('the warning about copied headers', () => {
     const open = () => catalog.log.read({ topic, partition: 0, offset: 0 });
     const [before, after] = [open(), open()];
     const [held] = (await before.next()).records;
-    catalog.log.ignoreAttributes(topic, true);
+    catalog.log.setHeaderMode(topic, 'ignore');
     const [fresh] = (await after.next()).records;
     expect([held!, fresh!].map(signOfCopiedHeaders)).toEqual(['partitionkey', undefined]);
     await Promise.all([before.close(), after.close()]);

@@ -5,6 +5,7 @@ import { connect } from 'node:net';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import kafkajs, { type SASLOptions } from 'kafkajs';
+import { commands } from '#platform/backup/commands.js';
 import { startEmbeddedBroker } from '#platform/embedded-broker.js';
 import { freePort } from '#platform/free-port.js';
 import { isKnown, isRunning } from '#platform/running-processes.js';
@@ -101,6 +102,7 @@ describe('the embedded broker', () => {
       const broker = await startEmbeddedBroker({ dataDir, port: 0 }, log);
       const kafka = new kafkajs.Kafka({
         brokers: [broker.address],
+        sasl: broker.login,
         logLevel: kafkajs.logLevel.NOTHING,
       });
       const producer = kafka.producer({ transactionalId: 'slow', transactionTimeout: 3_600_000 });
@@ -149,6 +151,23 @@ async function brokersSeenAt(address: string, sasl?: SASLOptions): Promise<reado
   }
 }
 
+describe("the embedded broker's first listener", () => {
+  it('needs the login that the command prints, and logs that command', () =>
+    withScratchDirectory(async (dataDir) => {
+      const log = keptLog();
+      const { address, stop } = await startEmbeddedBroker({ dataDir, port: 0 }, log);
+      try {
+        await expect(brokersSeenAt(address)).rejects.toThrow('Closed connection');
+        await eventually(() => log.lines.join().includes('millrace kafka-login'), Boolean);
+        const printed = await commands.kafkaLogin({ dataDir });
+        const [mechanism, username, password] = Object.values(printed);
+        expect(await brokersSeenAt(address, { mechanism, username, password })).toEqual([address]);
+      } finally {
+        await stop();
+      }
+    }));
+});
+
 describe("the embedded broker's second listener", () => {
   const host = '127.0.0.1';
 
@@ -157,7 +176,7 @@ describe("the embedded broker's second listener", () => {
       const [port, usersFile, log] = [await freePort(), join(dataDir, 'users'), keptLog()];
       await writeFile(usersFile, 'ann:secret\n');
       const external = { host, port, advertised: `localhost:${port}`, usersFile };
-      const broker = await startEmbeddedBroker({ dataDir, port: 0, external }, log);
+      const broker = await startEmbeddedBroker({ dataDir, port: 0, external, usersFile }, log);
       try {
         process.kill(broker.pid()!, 'SIGTERM');
         const seenWith = (sasl?: SASLOptions) => brokersSeenAt(`${host}:${port}`, sasl);
@@ -166,8 +185,8 @@ describe("the embedded broker's second listener", () => {
         await expect(seenWith({ ...ann, password: 'wrong' })).rejects.toThrow('uthentication');
         await expect(seenWith({ ...ann, mechanism: 'plain' })).rejects.toThrow('mechanism');
         await expect(seenWith()).rejects.toThrow('Closed connection');
-        expect(await brokersSeenAt(broker.address)).toEqual([broker.address]);
-        expect(log.lines).toEqual([expect.stringContaining('as mighty as the admin key')]);
+        expect(await brokersSeenAt(broker.address, ann)).toEqual([broker.address]);
+        expect(log.lines[0]).toContain('as mighty as the admin key');
       } finally {
         await broker.stop();
       }
@@ -178,13 +197,13 @@ describe("the embedded broker's second listener", () => {
       const [port, usersFile, log] = [await freePort(), join(dataDir, 'users'), keptLog()];
       await writeFile(usersFile, 'ann:secret\n');
       const external = { host, port, advertised: `${host}:${port}`, usersFile };
-      const broker = await startEmbeddedBroker({ dataDir, port: 0, external }, log);
+      const broker = await startEmbeddedBroker({ dataDir, port: 0, external, usersFile }, log);
       try {
         await writeFile(usersFile, 'ann secret\n');
         process.kill(broker.pid()!, 'SIGKILL');
         await eventually(() => log.lines.includes('The broker is running again'), Boolean);
-        expect(await brokersSeenAt(broker.address)).toEqual([broker.address]);
-        expect(log.lines).toContainEqual(expect.stringMatching(/second listener.*closed.*line 1/));
+        expect(await brokersSeenAt(broker.address, broker.login)).toEqual([broker.address]);
+        expect(log.lines).toContainEqual(expect.stringMatching(/closed.*line 1/));
         await writeFile(usersFile, 'ann:secret\n');
         const ann = { mechanism: 'scram-sha-256', username: 'ann', password: 'secret' } as const;
         await eventually(() => brokersSeenAt(external.advertised, ann).catch(() => false), Boolean);
@@ -198,7 +217,8 @@ describe("the embedded broker's second listener", () => {
       withTakenPort(async (port) => {
         const usersFile = join(dataDir, 'users');
         const external = { host, port, advertised: `${host}:${port}`, usersFile };
-        const start = () => startEmbeddedBroker({ dataDir, port: 0, external }, keptLog());
+        const start = () =>
+          startEmbeddedBroker({ dataDir, port: 0, external, usersFile }, keptLog());
         await expect(start()).rejects.toThrow('MILLRACE_KAFKA_USERS_FILE cannot be read');
         await writeFile(usersFile, 'ann:secret\n');
         await expect(start()).rejects.toThrow(`MILLRACE_KAFKA_LISTEN ${host}:${port} is taken`);

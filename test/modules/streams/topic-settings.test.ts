@@ -32,7 +32,7 @@ describe('a process whose table of topics is behind', () => {
     const ignored: boolean[] = [];
     reader
       .tableOf(subscriptionsState)
-      .onChange(() => ignored.push(reader.log.ignoresAttributes(topic)));
+      .onChange(() => ignored.push(reader.log.headerModeOf(topic) === 'ignore'));
 
     const topic = await definer.client.createTopic({
       openToTenants: false,

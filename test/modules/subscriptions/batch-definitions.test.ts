@@ -20,7 +20,7 @@ describe('the definition of a batch subscription', () => {
       files: { dir: '/srv/files', allowCidrs: ['10.1.0.0/16'] },
       webhooks: { allowCidrs: ['10.2.0.0/16'] },
     });
-    ({ name: topic } = await app.createTopic());
+    ({ name: topic } = await app.createTopic({ openToTenants: false }));
   });
   beforeEach(() => {
     id = uniqueName('b');
@@ -108,7 +108,7 @@ describe('the definition of a batch subscription', () => {
   });
 
   it("lets a tenant keep the operator's directory, but choose none", async () => {
-    const tenant = app.as({ tenant: 'acme' });
+    const tenant = app.as({ tenant: 'acme', topics: [topic] });
     const json = { topic, kind: 'batch', batch: { files: directory } };
     const forbidden = { code: 'FILES.DIRECTORY_FORBIDDEN' };
     expect((await tenant.call('POST', '/v1/subscriptions', { json })).body).toMatchObject(
@@ -130,7 +130,7 @@ describe('the definition of a batch subscription', () => {
       ["a tenant's key", { tenant: 'acme' }],
       ['a key without the scope admin', {}],
     ])('can be kept by %s, but neither chosen nor moved', async (_, rights) => {
-      const client = app.as(rights);
+      const client = app.as({ ...rights, topics: [topic] });
       const json = { topic, kind: 'batch', batch: { files: role } };
       expect((await client.call('POST', '/v1/subscriptions', { json })).body).toMatchObject(
         forbidden,

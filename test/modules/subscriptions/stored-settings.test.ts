@@ -14,7 +14,7 @@ let topic: string;
 
 beforeAll(async () => {
   app = await SubscriptionsApp.start();
-  ({ name: topic } = await app.createTopic());
+  ({ name: topic } = await app.createTopic({ openToTenants: false }));
 });
 afterAll(() => app.stop());
 

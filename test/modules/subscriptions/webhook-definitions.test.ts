@@ -22,7 +22,7 @@ describe('the definition of a webhook', () => {
 
   beforeAll(async () => {
     app = await SubscriptionsApp.start();
-    ({ name: topic } = await app.createTopic());
+    ({ name: topic } = await app.createTopic({ openToTenants: false }));
     await kafka.connect();
   });
   afterAll(async () => {
@@ -102,7 +102,7 @@ describe('the definition of a webhook', () => {
 
   it('of a tenant has a generated id, and only a PUT for that tenant replaces it', async () => {
     const definition = { name: 'production', topic, kind: 'webhook', webhook: { url } };
-    const [blue, red] = [app.as({ tenant: 'blue' }), app.as({ tenant: 'red' })];
+    const [blue, red] = ['blue', 'red'].map((tenant) => app.as({ tenant, topics: [topic] }));
     const { id } = await blue.must<Shown>('POST', '/v1/subscriptions', { json: definition });
     const ofRed = await red.must<Shown>('POST', '/v1/subscriptions', { json: definition });
     expect(await red.must('GET', '/v1/subscriptions?name=production')).toMatchObject({
@@ -134,6 +134,7 @@ describe('the definition of a webhook', () => {
       },
       payload: 'standard',
       traceHeaders: null,
+      showInPortal: false,
       perTenant: null,
       perKey: null,
       debounce: null,
@@ -158,6 +159,7 @@ describe('the definition of a webhook', () => {
       batch: null,
       headers: { 'x-a': 'b' },
       traceHeaders: false,
+      showInPortal: true,
       perTenant: { concurrency: 2, maxPerSecond: 0.5 },
       perKey: { concurrency: 1, maxPerSecond: null },
       debounce: { seconds: 0.5, maxSeconds: 60 },

@@ -62,16 +62,22 @@ describe('a webhook with topics', () => {
   ])('cannot have %j', (more) => expect(create(more)).rejects.toThrow('TOPICS_INVALID'));
 
   it('obeys the rules of each topic', async () => {
-    await expect(create({ topics: [BILLS, STRICT] })).rejects.toThrow('TENANT_REQUIRED');
+    await expect(create({ topics: [BILLS, STRICT], tenant: null })).rejects.toThrow(
+      'TENANT_REQUIRED',
+    );
     await expect(create({ topics: [BILLS, 'none'] })).rejects.toThrow('TOPIC_NOT_FOUND');
     const { call } = await create({ topics: [BILLS, STRICT], allTenants: true });
     await expect(call('PATCH', { allTenants: false })).rejects.toThrow('TENANT_REQUIRED');
+    const { name } = await app.createTopic({ openToTenants: false });
+    const internal = await create({ topics: [name] });
+    const wider = { topics: [name, BILLS], tenant: null };
+    await expect(internal.call('PATCH', wider)).rejects.toThrow('TENANT_REQUIRED');
   });
 
   it('gets one revision in each topic for each change, and none for a repeat', async () => {
-    const { id, call, stored } = await create({ topic: ORDERS });
+    const { id, call, stored } = await create({ topic: ORDERS, allTenants: true });
     await call('PATCH', { topics: [ORDERS, BILLS] });
-    await call('PUT', { ...hook, topics: [BILLS, ORDERS] });
+    await call('PUT', { ...hook, topics: [BILLS, ORDERS], allTenants: true });
     expect(await app.client.must('GET', `/v1/subscriptions?topic=${BILLS}&q=${id}`)).toMatchObject({
       data: [{ id }],
     });

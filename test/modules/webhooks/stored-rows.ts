@@ -83,6 +83,12 @@ export class StoredRows {
     return rows;
   }
 
+  /** Whether a lane of the subscription is stored as halted. */
+  async isHalted(subscriptionUid: string): Promise<boolean> {
+    const sql = 'SELECT FROM lanes WHERE subscription_uid = $1 AND halted_at IS NOT NULL';
+    return (await this.client.query(sql, [subscriptionUid])).rows.length > 0;
+  }
+
   /** Gaps of a subscription. */
   async gaps(subscriptionUid: string): Promise<readonly GapRow[]> {
     const { rows } = await this.client.query<GapRow>(

@@ -13,6 +13,7 @@ export async function whileRunning<T>(
   const filesDir = join(dataDir, 'files');
   const millrace = await MillraceProcess.start(dataDir, {
     MILLRACE_FILES_DIR: filesDir,
+    MILLRACE_KAFKA_LOGIN: 'false',
     MILLRACE_WEBHOOK_ALLOW_CIDRS: '127.0.0.0/8',
     ...env,
   });

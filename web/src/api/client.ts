@@ -52,3 +52,8 @@ export async function getWithETag<P extends PathOf<'GET'>>(
 /** Whether Millrace answered with this HTTP status. */
 export const hasStatus = (error: unknown, status: number): boolean =>
   error instanceof MillraceError && error.status === status;
+
+/** Whether Millrace has refused a change, and `force` would confirm it. */
+export const needsForce = (error: unknown): boolean =>
+  error instanceof MillraceError &&
+  ['TOPICS.HAS_DEPENDENTS', 'SUBSCRIPTIONS.EVENTS_UNWRITTEN'].includes(error.code);

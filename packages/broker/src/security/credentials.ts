@@ -58,6 +58,11 @@ export class Credentials {
     this.imitated = new ImitatedUsers(users.keys(), positionOf);
   }
 
+  /** Whether a user exists. */
+  has(name: string): boolean {
+    return this.accounts.has(name);
+  }
+
   /**
    * Whether a user exists and has this password.
    * @param peer the client that sent the password

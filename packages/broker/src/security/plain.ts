@@ -16,7 +16,7 @@ export class PlainExchange implements Exchange {
 
   async evaluate(token: Buffer): Promise<Step> {
     const { name, password } = parsePlain(token);
-    const credentials = await this.users.current();
+    const credentials = await this.users.current(name);
     const isValid = await credentials.isValid(name, password, this.peer);
     if (isValid) return { token: NOTHING, done: true };
     throw new AuthenticationFailed('wrong user name or password');

@@ -1,4 +1,4 @@
-import type { ScramUser } from './credentials.js';
+import type { Credentials, ScramUser } from './credentials.js';
 import type { Exchange } from './exchange.js';
 import { isMechanism, MECHANISMS, SCRAM_MECHANISMS, type Mechanism } from './mechanism.js';
 import { usersFrom } from './parse-users.js';
@@ -11,6 +11,8 @@ import { UsersFile, type Users } from './users-file.js';
 export type SaslSettings = {
   /** Default: all. */
   readonly mechanisms?: readonly Mechanism[];
+  /** A second users file. Its faults are only reported, and never lock out the other users. */
+  readonly moreUsersFile?: string;
 } & (
   | {
       /** See the README. The broker reads the file at each login. */
@@ -21,6 +23,8 @@ export type SaslSettings = {
       readonly users: Readonly<Record<string, string>>;
     }
 );
+
+const fixed = (credentials: Credentials): Users => ({ current: async () => credentials });
 
 /** The broker's mechanisms and users. */
 export class Sasl {
@@ -40,12 +44,18 @@ export class Sasl {
     saltSecret: Buffer,
     onFailure: (error: unknown) => void,
   ): Promise<Sasl> {
-    const { mechanisms = MECHANISMS } = settings;
-    if ('usersFile' in settings) {
-      return new Sasl(mechanisms, await UsersFile.open(settings.usersFile, saltSecret, onFailure));
-    }
-    const credentials = usersFrom(settings.users, saltSecret);
-    return new Sasl(mechanisms, { current: () => Promise.resolve(credentials) });
+    const { mechanisms = MECHANISMS, moreUsersFile } = settings;
+    const users =
+      'usersFile' in settings
+        ? await UsersFile.open(settings.usersFile, saltSecret, onFailure)
+        : fixed(usersFrom(settings.users, saltSecret));
+    if (moreUsersFile === undefined) return new Sasl(mechanisms, users);
+    const more = await UsersFile.openOrReport(moreUsersFile, saltSecret, onFailure);
+    const current = async (name?: string): Promise<Credentials> => {
+      const first = await users.current();
+      return name !== undefined && first.has(name) ? first : more.current();
+    };
+    return new Sasl(mechanisms, { current });
   }
 
   /** Users with credentials for an offered SCRAM mechanism. @throws UnusableUsersFile */

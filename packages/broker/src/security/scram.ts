@@ -40,7 +40,7 @@ export class ScramExchange implements Exchange {
 
   private async begin(token: Buffer): Promise<Step> {
     const client = parseClientFirst(token);
-    const credential = (await this.users.current()).scram(this.mechanism, client.name);
+    const credential = (await this.users.current(client.name)).scram(this.mechanism, client.name);
     const nonce = client.nonce + this.newNonce();
     const salt = credential.salt.toString('base64');
     const serverFirst = `r=${nonce},s=${salt},i=${credential.iterations}`;

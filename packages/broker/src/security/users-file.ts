@@ -5,8 +5,11 @@ import { MalformedCredentials, UnusableUsersFile } from './security.errors.js';
 
 /** The current users. */
 export interface Users {
-  /** @throws UnusableUsersFile if the broker cannot know them */
-  current(): Promise<Credentials>;
+  /**
+   * @param name who is logging in, if anybody
+   * @throws UnusableUsersFile if the broker cannot know them
+   */
+  current(name?: string): Promise<Credentials>;
 }
 
 /**
@@ -52,6 +55,20 @@ export class UsersFile implements Users {
     } catch (error) {
       throw new UnusableUsersFile(file, error);
     }
+  }
+
+  /** Like `open`, but a file that is unusable from the start has no users until it is mended. */
+  static async openOrReport(
+    file: string,
+    saltSecret: Buffer,
+    onFailure: (error: UnusableUsersFile) => void,
+  ): Promise<UsersFile> {
+    const empty = Buffer.alloc(0);
+    const nobody = parseUsersFile(empty, saltSecret);
+    const users = new UsersFile(file, saltSecret, empty, nobody, onFailure, readFile);
+    // `onFailure` has got the error.
+    await Promise.allSettled([users.current()]);
+    return users;
   }
 
   /**

@@ -25,6 +25,9 @@ export interface Rejection {
   /** The subscriptions and sources that forbid `requireTenant`. */
   readonly subscriptions?: readonly string[];
   readonly sources?: readonly string[];
+  /** Schedules that a topic's change would break, and harm that no change of the plan averts. */
+  readonly schedules?: readonly string[];
+  readonly others?: readonly string[];
 }
 
 /** Millrace's answer to the dry run of a subscription, a schedule or a source. */
@@ -78,6 +81,8 @@ export type Change = {
   readonly differences?: readonly Difference[];
   /** The code of an error that ends once an earlier change has reached all processes. */
   readonly awaits?: string;
+  /** Confirms a deletion that breaks something, or loses events. */
+  readonly force?: boolean;
 } & (
   | { readonly kind: 'topic'; readonly body?: Views['TopicBody']; readonly withEvents?: boolean }
   | { readonly kind: 'tenant'; readonly body: TenantDefinition }

@@ -6,7 +6,7 @@ type Schemas = components['schemas'];
 export type SchemaDefinition = Schemas['SchemaBody'];
 
 /** The settings of a topic that a file manages, and its schemas by event type. */
-export type TopicDefinition = Omit<Schemas['TopicBody'], 'allowReorder'> & {
+export type TopicDefinition = Omit<Schemas['TopicBody'], 'allowReorder' | 'force'> & {
   readonly schemas?: Readonly<Record<string, SchemaDefinition>>;
 };
 

@@ -143,6 +143,9 @@ export const fileSchema: object = {
             "minimum": 0,
             "maximum": 604800
           },
+          "force": {
+            "type": "boolean"
+          },
           "schemas": {
             "type": "object",
             "additionalProperties": {
@@ -625,6 +628,12 @@ export const fileSchema: object = {
                   "null"
                 ]
               },
+              "showInPortal": {
+                "type": [
+                  "boolean",
+                  "null"
+                ]
+              },
               "perTenant": {
                 "type": [
                   "object",
@@ -1083,6 +1092,12 @@ export const fileSchema: object = {
                     ]
                   }
                 }
+              },
+              {
+                "type": "string",
+                "enum": [
+                  "resume"
+                ]
               }
             ],
             "description": "earliest, latest, { time: RFC 3339 } or { offsets: { 0: 12 } }"

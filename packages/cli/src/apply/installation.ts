@@ -64,8 +64,16 @@ function rejectionOf(error: unknown): Rejection {
   const isAboutDefinition =
     error instanceof MillraceError && [400, 404, 409, 413, 422].includes(error.status ?? 0);
   if (!isAboutDefinition) throw error;
-  const { queues, subscriptions, sources } = error.problem as Partial<Rejection>;
-  return { code: error.code, message: error.message, queues, subscriptions, sources };
+  const { queues, subscriptions, sources, schedules, others } = error.problem as Partial<Rejection>;
+  return {
+    code: error.code,
+    message: error.message,
+    queues,
+    subscriptions,
+    sources,
+    schedules,
+    others,
+  };
 }
 
 async function readSchemas(session: Session, topic: string) {
@@ -209,9 +217,11 @@ async function send(session: Session, change: Change): Promise<boolean> {
       const saved = await session.tagged((request) => saveDependent(request, change));
       return saved.etag !== etag;
     }
-    await session.request('DELETE', `/v1/${change.kind}s/{id}`, { params: { id: name }, headers });
+    const query = change.kind === 'subscription' ? { force: change.force } : undefined;
+    const target = { params: { id: name }, headers, query };
+    await session.request('DELETE', `/v1/${change.kind}s/{id}`, target as never);
   } else if (change.kind === 'topic' && change.action === 'delete') {
-    const query = change.withEvents ? ({ data: 'delete' } as const) : {};
+    const query = { data: change.withEvents ? 'delete' : undefined, force: change.force } as const;
     await session.request('DELETE', TOPIC, { params: { topic: name }, query, headers });
   } else await saveInCatalog(session, change);
   return true;

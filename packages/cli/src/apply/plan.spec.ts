@@ -473,7 +473,7 @@ describe('the plan of --prune', () => {
       topics: [topic('orders'), topic('old', { managed })],
       awaitedTopics: ['old'],
     };
-    expect(planned(file, awaited, prune).refused).toMatch(/topic old.*--abandon-scheduled/);
-    expect(planned(file, awaited, { ...prune, abandonScheduled: true }).refused).toBe('');
+    expect(planned(file, awaited, prune).refused).toMatch(/topic old.*--force/);
+    expect(planned(file, awaited, { ...prune, force: true }).refused).toBe('');
   });
 });

@@ -30,7 +30,7 @@ export type DependentKind = (typeof dependentKinds)[number];
 export interface Permissions {
   readonly prune?: boolean;
   readonly withEvents?: boolean;
-  readonly abandonScheduled?: boolean;
+  readonly force?: boolean;
   readonly allowReorder?: boolean;
   /** Refuses to lower a retention, because that deletes events. */
   readonly keepRetention?: boolean;
@@ -100,7 +100,10 @@ function planTenant(name: string, body: TenantDefinition, state: State): Part {
 function planTopic(name: string, wanted: TopicDefinition, state: State, may: Permissions): Part {
   const { schemas: _, ...body } = wanted;
   const present = state.topics.get(name);
-  if (present === undefined) return { changes: [{ kind: 'topic', action: 'create', name, body }] };
+  if (present === undefined)
+    return {
+      changes: [{ kind: 'topic', action: 'create', name, body: { ...body, force: may.force } }],
+    };
   if (present.status === 'missing') {
     const message = `The topic ${name} was deleted in Kafka, with its events. Create it again first.`;
     return { refusals: [{ path: ['topics', name], message }] };
@@ -109,7 +112,13 @@ function planTopic(name: string, wanted: TopicDefinition, state: State, may: Per
   if (differences.length === 0) return {};
   const change = { kind: 'topic', action: 'update', name, etag: present.etag } as const;
   return {
-    changes: [{ ...change, differences, body: { ...body, allowReorder: may.allowReorder } }],
+    changes: [
+      {
+        ...change,
+        differences,
+        body: { ...body, allowReorder: may.allowReorder, force: may.force },
+      },
+    ],
   };
 }
 
@@ -289,7 +298,13 @@ function planDeletions(file: Definitions, state: State, may: Permissions): Part 
     ...dependentKinds.flatMap((kind) =>
       [...state[`${kind}s`].present.values()]
         .filter((each) => isSurplus(file, kind, each))
-        .map(({ id, etag }): Change => ({ kind, action: 'delete', name: id, etag })),
+        .map(({ id, etag }): Change => ({
+          kind,
+          action: 'delete',
+          name: id,
+          etag,
+          force: may.force,
+        })),
     ),
     ...topics.map(({ name, etag, managed }): Change => ({
       kind: 'topic',
@@ -297,6 +312,7 @@ function planDeletions(file: Definitions, state: State, may: Permissions): Part 
       name,
       etag,
       withEvents: managed,
+      force: may.force,
     })),
   ];
   if (!may.prune)
@@ -310,9 +326,9 @@ function planDeletions(file: Definitions, state: State, may: Permissions): Part 
     ...topics.map((topic) =>
       obstacleToDeleting(topic, dependentsStayingOn(topic.name, file, state), may),
     ),
-    ...(may.abandonScheduled ? [] : state.awaitedTopics).map(
+    ...(may.force ? [] : state.awaitedTopics).map(
       (name) =>
-        `--prune would delete the topic ${name}, so its scheduled events would be deleted. Cancel them, or confirm with --abandon-scheduled.`,
+        `--prune would delete the topic ${name}, so its scheduled events would be deleted. Cancel them, or confirm with --force.`,
     ),
   ];
   return {
@@ -366,14 +382,23 @@ const REORDER_ADVICE =
 
 /** Whether earlier changes remove the reason why a topic or a schema was rejected. */
 function isCuredBy(earlier: readonly Change[], change: Change, rejection: Rejection) {
-  const { code, queues, subscriptions = queues, sources = [] } = rejection;
+  const {
+    code,
+    queues,
+    subscriptions = queues,
+    sources = [],
+    schedules = [],
+    others = [],
+  } = rejection;
   const has = (kind: Change['kind'], name: string) =>
     earlier.some((each) => each.kind === kind && each.name === name);
   if (code === 'CATALOG.TOPIC_NOT_FOUND') return has('topic', change.name);
   // One that changes, and still waits too long or lacks a tenant, is a refusal of its own.
   return (
     (subscriptions?.every((id) => has('subscription', id)) ?? false) &&
-    sources.every((id) => has('source', id))
+    sources.every((id) => has('source', id)) &&
+    schedules.every((id) => has('schedule', id)) &&
+    others.length === 0
   );
 }
 

@@ -31,7 +31,10 @@ export function addApply(program: Command, session: () => Session): void {
     .option('--dry-run', 'show the difference, and change nothing')
     .option('--prune', 'delete what the file owns but does not define')
     .option('--with-events', 'confirm that --prune deletes topics with their events')
-    .option('--abandon-scheduled', 'confirm that their scheduled events will be deleted')
+    .option(
+      '--force',
+      'confirm a change that breaks a publisher, or drops scheduled or unwritten events',
+    )
     .option('--allow-reorder', 'confirm that more partitions break the order by key')
     .addHelpText(
       'after',

@@ -4,7 +4,7 @@ import { Failure } from '../failure.js';
 import type { Host } from '../host.js';
 import type { BackupCommands, BackupOutcome, BackupProgress } from '../server.js';
 import type { GlobalOptions } from '../session.js';
-import { examples, printable, size } from '../text.js';
+import { examples, size } from '../text.js';
 import { notEmpty, refuseOptionsOfClients } from './serve.js';
 
 const PROGRESS_MS = 2_000;
@@ -30,14 +30,11 @@ export function reporterOf({ stderr }: Host): (progress: BackupProgress) => void
 
 const nameOf = (file: string): string => (file === '-' ? 'the piped archive' : file);
 
-const lineOf = (title: string, ids?: readonly string[]): string =>
-  ids ? `\n${title} (${ids.length}): ${printable(ids.join(', ')) || 'none'}` : '';
-
 const RESULTS: Record<keyof BackupCommands, (outcome: BackupOutcome) => string> = {
   backUp: ({ file, sizeBytes }) =>
     `Wrote ${nameOf(file)} (${size(sizeBytes)}). It holds secrets. Keep it on another machine, with your MILLRACE_… variables, which are not in it.`,
-  restore: ({ dataDir, startedAt, keys, tenants }) =>
-    `Restored the backup of ${startedAt.toISOString()} to ${dataDir}. Start Millrace there, with its former variables.${lineOf('Keys', keys)}${lineOf('Tenants', tenants)}`,
+  restore: ({ dataDir, startedAt }) =>
+    `Restored the backup of ${startedAt.toISOString()} to ${dataDir}. Start Millrace there, with its former variables.`,
   check: ({ file, startedAt }) =>
     `Checked ${nameOf(file)}: it is a whole backup of ${startedAt.toISOString()}.`,
 };

@@ -29,7 +29,7 @@ const isUnserved = ({ name, ok, detail }: Check): boolean =>
 
 /** A process stays ready after these warnings, but subscriptions will wait, or data may be missing. */
 const assessed = (check: Check): Check =>
-  (['schema-registry', 'failover'].includes(check.name) || isUnserved(check)) &&
+  (['schema-registry', 'failover', 'restore'].includes(check.name) || isUnserved(check)) &&
   check.detail?.startsWith('Warning: ')
     ? { ...check, ok: false, detail: check.detail.replace('Warning: ', '') }
     : check;
@@ -66,7 +66,8 @@ async function doctor(session: Session) {
   const checks: readonly Check[] = [address, ...parts.map(assessed), clock, key, ...permissions];
   const retention = refusal || !isKafkaUp ? [] : await checkRetention(session);
   const signIn = refusal ? [] : await checkSignIn(session);
-  await report(session, [...checks, ...signIn, ...retention], refusal);
+  const keys = refusal ? [] : await checkKeys(session);
+  await report(session, [...checks, ...keys, ...signIn, ...retention], refusal);
 }
 
 async function report(session: Session, checks: readonly Check[], refusal?: Failure) {
@@ -168,6 +169,26 @@ async function checkPermissions(session: Session): Promise<readonly Check[]> {
     const detail = 'Not checked: this needs an admin key, and the module `cluster`.';
     return [{ name, ok: true, detail }];
   }
+}
+
+/** Keys from before 0.6.0 have kept their right. That is no failure, because programs may need it. */
+async function checkKeys(session: Session): Promise<readonly Check[]> {
+  const [name, ids] = ['keys', [] as string[]];
+  try {
+    let cursor: string | undefined;
+    do {
+      const page = await session.request('GET', '/v1/keys', { query: { cursor }, retry: false });
+      for (const { id, scopes, subscriptions, topics, publishTopics } of page.data)
+        if (scopes.includes('publish') && subscriptions && !topics && !publishTopics) ids.push(id);
+      cursor = page.nextCursor ?? undefined;
+    } while (cursor !== undefined);
+  } catch (error) {
+    if (!(error instanceof MillraceError)) throw error;
+    const isHidden = error.status === 403 || error.status === 404;
+    return isHidden ? [] : [{ name, ok: false, detail: failureOf(error).message }];
+  }
+  const detail = `These are limited to subscriptions, but may publish to other topics too: ${ids.join(', ')}. Replace them with new keys.`;
+  return ids.length === 0 ? [] : [{ name, ok: true, detail }];
 }
 
 /** A place without a limit is no failure, because that is the default. */

@@ -21,6 +21,7 @@ interface CreateOptions {
   readonly scopes: Scope[];
   readonly topics?: string[];
   readonly subscriptions?: string[];
+  readonly publishTopics?: string[];
   readonly tenant?: string;
   readonly expires?: string;
   readonly sqs?: boolean;
@@ -59,7 +60,12 @@ export function addKeys(program: Command, session: () => Session): void {
     .description('create a key, and print it: Millrace cannot show it again')
     .requiredOption('--scopes <scopes>', `what it may do: ${SCOPES.join(',')}`, scopesOf)
     .option('--topics <names>', 'limit it to these topics, separated by commas', names)
-    .option('--subscriptions <ids>', 'limit it to these subscriptions', names)
+    .option(
+      '--subscriptions <ids>',
+      'limit it to these subscriptions, and publishing to their topics',
+      names,
+    )
+    .option('--publish-topics <names>', 'with --subscriptions: let it publish here too', names)
     .option('--tenant <tenant>', "limit it to this tenant's events and subscriptions")
     .option('--expires <when>', '90d, 2031-03-01 (UTC) or a time (default: never)', futureTime)
     .option('--sqs', 'print credentials for SQS clients; --json also shows the key for REST')

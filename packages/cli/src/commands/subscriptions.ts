@@ -63,7 +63,11 @@ export function addSubscriptions(program: Command, session: () => Session): void
   add('pause', 'stop delivering; events wait in the topic', changeStatus('pause'));
   add('resume', 'continue where it was paused or disabled', changeStatus('resume'));
   add('flush', 'write the open batches to files now', flush);
-  add('delete', 'delete it, with its positions and dead letters', remove);
+  subscriptions
+    .command('delete <id>')
+    .description('delete it, with its positions and dead letters')
+    .option('--force', 'delete a batch subscription without writing its last events')
+    .action((id, { force }) => remove(session(), id, force));
 }
 
 /** How long the list shows a loss, like the overview. */
@@ -194,7 +198,7 @@ async function flush(session: Session, id: string) {
   );
 }
 
-async function remove(session: Session, id: string) {
-  await session.request('DELETE', PATH, { params: { id } });
+async function remove(session: Session, id: string, force?: boolean) {
+  await session.request('DELETE', PATH, { params: { id }, query: { force } });
   await session.show({ deleted: id }, `The subscription ${id} is deleted.`);
 }

@@ -4,7 +4,6 @@ import { codeOf, Failure } from '../failure.js';
 import type { Session } from '../session.js';
 import { examples, facts } from '../text.js';
 import { atLeast, duration, jsonObject } from '../values.js';
-import { hasWaitingEvents } from './scheduled-events.js';
 import { addTryFilter } from './try-filter.js';
 
 const PATH = '/v1/topics/{topic}';
@@ -90,7 +89,7 @@ export function addTopics(program: Command, session: () => Session): void {
     .command('delete <topic>')
     .description('delete a topic that has no subscriptions')
     .option('--with-events', 'confirm that its events are deleted too')
-    .option('--abandon-scheduled', 'confirm that its scheduled events will be deleted')
+    .option('--force', 'confirm that what publishes to it breaks, and what is scheduled is deleted')
     .action((topic, confirmed) => remove(session(), topic, confirmed));
   topics
     .command('types <topic> [type]')
@@ -219,16 +218,12 @@ async function show(session: Session, topic: string) {
 async function remove(
   session: Session,
   topic: string,
-  { withEvents, abandonScheduled }: { withEvents?: boolean; abandonScheduled?: boolean },
+  { withEvents, force }: { withEvents?: boolean; force?: boolean },
 ) {
   const params = { topic };
   if (!withEvents && (await session.request('GET', PATH, { params })).managed)
     throw new Failure('usage', `This deletes all events of ${topic}. Confirm with --with-events.`);
-  if (!abandonScheduled && (await hasWaitingEvents(session, topic)))
-    throw new Failure(
-      'usage',
-      `Scheduled events wait for ${topic}, and would be deleted. Cancel them, or confirm with --abandon-scheduled.`,
-    );
-  await session.request('DELETE', PATH, { params, query: withEvents ? { data: 'delete' } : {} });
+  const query = { data: withEvents ? 'delete' : undefined, force } as const;
+  await session.request('DELETE', PATH, { params, query });
   await session.show({ deleted: topic }, `The topic ${topic} is deleted.`);
 }

@@ -106,7 +106,7 @@ export interface Gap {
   readonly partition: number;
   readonly fromOffset: number;
   readonly toOffset: number;
-  readonly reason: 'expired' | 'truncated' | 'deleted' | 'unreadable';
+  readonly reason: 'expired' | 'truncated' | 'deleted' | 'unreadable' | 'withheld';
 }
 
 /** The characters that CloudEvents allows in no attribute: controls, surrogates and noncharacters. */

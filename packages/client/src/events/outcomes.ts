@@ -17,7 +17,15 @@ export type JobOutcome<Result = unknown> = InQueue &
 /** The data of `millrace.range.skipped`: the unfinished jobs in the range get no outcomes. */
 export interface SkippedRange extends InQueue {
   state: 'skipped';
-  reason: 'purge' | 'seek' | 'expired' | 'truncated' | 'deleted' | 'unreadable' | 'too-large';
+  reason:
+    | 'purge'
+    | 'seek'
+    | 'expired'
+    | 'truncated'
+    | 'deleted'
+    | 'unreadable'
+    | 'withheld'
+    | 'too-large';
   /** A tenant's queue gets only its own job's offset. `toOffset` is exclusive; `deleted` has none. */
   fromOffset?: number;
   toOffset?: number;

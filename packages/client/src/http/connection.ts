@@ -217,6 +217,13 @@ export class Connection {
     throw new MillraceError('CLIENT.CONNECTION_FAILED', message, { transient: true });
   }
 
+  /** Identifies the API key without revealing it. Undefined: none was given. */
+  async keyDigest(): Promise<string | undefined> {
+    if (!this.#apiKey) return undefined;
+    const hash = await crypto.subtle.digest('SHA-256', new TextEncoder().encode(this.#apiKey));
+    return new DataView(hash).getBigUint64(0).toString(16);
+  }
+
   #outgoing(call: Call): Outgoing {
     const { method = 'GET', body } = call;
     const headers: Record<string, string> = {};

@@ -28,7 +28,8 @@ function devServerIn(host: NodeJS.Process, folder: string): DevServer | undefine
   }
 }
 
-function foldersUpwards(host: NodeJS.Process): string[] {
+/** The working directory and those above it. */
+export function foldersUpwards(host: NodeJS.Process): string[] {
   try {
     // Bundlers for browsers would fail on an import.
     const { dirname } = host.getBuiltinModule('path');

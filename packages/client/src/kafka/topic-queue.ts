@@ -1,7 +1,7 @@
 import { MillraceError, messageOf } from '../errors.js';
 import type { Connection } from '../http/connection.js';
 import { request } from '../http/request.js';
-import { ensureQueue, type QueueSettings } from '../queue/ensure-queue.js';
+import { ensureQueue, requireFit, type QueueSettings } from '../queue/ensure-queue.js';
 import { outsideContext } from '../runtime.js';
 import type { RunningWorker, WorkHandler } from '../work/handler.js';
 import type { PartitionEpochs, WorkOptions } from '../work/options.js';
@@ -143,12 +143,13 @@ export class TopicQueue {
   async #ensure(timeoutMs: number): Promise<void> {
     const limit = AbortSignal.timeout(Math.ceil(timeoutMs));
     const { connection } = this.link;
-    await ensureQueue(connection, this.id, this.settings, limit).catch((error) => {
+    const found = await ensureQueue(connection, this.id, this.settings, limit).catch((error) => {
       if (error !== limit.reason) throw error;
       throw new Error(
         `Millrace at ${connection.url} has not confirmed it within ${timeoutMs / 1000} s.`,
       );
     });
+    requireFit(found);
     this.#isPrepared = true;
   }
 

@@ -47,7 +47,7 @@ describe('the methods for management', () => {
   it('refuse an id that is no text, and an option that Millrace would ignore', async () => {
     const { subscriptions } = answering().millrace;
     await expect(subscriptions.get({ id: 'a' } as never)).rejects.toThrow('Pass the id');
-    await expect(subscriptions.delete('a', { dryRun: true } as never)).rejects.toThrow(
+    await expect(subscriptions.pause('a', { dryRun: true } as never)).rejects.toThrow(
       '"dryRun" is unknown',
     );
   });

@@ -43,8 +43,8 @@ export function managementOf(connection: Connection) {
       update: withBody('PATCH', SUBSCRIPTION),
       get: route('GET', SUBSCRIPTION, NO_QUERY),
       list: list('/v1/subscriptions'),
-      /** Also deletes its position and its dead letters. */
-      delete: route('DELETE', SUBSCRIPTION, NO_QUERY),
+      /** Also deletes its dead letters. A batch subscription first writes its events. */
+      delete: route('DELETE', SUBSCRIPTION),
       pause: route('POST', `${SUBSCRIPTION}/pause`, NO_QUERY),
       resume: route('POST', `${SUBSCRIPTION}/resume`, NO_QUERY),
       /** Returns its backlog and other figures, which depend on its kind. */

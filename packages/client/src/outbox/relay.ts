@@ -45,7 +45,7 @@ export async function relay(
   sql: Statements,
   millrace: Millrace,
   options: RelayOptions,
-  checkOldTables: () => Promise<Error | undefined>,
+  tables: { checkOld(): Promise<Error | undefined>; claim(): Promise<void> },
 ): Promise<void> {
   known(options, 'signal', 'pollSeconds', 'leaseSeconds', 'onError');
   const { pollSeconds = 0.2, leaseSeconds = 10 } = options;
@@ -71,6 +71,7 @@ export async function relay(
     /** They are deleted before anything else, so that a failing DELETE cannot repeat them. */
     let published: Row[] = [];
     let wasFruitless: boolean | undefined;
+    let hasClaimed = false;
 
     const removePublished = async (): Promise<void> => {
       if (published.length > 0)
@@ -83,6 +84,9 @@ export async function relay(
 
     /** @returns the pause until the next round, in milliseconds */
     const takeRound = async (): Promise<number> => {
+      // A service that may not create tables does not call `setup`.
+      if (!hasClaimed) await tables.claim();
+      hasClaimed = true;
       await removePublished();
       for (const [reason, until] of holds) if (until <= performance.now()) holds.delete(reason);
       const rows = await query<Row>(table.take, [name, leaseSeconds, [...holds.keys()]]);
@@ -128,7 +132,7 @@ export async function relay(
 
   const watch = async (): Promise<void> => {
     while (!signal.aborted) {
-      const error = await checkOldTables().catch((cause: unknown) => cause);
+      const error = await tables.checkOld().catch((cause: unknown) => cause);
       if (error) onError(error);
       await sleep(CHECK_EVERY_MS, signal);
     }

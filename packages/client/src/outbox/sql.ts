@@ -83,6 +83,10 @@ CREATE INDEX ON ${reminders} (topic, key, position)`,
     }),
     add: `INSERT INTO ${table} (topic, key, event) VALUES ($1, $2, $3)`,
     ...relaying(table, leases, 1, nextEvents),
+    /** Adds the lines $1 to those that identify the service, unless none of them is there yet. */
+    claim: `INSERT INTO ${leases} AS l VALUES (3, $1) ON CONFLICT (id) DO UPDATE
+SET relay = (SELECT string_agg(DISTINCT line, chr(10)) FROM unnest(string_to_array(l.relay || chr(10) || excluded.relay, chr(10))) line)
+WHERE string_to_array(l.relay, chr(10)) && string_to_array(excluded.relay, chr(10)) RETURNING 1`,
     /** Ends the lease of $1. */
     leave: `DELETE FROM ${leases} WHERE relay = $1`,
     reminders: {

@@ -9,7 +9,7 @@ import { sleep } from '../signals.js';
 type Definition = components['schemas']['PutSubscriptionBody'];
 
 /**
- * The settings with which a missing queue is created. By default, `topic` is the queue's name, `start` is `earliest`, and
+ * The settings with which a missing queue is created. By default, `topic` is the queue's name, `start` is `resume`, and
  * `resultSeconds` is an hour.
  */
 export type QueueSettings = Partial<
@@ -18,7 +18,9 @@ export type QueueSettings = Partial<
   NonNullable<Definition['queue']> & {
     /**
      * Whether these settings also change an existing queue, if the key has the scope `manage`.
-     * Otherwise you get a warning if it differs. Default: only under `millrace dev`.
+     * Otherwise you get a warning if it differs, and a worker does not start if the queue has never
+     * had its `ordering`, `filter` or `transform`.
+     * Default: only under `millrace dev`.
      */
     readonly update?: boolean;
     /**
@@ -40,6 +42,11 @@ export const conflict = (id: string, has: string): MillraceError =>
     `The subscription "${id}" exists with ${has}. Match that, or use another id.`,
   );
 
+/** Rejects a worker's start, if `ensureQueue` has found a reason. */
+export function requireFit({ refusal }: { readonly refusal?: string | null }): void {
+  if (refusal) throw new MillraceError('CLIENT.QUEUE_CONFLICT', refusal);
+}
+
 /**
  * Resolves when the queue can be read. Each round creates what is missing, so callers may race or
  * die at any step. An existing queue needs only the scope `consume`.
@@ -51,7 +58,7 @@ export async function ensureQueue(
   id: string,
   {
     topic,
-    start = 'earliest',
+    start = 'resume',
     filter,
     transform,
     tenant,
@@ -62,7 +69,7 @@ export async function ensureQueue(
     ...queue
   }: QueueSettings,
   signal?: AbortSignal,
-): Promise<{ topic: string; tenant: string | null; priorities: boolean }> {
+): Promise<{ topic: string; tenant: string | null; priorities: boolean; refusal?: string | null }> {
   const { route, withBody } = routesOf(connection);
   const options = { signal, retry: true };
   const wanted = { topic, tenant, filter, transform, queue };
@@ -116,7 +123,7 @@ export async function ensureQueue(
     else if (await isReady()) {
       if (found.patch && (update ?? found.isDevelopment) === true) {
         await withBody('PATCH', SUBSCRIPTION)(id, found.patch, options);
-        return { ...found, priorities: queue.priorities ?? found.priorities };
+        return { ...found, refusal: null, priorities: queue.priorities ?? found.priorities };
       }
       if (found.warning) connection.logger.warn(found.warning);
       return found;

@@ -12,7 +12,7 @@ import type { RunningWorker, WorkContext } from '../work/handler.js';
 import type { WorkOptions } from '../work/options.js';
 import type { HandlersOf, QueueMessageOf } from '../work/typed-handlers.js';
 import { Worker } from '../work/worker.js';
-import { conflict, ensureQueue, ID_TAKEN, type QueueSettings } from './ensure-queue.js';
+import { conflict, ensureQueue, requireFit, ID_TAKEN, type QueueSettings } from './ensure-queue.js';
 import { followJob, JOB, type FollowOptions } from './follow-job.js';
 import { endOf, valueOf, type FinishedJob } from './job-result.js';
 import { eventOfJob, type Job, type JobOptions, type JobType } from './job.js';
@@ -211,10 +211,12 @@ export class Queue<Jobs = AnyEvents> extends Handle<Job<Jobs>, Filter> {
 
   /**
    * Creates the queue and its topic now if they are missing, and rejects if the key may not. `add`
-   * and `work` do that too.
+   * and `work` do that too. With `strict`, it also rejects if the queue has never had the
+   * `ordering`, `filter` or `transform` of these settings, as `work` does.
    */
-  async ensure(options: CallOptions = {}): Promise<void> {
-    await this.#ensure(known(options, 'signal').signal);
+  async ensure(options: CallOptions & { readonly strict?: boolean } = {}): Promise<void> {
+    const found = await this.#ensure(known(options, 'signal', 'strict').signal);
+    if (options.strict) requireFit(found);
   }
 
   /** Adds the position of a job that this process has added lately. */

@@ -7,7 +7,7 @@ import type { QueueMessage } from './handler.js';
 interface Handle {
   readonly id: string;
   readonly settings?: QueueSettings;
-  ensure(options?: CallOptions): Promise<void>;
+  ensure(options?: CallOptions & { readonly strict?: boolean }): Promise<void>;
 }
 
 /** One queue or several: each a handle, or the name of a queue that exists. */

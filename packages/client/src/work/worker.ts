@@ -174,9 +174,10 @@ export class Worker<Data> {
     this.#receivers = queues.map((queue) => this.#receiverOf(queue));
     const cancel = onAbort(signal, () => this.#stop());
     const { signal: stopping } = this.#stopping;
-    // Queues are created only at the start. Creating one again after its deletion would repeat
-    // every stored event.
-    const creating = queues.flatMap(({ handle }) => handle?.ensure({ signal: stopping }) ?? []);
+    // Queues are created only at the start. Creating one again would undo its deletion.
+    const creating = queues.flatMap(
+      ({ handle }) => handle?.ensure({ signal: stopping, strict: true }) ?? [],
+    );
     if (creating.length > 0)
       await Promise.all(creating).catch((error) => error === stopping.reason || this.#fail(error));
     const polling = queues.length > 1 ? this.#pollSeveral() : this.#poll();

@@ -72,6 +72,8 @@ export interface components {
                      * @enum {string}
                      */
                     readonly data?: "delete";
+                    /** @description Confirms that its schedules and scheduled events are deleted, and that the sources and queues which publish to it break. */
+                    readonly force?: boolean;
                     /** @description An ETag from REST. It must be the current one. */
                     readonly ifMatch?: string;
                 };
@@ -261,7 +263,7 @@ export interface components {
                          */
                         readonly decode?: "none" | "registry" | "registry-values";
                         /**
-                         * @description `check`: use the records' `ce_` headers, and warn if they look copied from other events. `trust`: use them, and do not warn. `ignore`: for a stream processor's results; id and key come from the record, events have no tenant, and Millrace refuses to publish here. `check` in a new topic.
+                         * @description `check`: use the records' `ce_` headers, warn if they look copied from other events, and withhold a record from tenants if its key is not its `ce_partitionkey`. `trust`: use them as they are. `ignore`: for a stream processor's results; id and key come from the record, events have no tenant, and Millrace refuses to publish here. `check` in a new topic.
                          * @enum {string}
                          */
                         readonly cloudEventsHeaders?: "check" | "trust" | "ignore";
@@ -275,6 +277,8 @@ export interface components {
                          * @default 0
                          */
                         readonly deduplicationSeconds?: number;
+                        /** @description Allows a change that breaks a queue or a schedule which publishes to the topic, or hides all data from customers. */
+                        readonly force?: boolean;
                         /** @description Allows more partitions, which breaks the order by key between old and new events, so a debounced key can end with its older event. */
                         readonly allowReorder?: boolean;
                     };
@@ -834,7 +838,7 @@ export interface components {
                         readonly recordHeaders?: readonly string[] | null;
                         /** @description Immutable. */
                         readonly tenant?: string | null;
-                        /** @description Confirms that it gets the events of all tenants. A topic with `requireTenant` needs this or `tenant`. */
+                        /** @description Confirms that it gets the events of all tenants. A topic with `requireTenant` needs this or `tenant`. So does a new webhook or batch subscription on any topic with customers. */
                         readonly allTenants?: boolean | null;
                         /** @description Gets the bytes of each record, even if the topic has `decode`. The filter then sees those bytes too. */
                         readonly raw?: boolean | null;
@@ -869,12 +873,12 @@ export interface components {
                              * @enum {string}
                              */
                             readonly otherwise?: "earliest" | "latest";
-                        };
+                        } | "resume";
                         /** @description For kind `queue`. */
                         readonly queue?: {
                             /** @description How long a worker has a message, unless it asks for another time. */
                             readonly leaseSeconds?: number | null;
-                            /** @description How long a message is held back after its event's timestamp, at most the topic's retention. The event's extension `delayseconds` overrides it. */
+                            /** @description How long a message is held back after its event's timestamp, leaving a day or half of the topic's retention. The event's extension `delayseconds` overrides it. */
                             readonly delaySeconds?: number | null;
                             /**
                              * @description Which events of a tenant go one at a time, in order: those of a `key`, or of a `partition`. With `key`, events without a key have no order. With `key-or-partition`, they keep the order of their partition.
@@ -957,6 +961,8 @@ export interface components {
                             readonly payload?: "standard" | "cloudevents-binary" | "cloudevents-structured" | null;
                             /** @description Whether requests have the headers `traceparent` and `tracestate`, and the event's correlation and causation ids. Null: yes, unless the subscription is a tenant's. */
                             readonly traceHeaders?: boolean | null;
+                            /** @description Whether the portal shows the whole URL, the receiver's responses and a body from a template. It does anyway if the customer has entered the URL. */
+                            readonly showInPortal?: boolean | null;
                             /** @description Limits for each tenant. They do not apply to events without a tenant. Null: none. */
                             readonly perTenant?: {
                                 /** @description Deliveries that run at the same time. Null: no limit. */
@@ -1147,7 +1153,7 @@ export interface components {
                     readonly queue: {
                         /** @description How long a worker has a message, unless it asks for another time. */
                         readonly leaseSeconds: number;
-                        /** @description How long a message is held back after its event's timestamp, at most the topic's retention. The event's extension `delayseconds` overrides it. */
+                        /** @description How long a message is held back after its event's timestamp, leaving a day or half of the topic's retention. The event's extension `delayseconds` overrides it. */
                         readonly delaySeconds: number;
                         /**
                          * @description Which events of a tenant go one at a time, in order: those of a `key`, or of a `partition`. With `key`, events without a key have no order. With `key-or-partition`, they keep the order of their partition.
@@ -1239,6 +1245,8 @@ export interface components {
                         readonly payload: "standard" | "cloudevents-binary" | "cloudevents-structured";
                         /** @description Whether requests have the headers `traceparent` and `tracestate`, and the event's correlation and causation ids. Null: yes, unless the subscription is a tenant's. */
                         readonly traceHeaders: boolean | null;
+                        /** @description Whether the portal shows the whole URL, the receiver's responses and a body from a template. It does anyway if the customer has entered the URL. */
+                        readonly showInPortal: boolean;
                         /**
                          * GroupLimitView
                          * @description Limits for each tenant. They do not apply to events without a tenant. Null: none.
@@ -1400,7 +1408,7 @@ export interface components {
                          * @description Null: there is nothing to say.
                          * @enum {string|null}
                          */
-                        readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "workers" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "requested" | "failover" | "gone" | "failing" | "topic-deleted" | "read-from-kafka" | null;
+                        readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "workers" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "requested" | "failover" | "restore" | "gone" | "failing" | "topic-deleted" | "read-from-kafka" | null;
                         /** @description The reason in words. */
                         readonly message: string | null;
                         /**
@@ -1417,7 +1425,7 @@ export interface components {
                         readonly lastGap: {
                             /** Format: date-time */
                             readonly at: string;
-                            readonly reasons: readonly ("expired" | "truncated" | "deleted" | "unreadable")[];
+                            readonly reasons: readonly ("expired" | "truncated" | "deleted" | "unreadable" | "withheld")[];
                             /** @description Offsets in these gaps, matching or not; 0: the number is unknown, as always for a tenant's subscription. */
                             readonly events: number;
                         } | null;
@@ -1440,6 +1448,8 @@ export interface components {
                     readonly id: string;
                     /** @description An ETag from REST. It must be the current one. */
                     readonly ifMatch?: string;
+                    /** @description Deletes a batch subscription without writing its last events. */
+                    readonly force?: boolean;
                 };
                 readonly reply: components["schemas"]["Commands"]["catalog.topic.delete.v1"]["reply"];
             };
@@ -1538,7 +1548,7 @@ export interface components {
                         readonly queue: {
                             /** @description How long a worker has a message, unless it asks for another time. */
                             readonly leaseSeconds: number;
-                            /** @description How long a message is held back after its event's timestamp, at most the topic's retention. The event's extension `delayseconds` overrides it. */
+                            /** @description How long a message is held back after its event's timestamp, leaving a day or half of the topic's retention. The event's extension `delayseconds` overrides it. */
                             readonly delaySeconds: number;
                             /**
                              * @description Which events of a tenant go one at a time, in order: those of a `key`, or of a `partition`. With `key`, events without a key have no order. With `key-or-partition`, they keep the order of their partition.
@@ -1630,6 +1640,8 @@ export interface components {
                             readonly payload: "standard" | "cloudevents-binary" | "cloudevents-structured";
                             /** @description Whether requests have the headers `traceparent` and `tracestate`, and the event's correlation and causation ids. Null: yes, unless the subscription is a tenant's. */
                             readonly traceHeaders: boolean | null;
+                            /** @description Whether the portal shows the whole URL, the receiver's responses and a body from a template. It does anyway if the customer has entered the URL. */
+                            readonly showInPortal: boolean;
                             /**
                              * GroupLimitView
                              * @description Limits for each tenant. They do not apply to events without a tenant. Null: none.
@@ -1791,7 +1803,7 @@ export interface components {
                              * @description Null: there is nothing to say.
                              * @enum {string|null}
                              */
-                            readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "workers" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "requested" | "failover" | "gone" | "failing" | "topic-deleted" | "read-from-kafka" | null;
+                            readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "workers" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "requested" | "failover" | "restore" | "gone" | "failing" | "topic-deleted" | "read-from-kafka" | null;
                             /** @description The reason in words. */
                             readonly message: string | null;
                             /**
@@ -1808,7 +1820,7 @@ export interface components {
                             readonly lastGap: {
                                 /** Format: date-time */
                                 readonly at: string;
-                                readonly reasons: readonly ("expired" | "truncated" | "deleted" | "unreadable")[];
+                                readonly reasons: readonly ("expired" | "truncated" | "deleted" | "unreadable" | "withheld")[];
                                 /** @description Offsets in these gaps, matching or not; 0: the number is unknown, as always for a tenant's subscription. */
                                 readonly events: number;
                             } | null;
@@ -1870,7 +1882,7 @@ export interface components {
                         readonly recordHeaders?: readonly string[] | null;
                         /** @description Immutable. */
                         readonly tenant?: string | null;
-                        /** @description Confirms that it gets the events of all tenants. A topic with `requireTenant` needs this or `tenant`. */
+                        /** @description Confirms that it gets the events of all tenants. A topic with `requireTenant` needs this or `tenant`. So does a new webhook or batch subscription on any topic with customers. */
                         readonly allTenants?: boolean | null;
                         /** @description Gets the bytes of each record, even if the topic has `decode`. The filter then sees those bytes too. */
                         readonly raw?: boolean | null;
@@ -1905,12 +1917,12 @@ export interface components {
                              * @enum {string}
                              */
                             readonly otherwise?: "earliest" | "latest";
-                        };
+                        } | "resume";
                         /** @description For kind `queue`. */
                         readonly queue?: {
                             /** @description How long a worker has a message, unless it asks for another time. */
                             readonly leaseSeconds?: number | null;
-                            /** @description How long a message is held back after its event's timestamp, at most the topic's retention. The event's extension `delayseconds` overrides it. */
+                            /** @description How long a message is held back after its event's timestamp, leaving a day or half of the topic's retention. The event's extension `delayseconds` overrides it. */
                             readonly delaySeconds?: number | null;
                             /**
                              * @description Which events of a tenant go one at a time, in order: those of a `key`, or of a `partition`. With `key`, events without a key have no order. With `key-or-partition`, they keep the order of their partition.
@@ -1993,6 +2005,8 @@ export interface components {
                             readonly payload?: "standard" | "cloudevents-binary" | "cloudevents-structured" | null;
                             /** @description Whether requests have the headers `traceparent` and `tracestate`, and the event's correlation and causation ids. Null: yes, unless the subscription is a tenant's. */
                             readonly traceHeaders?: boolean | null;
+                            /** @description Whether the portal shows the whole URL, the receiver's responses and a body from a template. It does anyway if the customer has entered the URL. */
+                            readonly showInPortal?: boolean | null;
                             /** @description Limits for each tenant. They do not apply to events without a tenant. Null: none. */
                             readonly perTenant?: {
                                 /** @description Deliveries that run at the same time. Null: no limit. */
@@ -2182,7 +2196,7 @@ export interface components {
                         readonly recordHeaders?: readonly string[] | null;
                         /** @description Immutable. */
                         readonly tenant?: string | null;
-                        /** @description Confirms that it gets the events of all tenants. A topic with `requireTenant` needs this or `tenant`. */
+                        /** @description Confirms that it gets the events of all tenants. A topic with `requireTenant` needs this or `tenant`. So does a new webhook or batch subscription on any topic with customers. */
                         readonly allTenants?: boolean | null;
                         /** @description Gets the bytes of each record, even if the topic has `decode`. The filter then sees those bytes too. */
                         readonly raw?: boolean | null;
@@ -2217,12 +2231,12 @@ export interface components {
                              * @enum {string}
                              */
                             readonly otherwise?: "earliest" | "latest";
-                        };
+                        } | "resume";
                         /** @description For kind `queue`. */
                         readonly queue?: {
                             /** @description How long a worker has a message, unless it asks for another time. */
                             readonly leaseSeconds?: number | null;
-                            /** @description How long a message is held back after its event's timestamp, at most the topic's retention. The event's extension `delayseconds` overrides it. */
+                            /** @description How long a message is held back after its event's timestamp, leaving a day or half of the topic's retention. The event's extension `delayseconds` overrides it. */
                             readonly delaySeconds?: number | null;
                             /**
                              * @description Which events of a tenant go one at a time, in order: those of a `key`, or of a `partition`. With `key`, events without a key have no order. With `key-or-partition`, they keep the order of their partition.
@@ -2305,6 +2319,8 @@ export interface components {
                             readonly payload?: "standard" | "cloudevents-binary" | "cloudevents-structured" | null;
                             /** @description Whether requests have the headers `traceparent` and `tracestate`, and the event's correlation and causation ids. Null: yes, unless the subscription is a tenant's. */
                             readonly traceHeaders?: boolean | null;
+                            /** @description Whether the portal shows the whole URL, the receiver's responses and a body from a template. It does anyway if the customer has entered the URL. */
+                            readonly showInPortal?: boolean | null;
                             /** @description Limits for each tenant. They do not apply to events without a tenant. Null: none. */
                             readonly perTenant?: {
                                 /** @description Deliveries that run at the same time. Null: no limit. */
@@ -2468,7 +2484,7 @@ export interface components {
                 /** Format: date-time */
                 readonly at: string;
                 /** @enum {string} */
-                readonly action: "key.created" | "key.revoked" | "sign-in.started" | "sign-in.ended" | "tenant.created" | "tenant.changed" | "tenant.deleted" | "tenant.released" | "portal-link.created" | "portal-link.used" | "encryption-key.rotated" | "encryption-key.retired" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "schema.deleted" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "dead-letters.deleted" | "dead-letters.expired" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "message.cancelled" | "secret.read" | "secret.rotated" | "payloads.read" | "schedule.created" | "schedule.changed" | "schedule.deleted" | "schedule.paused" | "schedule.resumed" | "source.created" | "source.changed" | "source.deleted" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted" | "scheduled-event.retried" | "scheduled-event.deleted" | "scheduled-events.expired" | "group.muted" | "group.unmuted" | "database.failed-over" | "change.lost";
+                readonly action: "key.created" | "key.revoked" | "key.confirmed" | "sign-in.started" | "sign-in.ended" | "tenant.created" | "tenant.changed" | "tenant.deleted" | "tenant.released" | "portal-link.created" | "portal-link.used" | "encryption-key.rotated" | "encryption-key.retired" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "schema.deleted" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "dead-letters.deleted" | "dead-letters.expired" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "message.cancelled" | "secret.read" | "secret.rotated" | "payloads.read" | "schedule.created" | "schedule.changed" | "schedule.deleted" | "schedule.paused" | "schedule.resumed" | "source.created" | "source.changed" | "source.deleted" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted" | "scheduled-event.retried" | "scheduled-event.deleted" | "scheduled-events.expired" | "group.muted" | "group.unmuted" | "database.failed-over" | "change.lost";
                 readonly actor: {
                     /** @description `admin` for the installation's admin key; `(portal)` for a customer. */
                     readonly keyId: string;
@@ -2597,7 +2613,7 @@ export interface components {
                      * @description Null: there is nothing to say.
                      * @enum {string|null}
                      */
-                    readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "workers" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "requested" | "failover" | "gone" | "failing" | "topic-deleted" | "read-from-kafka" | null;
+                    readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "workers" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "requested" | "failover" | "restore" | "gone" | "failing" | "topic-deleted" | "read-from-kafka" | null;
                     /** @description The reason in words. */
                     readonly message: string | null;
                     /**
@@ -2614,7 +2630,7 @@ export interface components {
                     readonly lastGap: {
                         /** Format: date-time */
                         readonly at: string;
-                        readonly reasons: readonly ("expired" | "truncated" | "deleted" | "unreadable")[];
+                        readonly reasons: readonly ("expired" | "truncated" | "deleted" | "unreadable" | "withheld")[];
                         /** @description Offsets in these gaps, matching or not; 0: the number is unknown, as always for a tenant's subscription. */
                         readonly events: number;
                     } | null;
@@ -2673,7 +2689,7 @@ export interface components {
                      * @description Null: there is nothing to say.
                      * @enum {string|null}
                      */
-                    readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "workers" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "requested" | "failover" | "gone" | "failing" | "topic-deleted" | "read-from-kafka" | null;
+                    readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "workers" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "requested" | "failover" | "restore" | "gone" | "failing" | "topic-deleted" | "read-from-kafka" | null;
                     /** @description The reason in words. */
                     readonly message: string | null;
                     /**
@@ -2690,7 +2706,7 @@ export interface components {
                     readonly lastGap: {
                         /** Format: date-time */
                         readonly at: string;
-                        readonly reasons: readonly ("expired" | "truncated" | "deleted" | "unreadable")[];
+                        readonly reasons: readonly ("expired" | "truncated" | "deleted" | "unreadable" | "withheld")[];
                         /** @description Offsets in these gaps, matching or not; 0: the number is unknown, as always for a tenant's subscription. */
                         readonly events: number;
                     } | null;
@@ -2733,7 +2749,7 @@ export interface components {
                      * @description Null: there is nothing to say.
                      * @enum {string|null}
                      */
-                    readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "workers" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "requested" | "failover" | "gone" | "failing" | "topic-deleted" | "read-from-kafka" | null;
+                    readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "workers" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "requested" | "failover" | "restore" | "gone" | "failing" | "topic-deleted" | "read-from-kafka" | null;
                     /** @description The reason in words. */
                     readonly message: string | null;
                     /**
@@ -2750,7 +2766,7 @@ export interface components {
                     readonly lastGap: {
                         /** Format: date-time */
                         readonly at: string;
-                        readonly reasons: readonly ("expired" | "truncated" | "deleted" | "unreadable")[];
+                        readonly reasons: readonly ("expired" | "truncated" | "deleted" | "unreadable" | "withheld")[];
                         /** @description Offsets in these gaps, matching or not; 0: the number is unknown, as always for a tenant's subscription. */
                         readonly events: number;
                     } | null;
@@ -2916,7 +2932,7 @@ export interface components {
                      * @description Null: there is nothing to say.
                      * @enum {string|null}
                      */
-                    readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "workers" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "requested" | "failover" | "gone" | "failing" | "topic-deleted" | "read-from-kafka" | null;
+                    readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "workers" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "requested" | "failover" | "restore" | "gone" | "failing" | "topic-deleted" | "read-from-kafka" | null;
                     /** @description The reason in words. */
                     readonly message: string | null;
                     /**
@@ -2933,7 +2949,7 @@ export interface components {
                     readonly lastGap: {
                         /** Format: date-time */
                         readonly at: string;
-                        readonly reasons: readonly ("expired" | "truncated" | "deleted" | "unreadable")[];
+                        readonly reasons: readonly ("expired" | "truncated" | "deleted" | "unreadable" | "withheld")[];
                         /** @description Offsets in these gaps, matching or not; 0: the number is unknown, as always for a tenant's subscription. */
                         readonly events: number;
                     } | null;

@@ -184,11 +184,11 @@ export class QueueWorkers implements OnApplicationBootstrap, OnModuleDestroy {
     });
   }
 
-  /** It creates a queue only once: one that came back after its deletion would repeat every event. */
+  /** It creates a queue only once, so that it does not undo an operator's deletion. */
   private async prepare(worker: Worker, signal: AbortSignal): Promise<void> {
     const preparing = worker.queues.map(async (each) => {
       const settings = this.prepared.has(worker) ? undefined : this.settingsOf(each);
-      if (settings) await this.millrace.queue(each.id, settings).ensure({ signal });
+      if (settings) await this.millrace.queue(each.id, settings).ensure({ signal, strict: true });
       await this.peek(each.id, signal);
     });
     await Promise.all(preparing);

@@ -205,7 +205,7 @@ class AsyncQueue(Handlers):
 
     def start_worker(self, **options: Unpack[WorkOptions]) -> AsyncWorker:
         """Runs the handlers in the background. Call it on a running loop, such as in a lifespan."""
-        ensure, loop = self._queue._definition.ensure, asyncio.get_running_loop()
+        ensure, loop = self._queue._definition.ensure_for_work, asyncio.get_running_loop()
         return AsyncWorker(
             Worker(self._connection, self.name, ensure, self._registered, options, loop)
         )

@@ -309,7 +309,7 @@ class Queue(Handlers):
     def start_worker(self, **options: Unpack[WorkOptions]) -> Worker:
         """Runs the handlers in the background, and leaves signals to your program."""
         return Worker(
-            self._connection, self.name, self._definition.ensure, self._registered, options
+            self._connection, self.name, self._definition.ensure_for_work, self._registered, options
         )
 
     def _add(self, job: NewJob, timeout: Duration | None) -> Call[Published]:

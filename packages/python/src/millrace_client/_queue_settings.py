@@ -46,7 +46,7 @@ class QueueSettings(TypedDict, total=False):
     topic: str
     """Default: the queue's name."""
     start: str | Mapping[str, object]
-    """Default: `earliest`."""
+    """Default: `resume`, which is `earliest` unless a queue of this name was deleted."""
     filter: Mapping[str, object]
     transform: Mapping[str, object]
     tenant: str
@@ -119,7 +119,7 @@ class Definition:
             "id": name,
             "kind": "queue",
             "topic": name,
-            "start": "earliest",
+            "start": "resume",
             **_camel_case(at_creation),
             **self._wanted,
             "queue": {"resultSeconds": 3_600, **self._wanted["queue"]},
@@ -147,6 +147,11 @@ class Definition:
         raise UnavailableError(
             _NO_QUEUE, f'The queue "{self._name}" is not ready yet.', transient=True
         )
+
+    def ensure_for_work(self) -> None:
+        """Like `ensure`, but refuses an ordering, filter or transform that the queue never had."""
+        if refusal := self.ensure().get("refusal"):
+            raise MillraceError("CLIENT.QUEUE_CONFLICT", refusal)
 
     def _send(self, method: str, path: str, body: object = None, **options: Any) -> Any:
         seconds = min(ATTEMPT_SECONDS, self._deadline - clock())
@@ -197,7 +202,7 @@ class Definition:
         updates = found.get("isDevelopment") if self._update is None else self._update
         if found.get("patch") and updates:
             self._send("PATCH", f"/v1/subscriptions/{self._id}", found["patch"])
-            return {**found, **self._wanted["queue"]}
+            return {**found, **self._wanted["queue"], "refusal": None}
         if found.get("warning"):
             log.warning("%s", found["warning"])
         return found

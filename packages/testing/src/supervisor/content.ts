@@ -108,7 +108,10 @@ export class Content {
 
   private remove(kind: Removable, all: readonly { id: string }[]): Promise<unknown> {
     const path = `/v1/${kind}/{id}` as const;
-    return Promise.all(all.map(({ id }) => this.request('DELETE', path, { params: { id } })));
+    const query = kind === 'subscriptions' ? { force: true } : undefined;
+    return Promise.all(
+      all.map(({ id }) => this.request('DELETE', path, { params: { id }, query } as never)),
+    );
   }
 
   /** The scheduler would clear those of a deleted topic later, and their ids are taken until then. */
@@ -126,7 +129,7 @@ export class Content {
   }
 
   private removeTopic({ name: topic, managed }: Topic): Promise<unknown> {
-    const query = managed ? ({ data: 'delete' } as const) : {};
+    const query = { data: managed ? 'delete' : undefined, force: true } as const;
     return this.request('DELETE', '/v1/topics/{topic}', { params: { topic }, query });
   }
 

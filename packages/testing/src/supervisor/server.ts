@@ -57,6 +57,7 @@ export class Server {
         MILLRACE_ENCRYPTION_KEY: randomBytes(32).toString('hex'),
         MILLRACE_HTTP_PORT: '0',
         MILLRACE_KAFKA_PORT: '0',
+        MILLRACE_KAFKA_LOGIN: 'false',
         MILLRACE_WEBHOOK_ALLOW_CIDRS: LOOPBACK,
         MILLRACE_WEBHOOK_TENANT_ALLOW_CIDRS: LOOPBACK,
         ...env,

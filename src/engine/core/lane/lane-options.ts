@@ -5,6 +5,7 @@ import { Delivery, type DeliveryOrigin } from '../delivery.js';
 import type { FailureShare } from '../failure-shares.js';
 import type { GroupLimits } from '../limits/group-limits.js';
 import type { RetrySchedule } from '../retry-schedule.js';
+import type { SettledOffsets } from '../settled-offsets.js';
 import type { OutcomeOf, Summarise } from './lane-journal.js';
 import type { PendingShare } from './pending-budget.js';
 
@@ -100,6 +101,8 @@ export interface LaneOptions {
   /** Where a lane without a row starts. */
   readonly startOffset: number;
   readonly startEpoch?: number | undefined;
+  /** What a deleted queue of the same id has finished after `startOffset`. */
+  readonly startSettled?: SettledOffsets | undefined;
   readonly liveOffset: number;
   readonly filterRevision: number;
 }

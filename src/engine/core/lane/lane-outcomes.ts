@@ -1,5 +1,5 @@
 import type { AttemptFault, GapReason } from '#model/deliveries/delivery-shapes.js';
-import { OF_LANE, type EarlyCause } from '../checkpoint.js';
+import { OF_LANE, type EarlyCause, type KeptRecord } from '../checkpoint.js';
 import { topicIdOf, type Delivery } from '../delivery.js';
 import type { BackoffWithEnd } from '../retry-schedule.js';
 import type { LaneContents } from './lane-contents.js';
@@ -109,6 +109,13 @@ export class LaneOutcomes {
     this.order.limits.release(delivery);
     this.countFailure(delivery);
     this.rows.keep(delivery);
+  }
+
+  /** Makes a waiting delivery a dead letter with this record, without an attempt. */
+  giveUp(delivery: Delivery, record: KeptRecord, error: AttemptFault): void {
+    this.order.withdraw(delivery);
+    delivery.load(record);
+    this.deadLetter(delivery, error, false);
   }
 
   /**

@@ -129,6 +129,10 @@ export class LazyRecord implements LogRecord, StoredRecord {
     return this.address.partition;
   }
 
+  get checksKey(): boolean {
+    return this.address.headerMode?.() === 'check';
+  }
+
   get buffer(): Buffer {
     return this.#buffer;
   }
@@ -211,7 +215,7 @@ export const decodeRecords = (
   const reader = new RecordReader(source);
   let bytes = 0;
   let left = header.recordCount;
-  const ignoresAttributes = address.ignoresAttributes?.() ?? false;
+  const ignoresAttributes = address.headerMode?.() === 'ignore';
   try {
     for (; left > 0 && bytes < maxBytes; left -= 1) {
       const record = new LazyRecord(address, header, reader, ignoresAttributes);

@@ -1,4 +1,5 @@
 import { HAS_SMALL_MEMORY } from '#lib/quota/small-memory.js';
+import type { HeaderMode } from '#model/topics/topic-state.js';
 import type { OffsetLookup } from '../admin/offset-lookup.js';
 import type { LogAdmin, PartitionReader, PartitionReadOptions } from '../event-log.js';
 import { LogTopicGone, LogUnavailable, type LogUnreadable } from '../log.errors.js';
@@ -23,7 +24,7 @@ export class ReaderPool implements ReaderHome {
   private readonly partitions = new Map<string, SharedPartition>();
   private readonly tails = new Map<number, TailFetcher>();
   private readonly leaders = new WeakMap<SharedPartition, Leader>();
-  private readonly ignoring = new Set<string>();
+  private readonly headerModes = new Map<string, HeaderMode>();
   private readonly directRead: DirectRead;
   private closed = false;
 
@@ -41,14 +42,13 @@ export class ReaderPool implements ReaderHome {
     return new PulledReader(options, this);
   }
 
-  ignoresAttributes(topic: string): boolean {
-    return this.ignoring.has(topic);
+  headerModeOf(topic: string): HeaderMode {
+    return this.headerModes.get(topic) ?? 'check';
   }
 
-  ignoreAttributes(topic: string, ignores: boolean): void {
-    if (ignores === this.ignoring.has(topic)) return;
-    if (ignores) this.ignoring.add(topic);
-    else this.ignoring.delete(topic);
+  setHeaderMode(topic: string, mode: HeaderMode): void {
+    if (mode === this.headerModeOf(topic)) return;
+    this.headerModes.set(topic, mode);
     // A fetched record never changes, so later readers must not find it in the cache.
     for (const { address, chunks } of this.partitions.values())
       if (address.topic === topic) chunks.clear();
@@ -75,8 +75,8 @@ export class ReaderPool implements ReaderHome {
     const { topic, partition } = options;
     const topicId = options.topicId ?? (await this.fetcher.topicId(topic));
     if (topicId === undefined) throw new LogTopicGone(`Topic ${topic} does not exist.`);
-    const ignoresAttributes = () => this.ignoring.has(topic);
-    const address = { topic, topicId, partition, ignoresAttributes };
+    const headerMode = () => this.headerModeOf(topic);
+    const address = { topic, topicId, partition, headerMode };
     let shared = this.partitions.get(nameOf(address));
     // New readers check again whether the topic exists: the broker's information may have been old.
     if (shared === undefined || shared.gone !== undefined) {

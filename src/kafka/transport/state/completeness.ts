@@ -13,10 +13,12 @@ export class Completeness {
   private readonly missed = new Set<string>();
   private missedBefore = 0;
   private wantedBefore = 0;
+  private restoredBefore = 0;
   private refreshedSince = 0;
 
   private get lacksBefore(): number {
-    return Math.max(this.lostBefore, this.missed.size > 0 ? this.missedBefore : 0);
+    const missedBefore = this.missed.size > 0 ? this.missedBefore : 0;
+    return Math.max(this.lostBefore, this.restoredBefore, missedBefore);
   }
 
   /** Whether the table contains the whole topic. */
@@ -33,6 +35,11 @@ export class Completeness {
   /** Whether this or another process waits until the owner publishes everything again. */
   get refreshIsDue(): boolean {
     return Math.max(this.lacksBefore, this.wantedBefore) > this.refreshedSince;
+  }
+
+  /** Whether the topic comes from a backup, and the owner has not published everything since. */
+  get isRestored(): boolean {
+    return this.restoredBefore > this.refreshedSince;
   }
 
   /** The part before the offset is unreadable. @param uids the entities known so far */
@@ -55,10 +62,9 @@ export class Completeness {
 
   /** Applies a note. @returns entities that no longer exist */
   hear({ kind, offset }: RefreshNote): readonly string[] {
-    if (kind === 'wanted') {
-      this.wantedBefore = Math.max(this.wantedBefore, offset);
-      return [];
-    }
+    if (kind === 'wanted') this.wantedBefore = Math.max(this.wantedBefore, offset);
+    if (kind === 'restored') this.restoredBefore = Math.max(this.restoredBefore, offset);
+    if (kind !== 'done') return [];
     this.refreshedSince = Math.max(this.refreshedSince, offset);
     if (!this.isComplete) return [];
     const gone = [...this.unconfirmed];
@@ -70,6 +76,7 @@ export class Completeness {
   reset(): void {
     this.lostBefore = 0;
     this.wantedBefore = 0;
+    this.restoredBefore = 0;
     this.refreshedSince = 0;
     this.unconfirmed.clear();
     this.missed.clear();

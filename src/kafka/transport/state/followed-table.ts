@@ -156,6 +156,11 @@ export class FollowedTable<State> {
     return this.completeness.refreshIsDue;
   }
 
+  /** See `Completeness.isRestored`. */
+  get isRestored(): boolean {
+    return this.completeness.isRestored;
+  }
+
   /** The next offset to read. */
   get nextOffset(): number {
     return this.follower.nextOffset;
@@ -175,7 +180,10 @@ export class FollowedTable<State> {
   }
 
   private get waitsForOwner(): string {
-    return `A part of the topic cannot be read. The module ${this.contract.owner} must publish it again.`;
+    const why = this.isRestored
+      ? 'The topic comes from a backup'
+      : 'A part of the topic cannot be read';
+    return `${why}. The module ${this.contract.owner} must publish it again.`;
   }
 
   /** The owner must publish everything again. */

@@ -194,6 +194,7 @@ export class StateReconciler<State> {
       const pending = await pendingKeys(manager, names.of(contract), [done(0).key]);
       await this.readToEnd();
       if (pending.has(done(0).key) || !table.refreshIsDue) return 0;
+      if (table.isRestored) await source.onRestore?.(manager);
       const outgoing: OutgoingMessage[] = [];
       for await (const { uid, version, state } of source.rows(manager)) {
         outgoing.push(messages.state(contract, uid, version, state));
@@ -220,7 +221,7 @@ export class StateReconciler<State> {
     await this.readToEnd();
     const compare = () => differences(source.rows(manager, uids), table.table, pending, uids);
     let found = await compare();
-    if (await this.handleLosses(manager, lostChanges(found, table.table))) found = await compare();
+    if (await this.handleLosses(manager, found)) found = await compare();
     for (const { uid, version } of found.filter(({ raisesRow }) => raisesRow)) {
       const change = `UPDATE ${source.tableName} SET version = $2 WHERE uid = $1`;
       await manager.query(change, [uid, version]);
@@ -235,9 +236,10 @@ export class StateReconciler<State> {
   /** @returns whether the owner may have changed rows */
   private async handleLosses(
     manager: EntityManager,
-    lost: readonly LostChange<State>[],
+    found: readonly Difference<State>[],
   ): Promise<boolean> {
     const { table, source, unitOfWork } = this.parts;
+    const lost = lostChanges(found, table.table);
     const standing = this.parts.standing();
     // Only a higher version is proof. A Kafka that has gone back causes the other two kinds as well.
     if (
@@ -245,6 +247,12 @@ export class StateReconciler<State> {
       lost.some(({ kind }) => kind === 'changed' || kind === 'deleted')
     )
       throw new TopicAhead(`${table.contract.name} has changes that Postgres lacks.`);
+    if (standing === 'restored' && source.onRestore) {
+      const revived = found.filter(({ uid, state }) => state !== null && !table.table.get(uid));
+      const uids = revived.map(({ uid }) => uid);
+      if (uids.length > 0) await source.onRestore(manager, uids);
+      return uids.length > 0;
+    }
     if (standing !== 'failed-over' || lost.length === 0) return false;
     await unitOfWork.join(manager, async (transaction) => {
       for (const change of lost) await source.onLost(transaction, change);

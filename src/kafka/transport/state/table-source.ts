@@ -36,6 +36,12 @@ export type OnLostChange<State> = (
 ) => void | Promise<void>;
 
 /**
+ * Suspends rows that a restore has brought back, and raises their versions. It must be repeatable.
+ * @param uids those whose deletion Kafka knows or may have forgotten; undefined: all
+ */
+export type OnRestore = (manager: EntityManager, uids?: readonly string[]) => Promise<unknown>;
+
+/**
  * The owner's data behind a state topic. The transport regularly compares it with the topic,
  * publishes differences, and writes tombstones for deleted entities.
  */
@@ -43,6 +49,7 @@ export interface StateSource<State> {
   /** A table of the module's schema with an entity in each row, and columns `uid` and `version`. */
   readonly tableName: string;
   readonly onLost: OnLostChange<State>;
+  readonly onRestore?: OnRestore | undefined;
 
   /**
    * All committed entities, or those among `uids`.
@@ -61,7 +68,7 @@ export function tableSource<State, Row extends Omit<StateRow<State>, 'state'>>(
   entity: new () => Row,
   stateOf: (row: Row) => State,
   onLost: OnLostChange<State>,
-  selection?: RowSelection<Row>,
+  { onRestore, ...selection }: RowSelection<Row> & { readonly onRestore?: OnRestore } = {},
 ): Provider {
   async function* rows(
     manager: EntityManager,
@@ -77,6 +84,7 @@ export function tableSource<State, Row extends Omit<StateRow<State>, 'state'>>(
     useFactory: (dataSource: DataSource): StateSource<State> => ({
       tableName: dataSource.getMetadata(entity).tableName,
       onLost,
+      onRestore,
       rows: (manager = dataSource.manager, uids) => rows(manager, uids),
       versions: () =>
         allRows(dataSource.manager, entity, {

@@ -4,13 +4,16 @@ import { parseValue } from './contract-schemas.js';
 import { headerNames } from './headers.js';
 import type { MessageSigner } from './message-signer.js';
 
+const kinds = ['wanted', 'done', 'restored'] as const;
+
 /**
  * A record of a state topic about the topic itself. `wanted`: a process could not read the part
  * before the offset, and needs everything again. `done`: every existing entity has a record between
- * the offset and this note.
+ * the offset and this note. `restored`: the part before the offset comes from a backup, as do the
+ * owner's rows. So both may lack deletions, and no process uses them before the next `done`.
  */
 export interface RefreshNote {
-  readonly kind: 'wanted' | 'done';
+  readonly kind: (typeof kinds)[number];
   readonly offset: number;
 }
 
@@ -22,11 +25,10 @@ export interface RawStateRecord {
 }
 
 /** These are no uids of entities. Compaction keeps the newest note of each kind. */
-const keyOf = { wanted: 'refresh.wanted', done: 'refresh.done' } as const;
-const kindOf = new Map<string | undefined, RefreshNote['kind']>([
-  [keyOf.wanted, 'wanted'],
-  [keyOf.done, 'done'],
-]);
+const keyOf = (kind: RefreshNote['kind']): string => `refresh.${kind}`;
+const kindOf = new Map<string | undefined, RefreshNote['kind']>(
+  kinds.map((kind) => [keyOf(kind), kind]),
+);
 
 const signedParts = ({ name }: StateContract<unknown>, { kind, offset }: RefreshNote) =>
   ['state-refresh', name, kind, offset] as const;
@@ -38,7 +40,7 @@ export function writeRefreshNote(
   signer: MessageSigner,
 ): { readonly key: string; readonly value: string; readonly headers: Record<string, string> } {
   return {
-    key: keyOf[note.kind],
+    key: keyOf(note.kind),
     value: JSON.stringify({ offset: note.offset }),
     headers: { [headerNames.signature]: signer.sign(signedParts(contract, note)) },
   };

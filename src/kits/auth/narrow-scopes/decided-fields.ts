@@ -52,7 +52,7 @@ const queue = fields(
   limits,
   { retry: fields('maxAttempts backoffSeconds maxLostLeases') },
 );
-const webhook = fields('url ordering timeoutSeconds payload traceHeaders', limit, {
+const webhook = fields('url ordering timeoutSeconds payload traceHeaders showInPortal', limit, {
   ...limits,
   batch,
   headers: WHOLE,
@@ -189,15 +189,19 @@ export const decidedFields = {
     nodes: fields('id kind name count forTenants state message perSecond deadLetters'),
     edges: fields('from to perSecond learntFrom state'),
   }),
-  overview: fields('since topics subscriptions groups lag deadLetters unavailable', flow, {
-    undelivered,
-    health: states,
-    flows: fields('total', { data: fields('topic', flow) }),
-    unhealthy: troubled,
-    unhealthyGroups: fields('total', { data: consumerGroup }),
-    withGaps: troubled,
-    withDeadLetters: troubled,
-  }),
+  overview: fields(
+    'since topics subscriptions groups notificationsTopic lag deadLetters unavailable',
+    flow,
+    {
+      undelivered,
+      health: states,
+      flows: fields('total', { data: fields('topic', flow) }),
+      unhealthy: troubled,
+      unhealthyGroups: fields('total', { data: consumerGroup }),
+      withGaps: troubled,
+      withDeadLetters: troubled,
+    },
+  ),
   series: { data: fields('at p50Seconds p99Seconds backlog', flow) },
   counts: fields('waiting delayed running retrying dead completed completedSince approximate', {
     waitingByPriority: fields('high normal low'),

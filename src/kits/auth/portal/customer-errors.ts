@@ -68,6 +68,8 @@ const SENTENCES: Readonly<Record<string, string>> = {
   'SCHEMAS.EXAMPLE_NOT_FOUND': 'This event type has no example to send.',
   'SCHEMAS.NOT_FOUND': 'This event type does not exist.',
   'EVENTS.NOT_FOUND': 'This event is no longer kept.',
+  'SUBSCRIPTIONS.FILTER_STILL_NEEDED':
+    'The event types have changed too often while events wait. Try again when those are delivered.',
   'SUBSCRIPTIONS.NOT_FOUND': 'This endpoint does not exist.',
   'SUBSCRIPTIONS.PORTAL_EMPTY': 'No events are available yet.',
   'SUBSCRIPTIONS.TOO_MANY_ENDPOINTS':

@@ -20,6 +20,7 @@ const SENTENCES: Readonly<Record<string, string>> = {
   'WEBHOOKS.CONNECTION_FAILED': 'The connection to the endpoint failed.',
   'WEBHOOKS.GONE': 'The endpoint responded with 410, which asks for no more requests.',
   'WEBHOOKS.NAME_UNRESOLVED': "The endpoint's host name was not found.",
+  'WEBHOOKS.NOT_SENT': 'The endpoint has failed for so long that this event could wait no more.',
   'WEBHOOKS.STATUS': 'The endpoint responded with a status other than 2xx.',
   'WEBHOOKS.TIMEOUT_BODY': 'The endpoint did not finish its response in time.',
   'WEBHOOKS.TIMEOUT_CONNECT': 'Connecting to the endpoint took too long.',
@@ -32,11 +33,14 @@ const SENTENCES: Readonly<Record<string, string>> = {
 
 const OURS = 'The request could not be sent. The endpoint is not at fault.';
 
-/** Shows a body only if the endpoint itself has sent it. */
-export const failureView = (fault: AttemptFault | null): FailureView | null =>
+/**
+ * Shows a body only if the endpoint itself has sent it.
+ * @param isOpen see `isOpenToCustomer`
+ */
+export const failureView = (fault: AttemptFault | null, isOpen: boolean): FailureView | null =>
   fault && {
     message: SENTENCES[fault.code] ?? OURS,
-    responseBody: fault.status === undefined ? null : (fault.answer ?? null),
+    responseBody: fault.status === undefined || !isOpen ? null : (fault.answer ?? null),
   };
 
 /** The result of a test. */
@@ -50,11 +54,11 @@ export const portalTestSchema = s.named('PortalTestView', {
 export type PortalTestView = s.Infer<typeof portalTestSchema>;
 
 /** Shows the result of a test. */
-export const portalTestView = (test: TestDelivery): PortalTestView =>
+export const portalTestView = (test: TestDelivery, isOpen: boolean): PortalTestView =>
   s.pick(portalTestSchema, {
     ...test,
     responseStatus: test.status,
-    error: failureView(test.error),
+    error: failureView(test.error, isOpen),
   });
 
 /** For the examples of routes. */

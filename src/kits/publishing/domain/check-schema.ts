@@ -29,7 +29,7 @@ const faultOf = ({ type, data }: CloudEvent, rules: SchemaRules): EventFault | u
       reason: 'mismatch',
       detail: `Data of type "${type}" must be JSON, because it has a schema.`,
     };
-  const errors = validate(data?.value ?? null);
+  const errors = validate(data?.value ?? null, data?.length ?? 0);
   const first = errors[0];
   if (first === undefined) return undefined;
   const subject = first.path === '' ? 'The data' : first.path;

@@ -14,6 +14,7 @@ const losses = {
   truncated: "Kafka's log was truncated",
   deleted: 'the topic was deleted',
   unreadable: 'they are unreadable',
+  withheld: 'their headers look copied from other events',
 };
 
 /** The subject of a sentence about a subscription. These names cannot contain a chat's markup. */

@@ -1,6 +1,8 @@
+import { CONFIRM_RESTORE } from '#model/access/restore.js';
 import type { DeliveryHealth, Health } from '#model/subscriptions/health.js';
 import {
   PAUSED_BY_FAILOVER,
+  PAUSED_BY_RESTORE,
   type SubscriptionStatus,
 } from '#model/subscriptions/subscription-state.js';
 
@@ -22,6 +24,12 @@ const pausedByFailover = {
   reason: PAUSED_BY_FAILOVER,
   message:
     'A failover of Postgres has lost its last change, or its deletion. Repeat that, and resume it.',
+} as const;
+
+const pausedByRestore = {
+  state: 'paused',
+  reason: PAUSED_BY_RESTORE,
+  message: `It comes from a backup, and may have been deleted since. ${CONFIRM_RESTORE}`,
 } as const;
 
 /** The fields of a subscription that its health depends on. */
@@ -53,6 +61,8 @@ export function healthOf(
   if (status === 'disabled' && reason === 'failing') return { ...health, ...failedTooLong, since };
   if (status === 'paused' && reason === PAUSED_BY_FAILOVER)
     return { ...health, ...pausedByFailover, since };
+  if (status === 'paused' && reason === PAUSED_BY_RESTORE)
+    return { ...health, ...pausedByRestore, since };
   if (status !== 'active') return { ...health, ...haltedHealth[status], since };
   return health.since < since ? { ...health, since } : health;
 }

@@ -1,4 +1,5 @@
 import type { CloudEvent } from '#model/events/cloud-event.js';
+import { isWithheld } from '#model/events/codec/event-view.js';
 import {
   compileFilter,
   compileMightPass,
@@ -26,9 +27,12 @@ export interface EventToMatch {
 
 type CompiledFilter = Readonly<Record<'passes' | 'mightPass', EventPredicate>>;
 
-/** Is told when the filter of a subscription skips a record because it could not be decoded. */
+/** Is told of the records that a subscription skips, although it may want them. */
 export interface SkipListener {
+  /** Its filter cannot judge a record that could not be decoded. */
   skipped(uid: string): void;
+  /** See `isWithheld`. */
+  withheld?(subscription: SubscriptionState, topicId: string, event: EventToMatch): void;
 }
 
 /** Decides which events a subscription gets: its tenant's, by the filter valid at their offset. */
@@ -49,6 +53,14 @@ export class SubscriptionMatcher {
   matches(topicId: string, candidate: EventToMatch): boolean {
     const { tenant } = this.subscription;
     if (tenant !== null && candidate.event.tenant !== tenant) return false;
+    if (!this.passesFilter(topicId, candidate)) return false;
+    if (tenant === null || !isWithheld(candidate.event)) return true;
+    if (wasSubscribedAt(this.subscription, topicId, candidate))
+      this.listener?.withheld?.(this.subscription, topicId, candidate);
+    return false;
+  }
+
+  private passesFilter(topicId: string, candidate: EventToMatch): boolean {
     const revision = this.revisionFor(topicId, candidate);
     if (revision === undefined || revision.filter === null) return true;
     const { passes, mightPass } = this.filterOf(revision);

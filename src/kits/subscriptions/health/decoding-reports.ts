@@ -7,6 +7,7 @@ import type { HealthLimits } from '../domain/assess-health.js';
 import { DecodingStore, type UndecodableCounts } from '../persistence/decoding.store.js';
 import { HEALTH_LIMITS } from './health-limits.js';
 import { TransformWatch } from './transform-watch.js';
+import { WithheldEvents } from './withheld-events.js';
 
 /** Without another failure in this time, nothing asks the registry for the subscription any more. */
 const FORGET_AFTER_MS = 20_000;
@@ -30,6 +31,7 @@ export class DecodingReports {
     private readonly store: DecodingStore,
     private readonly transforms: TransformWatch,
     tasks: TaskRunner,
+    private readonly withheldEvents: WithheldEvents,
   ) {
     this.task = tasks.add({
       name: 'Saving problems with decoding',
@@ -65,6 +67,11 @@ export class DecodingReports {
   /** Counts a record that a subscription's filter has skipped, because it could not be decoded. */
   skipped(uid: string): void {
     this.count(uid, 0, 1);
+  }
+
+  /** See `WithheldEvents`. */
+  withheld(...what: Parameters<WithheldEvents['note']>): void {
+    this.withheldEvents.note(...what);
   }
 
   /** Notes that a subscription has used its transform. */

@@ -82,6 +82,11 @@ export function subscriptionHandlers(module: ModuleName, requests: KindRequests)
       return this.inspect.backlogs(request);
     }
 
+    @HandlesRequest(requests.unread)
+    async unread(@Payload() { subscriptionUid }: AboutSubscription): Promise<object> {
+      return { ranges: await this.inspect.unread(subscriptionUid) };
+    }
+
     @HandlesRequest(requests.gaps)
     gaps(@Payload() request: PageRequest): Promise<GapPage> {
       const topics = this.directory.find(request.subscriptionUid)?.topics;

@@ -141,7 +141,7 @@ export class CountUndelivered {
       newestRevision(state),
       decodesFor(this.decoder, state),
       state.hiddenFields?.get(state.topic),
-      this.log.ignoresAttributes(state.topic),
+      this.log.headerModeOf(state.topic),
     ];
     return { uid: state.uid, topic: state.topic, basis: JSON.stringify(basis) };
   }

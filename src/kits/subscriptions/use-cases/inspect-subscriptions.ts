@@ -1,7 +1,7 @@
 import { Inject, Injectable, Optional } from '@nestjs/common';
 
 import type { BacklogPage, BacklogRequest } from '#kafka/contracts/backlog.contracts.js';
-import type { StatsRequest } from '#kafka/contracts/delivery-requests.js';
+import type { StatsRequest, UnreadRange } from '#kafka/contracts/delivery-requests.js';
 import {
   MAX_RESULTS_BYTES,
   type DeliveryStatuses,
@@ -53,6 +53,20 @@ export class InspectSubscriptions {
     private readonly quiet: QuietSubscriptions,
     @Optional() private readonly live?: LiveStatuses,
   ) {}
+
+  /** What the log still has from a subscription's positions on. @throws SubscriptionNotFound */
+  async unread(subscriptionUid: string): Promise<readonly UnreadRange[]> {
+    const subscription = await this.directory.require(subscriptionUid);
+    const { partitions } = await this.read.progress(subscription, 'highWatermark');
+    return partitions
+      .filter(({ lag }) => lag > 0)
+      .map(({ topic = subscription.topic, partition, endOffset: to, lag }) => ({
+        topic,
+        partition,
+        from: to - lag,
+        to,
+      }));
+  }
 
   /**
    * Returns a subscription's progress, in the format of its kind.

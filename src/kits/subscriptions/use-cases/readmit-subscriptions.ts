@@ -2,14 +2,14 @@ import { Injectable } from '@nestjs/common';
 
 import type { PeriodicTask } from '#lib/async/periodic-task.js';
 import { TaskRunner } from '#lib/async/task-runner.js';
-import { PAUSED_BY_FAILOVER } from '#model/subscriptions/subscription-state.js';
+import { PAUSED_BY_FAILOVER, PAUSED_BY_RESTORE } from '#model/subscriptions/subscription-state.js';
 import { KindStore } from '../persistence/kind.store.js';
 import { SubscriptionDirectory } from '../subscription-directory.js';
 
 const RETRY_MS = 1_000;
 
 /**
- * Lets a subscription store rows again whose deletion a failover has undone. This module may have
+ * Lets a subscription store rows again whose deletion a failover or a restore has undone. This module may have
  * learnt of that deletion all the same, and would then drop the subscription's retries in silence.
  */
 @Injectable()
@@ -31,7 +31,8 @@ export class ReadmitSubscriptions {
     directory.onChange((uid, state) => {
       // The event about the deletion may arrive late, so the end of the pause counts too.
       const wasPaused = this.paused.delete(uid);
-      if (state?.reason === PAUSED_BY_FAILOVER) this.paused.add(uid);
+      if ([PAUSED_BY_FAILOVER, PAUSED_BY_RESTORE].includes(state?.reason ?? ''))
+        this.paused.add(uid);
       else if (!wasPaused) return;
       this.due.add(uid);
       this.task.wake();

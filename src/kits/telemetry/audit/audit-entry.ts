@@ -8,9 +8,22 @@ import { newUid } from '#lib/entities/ids.js';
 import { systemClock } from '#lib/time/clock.js';
 import type { TopicState } from '#model/topics/topic-state.js';
 
+/** The fields of a caller that the audit log keeps. */
+export const actorOf = ({
+  keyId,
+  keyUid,
+  person,
+  tenant,
+}: AuditEntry['actor']): AuditEntry['actor'] => ({
+  keyId,
+  keyUid,
+  tenant,
+  ...(person !== undefined && { person }),
+});
+
 /** The entry about what a caller does now. A session or a read token acts as its key. */
 export const auditEntry = (
-  { keyId, keyUid, person, tenant }: AuditEntry['actor'],
+  actor: AuditEntry['actor'],
   action: AuditAction,
   subject: AuditSubject,
   details: AuditDetails = {},
@@ -18,7 +31,7 @@ export const auditEntry = (
   id: newUid(),
   at: systemClock.now().toISOString(),
   action,
-  actor: { keyId, keyUid, tenant, ...(person !== undefined && { person }) },
+  actor: actorOf(actor),
   subject,
   details,
 });

@@ -224,8 +224,8 @@ export interface RestoreSigns {
 }
 
 /**
- * Makes a restored schema's rows the truth, whatever the state topics have. That lets revoked keys
- * work again, and Kafka's word is not signed. So the place or the name must be new to the row too.
+ * Makes a restored schema's rows the truth, whatever the state topics have. That brings revoked
+ * keys back, and Kafka's word is not signed. So the place or the name must be new to the row too.
  */
 export async function acceptRestore(
   session: Session,

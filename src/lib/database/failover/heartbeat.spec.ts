@@ -36,7 +36,7 @@ describe('a schema', () => {
 
   it.each([
     [{}, 'trusted'],
-    [{ comparedOn: null }, 'trusted'],
+    [{ comparedOn: null }, 'restored'],
     [{ comparedOn: '1/50' }, 'restarted'],
     [{ isPending: true }, 'failed-over'],
   ])('with %j counts as %s', (change, standing) => {

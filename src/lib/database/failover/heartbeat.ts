@@ -44,11 +44,12 @@ export interface StoredHeartbeat extends Heartbeat {
 
 /**
  * Says why a state topic may have a change that the schema lacks.
- * - `trusted`: the record is forged, or the operator has restored the database. The rows win.
+ * - `trusted`: the record is forged. The rows win.
+ * - `restored`: the operator has restored or moved the database. The rows win, with care.
  * - `restarted`: the server is another one, and the record would prove that it has lost commits.
  * - `failed-over`: the change was lost.
  */
-export type Standing = 'trusted' | 'restarted' | 'failed-over';
+export type Standing = 'trusted' | 'restored' | 'restarted' | 'failed-over';
 
 /** The seconds since 2026, which also exceed the epochs that nobody remembers. @param now Unix milliseconds */
 export const epochAt = (now: number): number => Math.floor((now - Date.UTC(2026, 0)) / 1_000);
@@ -84,5 +85,6 @@ export const isPlausible = ({ epoch }: Heartbeat, now: number): boolean =>
 /** See `Standing`. */
 export function standingOf({ isPending, comparedOn }: StoredHeartbeat, server: Server): Standing {
   if (isPending) return 'failed-over';
-  return comparedOn === null || comparedOn === server.id ? 'trusted' : 'restarted';
+  if (comparedOn === null) return 'restored';
+  return comparedOn === server.id ? 'trusted' : 'restarted';
 }

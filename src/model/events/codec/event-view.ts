@@ -37,11 +37,15 @@ const decoded = (extensions: StoredExtensions): CloudEvent['extensions'] =>
 export class EventView implements CloudEvent {
   private decodedExtensions: CloudEvent['extensions'] | undefined;
 
-  /** @param stored has all required attributes */
+  /**
+   * @param stored has all required attributes
+   * @param isWithheld see `isWithheld`
+   */
   constructor(
     readonly stored: Readonly<StoredAttributes>,
     readonly storedExtensions: StoredExtensions,
     readonly data: EventData | undefined,
+    readonly isWithheld = false,
   ) {}
 
   get specversion(): '1.0' {
@@ -86,10 +90,21 @@ export class EventView implements CloudEvent {
   }
 }
 
+/**
+ * Whether an event's record has another key than its headers name. They may then be copied from
+ * another tenant's event, so no tenant gets it until its topic trusts them.
+ */
+export const isWithheld = (event: CloudEvent): boolean =>
+  event instanceof EventView && event.isWithheld;
+
+/** Whether a reader may see an event. @param tenant null: the reader sees all tenants */
+export const isShownTo = (tenant: string | null, event: CloudEvent): boolean =>
+  tenant === null || (event.tenant === tenant && !isWithheld(event));
+
 /** An event without its data, and so without the content type that the data implies. It decodes nothing. */
 export const withoutData = (event: CloudEvent): CloudEvent =>
   event instanceof EventView
-    ? new EventView(event.stored, event.storedExtensions, undefined)
+    ? new EventView(event.stored, event.storedExtensions, undefined, event.isWithheld)
     : { ...plainEvent(event), data: undefined };
 
 /** Like `attributeOf` for the attribute with an index in `knownAttributes`, but decodes nothing. */

@@ -31,6 +31,13 @@ function addFallbacks(attributes: StoredAttributes, record: ReadRecord): void {
   attributes[indexOf.type] ??= record.topic;
 }
 
+/** Whether a tenant's event has a `partitionkey` that is not its record's key. */
+function namesOtherKey(attributes: StoredAttributes, key: ByteRange | undefined): boolean {
+  const named = attributes[indexOf.partitionkey];
+  if (named === undefined || attributes[indexOf.tenant] === undefined) return false;
+  return !key?.bytes.equals(typeof named === 'string' ? Buffer.from(named) : named.bytes);
+}
+
 function viewOf(
   record: ReadRecord,
   headers: HeaderReading,
@@ -44,9 +51,11 @@ function viewOf(
   const traced =
     trace || cause ? { ...extensions, ...trace, ...(cause && headers.cause) } : extensions;
   const isNull = data === undefined && valueRange(record) === undefined;
-  const keyed = withRecordKey(attributes, traced, keyRange(record), isNull);
+  const key = keyRange(record);
+  const isWithheld = namesOtherKey(attributes, key) && record.checksKey === true;
+  const keyed = withRecordKey(attributes, traced, key, isNull);
   addFallbacks(attributes, record);
-  return new EventView(attributes, keyed, data);
+  return new EventView(attributes, keyed, data, isWithheld);
 }
 
 /** Reads the record's value as a whole event; undefined if the value is data. */

@@ -23,9 +23,17 @@ describe('compileSchema', () => {
     expect(compileSchema(unevaluated)({ b: 1 })).toHaveLength(1);
   });
 
-  it('checks the length before a pattern that would never finish', () => {
-    const validate = compileSchema({ pattern: '^(a+)+$', maxLength: 20, type: 'string' });
-    expect(validate(`${'a'.repeat(200)}!`)[0]?.message).toContain('20 characters');
+  it.each([
+    [{ pattern: '^(a+)+$' }, `${'a'.repeat(200)}!`],
+    [
+      { patternProperties: { '^(a+)+$': true }, additionalProperties: false },
+      { [`${'a'.repeat(200)}!`]: 1 },
+    ],
+    [{ pattern: '^(?=a)(a+)+$' }, `${'a'.repeat(200)}!`],
+    [{ uniqueItems: true }, Array.from({ length: 50_000 }, (_, n) => ({ n: Math.max(n, 1) }))],
+    [{ $async: true, type: 'object' }, 1],
+  ])('ends its check of %j, and refuses the document', (schema, document) => {
+    expect(compileSchema(schema)(document)).toHaveLength(1);
   });
 
   it('checks formats and ignores unknown keywords', () => {

@@ -3,6 +3,7 @@ import formats from 'ajv-formats';
 import { Ajv2020 } from 'ajv/dist/2020.js';
 
 import { SchemaInvalid } from '../event.errors.js';
+import { linearPatterns, TimeLimit, uniqueItems } from './bounded-checks.js';
 
 /** Supported drafts of JSON Schema. */
 type SchemaDraft = 'draft-07' | '2020-12';
@@ -37,8 +38,11 @@ export interface SchemaFault {
   readonly message: string;
 }
 
-/** Checks a document and returns its violations. */
-export type SchemaValidator = (document: unknown) => readonly SchemaFault[];
+/**
+ * Checks a document and returns its violations.
+ * @param bytes the size of its JSON. Without it, the check always pays for a time limit.
+ */
+export type SchemaValidator = (document: unknown, bytes?: number) => readonly SchemaFault[];
 
 /** For compiling only: `requireValid` has already checked the schema. */
 const options: Options = {
@@ -68,6 +72,10 @@ const faultOf = ({ instancePath, message, params }: ErrorObject): SchemaFault =>
   return { path: instancePath, message: `${message ?? 'does not match'}${name}` };
 };
 
+/** Up to this size, even the formats that take quadratic time are quick. */
+const SMALL_BYTES = 16 * 1024;
+const TOO_SLOW = { path: '', message: 'cannot be checked: the schema takes too long for it' };
+
 /** Converts a stack overflow of a recursive schema or a very deep document to a fault. */
 const faultsOf = (validate: () => readonly ErrorObject[]): readonly SchemaFault[] => {
   try {
@@ -87,10 +95,21 @@ export const compileSchema = (schema: JsonSchemaDocument): SchemaValidator => {
   const draft = draftOf(schema);
   requireValid(schema, draft);
   try {
-    const ajv = draft === 'draft-07' ? new Ajv(options) : new Ajv2020(options);
+    // References can multiply the work with each level of the schema or the document.
+    let isUnbounded = /"\$(?:ref|dynamicRef|recursiveRef)":/.test(JSON.stringify(schema));
+    const all = { ...options, code: { regExp: linearPatterns(() => (isUnbounded = true)) } };
+    const ajv = draft === 'draft-07' ? new Ajv(all) : new Ajv2020(all);
     formats.default(ajv);
-    const validate = ajv.compile(schema);
-    return (document) => faultsOf(() => (validate(document) ? [] : (validate.errors ?? [])));
+    ajv.removeKeyword('uniqueItems').addKeyword(uniqueItems);
+    // With this keyword of its own, Ajv would return a promise. The drafts ignore it.
+    const validate = ajv.compile(
+      typeof schema === 'object' ? { ...schema, $async: false } : schema,
+    );
+    const limit = new TimeLimit();
+    return (document, bytes = Infinity) => {
+      const check = () => faultsOf(() => (validate(document) ? [] : (validate.errors ?? [])));
+      return isUnbounded || bytes > SMALL_BYTES ? (limit.run(check) ?? [TOO_SLOW]) : check();
+    };
   } catch (error) {
     const why = error instanceof Error ? error.message : 'it cannot be compiled';
     throw new SchemaInvalid(`The JSON Schema is not valid: ${why.slice(0, 500)}.`, { draft });

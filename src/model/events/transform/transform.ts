@@ -84,7 +84,7 @@ function compileShape(
     const dataForm = whole.isOneLineJson ? 'one-line-json' : whole.kind;
     const data = EventData.at(range, undefined, { dataForm });
     return event instanceof EventView
-      ? new EventView(event.stored, event.storedExtensions, data)
+      ? new EventView(event.stored, event.storedExtensions, data, event.isWithheld)
       : { ...plainEvent(event), data };
   };
 }

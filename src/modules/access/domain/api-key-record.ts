@@ -4,8 +4,10 @@ import { keyStateSchema, type KeyState, type Person } from '#model/access/key-st
 /** A stored key, without the key itself. Its rights and its expiry never change. */
 export interface ApiKeyRecord extends Omit<
   KeyState,
-  'createdAt' | 'expiresAt' | 'encryptedSecretAccessKey' | 'person'
+  'createdAt' | 'expiresAt' | 'encryptedSecretAccessKey' | 'person' | 'publishTopics'
 > {
+  /** null: `topics` alone says where it may publish. */
+  readonly publishTopics: readonly string[] | null;
   readonly createdAt: Date;
   /** A person's name or a key's id; null: not known. */
   readonly createdBy: string | null;
@@ -22,6 +24,8 @@ export const keyStateOf = (key: ApiKeyRecord): KeyState =>
   s.pick(keyStateSchema, {
     ...key,
     person: key.person ?? undefined,
+    publishTopics: key.publishTopics ?? undefined,
+    isSuspended: key.isSuspended || undefined,
     createdAt: key.createdAt.toISOString(),
     expiresAt: key.expiresAt?.toISOString(),
     encryptedSecretAccessKey: key.encryptedSecretAccessKey ?? undefined,

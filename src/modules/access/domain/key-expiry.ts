@@ -4,7 +4,7 @@ import { KeyOutlivesCreator } from './access.errors.js';
 import type { ApiKeyRecord } from './api-key-record.js';
 
 /** `expiring`: it still works, but should be replaced now. */
-export const keyStatuses = ['active', 'expiring', 'expired'] as const;
+export const keyStatuses = ['active', 'expiring', 'expired', 'suspended'] as const;
 export type KeyStatus = (typeof keyStatuses)[number];
 
 /** A key is `expiring` for this long, or for NOTICE_SHARE of its life if that is shorter. */

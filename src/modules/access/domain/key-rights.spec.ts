@@ -1,9 +1,13 @@
 import { FieldInvalid } from '#lib/http/request-errors.js';
-import { checkedRights, type KeyRights } from './key-rights.js';
+import { checkedRights as check, type KeyRights } from './key-rights.js';
+
+const checkedRights = (given: KeyRights) =>
+  check(given, (id) => (id === 'mail' ? ['mails'] : undefined));
 
 const rights = (more: Partial<KeyRights> = {}): KeyRights => ({
   scopes: ['publish'],
   topics: null,
+  publishTopics: null,
   subscriptions: null,
   tenant: null,
   ...more,
@@ -15,6 +19,16 @@ describe('the rights of a key', () => {
     expect(checkedRights(given)).toEqual(
       rights({ scopes: ['publish'], topics: ['a'], subscriptions: [] }),
     );
+  });
+
+  it.each([
+    [{ subscriptions: ['mail'] }, ['mails']],
+    [{ subscriptions: ['mail'], publishTopics: ['audit'] }, ['mails', 'audit']],
+    [{ subscriptions: ['later'], publishTopics: ['audit'] }, ['audit']],
+    [{ subscriptions: [] }, []],
+    [{}, null],
+  ])('with %j let it publish only to %j', (limits, topics) => {
+    expect(checkedRights(rights(limits)).publishTopics).toEqual(topics);
   });
 
   it('may include admin only without limits', () => {
@@ -32,6 +46,8 @@ describe('the rights of a key', () => {
     { topics: ['a/b'] },
     { topics: ['x'.repeat(250)] },
     { subscriptions: ['Upper'] },
+    { subscriptions: ['later'] },
+    { publishTopics: ['audit'] },
     { tenant: '' },
     { tenant: 'a\nb' },
     { tenant: 'a\ufffe' },

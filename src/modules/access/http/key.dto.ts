@@ -30,6 +30,13 @@ export class CreateKeyBody {
   @OptionalField(names('Limits the key to these subscriptions, and to the topics in `topics`.'))
   readonly subscriptions?: string[] | null;
 
+  @OptionalField(
+    names(
+      "With `subscriptions`: further topics to which the key may publish, but which it cannot read. Without `topics`, it may publish only to these and to its subscriptions' topics.",
+    ),
+  )
+  readonly publishTopics?: string[] | null;
+
   @OptionalText(256, {
     nullable: true,
     description: "Limits the key to this tenant's events and subscriptions.",
@@ -56,13 +63,14 @@ export const keySchema = s.named('KeyView', {
   uid: s.string({ format: 'uuid' }),
   id: s.string({ example: 'shop' }),
   scopes: s.array(s.choice(scopes)),
-  topics: names('null: all. With `subscriptions`, null allows only publishing.'),
+  topics: names('null: all. With `subscriptions`, null allows no reading of topics.'),
   subscriptions: names('null: all.'),
+  publishTopics: names('Where it may publish besides `topics`. If both are null: everywhere.'),
   tenant: s.nullable(s.string()),
   sqs: s.boolean('Whether the key has credentials for SQS clients.'),
   status: s.choice(
     keyStatuses,
-    '`expiring`: in its last seven days, or the last quarter of a life under four weeks.',
+    '`expiring`: in its last seven days, or the last quarter of a life under four weeks. `suspended`: it may only publish until a restore is confirmed.',
   ),
   createdAt: s.time(),
   createdBy: s.nullable(
@@ -89,7 +97,7 @@ export const keyView = (key: ApiKeyRecord, now: Date): KeyView =>
   s.pick(keySchema, {
     ...key,
     sqs: key.encryptedSecretAccessKey !== null,
-    status: statusOf(key, now),
+    status: key.isSuspended ? 'suspended' : statusOf(key, now),
     createdAt: key.createdAt.toISOString(),
     expiresAt: key.expiresAt?.toISOString() ?? null,
     lastUsedAt: key.lastUsedAt?.toISOString() ?? null,

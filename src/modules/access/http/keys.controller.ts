@@ -28,6 +28,7 @@ const keyExample = {
   uid: sample.uid,
   ...rights,
   subscriptions: null,
+  publishTopics: null,
   tenant: null,
   sqs: false,
   status: 'active',
@@ -69,6 +70,7 @@ export class KeysController {
       scopes: body.scopes,
       topics: body.topics ?? null,
       subscriptions: body.subscriptions ?? null,
+      publishTopics: body.publishTopics ?? null,
       tenant: body.tenant ?? null,
       sqs: body.sqs ?? false,
     });

@@ -12,6 +12,7 @@ export class KeyEntity {
   @Column('text', { array: true }) scopes!: readonly Scope[];
   @Column('text', { array: true, nullable: true }) topics!: readonly string[] | null;
   @Column('text', { array: true, nullable: true }) subscriptions!: readonly string[] | null;
+  @Column('text', { array: true, nullable: true }) publishTopics!: readonly string[] | null;
   @Column('text', { nullable: true }) tenant!: string | null;
   @Column('jsonb', { nullable: true }) person!: Person | null;
   @Column('text', { nullable: true }) createdBy!: string | null;
@@ -20,4 +21,5 @@ export class KeyEntity {
   @Column('timestamptz', { nullable: true }) expiresAt!: Date | null;
   @Column('timestamptz', { nullable: true }) lastUsedAt!: Date | null;
   @Column('boolean', { default: false }) expiryAnnounced!: boolean;
+  @Column('boolean', { default: false }) isSuspended!: boolean;
 }

@@ -6,7 +6,7 @@ import { keyExpiring, keysState, type KeyUse } from '#kafka/contracts/access.con
 import { FAILOVER_ACTOR } from '#kafka/contracts/audit.contracts.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
 import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
-import type { LostChange } from '#kafka/transport/state/table-source.js';
+import type { LostChange, OnRestore } from '#kafka/transport/state/table-source.js';
 import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
 import type { Principal } from '#kits/auth/principal.js';
 import { auditEntry, subjectOf } from '#kits/telemetry/audit/audit-entry.js';
@@ -26,6 +26,7 @@ import { KeyEntity } from './key.entity.js';
 import { TenantStore } from './tenant.store.js';
 
 const FIRST_VERSION = 1;
+const RELEASED_AT_ONCE = 250;
 
 const keySubject = (key: ApiKeyRecord) => subjectOf('key', { ...key, topic: null });
 
@@ -40,13 +41,25 @@ async function revoke(tx: UnitOfWorkTransaction, caller: Principal, key: KeyEnti
   recordAction(tx, auditEntry(caller, 'key.revoked', keySubject(key)));
 }
 
-/** Repeats a revocation that a failover has lost. The record that shows it is signed. */
+/** A person's sessions end with a restore, and the provider decides about the next sign-in. */
+export const suspendKeys: OnRestore = (manager, uids) =>
+  manager.query(
+    `UPDATE keys SET is_suspended = true, version = version + 1
+     WHERE person IS NULL AND NOT is_suspended AND ($1::uuid[] IS NULL OR uid = ANY ($1))`,
+    [uids],
+  );
+
+/**
+ * Repeats a revocation that a failover has lost. The record that shows it is signed. If Kafka may
+ * have forgotten that record, the key is suspended.
+ */
 export async function revokeAgain(
   tx: UnitOfWorkTransaction,
   change: LostChange<KeyState>,
 ): Promise<void> {
   const subject = subjectOf('key', { ...change.state, topic: null });
   recordLostChange(tx, change, subject);
+  if (change.kind === 'missing') await suspendKeys(tx.manager, [subject.uid]);
   if (change.kind !== 'deleted') return;
   await tx.manager.delete(KeyEntity, { uid: subject.uid });
   recordAction(tx, auditEntry(FAILOVER_ACTOR, 'key.revoked', subject));
@@ -101,6 +114,28 @@ export class KeyStore {
     const keys = await tx.manager.find(KeyEntity, { where: { tenant }, lock });
     for (const key of keys) await revoke(tx, caller, key);
     return keys.length;
+  }
+
+  /** Gives some of the suspended keys their rights back. @returns how many; 0: none is left */
+  release(caller: Principal): Promise<number> {
+    return this.unitOfWork.run(async (tx) => {
+      const keys = await tx.manager.find(KeyEntity, {
+        where: { isSuspended: true },
+        lock: { mode: 'pessimistic_write' },
+        order: { uid: 'ASC' },
+        take: RELEASED_AT_ONCE,
+      });
+      await tx.manager.query(
+        'UPDATE keys SET is_suspended = false, version = version + 1 WHERE uid = ANY ($1)',
+        [keys.map(({ uid }) => uid)],
+      );
+      for (const key of keys) {
+        const state = keyStateOf({ ...key, isSuspended: false });
+        tx.publishState(keysState, key.uid, key.version + 1, state);
+        recordAction(tx, auditEntry(caller, 'key.confirmed', keySubject(key)));
+      }
+      return keys.length;
+    });
   }
 
   /** Stores and publishes a key's SQS secret, encrypted anew. A revoked key stays revoked. */

@@ -1,4 +1,8 @@
 import { Inject, Injectable } from '@nestjs/common';
+import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { StateIndex } from '#kafka/transport/state/state-index.js';
+import { idKey, type StateTable } from '#kafka/transport/state/state-table.js';
+import { InjectStateTable } from '#kafka/transport/tokens.js';
 
 import { hashOf, newApiKey } from '#kits/auth/api-key.js';
 import { ADMIN, type Principal } from '#kits/auth/principal.js';
@@ -7,10 +11,12 @@ import { byText, readPage, type Page } from '#lib/collections/paging.js';
 import { Cipher } from '#lib/encryption/cipher.js';
 import { newUid } from '#lib/entities/ids.js';
 import { CLOCK, type Clock } from '#lib/time/clock.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
+import { subscribedTopics } from '#model/subscriptions/subscription-topics.js';
 import { KeyExists, KeyNotFound } from '../domain/access.errors.js';
 import type { ApiKeyRecord } from '../domain/api-key-record.js';
 import { checkedExpiry } from '../domain/key-expiry.js';
-import { checkedRights, type KeyRights } from '../domain/key-rights.js';
+import { checkedRights, type KeyRights, type TopicsOf } from '../domain/key-rights.js';
 import { KeyStore } from '../persistence/key.store.js';
 
 /** A request for a key. */
@@ -33,11 +39,17 @@ export interface CreatedKey {
 /** Creates and reads API keys. */
 @Injectable()
 export class ManageKeys {
+  private readonly subscriptionsById: StateIndex<SubscriptionState>;
+
   constructor(
     private readonly store: KeyStore,
     private readonly cipher: Cipher,
     @Inject(CLOCK) private readonly clock: Clock,
-  ) {}
+    @InjectStateTable(subscriptionsState)
+    private readonly subscriptions: StateTable<SubscriptionState>,
+  ) {
+    this.subscriptionsById = subscriptions.indexBy(idKey);
+  }
 
   /**
    * Creates an API key and stores only its hash. The secret for SQS is stored encrypted, because a
@@ -50,12 +62,17 @@ export class ManageKeys {
   ): Promise<CreatedKey> {
     // The audit log would show such a key as the installation's own.
     if (id === ADMIN.keyId) throw new KeyExists(id);
+    if (rights.subscriptions !== null) await this.subscriptions.caughtUp();
+    const topicsOf: TopicsOf = (each) => {
+      const found = this.subscriptionsById.get(each);
+      return found && subscribedTopics(found);
+    };
     const now = this.clock.now();
     const key = newApiKey();
     const uid = newUid();
     const secretAccessKey = sqs ? newSecretAccessKey() : null;
     const record: ApiKeyRecord = {
-      ...checkedRights(rights),
+      ...checkedRights(rights, topicsOf),
       uid,
       id: id ?? `key-${uid}`,
       hash: hashOf(key),

@@ -123,6 +123,7 @@ export class SignIn {
       encryptedSecretAccessKey: null,
       scopes: ROLE_SCOPES[role],
       topics,
+      publishTopics: null,
       subscriptions: null,
       tenant: null,
       createdAt: now,

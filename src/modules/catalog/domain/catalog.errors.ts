@@ -49,8 +49,8 @@ export class PartitionsCannotShrink extends errorClass(
 export class ReorderNotAllowed extends errorClass('TOPICS.REORDER_NOT_ALLOWED', 'conflict') {}
 
 /**
- * A subscription of the topic has a `delaySeconds` or `debounce.seconds` that is longer than the
- * new `retentionSeconds`, so its messages would expire before they are due. `queues` lists all such
+ * A subscription of the topic has a `delaySeconds` or `debounce.seconds` that is too long for the
+ * new `retentionSeconds`, so its messages could expire before they run. `queues` lists all such
  * subscriptions.
  * @remedy Lower that setting first, or keep events longer.
  */
@@ -58,7 +58,7 @@ export class RetentionBelowDelay extends errorClass('TOPICS.RETENTION_BELOW_DELA
   /** @param others the ids of further such queues */
   constructor(queue: string, delaySeconds: number, others: readonly string[]) {
     super(
-      `The subscription ${queue} holds events back for ${delaySeconds} s, so the topic must keep events at least that long. Lower its delaySeconds or debounce.seconds first.`,
+      `The subscription ${queue} holds events back for ${delaySeconds} s, so the topic must keep events for twice as long, or for a day more. Lower its delaySeconds or debounce.seconds first.`,
       { queue, delaySeconds, queues: [queue, ...others] },
     );
   }
@@ -239,3 +239,29 @@ export class SchemaSettingsConflict extends FieldInvalid {
  * @remedy Follow `detail`. `subscriptions`, `jobs`, `sources` or `field` name the obstacles.
  */
 export class HeadersInUse extends errorClass('TOPICS.HEADERS_IN_USE', 'conflict') {}
+
+/** What a change would break. Each list has ids. */
+export interface Dependents {
+  readonly subscriptions: readonly string[];
+  readonly sources: readonly string[];
+  readonly schedules: readonly string[];
+  /** Further harm, which no change of a definition can avert. */
+  readonly others: readonly string[];
+}
+
+/**
+ * The change or the deletion of the topic would break the `subscriptions`, `sources` or `schedules`
+ * that publish to it, or do the harm that `others` names.
+ * @remedy Change or delete those first, or confirm with `force`.
+ */
+export class TopicHasDependents extends errorClass('TOPICS.HAS_DEPENDENTS', 'conflict') {
+  /** @param harms a sentence for each dependent */
+  constructor(topic: string, harms: readonly string[], dependents: Dependents) {
+    const more = harms.length - USERS_IN_MESSAGE;
+    const named = harms.slice(0, USERS_IN_MESSAGE).join(' ');
+    super(
+      `This would break what depends on "${topic}". ${named}${more > 0 ? ` And ${more} more.` : ''} To do it anyway, confirm with force.`,
+      { topic, ...dependents },
+    );
+  }
+}

@@ -10,6 +10,7 @@ import {
 } from '#kits/auth/portal/failure.dto.js';
 import { PortalRoute } from '#kits/auth/portal/portal-route.decorator.js';
 import type { Principal } from '#kits/auth/principal.js';
+import { SubscriptionDirectory } from '#kits/subscriptions/subscription-directory.js';
 import { Explain, PathExamples } from '#lib/openapi/explain.decorator.js';
 import { Responds } from '#lib/openapi/responds.decorator.js';
 import { ANY_TYPE, type SubjectSummary } from '../domain/event-schema.js';
@@ -24,6 +25,7 @@ import {
 } from './portal.dto.js';
 
 import * as sample from '#model/samples.js';
+import { isOpenToCustomer } from '#model/subscriptions/webhook-settings.js';
 
 /** Nobody can choose from more. */
 const MAX_TYPES_OF_TOPIC = 5_000;
@@ -43,6 +45,7 @@ export class PortalCatalogueController {
   constructor(
     private readonly schemas: ManageSchemas,
     private readonly sendExample: SendExample,
+    private readonly webhooks: SubscriptionDirectory<'webhook'>,
   ) {}
 
   @Get('event-types')
@@ -101,6 +104,8 @@ export class PortalCatalogueController {
     @Param('id') id: string,
     @Param('type') type: string,
   ): Promise<PortalTestView> {
-    return portalTestView(await this.sendExample.execute(principal, id, type));
+    const { settings } = await this.webhooks.requireVisible(principal, id);
+    const test = await this.sendExample.execute(principal, id, type);
+    return portalTestView(test, isOpenToCustomer(settings));
   }
 }

@@ -1,5 +1,6 @@
 import {
   ADOPT_DESCRIPTION,
+  FORCE_DELETION,
   deleteData,
   topicSchema,
   topicSearch,
@@ -30,6 +31,9 @@ export class PutTopicQuery extends DryRunQuery {
 export class DeleteTopicQuery {
   @OptionalField(deleteData)
   readonly data?: 'delete';
+
+  @QueryFlag(FORCE_DELETION)
+  readonly force?: boolean;
 }
 
 /** Query of GET /v1/topics. */

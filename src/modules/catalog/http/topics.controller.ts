@@ -146,16 +146,16 @@ export class TopicsController {
   @Explain({
     summary: 'Delete a topic',
     description:
-      'Deletes a managed topic with its events, which needs `?data=delete`. An adopted topic stays in Kafka. Returns 409 while it has subscriptions.',
+      'Deletes a managed topic with its events, which needs `?data=delete`. An adopted topic stays in Kafka. Returns 409 while it has subscriptions, and without `force` while anything publishes to it.',
   })
   @Responds({ status: 204 })
   async remove(
     @CurrentPrincipal() principal: Principal,
     @Param('topic') name: string,
-    @Query() { data }: DeleteTopicQuery,
+    @Query() { data, force }: DeleteTopicQuery,
     @Headers('if-match') ifMatch: string | undefined,
   ): Promise<void> {
     const deleteData = data === 'delete';
-    await this.deleteTopic.execute(principal, name, { deleteData, ifMatch });
+    await this.deleteTopic.execute(principal, name, { deleteData, force, ifMatch });
   }
 }

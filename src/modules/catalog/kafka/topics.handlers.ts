@@ -4,6 +4,7 @@ import { Payload } from '@nestjs/microservices';
 import {
   checkEventTypes,
   checkTopic,
+  createNotificationsTopic,
   deleteTopic,
   getTopic,
   listTopics,
@@ -53,6 +54,14 @@ export class TopicsHandlers {
     return topicView(await this.inspectTopics.get(principal, name));
   }
 
+  @HandlesRequest(createNotificationsTopic)
+  async createForNotifications(
+    @Payload() { name }: RequestOf<typeof createNotificationsTopic>,
+  ): Promise<object> {
+    await this.putting.ensureForNotifications(name);
+    return {};
+  }
+
   @HandlesRequest(checkTopic)
   async check(
     @Payload() { name, uid }: RequestOf<typeof checkTopic>,
@@ -82,9 +91,9 @@ export class TopicsHandlers {
   @RequireScope('manage')
   async delete(
     @CurrentPrincipal() principal: Principal,
-    @Payload() { name, data, ifMatch }: RequestOf<typeof deleteTopic>,
+    @Payload() { name, data, force, ifMatch }: RequestOf<typeof deleteTopic>,
   ): Promise<object> {
-    await this.deleting.execute(principal, name, { deleteData: data === 'delete', ifMatch });
+    await this.deleting.execute(principal, name, { deleteData: data === 'delete', force, ifMatch });
     return {};
   }
 }

@@ -7,12 +7,8 @@ import { requestsByKind } from '#kafka/contracts/requests-by-kind.js';
 import { sourcesState } from '#kafka/contracts/sources.contracts.js';
 import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
 import { RequestClient } from '#kafka/transport/client/request-client.js';
-import { InstallationLog } from '#kafka/transport/installation/installation-log.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectRequestClient, InjectStateTable } from '#kafka/transport/tokens.js';
-import { TransportCore } from '#kafka/transport/transport-core.js';
-import { TransportUnavailable } from '#kafka/transport/transport.errors.js';
-import { within } from '#lib/async/wait.js';
 import { notificationsConfig } from '#lib/config/notifications.config.js';
 import type { SourceState } from '#model/publishing/source-state.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
@@ -23,7 +19,6 @@ import type { Topic } from '../domain/topic.js';
 import { CheckTopicUsers } from './check-topic-users.js';
 
 const MAX_NAMED = 10;
-const READ_WITHIN_MS = 15_000;
 
 /** Throws if any of the lists has an id. */
 function requireNone(users: Record<string, readonly string[]>, fault: string, cure: string): void {
@@ -46,7 +41,6 @@ export class CheckHeaderChange {
     @Inject(notificationsConfig.KEY)
     private readonly notifications: ConfigType<typeof notificationsConfig>,
     private readonly users: CheckTopicUsers,
-    private readonly core: TransportCore,
   ) {}
 
   /**
@@ -81,15 +75,8 @@ export class CheckHeaderChange {
     );
   }
 
-  /** An installation that has never run the module batches has no jobs, and nobody would answer. */
   private async runningJobs({ uid }: Topic): Promise<readonly string[]> {
-    const { log, topics, names } = this.core;
-    const installation = new InstallationLog(log, topics, names.installation());
-    const late = () => new TransportUnavailable('Kafka cannot confirm now which modules run.');
-    const { homes } = await within(READ_WITHIN_MS, installation.read(), late).finally(() =>
-      installation.stop(),
-    );
-    if (!homes.has(findRunningJobs.owner)) return [];
+    if (!(await this.users.hasEverRun(findRunningJobs.owner))) return [];
     return (await this.requests.request(findRunningJobs, { topicUid: uid })).ids;
   }
 

@@ -2,9 +2,12 @@ import { Injectable } from '@nestjs/common';
 
 import { sourcesState } from '#kafka/contracts/sources.contracts.js';
 import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
+import { InstallationLog } from '#kafka/transport/installation/installation-log.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import { TransportCore } from '#kafka/transport/transport-core.js';
 import { TransportUnavailable } from '#kafka/transport/transport.errors.js';
+import { within } from '#lib/async/wait.js';
 import { WakeUp } from '#lib/async/wake-up.js';
 import { lacksTenant, type Audience } from '#model/events/tenant-rule.js';
 import type { SourceState } from '#model/publishing/source-state.js';
@@ -16,16 +19,20 @@ import type { Topic } from '../domain/topic.js';
 /** After an outage, each try waits only a second, which is too short for a busy Kafka. */
 const CATCH_UP_TRIES = 5;
 const FOLLOW_WITHIN_MS = 15_000;
+const READ_WITHIN_MS = 15_000;
 
 type User = Audience & { readonly id: string; readonly topic: string };
 
 /** Checks that a topic's subscriptions and sources obey its settings. */
 @Injectable()
 export class CheckTopicUsers {
+  private modules: ReadonlySet<string> = new Set();
+
   constructor(
     @InjectStateTable(subscriptionsState)
     private readonly subscriptions: StateTable<SubscriptionState>,
     @InjectStateTable(sourcesState) private readonly sources: StateTable<SourceState>,
+    private readonly core: TransportCore,
   ) {}
 
   /** Call it before a topic gets `requireTenant`. @throws TopicUsedWithoutTenant, TransportUnavailable */
@@ -69,6 +76,19 @@ export class CheckTopicUsers {
     stopListening();
     if (outdated.size > 0)
       throw new TopicBusy(name, `Customers' endpoints are still ${portal ? 'joining' : 'leaving'}`);
+  }
+
+  /** A module that has never run has nothing, and would not answer. @throws TransportUnavailable */
+  async hasEverRun(module: string): Promise<boolean> {
+    if (this.modules.has(module)) return true;
+    const { log, topics, names } = this.core;
+    const installation = new InstallationLog(log, topics, names.installation());
+    const late = () => new TransportUnavailable('Kafka cannot confirm now which modules run.');
+    const { homes } = await within(READ_WITHIN_MS, installation.read(), late).finally(() =>
+      installation.stop(),
+    );
+    this.modules = new Set(homes.keys());
+    return this.modules.has(module);
   }
 
   /** Waits until the subscriptions and sources are current. @throws TransportUnavailable */

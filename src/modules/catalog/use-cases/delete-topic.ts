@@ -22,10 +22,13 @@ import {
 import type { Topic } from '../domain/topic.js';
 import { TopicStore } from '../persistence/topic.store.js';
 import { TopicIntents } from '../provisioning/topic-intents.js';
+import { CheckDependents } from './check-dependents.js';
 
 /** Options of a deletion. */
 export interface DeleteTopicOptions {
   readonly deleteData: boolean;
+  /** Whether to delete it although something publishes to it. */
+  readonly force?: boolean;
   readonly ifMatch?: string;
 }
 
@@ -35,13 +38,14 @@ export class DeleteTopic {
   constructor(
     private readonly topics: TopicStore,
     private readonly intents: TopicIntents,
+    private readonly dependents: CheckDependents,
     @InjectUnitOfWork('catalog') private readonly unitOfWork: UnitOfWork,
     @InjectRequestClient('catalog') private readonly requests: RequestClient,
   ) {}
 
   /**
    * @throws TopicNotFound, DataDeleteRequired, TopicNotManaged, TopicHasSubscriptions, TopicHasUndelivered
-   * @throws RequestTimedOut if the subscriptions or webhooks module does not respond
+   * @throws TopicHasDependents; RequestTimedOut if a module that may use the topic does not respond
    */
   async execute(principal: Principal, name: string, options: DeleteTopicOptions): Promise<void> {
     requireTopic(principal, name);
@@ -52,6 +56,7 @@ export class DeleteTopic {
     requireIfMatch(options.ifMatch, topic);
     requireConfirmation(topic, options.deleteData);
     await this.requireNoSubscriptions(topic);
+    if (!options.force) await this.dependents.beforeDeletion(topic);
     if (topic.managed) await this.deleteWithData(principal, topic, options);
     else await this.forget(principal, topic, options);
   }

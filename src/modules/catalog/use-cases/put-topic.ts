@@ -2,7 +2,7 @@ import { Inject, Injectable } from '@nestjs/common';
 import type { ConfigType } from '@nestjs/config';
 
 import { requireTopic } from '#kits/auth/permissions.js';
-import type { Principal } from '#kits/auth/principal.js';
+import { ADMIN, type Principal } from '#kits/auth/principal.js';
 import { RegistryNotConfigured } from '#kits/schema-registry/registry.errors.js';
 import { kafkaConfig } from '#lib/config/kafka.config.js';
 import { registryConfig } from '#lib/config/registry.config.js';
@@ -17,6 +17,7 @@ import { TopicStore } from '../persistence/topic.store.js';
 import { KafkaTopics } from '../provisioning/kafka-topics.js';
 import { TopicIntents } from '../provisioning/topic-intents.js';
 import { ChangeTopic } from './change-topic.js';
+import { CheckDependents } from './check-dependents.js';
 import { CheckHeaderChange } from './check-header-change.js';
 import { CheckTopicUsers } from './check-topic-users.js';
 import { CreateTopic } from './create-topic.js';
@@ -38,6 +39,8 @@ export interface PutTopicResult {
   readonly created: boolean;
 }
 
+const NOTIFIER: Principal = { ...ADMIN, keyId: '(notifications)', keyUid: 'notifications' };
+
 /** Creates, adopts or changes a topic. Idempotent. */
 @Injectable()
 export class PutTopic {
@@ -49,9 +52,16 @@ export class PutTopic {
     private readonly changeTopic: ChangeTopic,
     private readonly checkUsers: CheckTopicUsers,
     private readonly checkHeaders: CheckHeaderChange,
+    private readonly dependents: CheckDependents,
     @Inject(kafkaConfig.KEY) private readonly kafka: ConfigType<typeof kafkaConfig>,
     @Inject(registryConfig.KEY) private readonly registry: ConfigType<typeof registryConfig>,
   ) {}
+
+  /** It never adopts a topic, which may be another installation's. @throws like `execute` */
+  async ensureForNotifications(name: string): Promise<void> {
+    if ((await this.topics.find(name))?.status === 'active') return;
+    await this.execute(NOTIFIER, name, { partitions: 1 }, { adopt: false });
+  }
 
   /**
    * @throws the errors of the catalog and of src/kits/auth, LogError, PreconditionFailed,
@@ -82,6 +92,7 @@ export class PutTopic {
     // After the dry run, which so checks the rest also for a caller who will change the users first.
     if (input.requireTenant) await this.checkUsers.execute(name);
     await this.checkHeaders.execute(name, active, input);
+    if (!input.force) await this.dependents.beforeChange(name, active, input);
     if (rehearsed) return { topic: rehearsed, created: false };
     if (active === undefined)
       return {

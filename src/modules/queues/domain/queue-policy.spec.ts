@@ -62,7 +62,7 @@ describe("a message's delay", () => {
     ['1.5', 60, 1_500],
     ['-0.004', 60, 0],
     [-1, 60, 0],
-    [604_800, 604_800, 604_800_000],
+    [518_400, 604_800, 518_400_000],
     ['604800', -1, 604_800_000],
     [100, undefined, 100_000],
   ])('of %p under a retention of %p is %p ms', (own, retentionSeconds, ms) => {
@@ -74,7 +74,8 @@ describe("a message's delay", () => {
     ['3d', -1, 'number of seconds'],
     ['', -1, 'number of seconds'],
     [true, -1, 'number of seconds'],
-    [61, 60, 'only 60 s'],
+    [31, 60, 'only 60 s'],
+    [604_800, 604_800, 'Shorten the delay to 518400 s'],
     [undefined, 59, "queue's `delaySeconds` is 60"],
   ])('of %p under a retention of %p is a fault: %s', (own, retentionSeconds, text) => {
     expect(delayOf(own, retentionSeconds)).toEqual({
@@ -86,8 +87,8 @@ describe("a message's delay", () => {
 
 describe('the pause of a nack', () => {
   it.each([
-    [40, 20_000, 60, undefined],
-    [41, 20_000, 60, 'only 40 s more'],
+    [20, 20_000, 60, undefined],
+    [21, 20_000, 60, 'only 40 s more'],
     [1, 90_000, 60, 'only 0 s more'],
     [0, 90_000, 60, undefined],
     [600, 90_000, -1, undefined],
@@ -99,8 +100,8 @@ describe('the pause of a nack', () => {
 
 describe('a snooze', () => {
   it.each([
-    [90, 900, 1_000, 'release'],
-    [91, 900, 1_000, 'reject'],
+    [45, 900, 1_000, 'release'],
+    [46, 900, 1_000, 'reject'],
     [0, 990, 1_000, 'reject'],
     [90, 5_000, -1, 'release'],
   ])(

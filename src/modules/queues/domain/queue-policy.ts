@@ -5,7 +5,7 @@ import type { AttemptFault } from '#model/deliveries/delivery-shapes.js';
 import type { Settlement } from '#model/deliveries/lease-shapes.js';
 import type { SettleRequest } from '#model/deliveries/queue-shapes.js';
 import type { CloudEvent } from '#model/events/cloud-event.js';
-import { delayProblem, ownDelayOf } from '#model/events/delay.js';
+import { delayProblem, longestDelayWithin, ownDelayOf } from '#model/events/delay.js';
 import { flowOf } from '#model/subscriptions/flow-settings.js';
 import { queueLimits, type QueueSettings } from '#model/subscriptions/queue-settings.js';
 import type { RedeliveryRules } from '../leasing/core/redelivery.js';
@@ -101,8 +101,10 @@ function delayMsOf(
   const own = consumerGroup ? undefined : ownDelayOf(event, retentionSeconds, timestamp);
   if (typeof own === 'number') return Math.round(own * 1_000);
   if (own !== undefined) return { code: DELAY_INVALID, message: own };
-  // Another program may have shortened the retention since the setting was checked.
-  const problem = delayProblem(delaySeconds, retentionSeconds);
+  // Another program may have shortened the retention since the setting was checked. While jobs
+  // still have a chance, the queue goes on, and its health warns of the short retention.
+  const mayRun = delaySeconds <= secondsLeft(0, retentionSeconds);
+  const problem = mayRun ? undefined : delayProblem(delaySeconds, retentionSeconds);
   if (problem === undefined) return delaySeconds * 1_000;
   return { code: DELAY_INVALID, message: `The queue's \`delaySeconds\` ${problem}` };
 }
@@ -119,8 +121,8 @@ export function backoffProblem(
   retentionSeconds: number | undefined,
 ): string | undefined {
   const leftSeconds = secondsLeft(ageMs, retentionSeconds);
-  if (delaySeconds <= leftSeconds) return undefined;
-  return `\`delaySeconds\` is ${delaySeconds}, but the topic keeps this event for only ${leftSeconds} s more. The lease goes on. Shorten the delay, or reject the message.`;
+  if (delaySeconds <= longestDelayWithin(leftSeconds)) return undefined;
+  return `\`delaySeconds\` is ${delaySeconds}, but the topic keeps this event for only ${leftSeconds} s more, and the retry needs time to run. The lease goes on. Shorten the delay, or reject the message.`;
 }
 
 function secondsLeft(ageMs: number, retentionSeconds = -1): number {
@@ -140,7 +142,7 @@ export function checkedSnooze(
 ): Settlement {
   const seconds = (snooze.delayMs ?? 0) / 1_000;
   const left = secondsLeft(ageMs, retentionSeconds && retentionSeconds * SNOOZE_SHARE);
-  const most = Math.min(left, queueLimits.delaySeconds.maximum);
+  const most = Math.min(longestDelayWithin(left), queueLimits.delaySeconds.maximum);
   if (left > 0 && seconds <= most) return snooze;
   const reason = `The job was snoozed for ${seconds} s, but could wait for only ${most} s. A snooze must end within 7 days, and before the topic's retention removes the event.`;
   return { verb: 'reject', ownCode: DELAY_INVALID, reason, progress: snooze.progress };

@@ -4,6 +4,7 @@ import { Ctx, Payload } from '@nestjs/microservices';
 import { MAX_REPLY_BYTES } from '#kafka/contracts/contract.js';
 import {
   countMessages,
+  getQueuePosition,
   receiveMessages,
   settleMessages,
   type ReceiveRequest,
@@ -18,12 +19,15 @@ import { seesTopicFigures } from '#kits/auth/permissions.js';
 import type { Principal } from '#kits/auth/principal.js';
 import { RequireScope } from '#kits/auth/require-scope.decorator.js';
 import { statsView } from '#kits/subscriptions/http/stats.dto.js';
+import { SubscriptionDirectory } from '#kits/subscriptions/subscription-directory.js';
 import { InspectSubscriptions } from '#kits/subscriptions/use-cases/inspect-subscriptions.js';
 import { visibleStats } from '#kits/subscriptions/visible-stats.js';
 import { WakeUp } from '#lib/async/wake-up.js';
 import type { SettleRequest } from '#model/deliveries/queue-shapes.js';
 import type { CountableStats } from '#model/deliveries/state-counts.js';
+import { positionOf } from '../domain/queue-position.js';
 import { QueueAccess } from '../leasing/owners/queue-access.js';
+import { PositionStore } from '../persistence/position.store.js';
 import { ReceiveJobs } from '../use-cases/receive-jobs.js';
 import { SettleJobs, settleReply } from '../use-cases/settle-jobs.js';
 
@@ -39,7 +43,15 @@ export class QueuesHandlers {
     private readonly settling: SettleJobs,
     private readonly access: QueueAccess,
     private readonly inspect: InspectSubscriptions,
+    private readonly directory: SubscriptionDirectory,
+    private readonly positions: PositionStore,
   ) {}
+
+  @HandlesRequest(getQueuePosition)
+  async position(@Payload('subscriptionUid') uid: string): Promise<object> {
+    const queue = await this.directory.require(uid);
+    return { position: positionOf(queue, await this.positions.lanesOf(uid)) };
+  }
 
   @HandlesRequest(countMessages)
   @RequireScope('consume', 'read')

@@ -56,7 +56,8 @@ export class OutcomeStore {
     await this.dataSource.query(
       `WITH found AS (
          UPDATE gaps SET has_outcome = true WHERE id IN (
-           SELECT id FROM gaps WHERE subscription_uid = ANY ($1) AND NOT has_outcome FOR UPDATE SKIP LOCKED)
+           SELECT id FROM gaps WHERE subscription_uid = ANY ($1) AND NOT has_outcome
+             AND reason <> 'withheld' FOR UPDATE SKIP LOCKED)
          RETURNING *) ${addRanges('found')}`,
       [uids],
     );

@@ -9,6 +9,8 @@ import {
   locateScheduledEvents,
   putSchedule,
   scheduleEvents,
+  findScheduled,
+  type Scheduled,
 } from '#kafka/contracts/scheduler.contracts.js';
 import { CommandBarrier } from '#kafka/transport/server/command-barrier.js';
 import { HandlesRequest } from '#kafka/transport/server/handles.decorators.js';
@@ -66,6 +68,11 @@ export class SchedulerHandlers {
   @HandlesRequest(listReminders)
   reminders(@Payload() request: RequestOf<typeof listReminders>): Promise<object> {
     return this.finding.ofChain(request);
+  }
+
+  @HandlesRequest(findScheduled)
+  find(@Payload() { topic, withoutTenant }: RequestOf<typeof findScheduled>): Promise<Scheduled> {
+    return this.schedules.ofTopic(topic, withoutTenant);
   }
 
   @HandlesRequest(listSchedulePublishers)

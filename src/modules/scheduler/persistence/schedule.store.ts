@@ -7,6 +7,7 @@ import {
   MAX_SINGLE_PUBLISHERS,
   type Publisher,
 } from '#kafka/contracts/publishers.contracts.js';
+import type { Scheduled } from '#kafka/contracts/scheduler.contracts.js';
 import { lockKey, takeLock } from '#lib/database/advisory-lock.js';
 import { isAhead } from '#lib/database/deadlines.js';
 import { lockRow, queryEntities } from '#lib/database/entities.js';
@@ -195,13 +196,14 @@ export class ScheduleStore {
     return manager.countBy(ScheduleEntity, { tenant });
   }
 
-  /** The ids of a topic's schedules without a tenant, and how many events without one wait. */
-  async withoutTenant(topic: string): Promise<{ ids: string[]; waiting: number }> {
-    const [found] = await this.dataSource.query<[{ ids: string[]; waiting: number }]>(
-      `SELECT ARRAY(SELECT id FROM schedules WHERE topic = $1 AND tenant = '' ORDER BY id) AS ids,
+  /** The ids of some of a topic's schedules, and how many of its events wait. */
+  async ofTopic(topic: string, withoutTenant: boolean): Promise<Scheduled> {
+    const matches = `topic = $1 AND (tenant = '' OR NOT $2)`;
+    const [found] = await this.dataSource.query<[Scheduled]>(
+      `SELECT ARRAY(SELECT id FROM schedules WHERE ${matches} ORDER BY id LIMIT 1000) AS schedules,
          coalesce(sum(waiting), 0)::float8 AS waiting
-       FROM due_lists WHERE topic = $1 AND tenant = ''`,
-      [topic],
+       FROM due_lists WHERE ${matches}`,
+      [topic, withoutTenant],
     );
     return found;
   }

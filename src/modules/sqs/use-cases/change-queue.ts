@@ -128,8 +128,14 @@ export class ChangeQueue {
     await this.commands.send(principal, deleteSubscription, { id: subscription.id });
     if (deletesTopic)
       await this.commands
-        .send(principal, deleteTopic, { name: subscription.topic, data: 'delete' })
-        .catch(expecting('TOPICS.HAS_SUBSCRIPTIONS', 'TOPICS.HAS_UNDELIVERED'));
+        .send(principal, deleteTopic, {
+          name: subscription.topic,
+          data: 'delete',
+          force: Boolean(source),
+        })
+        .catch(
+          expecting('TOPICS.HAS_SUBSCRIPTIONS', 'TOPICS.HAS_UNDELIVERED', 'TOPICS.HAS_DEPENDENTS'),
+        );
     await this.directory.catchUp();
   }
 }

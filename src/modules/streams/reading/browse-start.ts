@@ -9,6 +9,7 @@ import { requireTopic } from '#kits/auth/permissions.js';
 import type { Principal } from '#kits/auth/principal.js';
 import { RequestInvalid, CursorInvalid } from '#lib/http/request-errors.js';
 import type { CloudEvent } from '#model/events/cloud-event.js';
+import { isShownTo } from '#model/events/codec/event-view.js';
 import { isBase64 } from '#model/events/codec/json-format.js';
 import { hasKey } from '#model/events/event-key.js';
 import { compileFilter, type EventPredicate } from '#model/events/filter/compile-filter.js';
@@ -86,7 +87,7 @@ export function wantedBy({ tenant }: Principal, query: BrowseQuery): EventPredic
   const key = wantedKey(query);
   const hasWantedKey = key && hasKey(key);
   return (event) =>
-    (tenant === null || event.tenant === tenant) &&
+    isShownTo(tenant, event) &&
     (hasWantedKey === undefined || hasWantedKey(event)) &&
     passes(event);
 }

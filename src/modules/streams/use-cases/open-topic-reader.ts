@@ -5,6 +5,7 @@ import { holderOf } from '#kits/auth/holder.js';
 import type { Principal } from '#kits/auth/principal.js';
 import { RecordDecoder } from '#kits/schema-registry/record-decoder.js';
 import { messageOf } from '#lib/errors/message-of.js';
+import { isShownTo } from '#model/events/codec/event-view.js';
 import { TopicNotFound } from '#model/events/topic.errors.js';
 import { BrowseStart, foundEvent, wantedBy, type BrowseQuery } from '../reading/browse-start.js';
 import { neededFor } from '../reading/offsets-at.js';
@@ -42,7 +43,7 @@ export class OpenTopicReader {
       tenant: principal.tenant,
       raw: query.raw ?? false,
       select: (record, whole) => {
-        if (principal.tenant !== null && whole.tenant !== principal.tenant) return undefined;
+        if (!isShownTo(principal.tenant, whole)) return undefined;
         const event = this.decoder.customers.show(principal.tenant, name, whole);
         return wanted(event) ? foundEvent(principal, record, event) : undefined;
       },

@@ -18,6 +18,11 @@ export const comparisonSchema = s.object({
   warning: s.nullable(
     s.string('How its filter, transform or settings differ, and how to change them.'),
   ),
+  refusal: s.nullable(
+    s.string(
+      'Why a worker must not start: the queue has never had its ordering, filter or transform.',
+    ),
+  ),
   patch: s.nullable(s.anyObject('The body of a PATCH that changes them, if the key may send it.')),
   priorities: s.boolean('Whether it obeys the `priority` of its jobs.'),
   isDevelopment: s.boolean(
@@ -68,22 +73,27 @@ const sentence = (parts: readonly string[]): string | null => parts.join(', and 
  * Compares only the fields that `wanted` has.
  * @param mayManage whether the caller may change the queue, and read its filter and transform. If
  *   not, it learns only whether its whole filter is the same.
+ * @param neverHad the settings of `wanted` that a worker must not do without
  */
 export function compareQueue(
   has: Definition & Readonly<Record<'id' | 'topic', string>>,
   { topic, tenant, filter, transform, queue }: Definition,
   mayManage: boolean,
+  neverHad: readonly string[] = [],
 ): Omit<Comparison, 'tenant' | 'priorities' | 'isDevelopment'> {
   const isHidden = !mayManage && has.filter && !isDeepStrictEqual(has.filter, filter);
   const shown = { ...has, ...has.queue, filter: isHidden ? '(hidden)' : has.filter };
   const kept = sentence(differences(shown, { filter, ...(mayManage && { transform }), ...queue }));
   const patch = patchOf(mayManage ? has : {}, { filter, transform, queue });
+  const cure = `With the scope manage, set update: true, or call subscriptions.update("${has.id}", ${stringifyKeepingDigits(patch)}).`;
   return {
     topic: has.topic,
     conflict: sentence(differences(shown, { kind: 'queue', topic, tenant: tenant ?? undefined })),
-    warning:
-      kept &&
-      `The queue "${has.id}" keeps ${kept}. With the scope manage, set update: true, or call subscriptions.update("${has.id}", ${stringifyKeepingDigits(patch)}).`,
+    warning: kept && `The queue "${has.id}" keeps ${kept}. ${cure}`,
+    refusal:
+      neverHad.length === 0
+        ? null
+        : `The queue "${has.id}" does not have the ${neverHad.join(' and the ')} that this worker names, so its jobs would run without. ${cure}`,
     patch: kept && mayManage ? patch : null,
   };
 }

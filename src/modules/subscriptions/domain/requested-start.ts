@@ -4,12 +4,14 @@ import { isJsonObject } from '#lib/json/json-object.js';
 import { PositionInvalid } from '#model/events/topic.errors.js';
 import type { GroupStart } from '#model/subscriptions/event-shapes.js';
 
-export type RequestedStart = StartPosition | GroupStart;
+/** `resume`: where a deleted queue of the same id has stopped, or else `earliest`. */
+export type RequestedStart = StartPosition | GroupStart | 'resume';
 
 const GROUP_ID = /^[ -~]{1,255}$/;
 
 /** Parses a start from unchecked JSON. The default is `latest`. @throws PositionInvalid */
 export function parseRequestedStart(value: unknown): RequestedStart {
+  if (value === 'resume') return value;
   if (!isJsonObject(value) || !('group' in value)) return parseStart(value);
   const { group, otherwise, ...unknown } = value;
   if (typeof group === 'string' && GROUP_ID.test(group) && Object.keys(unknown).length === 0) {

@@ -1,5 +1,6 @@
 import { errorClass } from '#lib/errors/millrace-error.js';
 import { FieldInvalid, RequestInvalid } from '#lib/http/request-errors.js';
+import { CONFIRM_RESTORE } from '#model/access/restore.js';
 
 /**
  * Another subscription has this id.
@@ -242,5 +243,57 @@ export class TopicsInvalid extends errorClass('SUBSCRIPTIONS.TOPICS_INVALID', 'i
 export class PortalEmpty extends errorClass('SUBSCRIPTIONS.PORTAL_EMPTY', 'conflict') {
   constructor() {
     super('The portal has no topic yet. Give a topic `"portal": true` first.');
+  }
+}
+
+/**
+ * A [restore](docs/operations/backup.md#restore) has brought the subscription back, although it may
+ * have been deleted since. Only an admin can resume it.
+ * @remedy Run `millrace confirm-restore`.
+ */
+export class RestoreUnconfirmed extends errorClass(
+  'SUBSCRIPTIONS.RESTORE_UNCONFIRMED',
+  'conflict',
+) {
+  constructor() {
+    super(`The subscription comes from a backup. ${CONFIRM_RESTORE}`);
+  }
+}
+
+/**
+ * A subscription remembers its last 32 filters, or fewer if it has hundreds of partitions. This
+ * change would make it forget one that still applies to waiting events.
+ * @remedy Let it catch up, or seek past those events. Then repeat the change.
+ */
+export class FilterStillNeeded extends errorClass('SUBSCRIPTIONS.FILTER_STILL_NEEDED', 'conflict') {
+  constructor() {
+    super(
+      'The filter has changed too often while events wait, and another change would apply the wrong one to them. Let the subscription catch up first, or seek past those events.',
+    );
+  }
+}
+
+/**
+ * The batch subscription has events that are in no file, and Millrace could not write them now.
+ * @remedy Resume it or repair its destination, and delete it again. `force` deletes it without them.
+ */
+export class EventsUnwritten extends errorClass('SUBSCRIPTIONS.EVENTS_UNWRITTEN', 'conflict') {
+  constructor(why: string) {
+    super(
+      `The subscription has events that are in no file yet, and ${why}. Delete it when they are written, or confirm with force that they never will be.`,
+    );
+  }
+}
+
+/**
+ * A queue with this id was deleted, and Millrace does not know which of its jobs were finished. It
+ * had over 5,000 unfinished jobs between finished ones, or the module `queues` did not answer.
+ * @remedy Give the new queue a `start`.
+ */
+export class ResumeUnknown extends errorClass('SUBSCRIPTIONS.RESUME_UNKNOWN', 'conflict') {
+  constructor(id: string) {
+    super(
+      `A queue "${id}" was deleted, and it is not known which of its jobs were finished. Set start: "earliest" runs all jobs of the topic again, and "latest" none.`,
+    );
   }
 }

@@ -48,7 +48,7 @@ type Numbered<Revision> = NoInfer<Revision> & { readonly number: number };
 
 /**
  * Adds a revision. If there are more than `limit`, the oldest is removed, and the second one then
- * applies from the beginning: a reader that is far behind matches those events against a later filter.
+ * applies from the beginning. `refiltersUnread` says whether a reader would notice that.
  * No revision applies before the one that precedes it, even after concurrent changes.
  */
 export function appendRevision<Added extends FilterStart = Omit<FilterRevision, 'number'>>(
@@ -78,7 +78,9 @@ interface SubscriptionBase extends Omit<
   readonly name: string | null;
   readonly options: SubscriptionOptions;
   /** The start as requested. */
-  readonly requestedStart: RequestedStart;
+  readonly requestedStart: Exclude<RequestedStart, 'resume'>;
+  /** Digests of a queue's former orderings, filters and transforms. */
+  readonly formerSettings?: readonly string[];
   readonly recordHeaders: readonly string[];
   readonly since: Date;
   readonly createdAt: Date;
@@ -142,7 +144,8 @@ export function requireSameIdentity(
   };
   for (const field of ['topic', 'kind', 'tenant', 'start'] as const) {
     const wanted = change[field];
-    if (field === 'start' && isDeepStrictEqual(wanted, subscription.requestedStart)) continue;
+    const isMet = wanted === 'resume' || isDeepStrictEqual(wanted, subscription.requestedStart);
+    if (field === 'start' && isMet) continue;
     if (wanted !== undefined && !isDeepStrictEqual(wanted, present[field]))
       throw new FieldImmutable(field);
   }

@@ -15,8 +15,10 @@ import { Explain, PathExamples } from '#lib/openapi/explain.decorator.js';
 import { Responds } from '#lib/openapi/responds.decorator.js';
 import { undeliveredSchema, type Undelivered } from '#model/deliveries/delivery-shapes.js';
 import * as sample from '#model/samples.js';
+import { isOpenToCustomer } from '#model/subscriptions/webhook-settings.js';
 import { AskDelivery } from '../use-cases/ask-delivery.js';
 import { ManageSecrets } from '../use-cases/manage-secrets.js';
+import { ReadSubscriptions } from '../use-cases/read-subscriptions.js';
 import { SendAgain } from '../use-cases/send-again.js';
 import {
   endpointExample,
@@ -41,6 +43,7 @@ export class PortalActionsController {
     private readonly askDelivery: AskDelivery,
     private readonly sendAgain: SendAgain,
     private readonly ids: OpaqueIds,
+    private readonly subscriptions: ReadSubscriptions,
   ) {}
 
   @Get('progress')
@@ -109,7 +112,9 @@ export class PortalActionsController {
     @CurrentPrincipal() principal: Principal,
     @Param('id') id: string,
   ): Promise<PortalTestView> {
-    return portalTestView(await this.askDelivery.test(principal, id, undefined));
+    const { kind, settings } = await this.subscriptions.get(principal, id);
+    const isOpen = kind === 'webhook' && isOpenToCustomer(settings);
+    return portalTestView(await this.askDelivery.test(principal, id, undefined), isOpen);
   }
 
   @Post('deliveries/:deliveryId/resend')

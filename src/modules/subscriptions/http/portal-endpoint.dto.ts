@@ -8,7 +8,9 @@ import { RequestInvalid } from '#lib/http/request-errors.js';
 import * as s from '#lib/json/schema.js';
 import { parseTimestamp } from '#lib/time/timestamp.js';
 import * as sample from '#model/samples.js';
+import { hideUrl } from '#model/subscriptions/stored-url.js';
 import type { SubscriptionInput } from '#model/subscriptions/subscription-shapes.js';
+import { isOpenToCustomer } from '#model/subscriptions/webhook-settings.js';
 import { applyPatch } from '../domain/subscription-input.js';
 import { currentFilter, requestedTopics, type Subscription } from '../domain/subscription.js';
 import {
@@ -99,7 +101,11 @@ export function editOfEndpoint(
 ): Edit {
   const filter = eventTypes === undefined ? undefined : filterOf(eventTypes);
   return (present) => ({
-    ...applyPatch(present, url === undefined ? {} : { webhook: { url } }),
+    // A form sends back the URL that it was shown.
+    ...applyPatch(
+      present,
+      url === undefined || url === hideUrl(present.webhook!.url) ? {} : { webhook: { url } },
+    ),
     ...(name !== undefined && { name }),
     ...(filter !== undefined && { filter: withTypes(present.filter, filter) }),
     // The customer has chosen from the types of all topics.
@@ -115,7 +121,7 @@ export function editOfEndpoint(
 export const endpointSchema = s.named('PortalEndpointView', {
   id: s.string(),
   name: s.nullable(s.string()),
-  url: s.string(),
+  url: s.string('Its path is `/[hidden]` if the operator has entered it, and has not shared it.'),
   eventTypes: s.nullable(s.array(s.string()), ALL_TYPES),
   customFilter: s.boolean(
     'The operator has set further conditions. They stay when `eventTypes` changes.',
@@ -171,11 +177,12 @@ export function endpointView(
 ): EndpointView {
   if (subscription.kind !== 'webhook') throw new Error('The portal reaches only webhooks.');
   const { uid, id, name, topic, settings, createdAt } = subscription;
+  const { url } = webhooks.show(uid, settings);
   const { types, fixed } = splitFilter(currentFilter(subscription));
   return {
     id,
     name,
-    url: webhooks.show(uid, settings).url,
+    url: isOpenToCustomer(settings) ? url : hideUrl(url),
     eventTypes: types,
     customFilter: fixed.length > 0,
     limited: isLimited(principal, requestedTopics(subscription) ?? [topic]),

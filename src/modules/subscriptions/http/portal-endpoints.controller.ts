@@ -135,7 +135,7 @@ export class PortalEndpointsController {
   })
   @Responds({ status: 204 })
   delete(@CurrentPrincipal() principal: Principal, @Param('id') id: string): Promise<void> {
-    return this.deleteSubscription.execute(principal, id, undefined);
+    return this.deleteSubscription.execute(principal, id);
   }
 
   @Post(':id/pause')

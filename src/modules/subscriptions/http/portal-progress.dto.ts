@@ -22,7 +22,7 @@ export const progressView = ({ lastFailure, ...stats }: Counted<DeliveryStats>):
   nextAttemptAt: stats.nextAttemptAt,
   failingSince: stats.failingSince,
   lastFailure: lastFailure && {
-    message: failureView(lastFailure.error)!.message,
+    message: failureView(lastFailure.error, false)!.message,
     responseStatus: lastFailure.error.status ?? null,
   },
 });

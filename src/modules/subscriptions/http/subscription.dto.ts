@@ -1,8 +1,15 @@
 import { applyDecorators } from '@nestjs/common';
 import { Length, NotContains } from 'class-validator';
+import { FORCE_DELETION } from '#kafka/contracts/subscription-commands.contracts.js';
 
 import { EntityName, IsEntityId } from '#lib/http/entity-id.js';
-import { bodyOf, OptionalField, OptionalObject, OptionalText } from '#lib/http/fields.js';
+import {
+  bodyOf,
+  OptionalField,
+  OptionalObject,
+  OptionalText,
+  QueryFlag,
+} from '#lib/http/fields.js';
 import { PageQuery } from '#lib/http/page-query.js';
 import * as s from '#lib/json/schema.js';
 import type { HealthState } from '#model/subscriptions/health.js';
@@ -95,4 +102,10 @@ export class SubscriptionListQuery extends PageQuery {
 
   @OptionalText(MAX_NAME, searchTexts.tenant)
   readonly tenant?: string;
+}
+
+/** Query of DELETE /v1/subscriptions/{id}. */
+export class DeleteSubscriptionQuery {
+  @QueryFlag(FORCE_DELETION)
+  readonly force?: boolean;
 }

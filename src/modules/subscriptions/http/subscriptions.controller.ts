@@ -39,6 +39,8 @@ import {
   type SubscriptionView,
 } from '#model/subscriptions/subscription-shapes.js';
 import { compareQueue, comparisonSchema, type Comparison } from '../domain/comparison.js';
+import { neverHad } from '../domain/former-settings.js';
+import { queueDefaults } from '../domain/queue-definition.js';
 import type { Subscription } from '../domain/subscription.js';
 import { SubscriptionViews } from '../kinds/subscription-views.js';
 import { ChangeSubscription } from '../use-cases/change-subscription.js';
@@ -47,6 +49,7 @@ import { DeleteSubscription } from '../use-cases/delete-subscription.js';
 import { ReadSubscriptions } from '../use-cases/read-subscriptions.js';
 import {
   CreateSubscriptionBody,
+  DeleteSubscriptionQuery,
   PatchSubscriptionBody,
   PutSubscriptionBody,
   SubscriptionListQuery,
@@ -129,13 +132,14 @@ export class SubscriptionsController {
   @Explain({
     summary: 'Compare a queue with a definition',
     description:
-      'Says how the queue differs from the given fields, and changes nothing. Clients call it before they use a queue. The scope `consume` shows no filter and compares no transform.',
+      'Says how the queue differs from the given fields, and changes nothing. Clients call it before they use a queue. The scope `consume` shows no filter and no transform.',
     request: { queue: { leaseSeconds: 60 } },
     response: {
       topic: 'orders',
       tenant: null,
       conflict: null,
       warning: null,
+      refusal: null,
       patch: null,
       priorities: false,
       isDevelopment: false,
@@ -147,11 +151,15 @@ export class SubscriptionsController {
     @Param('id') id: string,
     @Body() body: PatchSubscriptionBody,
   ): Promise<Comparison> {
-    const found = this.views.show(await this.subscriptions.get(principal, id));
+    const subscription = await this.subscriptions.get(principal, id);
+    const found = this.views.show(subscription);
     if (found.kind !== 'queue') requireScope(principal, 'manage');
     const tenant = principal.tenant === null ? found.tenant : null;
     const { isDevelopment } = this;
-    const compared = compareQueue(found, body, hasScope(principal, 'manage'));
+    const { filter, transform, queue } = body;
+    const ordering = queue?.ordering === null ? queueDefaults.ordering : queue?.ordering;
+    const lacking = neverHad(subscription, { ordering, filter, transform });
+    const compared = compareQueue(found, body, hasScope(principal, 'manage'), lacking);
     return { ...compared, tenant, priorities: found.queue?.priorities === true, isDevelopment };
   }
 
@@ -207,14 +215,16 @@ export class SubscriptionsController {
   @RequireScope('manage')
   @Explain({
     summary: 'Delete a subscription',
-    description: 'Also deletes its positions, gaps and dead letters. The topic keeps its events.',
+    description:
+      'Also deletes its positions, gaps and dead letters. The topic keeps its events. A batch subscription first writes the events that it has collected.',
   })
   async delete(
     @CurrentPrincipal() principal: Principal,
     @Param('id') id: string,
+    @Query() { force }: DeleteSubscriptionQuery,
     @Headers('if-match') ifMatch: string | undefined,
   ): Promise<void> {
-    await this.deleteSubscription.execute(principal, id, ifMatch);
+    await this.deleteSubscription.execute(principal, id, { ifMatch, force });
   }
 
   private show(reply: FastifyReply, subscription: Subscription, write?: Write): SubscriptionView {

@@ -125,9 +125,9 @@ export class SubscriptionCommandsHandlers {
   @RequireScope('manage')
   async delete(
     @CurrentPrincipal() principal: Principal,
-    @Payload() { id, ifMatch }: RequestOf<typeof deleteSubscription>,
+    @Payload() { id, ...options }: RequestOf<typeof deleteSubscription>,
   ): Promise<object> {
-    await this.deleting.execute(principal, id, ifMatch);
+    await this.deleting.execute(principal, id, options);
     return {};
   }
 }

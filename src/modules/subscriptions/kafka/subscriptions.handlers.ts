@@ -14,7 +14,7 @@ import {
   streamHealthReported,
   webhookHealthReported,
 } from '#kafka/contracts/health.contracts.js';
-import { countSubscriptions } from '#kafka/contracts/subscriptions.contracts.js';
+import { countSubscriptions, resumeRestored } from '#kafka/contracts/subscriptions.contracts.js';
 import { tallySubscriptions } from '#kafka/contracts/tenants.contracts.js';
 import {
   webhookEndpointDisabled,
@@ -77,6 +77,13 @@ export class SubscriptionsHandlers {
   @HandlesRequest(reencryptSubscriptions)
   reencrypt(@Payload() request: ReencryptionRequest): Promise<Reencryption> {
     return this.reencryptUseCase.execute(request);
+  }
+
+  @HandlesRequest(resumeRestored)
+  async resume(
+    @Payload() { actor }: RequestOf<typeof resumeRestored>,
+  ): Promise<ReplyOf<typeof resumeRestored>> {
+    return { resumed: await this.changeStatus.resumeRestored(actor) };
   }
 
   @HandlesRequest(tallySubscriptions)

@@ -50,6 +50,7 @@ const requestsByKind: Readonly<Record<SubscriptionKind, Partial<AllRequests>>> =
 /** What a kind lacks if it does not support the request. */
 const subjects: Readonly<Record<KindRequest, string>> = {
   stats: 'statistics',
+  unread: 'position',
   gaps: 'gaps',
   seek: 'position to seek',
   deadLetters: 'dead letters',

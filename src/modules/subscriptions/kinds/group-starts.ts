@@ -12,7 +12,6 @@ import { kafkaConfig } from '#lib/config/kafka.config.js';
 import { PositionInvalid, TopicNotFound } from '#model/events/topic.errors.js';
 import type { GroupStart } from '#model/subscriptions/event-shapes.js';
 import type { TopicState } from '#model/topics/topic-state.js';
-import type { RequestedStart } from '../domain/requested-start.js';
 
 type Definition = { readonly topic?: string; readonly tenant: string | null };
 
@@ -31,7 +30,7 @@ export class GroupStarts {
   }
 
   /** @throws PositionInvalid, TopicNotFound, LogGroupForbidden, LogUnavailable */
-  async resolve(definition: Definition, start: RequestedStart): Promise<StartPosition> {
+  async resolve(definition: Definition, start: StartPosition | GroupStart): Promise<StartPosition> {
     return typeof start === 'object' && 'group' in start
       ? this.offsetsOf(definition, start)
       : start;

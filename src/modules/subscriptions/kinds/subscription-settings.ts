@@ -51,8 +51,8 @@ export class SubscriptionSettings {
       }
       case 'webhook': {
         const settings = present
-          ? this.webhooks.revise(uid, present, input.webhook ?? null)
-          : this.webhooks.create(uid, input.webhook ?? null);
+          ? this.webhooks.revise(uid, present, input.webhook ?? null, caller)
+          : this.webhooks.create(uid, input.webhook ?? null, caller);
         if (present) requireSameLines(present.ordering, settings.ordering);
         return { kind, settings };
       }

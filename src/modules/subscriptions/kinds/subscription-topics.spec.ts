@@ -15,7 +15,10 @@ function behind(retentionSeconds: number) {
     caughtUp: async () => Object.assign(topic, { retentionSeconds }),
   };
   const positions = { fixStart: async () => ({ offsets: {} }) };
-  return { topic, topics: new SubscriptionTopics(table as never, positions as never) };
+  return {
+    topic,
+    topics: new SubscriptionTopics(table as never, positions as never, table as never),
+  };
 }
 
 describe('a delay beyond the retention that this process knows', () => {

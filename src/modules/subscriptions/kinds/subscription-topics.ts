@@ -1,6 +1,7 @@
 import { Injectable } from '@nestjs/common';
 
 import { topicsState } from '#kafka/contracts/catalog.contracts.js';
+import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
@@ -9,10 +10,14 @@ import { requireTopic } from '#kits/auth/permissions.js';
 import type { Principal } from '#kits/auth/principal.js';
 import { LogPositions, type FixedStart } from '#kits/subscriptions/positions/log-positions.js';
 import type { StartPosition } from '#kits/subscriptions/positions/start-position.js';
-import { lacksTenant, requireAudience } from '#model/events/tenant-rule.js';
+import { lacksTenant, requireAudience, requireNamedAudience } from '#model/events/tenant-rule.js';
 import { TopicNotFound } from '#model/events/topic.errors.js';
 import type { SubscriptionInput } from '#model/subscriptions/subscription-shapes.js';
-import type { KindAndSettings } from '#model/subscriptions/subscription-state.js';
+import type {
+  KindAndSettings,
+  SubscriptionState,
+} from '#model/subscriptions/subscription-state.js';
+import { subscribedTopics } from '#model/subscriptions/subscription-topics.js';
 import type { TopicState } from '#model/topics/topic-state.js';
 import { requireWithinRetention } from '../domain/queue-definition.js';
 import { requireNoneAdded } from '../domain/record-headers.js';
@@ -64,11 +69,16 @@ export function requireRightToTopics(
 @Injectable()
 export class SubscriptionTopics {
   private readonly byName: StateIndex<TopicState>;
+  private readonly ofTenants: StateIndex<SubscriptionState>;
 
   constructor(
     @InjectStateTable(topicsState) private readonly table: StateTable<TopicState>,
     private readonly positions: LogPositions,
+    @InjectStateTable(subscriptionsState) subscriptions: StateTable<SubscriptionState>,
   ) {
+    this.ofTenants = subscriptions.indexBy((each) =>
+      each.tenant === null || each.status === 'broken' ? undefined : subscribedTopics(each).join(),
+    );
     this.byName = table.indexBy(({ name }) => name);
   }
 
@@ -206,6 +216,15 @@ export class SubscriptionTopics {
   private check(definition: Definition, { topicUid }: TopicName, present?: Subscription): void {
     const topic = this.table.get(topicUid);
     requireAudience(audienceOf(definition), topic);
+    const sendsAway = definition.kind === 'webhook' || definition.kind === 'batch';
+    const isNew = !(present && topic && subscribedTopics(present).includes(topic.name));
+    if (sendsAway && isNew && topic && this.hasCustomers(topic))
+      requireNamedAudience(audienceOf(definition), topic.name);
     requireWithinRetention(definition, topic?.retentionSeconds, present);
+  }
+
+  private hasCustomers({ name, portal, openToTenants, customerTransform }: TopicState): boolean {
+    if (portal || openToTenants || customerTransform) return true;
+    return this.ofTenants.groups().some(({ first }) => subscribedTopics(first).includes(name));
   }
 }

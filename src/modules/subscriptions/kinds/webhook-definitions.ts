@@ -1,6 +1,7 @@
 import { Inject, Injectable } from '@nestjs/common';
 import type { ConfigType } from '@nestjs/config';
 import { isDeepStrictEqual } from 'node:util';
+import type { Principal } from '#kits/auth/principal.js';
 
 import { webhooksConfig } from '#lib/config/webhooks.config.js';
 import { AddressGuard, isForbiddenHost } from '#lib/net/address-guard.js';
@@ -20,6 +21,12 @@ import {
   WebhookSecretImmutable,
 } from '../domain/webhook/webhook.errors.js';
 import { WebhookEncryption } from './webhook-encryption.js';
+
+type Caller = Pick<Principal, 'tenant'>;
+
+const ALWAYS = new Date(0).toISOString();
+/** Until then, another process may still send to the former URL. */
+const KNOWN_WITHIN_MS = 1_000;
 
 /** Creates and changes a webhook's stored settings: checks them, and encrypts the secret ones. */
 @Injectable()
@@ -41,25 +48,39 @@ export class WebhookDefinitions {
    * The settings of a new subscription.
    * @throws WebhookSecretInvalid, and the errors of `design`
    */
-  create(uid: string, input: WebhookInput | null): WebhookSettings {
+  create(uid: string, input: WebhookInput | null, caller: Caller): WebhookSettings {
     const definition = this.design(input);
     const secret = input?.secret === undefined ? newSecret() : requireSecret(input.secret);
-    return this.encryption.encrypt(uid, definition, [{ secret, expiresAt: null }]);
+    const settings = this.encryption.encrypt(uid, definition, [{ secret, expiresAt: null }]);
+    return caller.tenant === null ? settings : { ...settings, customerUrlSince: ALWAYS };
   }
 
   /**
    * The new settings, or the present object if nothing changes.
    * @throws WebhookSecretImmutable, and the errors of `design`
    */
-  revise(uid: string, present: WebhookSettings, input: WebhookInput | null): WebhookSettings {
+  revise(
+    uid: string,
+    present: WebhookSettings,
+    input: WebhookInput | null,
+    caller: Caller,
+  ): WebhookSettings {
     const definition = this.encryption.definitionOf(uid, present);
     const wanted = this.design(input, definition);
     const secrets = this.encryption.secretsOf(uid, present);
     if (input?.secret !== undefined && input.secret !== secrets[0]?.secret)
       throw new WebhookSecretImmutable();
-    return isDeepStrictEqual(wanted, definition)
-      ? present
-      : this.encryption.encrypt(uid, wanted, secrets);
+    if (isDeepStrictEqual(wanted, definition)) return present;
+    const settings = this.encryption.encrypt(uid, wanted, secrets);
+    const customerUrlSince =
+      wanted.url === definition.url ? present.customerUrlSince : this.newUrlSince(present, caller);
+    return customerUrlSince === undefined ? settings : { ...settings, customerUrlSince };
+  }
+
+  private newUrlSince(present: WebhookSettings, caller: Caller): string | undefined {
+    if (caller.tenant === null) return undefined;
+    const knownAt = this.clock.now().getTime() + KNOWN_WITHIN_MS;
+    return present.customerUrlSince ?? new Date(knownAt).toISOString();
   }
 
   /** Checks the addresses that are new. @throws WebhookAddressForbidden */

@@ -19,7 +19,7 @@ function definitionOf(
   settings: WebhookSettings,
   decrypt: (text: string) => string,
 ): WebhookDefinition {
-  const { encryptedHeaders, secrets: _, ...open } = settings;
+  const { encryptedHeaders, secrets: _, customerUrlSince: _since, ...open } = settings;
   const headers = encryptedHeaders === null ? '{}' : decrypt(encryptedHeaders);
   return {
     ...open,

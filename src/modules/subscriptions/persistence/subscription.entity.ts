@@ -9,6 +9,7 @@ import {
 import {
   addLaterSettings,
   type FilterRevision,
+  type FinishedOffsets,
   type KindAndSettings,
   type LeaderEpochs,
   type PartitionOffsets,
@@ -16,7 +17,7 @@ import {
   type SubscriptionKind,
   type SubscriptionStatus,
 } from '#model/subscriptions/subscription-state.js';
-import type { RequestedStart } from '../domain/requested-start.js';
+import type { Subscription } from '../domain/subscription.js';
 
 const optional = { to: (value: unknown) => value, from: (value: unknown) => value ?? undefined };
 
@@ -36,9 +37,12 @@ export class SubscriptionEntity {
   @Column('text') kind!: SubscriptionKind;
   @Column('text', { nullable: true }) tenant!: string | null;
   @Column('jsonb') options!: SubscriptionOptions;
-  @Column('jsonb') requestedStart!: RequestedStart;
+  @Column('jsonb') requestedStart!: Subscription['requestedStart'];
   @Column('jsonb') start!: PartitionOffsets;
   @Column('jsonb', { default: {} }) startEpochs?: LeaderEpochs;
+  @Column('jsonb', { nullable: true, transformer: optional }) finished?: FinishedOffsets;
+  @Column('text', { array: true, nullable: true, transformer: optional })
+  formerSettings?: readonly string[];
   @Column('jsonb') filters!: readonly FilterRevision[];
   @Column('text', { array: true }) recordHeaders!: readonly string[];
   @Column('jsonb', { nullable: true }) settings!: KindAndSettings['settings'];

@@ -1,6 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource, In, type EntityManager } from 'typeorm';
+import type { OnRestore } from '#kafka/transport/state/table-source.js';
 
 import { haltedHealth } from '#kits/subscriptions/domain/health.js';
 import { lockKey, takeLock } from '#lib/database/advisory-lock.js';
@@ -9,7 +10,10 @@ import { rowOf } from '#lib/database/entities.js';
 import { markSoleKey } from '#lib/database/key-mark.js';
 import type { SubscriptionTally } from '#model/access/tenant-state.js';
 import { healthStates, type HealthReport, type HealthState } from '#model/subscriptions/health.js';
-import type { SubscribedTopic } from '#model/subscriptions/subscription-state.js';
+import {
+  PAUSED_BY_RESTORE,
+  type SubscribedTopic,
+} from '#model/subscriptions/subscription-state.js';
 import { SubscriptionIdTaken } from '../domain/subscription.errors.js';
 import type { Subscription } from '../domain/subscription.js';
 import { SubscriptionEntity } from './subscription.entity.js';
@@ -97,6 +101,15 @@ const subscriptionsOf = (rows: readonly SubscriptionEntity[]) => rows as readonl
 const subscriptionOf = (row: SubscriptionEntity | null) =>
   (row ?? undefined) as Subscription | undefined;
 
+/** Pauses the kinds that need no key to send events away. */
+export const pauseRestored: OnRestore = (manager, uids) =>
+  manager.query(
+    `UPDATE subscriptions SET status = 'paused', reason = $2, since = now(), version = version + 1
+     WHERE status = 'active' AND kind IN ('webhook', 'batch')
+       AND ($1::uuid[] IS NULL OR uid = ANY ($1))`,
+    [uids, PAUSED_BY_RESTORE],
+  );
+
 /** Subscriptions in Postgres. Methods with a manager use its transaction. */
 @Injectable()
 export class SubscriptionStore {
@@ -169,15 +182,13 @@ export class SubscriptionStore {
     return rows.map(({ uid }) => uid);
   }
 
-  /** Locks some subscriptions of a tenant, in the same order as `lockByUids`. */
-  async lockByTenant(
+  /** Locks some of the subscriptions that match, in the same order as `lockByUids`. */
+  async lockSome(
     manager: EntityManager,
-    tenant: string,
+    where: { readonly tenant: string } | { readonly status: 'paused'; readonly reason: string },
     take: number,
   ): Promise<readonly Subscription[]> {
-    return subscriptionsOf(
-      await manager.find(SubscriptionEntity, { where: { tenant }, ...lockInOrder, take }),
-    );
+    return subscriptionsOf(await manager.find(SubscriptionEntity, { where, ...lockInOrder, take }));
   }
 
   /** Locks those of the subscriptions that exist. The fixed order prevents deadlocks. */

@@ -1,4 +1,5 @@
 import { Inject, Injectable } from '@nestjs/common';
+import type { AuditEntry } from '#kafka/contracts/audit.contracts.js';
 
 import type { EventContract } from '#kafka/contracts/contract.js';
 import {
@@ -8,14 +9,23 @@ import {
 } from '#kafka/contracts/subscriptions.contracts.js';
 import type { EndpointDisabled } from '#kafka/contracts/webhook-endpoints.contracts.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
+import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
+import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
+import { hasScope } from '#kits/auth/permissions.js';
 import type { Principal } from '#kits/auth/principal.js';
 import { auditEntry, subjectOf } from '#kits/telemetry/audit/audit-entry.js';
 import { recordAction } from '#kits/telemetry/audit/record-action.js';
 import { CLOCK, type Clock } from '#lib/time/clock.js';
-import type { SubscriptionLifecycle } from '#model/subscriptions/subscription-state.js';
+import {
+  PAUSED_BY_RESTORE,
+  type SubscriptionLifecycle,
+} from '#model/subscriptions/subscription-state.js';
+import { RestoreUnconfirmed } from '../domain/subscription.errors.js';
 import { disable, pause, resume, type Subscription } from '../domain/subscription.js';
 import { SubscriptionWriter } from '../persistence/subscription-writer.js';
 import { SubscriptionStore } from '../persistence/subscription.store.js';
+
+const RESUMED_AT_ONCE = 250;
 
 /** Changes the status of a subscription while its row is locked. */
 @Injectable()
@@ -24,6 +34,7 @@ export class ChangeStatus {
     private readonly writer: SubscriptionWriter,
     @Inject(CLOCK) private readonly clock: Clock,
     private readonly store: SubscriptionStore,
+    @InjectUnitOfWork('subscriptions') private readonly unitOfWork: UnitOfWork,
   ) {}
 
   /**
@@ -34,9 +45,31 @@ export class ChangeStatus {
     return this.apply(principal, id, pause, subscriptionPaused);
   }
 
-  /** Resumes delivery where it stopped. @throws like `pause` */
+  /** Resumes delivery where it stopped. @throws RestoreUnconfirmed, and like `pause` */
   resume(principal: Principal, id: string): Promise<Subscription> {
-    return this.apply(principal, id, resume, subscriptionResumed);
+    const rule = (present: Subscription, at: Date): Subscription => {
+      if (present.reason === PAUSED_BY_RESTORE && !hasScope(principal, 'admin'))
+        throw new RestoreUnconfirmed();
+      return resume(present, at);
+    };
+    return this.apply(principal, id, rule, subscriptionResumed);
+  }
+
+  /** Resumes some of the subscriptions that a restore has paused. @returns how many */
+  resumeRestored(actor: AuditEntry['actor']): Promise<number> {
+    return this.unitOfWork.run(async (tx) => {
+      const where = { status: 'paused', reason: PAUSED_BY_RESTORE } as const;
+      const paused = await this.store.lockSome(tx.manager, where, RESUMED_AT_ONCE);
+      const at = this.clock.now();
+      for (const each of paused) {
+        recordAction(
+          tx,
+          auditEntry(actor, 'subscription.resumed', subjectOf('subscription', each)),
+        );
+        await this.writer.update(tx, resume(each, at), subscriptionResumed, at);
+      }
+      return paused.length;
+    });
   }
 
   /**

@@ -25,6 +25,7 @@ function setTopic(seen: string | null, scopes: readonly string[]) {
     unused,
     { reselect() {} } as never,
     { lockExisting() {} } as never,
+    unused,
     { admin: { topicConfigs: async () => ({ 'cleanup.policy': 'compact' }) } } as never,
     { get() {}, indexBy: () => ({ get() {}, lookup: (name: string) => ({ name }) }) } as never,
   ).replace(

@@ -21,6 +21,8 @@ import type {
   SubscriptionView,
 } from '#model/subscriptions/subscription-shapes.js';
 import type { TopicState } from '#model/topics/topic-state.js';
+import { dropsRevision, refiltersUnread } from '../domain/dropped-filters.js';
+import { withHistory } from '../domain/former-settings.js';
 import {
   requireOperatorsQueue,
   requireSameGroup,
@@ -29,7 +31,11 @@ import {
 import { requireNoneAdded, requireRecordHeaders } from '../domain/record-headers.js';
 import { parseRequestedStart } from '../domain/requested-start.js';
 import { applyPatch } from '../domain/subscription-input.js';
-import { FieldImmutable, SubscriptionIdTaken } from '../domain/subscription.errors.js';
+import {
+  FieldImmutable,
+  FilterStillNeeded,
+  SubscriptionIdTaken,
+} from '../domain/subscription.errors.js';
 import {
   changedFields,
   changesFilter,
@@ -42,6 +48,7 @@ import {
 import { requireTransform } from '../domain/transform-definition.js';
 import { requireNoHeadersInBatches } from '../domain/webhook/webhook-batch.js';
 import { entriesOf, hasTopic } from '../domain/webhook/webhook-topics.js';
+import { DeliveryKinds } from '../kinds/delivery-kinds.js';
 import {
   requireDeadLetterTopic,
   requireOutcomeTopic,
@@ -87,6 +94,7 @@ export class ChangeSubscription {
     private readonly creation: CreateSubscription,
     private readonly subscriptionTopics: SubscriptionTopics,
     private readonly deletedTopics: DeletedTopics,
+    private readonly kinds: DeliveryKinds,
     @Inject(EVENT_LOG) private readonly log: EventLog,
     @InjectStateTable(topicsState) private readonly topics: StateTable<TopicState>,
   ) {
@@ -143,7 +151,7 @@ export class ChangeSubscription {
    * stores nothing, and the version stays.
    * @throws SubscriptionNotFound, PositionInvalid, PreconditionFailed, FieldImmutable,
    * FilterInvalid, RecordHeadersForbidden, QueueDelayInvalid, TenantRequired, AllTenantsConflict,
-   * LogUnavailable, and the errors of SubscriptionSettings, requireRightToMove,
+   * FilterStillNeeded, LogUnavailable, and the errors of SubscriptionSettings, requireRightToMove,
    * requireDeadLetterTopic and requireOutcomeTopic
    */
   async replace(
@@ -182,12 +190,23 @@ export class ChangeSubscription {
         );
         const fields = changedFields(present, changed);
         if (fields.length === 0) return present;
+        await this.requireNeededFilters(present, changed);
         const subject = subjectOf('subscription', present);
         recordAction(tx, auditEntry(principal, 'subscription.changed', subject, { fields }));
-        return this.writer.update(tx, changed, subscriptionUpdated, at);
+        return this.writer.update(tx, withHistory(present, changed), subscriptionUpdated, at);
       },
       dryRun,
     );
+  }
+
+  /** It asks another module while the row is locked, because each change brings the limit nearer. */
+  private async requireNeededFilters(present: Subscription, changed: Subscription): Promise<void> {
+    if (!dropsRevision(present, changed)) return;
+    const { ranges } = await this.kinds.ask(present.kind, 'unread', {
+      subscriptionUid: present.uid,
+    });
+    if (ranges.some((range) => refiltersUnread(present, changed, range)))
+      throw new FilterStillNeeded();
   }
 
   private reselect(principal: Principal, present: Subscription, input: SubscriptionInput) {

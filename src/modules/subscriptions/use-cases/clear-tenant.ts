@@ -30,7 +30,7 @@ export class ClearTenant {
 
   /** Deletes some of them. @returns how many */
   async deleteOfTenant(tx: UnitOfWorkTransaction, request: ClearRequest): Promise<number> {
-    const found = await this.store.lockByTenant(tx.manager, request.id, CLEARED_AT_ONCE);
+    const found = await this.store.lockSome(tx.manager, { tenant: request.id }, CLEARED_AT_ONCE);
     for (const subscription of found) {
       await this.deletion.remove(tx, request.actor, subscription, this.clock.now());
       await this.cleared.add(tx.manager, request.uid, subscription);

@@ -18,6 +18,7 @@ import { maxEndpointsOf } from '#kits/auth/portal-tokens.js';
 import type { Principal } from '#kits/auth/principal.js';
 import { TenantDirectory } from '#kits/auth/tenant-directory.js';
 import { TenantFence } from '#kits/auth/tenant-fence/tenant-fence.js';
+import { LogPositions } from '#kits/subscriptions/positions/log-positions.js';
 import { auditEntry, subjectOf } from '#kits/telemetry/audit/audit-entry.js';
 import { recordAction } from '#kits/telemetry/audit/record-action.js';
 import { GroupCommits } from '#lib/async/group-commit.js';
@@ -28,17 +29,22 @@ import { newUid } from '#lib/entities/ids.js';
 import { MemoryGuard } from '#lib/health/memory-guard.js';
 import { CLOCK, type Clock } from '#lib/time/clock.js';
 import { compileFilter } from '#model/events/filter/compile-filter.js';
+import { PositionInvalid } from '#model/events/topic.errors.js';
 import type { SubscriptionInput } from '#model/subscriptions/subscription-shapes.js';
 import type { TopicState } from '#model/topics/topic-state.js';
 import { requireOperatorsQueue } from '../domain/queue-definition.js';
 import { requireNoneAdded, requireRecordHeaders } from '../domain/record-headers.js';
 import { parseRequestedStart } from '../domain/requested-start.js';
 import { requireKind } from '../domain/subscription-input.js';
-import { SubscriptionIdTaken, TooManyEndpoints } from '../domain/subscription.errors.js';
+import {
+  ResumeUnknown,
+  SubscriptionIdTaken,
+  TooManyEndpoints,
+} from '../domain/subscription.errors.js';
 import { requireOptions, type Subscription } from '../domain/subscription.js';
 import { requireTransform } from '../domain/transform-definition.js';
 import { requireNoHeadersInBatches } from '../domain/webhook/webhook-batch.js';
-import { entriesOf, parseTopics } from '../domain/webhook/webhook-topics.js';
+import { entriesOf, parseTopics, type Selection } from '../domain/webhook/webhook-topics.js';
 import { GroupStarts } from '../kinds/group-starts.js';
 import {
   requireDeadLetterTopic,
@@ -46,7 +52,8 @@ import {
   requireRightToMove,
 } from '../kinds/queue-targets.js';
 import { SubscriptionSettings } from '../kinds/subscription-settings.js';
-import { requireRightToTopics, SubscriptionTopics } from '../kinds/subscription-topics.js';
+import { requireRightToTopics, startAt, SubscriptionTopics } from '../kinds/subscription-topics.js';
+import { DeletedQueues } from '../persistence/deleted-queues.js';
 import { DeletedTopics } from '../persistence/deleted-topics.js';
 import { SubscriptionWriter } from '../persistence/subscription-writer.js';
 import { SubscriptionStore } from '../persistence/subscription.store.js';
@@ -60,6 +67,8 @@ interface Creation {
   readonly principal: Principal;
   readonly subscription: Subscription;
 }
+
+type Resumed = Pick<Subscription, 'requestedStart' | 'finished'>;
 
 const byTenant = (a: Creation, b: Creation): number =>
   (a.subscription.tenant ?? '') < (b.subscription.tenant ?? '') ? -1 : 1;
@@ -88,6 +97,8 @@ export class CreateSubscription {
     private readonly tenants: TenantDirectory,
     private readonly memory: MemoryGuard,
     private readonly groupStarts: GroupStarts,
+    private readonly deletedQueues: DeletedQueues,
+    private readonly positions: LogPositions,
   ) {
     this.topics = table.indexBy(({ name }) => name);
   }
@@ -184,13 +195,32 @@ export class CreateSubscription {
     );
   }
 
+  /** Continues where a deleted queue has stopped, if the topic had one with this id. */
+  private async resumed(id: string, earliest: Selection): Promise<Partial<Selection & Resumed>> {
+    const position = await this.deletedQueues.find({ id, topicUid: earliest.topicUid });
+    if (position === null) throw new ResumeUnknown(id);
+    if (position?.kafkaTopicId !== earliest.kafkaTopicId) return {};
+    const offsets = { ...earliest.start };
+    for (const [partition, first] of Object.entries(offsets))
+      offsets[partition] = Math.max(first, position.start[partition] ?? 0);
+    const fixed = await this.positions.fixStart(earliest.topic, { offsets });
+    return {
+      ...startAt(earliest, fixed),
+      requestedStart: { offsets },
+      finished: position.finished,
+    };
+  }
+
   private async design(
     principal: Principal,
     { uid, id }: Pick<Subscription, 'uid' | 'id'>,
     input: SubscriptionInput,
   ): Promise<Subscription> {
     const kind = requireKind(input.kind);
-    const requestedStart = parseRequestedStart(input.start);
+    const asked = parseRequestedStart(input.start);
+    if (asked === 'resume' && kind !== 'queue')
+      throw new PositionInvalid('Only a queue can resume.');
+    const requestedStart = asked === 'resume' ? 'earliest' : asked;
     const tenant = tenantFor(principal, input.tenant);
     const options = requireOptions(kind, input);
     const { name = null, filter = null } = input;
@@ -220,6 +250,7 @@ export class CreateSubscription {
       tenant,
       options,
       requestedStart,
+      ...(asked === 'resume' && (await this.resumed(id, selection))),
       recordHeaders,
       status: 'active',
       reason: null,

@@ -10,6 +10,7 @@ import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
 import { TaskRunner } from '#lib/async/task-runner.js';
 import { CLOCK, type Clock } from '#lib/time/clock.js';
 import { entriesOf, withoutTopic } from '../domain/webhook/webhook-topics.js';
+import { DeletedQueues } from '../persistence/deleted-queues.js';
 import { DeletedTopics } from '../persistence/deleted-topics.js';
 import { SubscriptionWriter } from '../persistence/subscription-writer.js';
 import { SubscriptionStore } from '../persistence/subscription.store.js';
@@ -27,6 +28,7 @@ export class DropTopic {
     @InjectUnitOfWork('subscriptions') private readonly unitOfWork: UnitOfWork,
     @Inject(CLOCK) private readonly clock: Clock,
     private readonly deletedTopics: DeletedTopics,
+    private readonly deletedQueues: DeletedQueues,
     private readonly store: SubscriptionStore,
     private readonly writer: SubscriptionWriter,
     tasks: TaskRunner,
@@ -42,6 +44,7 @@ export class DropTopic {
   /** Prevents new subscriptions, and takes the first step. */
   async begin(tx: UnitOfWorkTransaction, topicUid: string): Promise<void> {
     await this.deletedTopics.remember(tx.manager, topicUid);
+    await this.deletedQueues.forgetTopic(tx.manager, topicUid);
     const uids = await this.store.uidsByTopic(topicUid, ROWS_PER_TRANSACTION, tx.manager);
     await this.step(tx, topicUid, uids);
   }

@@ -91,7 +91,10 @@ export class ManageSecrets {
     if (secrets === former) return { changed: present, secrets: validSecrets(former, at) };
     const definition = this.encryption.definitionOf(uid, settings);
     return {
-      changed: { ...present, settings: this.encryption.encrypt(uid, definition, secrets) },
+      changed: {
+        ...present,
+        settings: { ...present.settings, ...this.encryption.encrypt(uid, definition, secrets) },
+      },
       secrets,
     };
   }

@@ -70,6 +70,12 @@ export type AttemptCode =
    */
   | 'WEBHOOKS.TIMEOUT_BODY'
   /**
+   * In dead letters. The event waited behind an open circuit breaker until its topic was about to
+   * delete it. The letter expires after one more retention, as a gap.
+   * @remedy Repair the receiver, and retry the dead letters.
+   */
+  | 'WEBHOOKS.NOT_SENT'
+  /**
    * In attempts and dead letters. No connection within 5 s, or within `timeoutSeconds` if that is
    * less.
    * @remedy Check that the receiver is reachable.

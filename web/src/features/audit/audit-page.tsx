@@ -20,6 +20,7 @@ import { auditQuery, type Entry } from './queries';
 const ACTIONS: Record<Entry['action'], string> = {
   'key.created': 'Created a key',
   'key.revoked': 'Revoked a key',
+  'key.confirmed': 'Confirmed a restored key',
   'sign-in.started': 'Signed in',
   'sign-in.ended': 'Signed a person out',
   'tenant.created': 'Registered a tenant',

@@ -8,6 +8,7 @@ export interface KeyDraft {
   scopes: Scope[];
   tenant: string;
   topics: string;
+  publishTopics: string;
   subscriptions: string;
   /** In the browser's time zone; empty: never. */
   expires: string;
@@ -20,6 +21,7 @@ export const EMPTY_DRAFT: KeyDraft = {
   scopes: [],
   tenant: '',
   topics: '',
+  publishTopics: '',
   subscriptions: '',
   expires: '',
   sqs: false,
@@ -39,6 +41,7 @@ export function bodyOf({
   scopes,
   tenant,
   topics,
+  publishTopics,
   subscriptions,
   expires,
   sqs,
@@ -47,6 +50,7 @@ export function bodyOf({
     tenant: tenant.trim() || null,
     topics: namesIn(topics),
     subscriptions: namesIn(subscriptions),
+    ...(scopes.includes('publish') && publishTopics && { publishTopics: namesIn(publishTopics) }),
   };
   return {
     id: id || undefined,

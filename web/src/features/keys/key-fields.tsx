@@ -75,6 +75,13 @@ export function KeyFields({
             hint="With subscriptions, the key can read only the topics that you name above."
             {...text('subscriptions')}
           />
+          {scopes.includes('publish') && (
+            <TextField
+              label="Only publish to"
+              hint="It cannot read these topics. Empty: a key with subscriptions publishes to their topics."
+              {...text('publishTopics')}
+            />
+          )}
         </>
       )}
       <DateTimeField

@@ -22,17 +22,20 @@ export function Limit({ names }: { names: string | readonly string[] | null }) {
 }
 
 /** The topics of a key. One that names only subscriptions can read no topic. */
-export function Topics({ topics, subscriptions, scopes }: Key) {
+export function Topics({ topics, publishTopics, subscriptions, scopes }: Key) {
+  if (publishTopics?.length) {
+    const only = `${publishTopics.join(', ')}, only to publish`;
+    return topics?.length ? `${topics.join(', ')}; ${only}` : only;
+  }
   if (topics !== null || subscriptions === null) return <Limit names={topics} />;
-  return scopes.includes('publish') ? 'All, only to publish' : 'None';
+  return scopes.includes('publish') && !publishTopics ? 'All, only to publish' : 'None';
 }
 
-/** When a key expires, with a warning if that is soon or past. */
+/** When a key expires, with a warning if that is soon or past, or if it is suspended. */
 export function Expiry({ expiresAt, status }: Key) {
-  if (expiresAt === null) return <span className="muted">Never</span>;
   return (
     <>
-      <Time value={expiresAt} />{' '}
+      {expiresAt === null ? <span className="muted">Never</span> : <Time value={expiresAt} />}{' '}
       {status !== 'active' && <Chip tone={status === 'expired' ? 'bad' : 'warn'}>{status}</Chip>}
     </>
   );

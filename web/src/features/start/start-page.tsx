@@ -6,6 +6,7 @@ import { useSession } from '../session/session';
 import { DeadLetters } from '../subscriptions/health';
 import { ActivityPlots } from './activity-plots';
 import { FirstSteps } from './first-steps';
+import { Notifications } from './notifications';
 import { HealthCounts, OverviewFigures } from './overview-figures';
 import { BusiestTopics, Trouble } from './overview-lists';
 import { overviewQuery } from './queries';
@@ -14,7 +15,8 @@ import { RangeSelect } from './range';
 function Panels() {
   const query = useQuery(overviewQuery);
   const { data } = query;
-  const manages = useSession().can('manage');
+  const { can } = useSession();
+  const manages = can('manage');
   const isNew = manages && data?.subscriptions === 0;
   if (isNew && data.topics === 0 && !query.error) return <FirstSteps overview={data} />;
   return (
@@ -23,6 +25,9 @@ function Panels() {
         {(overview) => <OverviewFigures overview={overview} />}
       </Loaded>
       {data && <Trouble overview={data} />}
+      {data?.notificationsTopic && can('findEvents') && (
+        <Notifications topic={data.notificationsTopic} />
+      )}
       {manages && data && data.subscriptions <= 1 && data.groups === 0 && (
         <FirstSteps overview={data} />
       )}

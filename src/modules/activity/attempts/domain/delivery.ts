@@ -1,6 +1,7 @@
 import { errorClass } from '#lib/errors/millrace-error.js';
 import type { EventInTopic } from '#model/deliveries/delivery-shapes.js';
 import type { CloudEvent } from '#model/events/cloud-event.js';
+import { isShownTo } from '#model/events/codec/event-view.js';
 import { isMessageId, messageId } from '#model/events/message-id.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import type { Attempt } from './attempt.js';
@@ -75,6 +76,4 @@ export const isEventOf = (
   { topic, tenant }: Pick<SubscriptionState, 'topic' | 'tenant'>,
   attempted: string | null | undefined,
   event: CloudEvent,
-): boolean =>
-  (tenant === null || tenant === event.tenant) &&
-  (!attempted || attempted === messageId(topic, event));
+): boolean => isShownTo(tenant, event) && (!attempted || attempted === messageId(topic, event));

@@ -1,5 +1,9 @@
 import { Controller, Get, Param, Query } from '@nestjs/common';
 import { ApiResponse, ApiTags } from '@nestjs/swagger';
+import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { StateIndex } from '#kafka/transport/state/state-index.js';
+import { idKey, type StateTable } from '#kafka/transport/state/state-table.js';
+import { InjectStateTable } from '#kafka/transport/tokens.js';
 
 import { CurrentPrincipal } from '#kits/auth/current-principal.decorator.js';
 import { holderOf } from '#kits/auth/holder.js';
@@ -10,6 +14,7 @@ import { ClientGone } from '#lib/http/client-gone.decorator.js';
 import { Explain, PathExamples } from '#lib/openapi/explain.decorator.js';
 import { Quotas } from '#lib/quota/quotas.js';
 import * as sample from '#model/samples.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { timeOf } from '../../http/time-range.js';
 import { GetDelivery } from '../use-cases/get-delivery.js';
 import { ListAttempts } from '../use-cases/list-attempts.js';
@@ -24,6 +29,7 @@ import {
   PortalDeliveriesQuery,
   portalDeliveryPageSchema,
   portalDeliverySchema,
+  requestFacts,
   type PortalAttemptPageView,
   type PortalDeliveryPageView,
   type PortalDeliveryView,
@@ -45,13 +51,18 @@ const example = {
 @PathExamples({ id: names.endpoint, deliveryId: 'v1.…' })
 @Controller('portal')
 export class PortalDeliveriesController {
+  private readonly webhooks: StateIndex<SubscriptionState>;
+
   constructor(
     private readonly listAttempts: ListAttempts,
     private readonly listDeliveries: ListDeliveries,
     private readonly getDelivery: GetDelivery,
     private readonly quotas: Quotas,
     private readonly ids: OpaqueIds,
-  ) {}
+    @InjectStateTable(subscriptionsState) subscriptions: StateTable<SubscriptionState>,
+  ) {
+    this.webhooks = subscriptions.indexBy(idKey);
+  }
 
   @Get('deliveries')
   @PortalRoute()
@@ -111,7 +122,7 @@ export class PortalDeliveriesController {
       : this.listAttempts.ofSubscription(caller, endpoint, filter, undefined));
     return {
       data: data.map((attempt) => ({
-        ...attemptFacts(attempt),
+        ...attemptFacts(attempt, this.webhooks.get(attempt.subscription)),
         ...eventNames(attempt),
         endpoint: attempt.subscription,
         deliveryId: this.ids.deliveryId(attempt.subscription, attempt),
@@ -139,8 +150,12 @@ export class PortalDeliveriesController {
     const delivery = await this.quotas.scan(holderOf(principal), gone, () =>
       this.getDelivery.listed(principal, endpoint, listed),
     );
-    const { event, request, attempts } = delivery;
-    const shown = { expired: event === null, request, attempts: attempts.map(attemptFacts) };
+    const { event, request, attempts, subscription } = delivery;
+    const shown = {
+      expired: event === null,
+      request: request && requestFacts(request, subscription),
+      attempts: attempts.map((each) => attemptFacts(each, subscription)),
+    };
     return { id, ...deliveryFacts(delivery), ...shown };
   }
 }

@@ -3,7 +3,10 @@ import { failureSchema, failureView } from '#kits/auth/portal/failure.dto.js';
 import { OptionalText } from '#lib/http/fields.js';
 import * as s from '#lib/json/schema.js';
 import { stateFields } from '#model/deliveries/public-state.js';
-import { rebuiltRequestSchema } from '#model/deliveries/rebuilt-request.js';
+import { rebuiltRequestSchema, type RebuiltRequest } from '#model/deliveries/rebuilt-request.js';
+import { hideUrl } from '#model/subscriptions/stored-url.js';
+import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
+import { HIDDEN_VALUE, isOpenToCustomer } from '#model/subscriptions/webhook-settings.js';
 import type { Attempt } from '../domain/attempt.js';
 import type { Delivery } from '../use-cases/describe-deliveries.js';
 import { attemptPageSchema, AttemptsQuery } from './attempt.dto.js';
@@ -89,8 +92,21 @@ export const portalDeliverySchema = s.named('PortalDeliveryView', {
 });
 export type PortalDeliveryView = s.Infer<typeof portalDeliverySchema>;
 
+/** Shows a request without what the operator may have put into its URL or its body's template. */
+export function requestFacts(request: RebuiltRequest, webhook: SubscriptionState): RebuiltRequest {
+  if (isOpen(webhook)) return request;
+  const body = { body: HIDDEN_VALUE, bodyEncoding: 'utf8', bodyTruncated: false } as const;
+  return { ...request, url: hideUrl(request.url), ...(webhook.transform?.body != null && body) };
+}
+
+const isOpen = (webhook: SubscriptionState | undefined, at?: number): boolean =>
+  webhook?.kind === 'webhook' && isOpenToCustomer(webhook.settings, at);
+
 /** Shows what an attempt did. */
-export const attemptFacts = (attempt: Attempt): s.Infer<typeof factsSchema> => ({
+export const attemptFacts = (
+  attempt: Attempt,
+  webhook?: SubscriptionState,
+): s.Infer<typeof factsSchema> => ({
   at: attempt.at,
   status: attempt.status === 'completed' ? 'completed' : 'failed',
   final: attempt.status === 'dead',
@@ -98,7 +114,10 @@ export const attemptFacts = (attempt: Attempt): s.Infer<typeof factsSchema> => (
   number: attempt.number,
   durationMs: attempt.durationMs,
   responseStatus: attempt.responseStatus,
-  error: failureView(attempt.error),
+  error: failureView(
+    attempt.error,
+    isOpen(webhook, Date.parse(attempt.at) - (attempt.durationMs ?? 0)),
+  ),
 });
 
 /** Shows a delivery, without its id. */

@@ -89,6 +89,7 @@ export class CountersController {
       topics: 1,
       subscriptions: 1,
       groups: 0,
+      notificationsTopic: null,
       ...flow,
       undelivered: billing.undelivered,
       lag: 20,

@@ -32,6 +32,7 @@ export const overviewSchema: s.Schema<Overview> = s.object({
   topics: s.integer('Topics that the key sees.'),
   subscriptions: s.integer('Subscriptions that the key sees.'),
   groups: s.integer("Other programs' consumer groups that the key sees."),
+  notificationsTopic: s.nullable(s.string(), 'Null: there were none, or the key does not see it.'),
   ...flow,
   ...backlogFields,
   flows: top(s.object({ topic: s.string(), ...flow }), 'The busiest topics.'),

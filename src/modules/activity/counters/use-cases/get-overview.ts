@@ -1,7 +1,9 @@
 import { Inject, Injectable } from '@nestjs/common';
+import type { ConfigType } from '@nestjs/config';
 
 import { seesGroups, seesTopicFigures } from '#kits/auth/permissions.js';
 import type { Principal } from '#kits/auth/principal.js';
+import { notificationsConfig } from '#lib/config/notifications.config.js';
 import { CLOCK, type Clock } from '#lib/time/clock.js';
 import type { SubscriptionKind } from '#model/subscriptions/subscription-state.js';
 import { isTrouble } from '../../groups/domain/group-progress.js';
@@ -24,6 +26,7 @@ export interface Overview extends Flow, Attention {
   readonly topics: number;
   readonly subscriptions: number;
   readonly groups: number;
+  readonly notificationsTopic: string | null;
   readonly unhealthyGroups: Top<GroupView>;
   readonly flows: Top<TopicFlow>;
   readonly unavailable: readonly (SubscriptionKind | 'kafka')[];
@@ -39,6 +42,8 @@ export class GetOverview {
     private readonly survey: SurveyBacklogs,
     private readonly counters: CounterStore,
     private readonly groups: ShowGroups,
+    @Inject(notificationsConfig.KEY)
+    private readonly notifications: ConfigType<typeof notificationsConfig>,
   ) {}
 
   /** @throws DatabaseUnavailable */
@@ -72,6 +77,8 @@ export class GetOverview {
     return {
       since: startOf(from),
       topics: topics.length,
+      notificationsTopic:
+        topics.find(({ name }) => name === this.notifications.topic)?.name ?? null,
       subscriptions: countOf(subscriptions),
       groups: groups.length,
       unhealthyGroups: topOf(groups, (group) =>

@@ -2,6 +2,7 @@ import { startOffsetOf } from '#kits/subscriptions/domain/delivery-status.js';
 import { SubscriptionMatcher } from '#kits/subscriptions/domain/subscription-matcher.js';
 import type { EventPosition } from '#model/deliveries/delivery-status.js';
 import type { CloudEvent } from '#model/events/cloud-event.js';
+import { isShownTo } from '#model/events/codec/event-view.js';
 import { explainFilter, type Clause } from '#model/events/filter/explain-filter.js';
 import { withoutHidden } from '#model/events/transform/hidden-fields.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
@@ -85,7 +86,7 @@ export function matchResultOf(subscription: SubscriptionState, located: LocatedE
   const { tenant } = subscription;
   if (event === null) return 'unknown';
   if (!matcherOf(subscription).matches(topicId, { partition, offset, leaderEpoch, event }))
-    return tenant !== null && tenant !== event.tenant ? 'other-tenant' : 'filtered';
+    return isShownTo(tenant, event) ? 'filtered' : 'other-tenant';
   if (leaderEpoch > (subscription.startEpochs?.[partition] ?? Infinity)) return 'matched';
   return offset < startOffsetOf(subscription, position) ? 'before-start' : 'matched';
 }

@@ -1,16 +1,18 @@
-import { Inject, Injectable, Logger } from '@nestjs/common';
+import { Inject, Injectable } from '@nestjs/common';
 import type { ConfigType } from '@nestjs/config';
 
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
-import { topicsState } from '#kafka/contracts/catalog.contracts.js';
+import { createNotificationsTopic, topicsState } from '#kafka/contracts/catalog.contracts.js';
 import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
+import { RequestClient } from '#kafka/transport/client/request-client.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
-import { InjectStateTable } from '#kafka/transport/tokens.js';
+import { InjectRequestClient, InjectStateTable } from '#kafka/transport/tokens.js';
 import { TransportUnavailable } from '#kafka/transport/transport.errors.js';
 import { TaskRunner } from '#lib/async/task-runner.js';
 import { notificationsConfig } from '#lib/config/notifications.config.js';
 import type { CloudEvent } from '#model/events/cloud-event.js';
 import { toRecord } from '#model/events/codec/to-record.js';
+import { TopicNotFound } from '#model/events/topic.errors.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { subscribedTopics } from '#model/subscriptions/subscription-topics.js';
 import type { TopicState } from '#model/topics/topic-state.js';
@@ -30,13 +32,12 @@ const LOOK_EVERY_MS = 10_000;
 /** Publishes a notification about each stored incident, at least once. */
 @Injectable()
 export class SendNotifications {
-  private readonly logger = new Logger('Notifications');
   private readonly task = this.tasks.add({
     name: 'Sending notifications',
     run: () => this.execute(),
     pauseMs: () => LOOK_EVERY_MS,
   });
-  private hasAdvised = false;
+  private readonly byName = this.topics.indexBy(({ name }) => name);
   /** The ids that Kafka has of the last round. After a failure, the whole round comes again. */
   private stored: ReadonlySet<string> = new Set();
 
@@ -49,6 +50,7 @@ export class SendNotifications {
     private readonly subscriptions: StateTable<SubscriptionState>,
     private readonly incidents: IncidentStore,
     private readonly tasks: TaskRunner,
+    @InjectRequestClient('activity') private readonly requests: RequestClient,
   ) {}
 
   /** Call it when an incident is being stored. */
@@ -56,10 +58,13 @@ export class SendNotifications {
     this.task.wakeSoon();
   }
 
-  /** @throws LogError, TransportUnavailable, DatabaseUnavailable; then the incidents keep waiting */
+  /** Creates the topic if it is missing. @throws LogError, RemoteError, DatabaseUnavailable; then the incidents keep waiting */
   async execute(): Promise<void> {
     if (!(await this.incidents.hasWaiting())) return;
     await this.incidents.prune();
+    const name = this.settings.topic;
+    if ((await this.byName.lookup(name)) === undefined)
+      await this.requests.request(createNotificationsTopic, { name });
     await this.incidents.handOver((incidents) => this.publish(incidents));
     this.soon();
   }
@@ -68,8 +73,8 @@ export class SendNotifications {
     // Otherwise a new topic or subscription would look like a deleted one.
     const current = await Promise.all([this.topics.caughtUp(), this.subscriptions.caughtUp()]);
     if (current.includes(false)) throw new TransportUnavailable('The state tables are behind.');
-    const topic = [...this.topics.values()].find(({ name }) => name === this.settings.topic);
-    if (topic === undefined) return this.advise();
+    const topic = this.byName.get(this.settings.topic);
+    if (topic === undefined) throw new TopicNotFound(this.settings.topic);
     const events = incidents.flatMap((incident) => {
       if (incident.type === 'key-expiring') return [keyNotificationOf(incident)];
       if (incident.type === 'database.failed-over') return [failoverNotificationOf(incident)];
@@ -99,13 +104,5 @@ export class SendNotifications {
     const failed = new Set(due.filter((_, index) => outcomes[index] instanceof Error));
     this.stored = new Set(events.filter((event) => !failed.has(event)).map(({ id }) => id));
     for (const outcome of outcomes) if (outcome instanceof Error) throw outcome;
-  }
-
-  private advise(): void {
-    if (this.hasAdvised) return;
-    this.hasAdvised = true;
-    this.logger.log(
-      `To get notifications about failing subscriptions, create the topic ${this.settings.topic}.`,
-    );
   }
 }

@@ -14,6 +14,7 @@ import { seesTopic } from '#kits/auth/permissions.js';
 import type { Principal } from '#kits/auth/principal.js';
 import { chunksOf } from '#lib/collections/chunks-of.js';
 import { MillraceError } from '#lib/errors/millrace-error.js';
+import { isShownTo } from '#model/events/codec/event-view.js';
 import { fromRecord } from '#model/events/codec/kafka-binding.js';
 import { causeOf, correlationIdOf } from '#model/events/correlation.js';
 import { messageId as messageIdOf } from '#model/events/message-id.js';
@@ -142,7 +143,7 @@ export class GatherChain {
 function offer(principal: Principal, chain: Chain, record: LogRecord): void {
   const { topic, topicId, partition, offset } = record;
   const event = fromRecord(record);
-  if (principal.tenant !== null && event.tenant !== principal.tenant) return;
+  if (!isShownTo(principal.tenant, event)) return;
   const messageId = messageIdOf(topic, event);
   const correlationId = correlationIdOf(event, messageId);
   if (correlationId !== chain.correlationId && messageId !== chain.askedId) return;

@@ -1,4 +1,5 @@
 import type { StartPosition } from '#kits/subscriptions/positions/start-position.js';
+import { isShownTo } from '#model/events/codec/event-view.js';
 import { compileFilter, type EventPredicate } from '#model/events/filter/compile-filter.js';
 import { batchLimits, type FilesSettings } from '#model/subscriptions/batch-settings.js';
 import type { FilterExpression } from '#model/subscriptions/subscription-state.js';
@@ -77,7 +78,7 @@ export function matcherOf(
   compile = compileFilter,
 ): EventPredicate {
   const passes = compile(filter);
-  return (event) => (tenant === null || event.tenant === tenant) && passes(event);
+  return (event) => isShownTo(tenant, event) && passes(event);
 }
 
 /** The status of a job whose slices have all ended. An export runs until it has its marker. */

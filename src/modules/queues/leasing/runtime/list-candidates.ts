@@ -6,6 +6,7 @@ import type { Decoder } from '#engine/runtime/ports.js';
 import { ReadEvent } from '#engine/runtime/read-event.js';
 import { SubscriptionMatcher } from '#kits/subscriptions/domain/subscription-matcher.js';
 import type { EventPosition } from '#model/deliveries/delivery-status.js';
+import { isShownTo } from '#model/events/codec/event-view.js';
 import { priorityOf } from '#model/events/priority.js';
 import type { LogRecord } from '#model/log/log-record.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
@@ -41,7 +42,7 @@ export function selector(
   const fits = (wanted?: string | null, value?: string) => wanted == null || wanted === value;
   return async ({ read: raw, known }: { read?: ReadEvent; known?: object }) => {
     // After a truncation of the log, even a known offset can have another tenant's event.
-    if (!raw || !fits(queue.tenant, raw.event.tenant) || !fits(tenant, raw.event.tenant))
+    if (!raw || !isShownTo(queue.tenant, raw.event) || !fits(tenant, raw.event.tenant))
       return undefined;
     if (!fits(priority, priority && priorityOf(raw.event))) return undefined;
     const read = await asDelivered(decoder, queue, raw);

@@ -1,17 +1,24 @@
 import { Injectable, Inject } from '@nestjs/common';
+import type { ConfigType } from '@nestjs/config';
 import type { DeliveryMode } from '#engine/delivery-module.options.js';
 import type { DeliveryEngine } from '#engine/runtime/delivery-engine.js';
 import type { Subscriber, SubscriberServices } from '#engine/runtime/subscriber.js';
 import { CountAttempts } from '#engine/use-cases/count-attempts.js';
+import { topicsState } from '#kafka/contracts/catalog.contracts.js';
+import type { StateTable } from '#kafka/transport/state/state-table.js';
+import { InjectStateTable } from '#kafka/transport/tokens.js';
 import { DeliveryMetrics } from '#kits/subscriptions/metrics/delivery-metrics.js';
 import { Reporter } from '#kits/telemetry/attempt-log/reporter.js';
 import { TaskRunner } from '#lib/async/task-runner.js';
+import { declared } from '#lib/config/declared-variables.js';
+import { storageConfig } from '#lib/config/storage.config.js';
 import { AcceptQueue } from '#lib/http/accept-queue.js';
 import { MetricsRegistry, showGauge } from '#lib/metrics/metrics-registry.js';
 import { EgressProxy } from '#lib/net/egress-proxy.js';
 import { Quotas } from '#lib/quota/quotas.js';
 import { CLOCK, type Clock } from '#lib/time/clock.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
+import type { TopicState } from '#model/topics/topic-state.js';
 import { SlotStore } from '../../persistence/slot.store.js';
 import { SlowRequestStore } from '../../persistence/slow-request.store.js';
 import { EndpointMonitor } from '../endpoint-monitor.js';
@@ -47,6 +54,8 @@ export class PushDelivery implements DeliveryMode, DeliveryListener {
     @Inject(CLOCK) private readonly clock: Clock,
     private readonly marks: SlowRequestStore,
     private readonly tasks: TaskRunner,
+    @InjectStateTable(topicsState) private readonly topics: StateTable<TopicState>,
+    @Inject(storageConfig.KEY) private readonly storage: ConfigType<typeof storageConfig>,
   ) {
     this.handshakes = new Handshakes(clock);
     this.admission = new Admission(quotas.of('webhook_requests'));
@@ -70,6 +79,8 @@ export class PushDelivery implements DeliveryMode, DeliveryListener {
       handshakes: this.handshakes,
       slots: this.slots,
       accepts: this.accepts,
+      failureBytes: this.storage.failureBytes ?? declared.MILLRACE_FAILURES_BYTES.default,
+      retentionOf: (topicUid) => this.topics.get(topicUid) ?? {},
     });
   }
 

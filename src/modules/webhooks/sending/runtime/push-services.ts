@@ -2,6 +2,7 @@ import type { SubscriberServices } from '#engine/runtime/subscriber.js';
 import type { DeliveryCounts } from '#kits/subscriptions/domain/delivery-counts.js';
 import type { AcceptQueue } from '#lib/http/accept-queue.js';
 import type { Quota } from '#lib/quota/quota.js';
+import type { Retention } from '../core/expiring-events.js';
 import type { Admission } from './admission.js';
 import type { Handshakes } from './handshakes.js';
 import type { DeliveryListener, DeliveryTargets } from './ports.js';
@@ -22,4 +23,7 @@ export interface PushServices extends SubscriberServices {
   readonly handshakes: Handshakes;
   readonly slots: SlotLeases;
   readonly accepts: Pick<AcceptQueue, 'pause'>;
+  /** The space for the stored failures of all webhooks. */
+  readonly failureBytes: number;
+  readonly retentionOf: (topicUid: string) => Retention;
 }

@@ -18,6 +18,7 @@ import {
 import { OutageSuspects } from '../core/outage-suspects.js';
 import { ProbeSearch } from '../core/probe-search.js';
 import { isExcused, isRejection } from './blame.js';
+import { ExpiringBacklog } from './expiring-backlog.js';
 import type { AttemptOutcome, DeliveryTarget, FailedOutcome, PushPolicy } from './ports.js';
 import type { PushServices } from './push-services.js';
 import { reportRequest } from './request-entries.js';
@@ -52,7 +53,8 @@ const REPORT_AGAIN_MS = 1_000;
  * wait, for example for its record, so it is checked again before it is sent. However it ends, it
  * must free its slots and quotas. An outage must not turn events into dead letters: while the
  * breaker is open, only single test attempts (probes) are sent, their failures use up no attempts,
- * and the lanes switch to catch-up reading, so that the backlog stays in the log.
+ * and the lanes switch to catch-up reading, so that the backlog stays in the log, until
+ * that is about to delete it.
  *
  * The lanes decide which delivery goes next, and the rules for the breaker, the limit and failures
  * are pure code in `../core`. This class connects them to clocks and requests. Its protected
@@ -62,6 +64,8 @@ export class PushSubscriber extends Subscriber implements Sender {
   readonly gate: Gate<Sender>;
   readonly breaker = new Breaker(undefined, this.budget.maximum / 2);
   private readonly probeSearch = new ProbeSearch();
+  /** Undefined until the breaker opens. */
+  private backlog: ExpiringBacklog | undefined;
   /**
    * The ordered events that have failed since the last success, perhaps only because of an outage.
    * Undefined until such an event fails, and again after the next success.
@@ -126,7 +130,21 @@ export class PushSubscriber extends Subscriber implements Sender {
    * because a probe (its test attempt) needs a whole batch, or events that were never sent.
    */
   get mayRead(): boolean {
-    return !this.halted && !this.gone;
+    return !this.gone && (!this.halted || this.savesLastBacklog);
+  }
+
+  /** By default, an outage disables a webhook two days before its backlog begins to expire. */
+  override get haltsLate(): boolean {
+    return this.state.status === 'disabled' && this.state.reason === 'failing';
+  }
+
+  /** Whether an outage has disabled it, and events from before may still have to be saved. */
+  get savesLastBacklog(): boolean {
+    return this.haltsLate && this.lanes.values().some(({ lane }) => !lane.halted);
+  }
+
+  override get mayStopReading(): boolean {
+    return this.halted && !this.savesLastBacklog;
   }
 
   get waitsUntil(): number {
@@ -173,6 +191,7 @@ export class PushSubscriber extends Subscriber implements Sender {
     const { url } = this.target;
     const changed = state.status !== status || state.since !== since;
     if (changed) this.gone = false;
+    if (changed) this.backlog?.lookSoon();
     if (changed || state.settings !== settings) this.target = this.services.targets.prepare(state);
     this.limit.setRange(this.policy.inFlight);
     super.update(state);
@@ -285,7 +304,7 @@ export class PushSubscriber extends Subscriber implements Sender {
     if (this.slots !== undefined) this.wake(this.slots.adjust(unmet === sharedSlot, mono), mono);
     if (!keepHandshake.has(unmet)) this.services.handshakes.leave(this);
     if (this.mayRead) {
-      this.delayed.recall(now);
+      if (!this.halted) this.delayed.recall(now);
       this.planWake(now, mono);
     }
     const wasStopped = this.isStopped;
@@ -702,6 +721,8 @@ export class PushSubscriber extends Subscriber implements Sender {
     // Even if no probe is due, the lanes must move their positions past other tenants' events
     // before those expire from the log.
     if (this.isDown) at = Math.min(at, mono + MOVE_LANES_MS);
+    if (this.breaker.state !== 'closed' || this.halted)
+      at = Math.min(at, (this.backlog ??= new ExpiringBacklog(this)).review(mono));
     for (const owned of this.lanes) if (!owned.mayDeliver) at = Math.min(at, mono + RECHECK_MS);
     this.wake(at, mono);
   }

@@ -1,7 +1,7 @@
 import { useMutation, useQueryClient } from '@tanstack/react-query';
 import { useNavigate } from '@tanstack/react-router';
-import { api, hasStatus, type Schemas } from '../../../api/client';
-import { Confirm, confirming, DialogButton, Panel, type Closable } from '../../../components';
+import { api, hasStatus, needsForce, type Schemas } from '../../../api/client';
+import { Confirm, DialogButton, Panel, type Closable } from '../../../components';
 
 interface Props {
   topic: Schemas['TopicView'];
@@ -18,10 +18,10 @@ function DeleteDialog({ topic, etag, onClose }: Props & Closable) {
   const navigate = useNavigate();
   const queryKey = ['topic', topic.name];
   const deletion = useMutation({
-    mutationFn: () =>
+    mutationFn: (force: boolean) =>
       api('DELETE', '/v1/topics/{topic}', {
         params: { topic: topic.name },
-        query: { data: topic.managed ? 'delete' : undefined },
+        query: { data: topic.managed ? 'delete' : undefined, force },
         headers: { 'if-match': etag },
       }),
     onSuccess: async () => {
@@ -30,17 +30,20 @@ function DeleteDialog({ topic, etag, onClose }: Props & Closable) {
     },
     onError: (error) => hasStatus(error, 412) && client.invalidateQueries({ queryKey }),
   });
+  const force = needsForce(deletion.error);
+  const action = topic.managed ? 'Delete the topic and its events' : 'Remove the topic';
   return (
     <Confirm
       title={`Delete ${topic.name}?`}
-      action={topic.managed ? 'Delete the topic and its events' : 'Remove the topic'}
+      action={force ? 'Delete it anyway' : action}
       danger
       mustType={topic.name}
-      {...confirming(deletion)}
+      busy={deletion.isPending}
+      error={deletion.error}
+      onConfirm={() => deletion.mutate(force)}
       onClose={onClose}
     >
       <p>{effectOf(topic)}</p>
-      <p>Its scheduled events and schedules are deleted.</p>
     </Confirm>
   );
 }

@@ -1,6 +1,6 @@
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query';
 import { useState } from 'react';
-import { api, getWithETag, hasStatus, type Schemas } from '../../../api/client';
+import { api, getWithETag, hasStatus, needsForce, type Schemas } from '../../../api/client';
 import { Button, Confirm, Failure, Form, Loaded, Notice } from '../../../components';
 import { useChangesCatalog, useTopicName } from '../queries';
 import { DeletePanel } from './delete-panel';
@@ -20,11 +20,11 @@ function useSettings({ body: topic, etag }: Stored) {
   const changes = changesOf(topic, draft);
   const risks = risksOf(topic, changes);
   const save = useMutation({
-    mutationFn: () =>
+    mutationFn: (force: true | void) =>
       api('PUT', '/v1/topics/{topic}', {
         params: { topic: topic.name },
         headers: { 'if-match': etag },
-        body: { ...changes, allowReorder: risks.reorders },
+        body: { ...changes, allowReorder: risks.reorders, force: force ?? undefined },
       }),
     onSettled: async (saved) => {
       await client.invalidateQueries({ queryKey: ['topic', topic.name] });
@@ -91,6 +91,9 @@ function SettingsForm(stored: Stored) {
             >
               {recreates ? 'Create it again, empty' : 'Save'}
             </Button>
+            {changed && needsForce(save.error) && (
+              <Button onClick={() => save.mutate(true)}>Save anyway</Button>
+            )}
             {changed && <Button onClick={() => setEdits({})}>Discard</Button>}
             <output className="muted small">{save.isSuccess && !changed && 'Saved.'}</output>
           </div>

@@ -138,6 +138,8 @@ export class BatchSimulation extends EngineSimulation<BatchingSubscriber> {
       admission: new Admission(new Quota(Infinity)),
       handshakes: this.handshakes,
       slots: this.slots,
+      failureBytes: Infinity,
+      retentionOf: () => ({}),
       accepts: { pause: undefined },
       extraAttempts: new Quota(0),
     };

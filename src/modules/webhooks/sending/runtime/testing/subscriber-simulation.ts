@@ -166,6 +166,8 @@ export class SubscriberSimulation {
       admission: this.admission,
       handshakes: handshakes ?? new Handshakes({ monotonicMs: () => this.nowMs }),
       slots,
+      failureBytes: Infinity,
+      retentionOf: () => ({}),
       bulk: this.bulk,
       accepts: this.accepts,
     };

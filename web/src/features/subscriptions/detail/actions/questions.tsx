@@ -1,7 +1,7 @@
 import { useMutation, useQueryClient } from '@tanstack/react-query';
 import { useNavigate } from '@tanstack/react-router';
-import { api } from '../../../../api/client';
-import { Confirm, confirming, type Closable } from '../../../../components';
+import { api, needsForce } from '../../../../api/client';
+import { Confirm, type Closable } from '../../../../components';
 import { plural } from '../../../../lib/format';
 import { subscriptionQuery } from '../../queries';
 import { useStats, useSubscription } from '../use-subscription';
@@ -13,19 +13,23 @@ export function DeleteDialog({ onClose }: Closable) {
   const client = useQueryClient();
   const navigate = useNavigate();
   const remove = useMutation({
-    mutationFn: () => api('DELETE', '/v1/subscriptions/{id}', { params: { id } }),
+    mutationFn: (force: boolean) =>
+      api('DELETE', '/v1/subscriptions/{id}', { params: { id }, query: { force } }),
     onSuccess: async () => {
       await navigate({ to: '/subscriptions' });
       client.removeQueries(subscriptionQuery(id));
     },
   });
+  const force = needsForce(remove.error);
   return (
     <Confirm
       title={`Delete ${id}?`}
-      action="Delete the subscription"
+      action={force ? 'Delete it anyway' : 'Delete the subscription'}
       danger
       mustType={id}
-      {...confirming(remove)}
+      busy={remove.isPending}
+      error={remove.error}
+      onConfirm={() => remove.mutate(force)}
       onClose={onClose}
     >
       <p>

@@ -11,6 +11,8 @@ const REASONS: Record<Gap['reason'], string> = {
   truncated: 'Kafka lost the end of the partition.',
   deleted: 'The topic was deleted.',
   unreadable: 'The stored events are damaged, or have an unknown format.',
+  withheld:
+    "Their headers look copied, so they may be another tenant's. If they are right, let the topic trust them, and replay.",
 };
 
 const columns: Column<Gap>[] = [

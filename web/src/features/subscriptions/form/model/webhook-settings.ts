@@ -77,6 +77,13 @@ export const WEBHOOK: readonly Group[] = [
         choices: { true: 'Sent', false: 'Not sent' },
       },
       {
+        path: 'webhook.showInPortal',
+        label: 'In the portal',
+        hint: "By default, a customer sees the URL's path and the responses only after entering the URL.",
+        type: 'boolean',
+        choices: { true: 'Show the URL and responses', false: 'Hide them' },
+      },
+      {
         path: 'webhook.secret',
         label: 'Signing secret',
         hint: 'Empty: Millrace generates one.',
