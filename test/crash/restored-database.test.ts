@@ -44,8 +44,9 @@ describe('a database that is restored from a backup', () => {
     const { key } = await ask<{ key: string }>('POST', '/v1/keys', rights);
     await ask('POST', '/v1/keys', { ...rights, id: 'kept' });
     const hook = { topic: 'orders', kind: 'webhook', webhook: { url: 'http://127.0.0.1:9/' } };
-    for (const id of ['deleted-hook', 'kept-hook'])
+    for (const id of ['deleted-hook', 'paused-hook', 'kept-hook'])
       await ask('PUT', `/v1/subscriptions/${id}`, hook);
+    await ask('POST', '/v1/subscriptions/paused-hook/pause');
     await ask('PUT', `${TOPIC}/schemas/old`, { schema: { type: 'object' } });
     await millrace.stop();
     const restore = await millrace.backUpDatabase();
@@ -56,7 +57,8 @@ describe('a database that is restored from a backup', () => {
       await ask('PATCH', '/v1/subscriptions/changed', filterOf(type));
     await ask('DELETE', '/v1/subscriptions/deleted');
     await ask('DELETE', '/v1/keys/revoked');
-    await ask('DELETE', '/v1/subscriptions/deleted-hook');
+    for (const id of ['deleted-hook', 'paused-hook'])
+      await ask('DELETE', `/v1/subscriptions/${id}`);
     await millrace.stop();
     await restore();
 
@@ -77,7 +79,11 @@ describe('a database that is restored from a backup', () => {
     expect(await typesIn('changed', 2)).toEqual(['old', 'last']);
     expect(await ask('POST', '/v1/restore/confirm')).toMatchObject({
       keys: [{ id: 'revoked' }],
-      subscriptions: [{ id: 'deleted-hook' }],
+      subscriptions: [{ id: 'deleted-hook' }, { id: 'paused-hook' }],
+    });
+    expect(await ask('GET', '/v1/subscriptions/paused-hook')).toMatchObject({
+      status: 'paused',
+      reason: 'requested',
     });
   });
 

@@ -54,7 +54,7 @@ export class MillraceClient {
   }
 
   /**
-   * Sends a request. The tests' topics are open to tenants, so a webhook or batch subscription that
+   * Sends a request. The tests' topics are open to tenants, so a webhook, batch subscription or export that
    * does not mention `tenant` confirms that it is for all of them, if Millrace asks for that.
    */
   async call<Body = Record<string, unknown>>(

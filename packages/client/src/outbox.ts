@@ -31,7 +31,7 @@ export type { CancelOptions, Database, Queryable, RelayOptions, TableOptions, Ti
 export interface Outbox<Events = AnyEvents> {
   /**
    * Creates the schema and the tables if they are missing. Several processes may call it at once.
-   * @throws MillraceError CLIENT.ARGUMENT_INVALID if another service has the default tables, a new
+   * @throws MillraceError CLIENT.ARGUMENT_INVALID if another service has the tables, a new
    * schema would leave events behind, or a wrapper of the database answers wrongly
    */
   setup(): Promise<void>;
@@ -106,7 +106,7 @@ export function outbox<Client extends Pick<Millrace, 'publish'>>(
   const checkOld = () => checkOldTables(limitedQuery, schema);
   const claim = async (): Promise<void> => {
     const { connection } = millrace as { connection?: Millrace['connection'] };
-    if (!tables.schema) await claimTables(limitedQuery, sql, connection);
+    await claimTables(limitedQuery, sql, connection);
   };
   const addReminder = (transaction: Transaction, row: unknown[]): Promise<unknown> => {
     requireThat('connection' in millrace, 'For reminders, pass the client itself to outbox().');

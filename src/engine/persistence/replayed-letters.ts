@@ -58,13 +58,13 @@ export async function keepUnreplayed(manager: EntityManager, seek: StoredSeek): 
   );
 }
 
-/** A gap or a new topic of the same name has kept the event from the lane. */
-const WAS_MISSED = `e.topic_id <> ${columnSetAside('l.topic_id')} OR EXISTS (
+/** A gap, a new topic of the same name, or the compaction of a topic $2 may have kept the event from the lane. */
+const WAS_MISSED = `l.topic = ANY ($2) OR e.topic_id <> ${columnSetAside('l.topic_id')} OR EXISTS (
   SELECT FROM gaps g WHERE (g.subscription_uid, g.partition, g.topic_id) = (l.subscription_uid, l.partition, l.topic_id)
     AND g.from_offset <= e."offset" AND e."offset" < g.to_offset)`;
 
 const PASSED = `
-  SELECT e.id, e.subscription_uid, e.topic_id, e.partition, e."offset", NOT (${WAS_MISSED}) AS is_replayed
+  SELECT e.id, e.subscription_uid, l.topic, e.topic_id, e.partition, e."offset", NOT (${WAS_MISSED}) AS is_replayed
   FROM ${LANE_POSITIONS} l, LATERAL (
     SELECT id, subscription_uid, topic_id, partition, "offset" FROM pending_records
     WHERE (subscription_uid, topic, partition) = (l.subscription_uid, l.topic, l.partition)
@@ -87,13 +87,18 @@ export class ReplayedLetters {
   }
 
   /** Ends the next part. @returns whether more may be left */
-  async endSome(uid: string): Promise<boolean> {
-    const due = await this.dataSource.query<unknown[]>(`${PASSED} LIMIT 1`, [uid]);
+  async endSome(uid: string, isCompacted: (topic: string) => Promise<boolean>): Promise<boolean> {
+    const due = await this.dataSource.query<{ topic: string }[]>(
+      `SELECT DISTINCT topic FROM (${PASSED}) passed`,
+      [uid, []],
+    );
     if (due.length === 0) return false;
+    const compacted: string[] = [];
+    for (const { topic } of due) if (await isCompacted(topic)) compacted.push(topic);
     return this.dataSource.transaction(async (manager) => {
       await keepSubscriptions(manager);
       await shareFloorsOfLanes(manager, uid);
-      return (await manager.query<unknown[]>(ending(PASSED), [uid])).length > 0;
+      return (await manager.query<unknown[]>(ending(PASSED), [uid, compacted])).length > 0;
     });
   }
 }

@@ -1,4 +1,5 @@
 import { Inject, Injectable } from '@nestjs/common';
+import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 
 import { TaskRunner } from '#lib/async/task-runner.js';
 import { DELIVERY_OPTIONS, type DeliveryModuleOptions } from '../delivery-module.options.js';
@@ -12,6 +13,7 @@ export class EndReplayedLetters {
   constructor(
     @Inject(DELIVERY_OPTIONS) { module }: DeliveryModuleOptions,
     private readonly letters: ReplayedLetters,
+    @Inject(EVENT_LOG) private readonly log: EventLog,
     tasks: TaskRunner,
   ) {
     tasks.add({
@@ -21,9 +23,12 @@ export class EndReplayedLetters {
     });
   }
 
-  /** @throws DatabaseUnavailable */
+  /** @throws DatabaseUnavailable, LogUnavailable */
   async execute(stopped: AbortSignal): Promise<void> {
+    const isCompacted = async (topic: string): Promise<boolean> =>
+      (await this.log.admin.hasTopic(topic)) &&
+      (await this.log.admin.topicConfigs(topic))['cleanup.policy']?.includes('compact') === true;
     for (const uid of await this.letters.subscriptions())
-      while (!stopped.aborted && (await this.letters.endSome(uid)));
+      while (!stopped.aborted && (await this.letters.endSome(uid, isCompacted)));
   }
 }

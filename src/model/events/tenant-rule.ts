@@ -1,10 +1,11 @@
 /** The rule of a topic with `requireTenant` (docs/design/access.md#topics-and-tenants). Pure. */
 import { errorClass } from '#lib/errors/millrace-error.js';
+import type { TopicState } from '../topics/topic-state.js';
 import { eventErrorClass } from './event.errors.js';
 
 /**
  * The topic [requires a tenant](docs/webhooks/tenants.md), and the event, schedule, source,
- * subscription or batch job has none. A new webhook or batch subscription also gets this error on
+ * subscription or batch job has none. A new webhook, batch subscription or export also gets this error on
  * any other topic with customers.
  * @remedy Name its tenant. A subscription or job that should get the events of all tenants needs
  * `"allTenants": true`.
@@ -45,8 +46,13 @@ export function requireAudience(
     );
 }
 
+/** Whether a topic's settings say that it has events of customers. */
+export const isForCustomers = (
+  topic: Pick<TopicState, 'portal' | 'openToTenants' | 'customerTransform'>,
+): boolean => Boolean(topic.portal || topic.openToTenants || topic.customerTransform);
+
 /**
- * Requires that a subscription which sends events away says whose, if a topic has customers. A
+ * Requires that a subscription or export which sends events away says whose, if a topic has customers. A
  * variable that was not set would otherwise send all their events to one of them.
  * @throws TenantRequired
  */

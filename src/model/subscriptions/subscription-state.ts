@@ -72,6 +72,13 @@ export const PAUSED_BY_FAILOVER = 'failover';
 /** The `reason` of a subscription that a restore has brought back, until an admin confirms it. */
 export const PAUSED_BY_RESTORE = 'restore';
 
+/** The same for one that was not active in the backup. It stays paused after the confirmation. */
+export const STILL_PAUSED_BY_RESTORE = 'restore-paused';
+
+/** Whether a subscription waits for the confirmation of a restore. */
+export const awaitsConfirmation = ({ reason }: { readonly reason: string | null }): boolean =>
+  reason === PAUSED_BY_RESTORE || reason === STILL_PAUSED_BY_RESTORE;
+
 /** Offsets by partition number, as in JSON. */
 const offsets = s.record(s.integer({ minimum: 0 }));
 export type PartitionOffsets = s.Infer<typeof offsets>;

@@ -40,6 +40,25 @@ export async function raiseOwnerEpochs(
   for (const { name } of tables) await session.query(raiseEpochsIn(name, 'owner_epoch', epoch));
 }
 
+const EXPORT_RESTORED = {
+  code: 'SUBSCRIPTIONS.RESTORE_UNCONFIRMED',
+  message:
+    'A restore has stopped this export, which you may have cancelled since. Retry it if not.',
+};
+
+/** An export needs no key to send events away. As a failed one, it waits for a person. */
+async function stopExports(session: Session): Promise<void> {
+  const tables = await session.query<unknown[]>(
+    `SELECT WHERE to_regclass('batches.jobs') IS NOT NULL`,
+  );
+  if (tables.length === 0) return;
+  await session.query(
+    `UPDATE batches.jobs SET status = 'failed', error = $1, error_since = now(), ended_at = now()
+     WHERE is_export AND status = 'running'`,
+    [JSON.stringify(EXPORT_RESTORED)],
+  );
+}
+
 /**
  * At the first start after `millrace restore`, raises the owner epochs of all modules, also of those
  * that do not run now. Call it after `bindDatabase`, which ends the earlier tokens, and before any
@@ -51,7 +70,10 @@ export async function completeRestore(
   log: PlatformLog,
 ): Promise<void> {
   if (!isRestored(dataDir)) return;
-  await withSession(databaseUrl, (session) => raiseOwnerEpochs(session, moduleNames));
+  await withSession(databaseUrl, async (session) => {
+    await raiseOwnerEpochs(session, moduleNames);
+    await stopExports(session);
+  });
   await rm(join(dataDir, RESTORED));
   log.warn(
     `This is the first start after a restore. Later events are gone, and later deliveries may come again. ${RESTORE_WARNING}`,

@@ -131,6 +131,9 @@ describe('nothing is lost or runs wrongly by default', () => {
 
     await client.queue(name, { ...settings, update: true }).ensure({ strict: true });
     await client.queue(name, { ordering: 'none' }).ensure({ strict: true });
+    const filter = { data: { exact: { coupon: null } } };
+    await client.queue(name, { filter, update: true }).ensure();
+    await client.queue(name, { filter }).ensure({ strict: true });
   });
 
   it.concurrent("when a replay kills a queue's dead job again", async () => {
@@ -172,6 +175,13 @@ describe('nothing is lost or runs wrongly by default', () => {
       (all) => all.some(({ id }) => id !== first.id),
     );
     expect(letters).toHaveLength(1);
+  });
+
+  it.concurrent('when a delay would leave a job no time to run', async () => {
+    const topic = await newTopic({ retentionSeconds: 604_800 });
+    const publish = (delaySeconds: number) => millrace().publish(topic, 1, { delaySeconds });
+    await expect(publish(604_800)).rejects.toThrow('Shorten the delay to 518400 s');
+    await publish(518_400);
   });
 
   it.concurrent('when a filter changes again and again during a pause', async () => {

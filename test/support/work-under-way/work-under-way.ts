@@ -83,6 +83,7 @@ export async function leaveWorkUnderWay(
 export async function checkWork(address: Address, { beganAt, orders, left }: Work): Promise<void> {
   await untilReady(address);
   const site = new Site(address);
+  await site.call('POST', 'restore/confirm');
   const ageSeconds = (Date.now() - Date.parse(beganAt)) / 1_000;
   const isFresh = ageSeconds >= 0 && ageSeconds < LEASE_SECONDS / 2;
   const replayed = await site.events('orders');

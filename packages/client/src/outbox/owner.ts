@@ -17,7 +17,7 @@ function packageName(): string | undefined {
 }
 
 /**
- * Keeps a second service out of the default tables, where each relay would publish the other's
+ * Keeps a second service out of the tables, where each relay would publish the other's
  * events with its own key. A service is the same as before if its package's name or its key is, so
  * either of them may change. A process that lacks one of them, such as a migration, is not checked.
  * @throws MillraceError CLIENT.ARGUMENT_INVALID
@@ -31,6 +31,6 @@ export async function claimTables(
   if (!name || !key) return;
   if ((await query(sql.claim, [`package ${name}\nkey ${key}`])).length > 0) return;
   throw argumentInvalid(
-    `Another service uses the outbox of this database, and would publish the events of "${name}" with its own key. Give this one its own tables, with the option { schema: 'its_name' }. If both are one service, pass the schema in which the tables are.`,
+    `Another service uses the outbox of this database, and would publish the events of "${name}" with its own key. Give this one its own tables, with the option { schema: 'its_name' }. If both are one service, start this one once with the other's API key.`,
   );
 }

@@ -46,9 +46,10 @@ const REMEMBERED_JOBS = 20_000;
 /** By topic and message id. All handles share it, so that its size does not grow with their number. */
 const recentJobs = new Map<string, Ref>();
 
-/** A key that may not create the queue, or not see it, may still publish to its topic. */
+/** A producer that cannot create the queue, or not see it, may still publish to its topic. */
 function unlessForbidden(error: MillraceError): Found {
-  if (error?.status === 403 || error?.code === ID_TAKEN) return {};
+  const codes = [ID_TAKEN, 'SUBSCRIPTIONS.RESUME_UNKNOWN'];
+  if (error?.status === 403 || codes.includes(error?.code)) return {};
   throw error;
 }
 

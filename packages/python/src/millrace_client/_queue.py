@@ -144,8 +144,8 @@ class _Destination:
         try:
             return self._definition.ensure()
         except MillraceError as error:
-            # A key that may not create the queue, or not see it, may still publish to its topic.
-            if error.status == 403 or error.code == ID_TAKEN:
+            # A producer that cannot create the queue, or not see it, may still publish.
+            if error.status == 403 or error.code in (ID_TAKEN, "SUBSCRIPTIONS.RESUME_UNKNOWN"):
                 return {}
             raise
 

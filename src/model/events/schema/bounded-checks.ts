@@ -48,8 +48,10 @@ export const uniqueItems: FuncKeywordDefinition = {
 };
 
 const LIMIT_MS = 500;
-/** A request can have a thousand events, so after one has used up its time, the next get less. */
-const AFTER_TIMEOUT = { limitMs: 5, forMs: 5_000 };
+/** Far more than a check needs, unless its payload was made to be slow. */
+const fairMsFor = (bytes: number): number => Math.min(LIMIT_MS, Math.ceil(10 + bytes / 1_000));
+/** A request can have a thousand events. So after a slow check, the next ones get only a fair time. */
+const STRICT_FOR_MS = 5_000;
 
 const context = createContext({ work: undefined });
 const runWork = new Script('work()');
@@ -59,17 +61,20 @@ export class TimeLimit {
   private strictUntil = -Infinity;
 
   /** @returns undefined if the time was up */
-  run<Result>(work: () => Result): Result | undefined {
-    const timeout = performance.now() < this.strictUntil ? AFTER_TIMEOUT.limitMs : LIMIT_MS;
+  run<Result>(work: () => Result, bytes: number): Result | undefined {
+    const [began, fairMs] = [performance.now(), fairMsFor(bytes)];
+    const isStrict = began < this.strictUntil;
     context['work'] = work;
     try {
-      return runWork.runInContext(context, { timeout }) as Result;
+      return runWork.runInContext(context, { timeout: isStrict ? fairMs : LIMIT_MS }) as Result;
     } catch (error) {
       if (errorCode(error) !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw error;
-      if (timeout === LIMIT_MS) this.strictUntil = performance.now() + AFTER_TIMEOUT.forMs;
       return undefined;
     } finally {
       context['work'] = undefined;
+      const now = performance.now();
+      if (!isStrict && now - began > Math.min(5 * fairMs, LIMIT_MS / 2))
+        this.strictUntil = now + STRICT_FOR_MS;
     }
   }
 }

@@ -31,9 +31,10 @@ describe('compileSchema', () => {
     ],
     [{ pattern: '^(?=a)(a+)+$' }, `${'a'.repeat(200)}!`],
     [{ uniqueItems: true }, Array.from({ length: 50_000 }, (_, n) => ({ n: Math.max(n, 1) }))],
+    [{ format: 'url' }, `http://${'a:@a.bc/'.repeat(2_000)} `],
     [{ $async: true, type: 'object' }, 1],
   ])('ends its check of %j, and refuses the document', (schema, document) => {
-    expect(compileSchema(schema)(document)).toHaveLength(1);
+    expect(compileSchema(schema)(document, JSON.stringify(document).length)).toHaveLength(1);
   });
 
   it('checks formats and ignores unknown keywords', () => {

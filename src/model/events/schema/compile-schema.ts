@@ -72,8 +72,9 @@ const faultOf = ({ instancePath, message, params }: ErrorObject): SchemaFault =>
   return { path: instancePath, message: `${message ?? 'does not match'}${name}` };
 };
 
-/** Up to this size, even the formats that take quadratic time are quick. */
-const SMALL_BYTES = 16 * 1024;
+/** Smaller documents need no time limit. The expression of the format `url` takes cubic time. */
+const SMALL_BYTES = { usual: 16 * 1024, withSlowFormat: 512 };
+const SLOW_FORMAT = /"format":"(?!(?:date|time|date-time|uuid|int32|int64|float|double)")/;
 const TOO_SLOW = { path: '', message: 'cannot be checked: the schema takes too long for it' };
 
 /** Converts a stack overflow of a recursive schema or a very deep document to a fault. */
@@ -96,7 +97,9 @@ export const compileSchema = (schema: JsonSchemaDocument): SchemaValidator => {
   requireValid(schema, draft);
   try {
     // References can multiply the work with each level of the schema or the document.
-    let isUnbounded = /"\$(?:ref|dynamicRef|recursiveRef)":/.test(JSON.stringify(schema));
+    const text = JSON.stringify(schema);
+    let isUnbounded = /"\$(?:ref|dynamicRef|recursiveRef)":/.test(text);
+    const smallBytes = SMALL_BYTES[SLOW_FORMAT.test(text) ? 'withSlowFormat' : 'usual'];
     const all = { ...options, code: { regExp: linearPatterns(() => (isUnbounded = true)) } };
     const ajv = draft === 'draft-07' ? new Ajv(all) : new Ajv2020(all);
     formats.default(ajv);
@@ -108,7 +111,7 @@ export const compileSchema = (schema: JsonSchemaDocument): SchemaValidator => {
     const limit = new TimeLimit();
     return (document, bytes = Infinity) => {
       const check = () => faultsOf(() => (validate(document) ? [] : (validate.errors ?? [])));
-      return isUnbounded || bytes > SMALL_BYTES ? (limit.run(check) ?? [TOO_SLOW]) : check();
+      return isUnbounded || bytes > smallBytes ? (limit.run(check, bytes) ?? [TOO_SLOW]) : check();
     };
   } catch (error) {
     const why = error instanceof Error ? error.message : 'it cannot be compiled';

@@ -12,7 +12,7 @@ import { HealthRegistry, type HealthState } from '#lib/health/health-registry.js
 import type { KeyState } from '#model/access/key-state.js';
 import { CONFIRM_RESTORE, type Suspended } from '#model/access/restore.js';
 import {
-  PAUSED_BY_RESTORE,
+  awaitsConfirmation,
   type SubscriptionState,
 } from '#model/subscriptions/subscription-state.js';
 import { KeyStore } from '../persistence/key.store.js';
@@ -39,10 +39,7 @@ const sorted = (entries: ReadonlyMap<string, Entry>): Entry[] =>
 @Injectable()
 export class ConfirmRestore {
   private readonly suspendedKeys = follow(this.keys, ({ isSuspended }) => isSuspended);
-  private readonly paused = follow(
-    this.subscriptions,
-    ({ reason }) => reason === PAUSED_BY_RESTORE,
-  );
+  private readonly paused = follow(this.subscriptions, awaitsConfirmation);
   private remindedAt = -Infinity;
 
   constructor(

@@ -104,6 +104,20 @@ export function disclosureProblem(
 }
 
 /**
+ * A moved event gets the key that its headers name, which would hide that they may be copied.
+ * @returns why the event must stay; undefined: it may move
+ */
+export function copiedTenantProblem(
+  { key, event }: Pick<ReadRecord, 'key'> & { readonly event: CloudEvent },
+  from: Pick<TopicState, 'cloudEventsHeaders'> | undefined,
+): string | undefined {
+  if (event.tenant === undefined || event.partitionkey === undefined) return undefined;
+  if (from?.cloudEventsHeaders === 'trust' || key?.toString() === event.partitionkey)
+    return undefined;
+  return 'Its key differs from its ce_partitionkey, so its tenant may be copied. If it is right, set cloudEventsHeaders to trust.';
+}
+
+/**
  * Whether an event that was moved before could return to its topic if it takes this route.
  * @param routesFrom the routes of a topic's queues
  */

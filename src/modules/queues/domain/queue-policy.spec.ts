@@ -62,7 +62,7 @@ describe("a message's delay", () => {
     ['1.5', 60, 1_500],
     ['-0.004', 60, 0],
     [-1, 60, 0],
-    [518_400, 604_800, 518_400_000],
+    [604_800, 604_800, 604_800_000],
     ['604800', -1, 604_800_000],
     [100, undefined, 100_000],
   ])('of %p under a retention of %p is %p ms', (own, retentionSeconds, ms) => {
@@ -74,8 +74,7 @@ describe("a message's delay", () => {
     ['3d', -1, 'number of seconds'],
     ['', -1, 'number of seconds'],
     [true, -1, 'number of seconds'],
-    [31, 60, 'only 60 s'],
-    [604_800, 604_800, 'Shorten the delay to 518400 s'],
+    [61, 60, 'only 60 s'],
     [undefined, 59, "queue's `delaySeconds` is 60"],
   ])('of %p under a retention of %p is a fault: %s', (own, retentionSeconds, text) => {
     expect(delayOf(own, retentionSeconds)).toEqual({

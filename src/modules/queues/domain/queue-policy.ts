@@ -98,13 +98,14 @@ function delayMsOf(
   retentionSeconds: number | undefined,
 ): number | AttemptFault {
   // A record's own delay would hold its group's commit back, and Kafka consumers know of none.
-  const own = consumerGroup ? undefined : ownDelayOf(event, retentionSeconds, timestamp);
-  if (typeof own === 'number') return Math.round(own * 1_000);
-  if (own !== undefined) return { code: DELAY_INVALID, message: own };
-  // Another program may have shortened the retention since the setting was checked. While jobs
-  // still have a chance, the queue goes on, and its health warns of the short retention.
-  const mayRun = delaySeconds <= secondsLeft(0, retentionSeconds);
-  const problem = mayRun ? undefined : delayProblem(delaySeconds, retentionSeconds);
+  // The retention may have been longer when the delay was accepted. While the job still has a
+  // chance, the queue goes on, and its health warns of the short retention.
+  const mayRun = (seconds: number) => seconds <= secondsLeft(0, retentionSeconds);
+  const own = consumerGroup ? undefined : ownDelayOf(event, undefined, timestamp);
+  if (typeof own === 'number' && mayRun(own)) return Math.round(own * 1_000);
+  if (own !== undefined)
+    return { code: DELAY_INVALID, message: String(ownDelayOf(event, retentionSeconds, timestamp)) };
+  const problem = mayRun(delaySeconds) ? undefined : delayProblem(delaySeconds, retentionSeconds);
   if (problem === undefined) return delaySeconds * 1_000;
   return { code: DELAY_INVALID, message: `The queue's \`delaySeconds\` ${problem}` };
 }

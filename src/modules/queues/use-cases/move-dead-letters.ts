@@ -23,6 +23,7 @@ import { transformFailureOf } from '#model/events/transform/transform.js';
 import type { SubscriptionOf } from '#model/subscriptions/subscription-state.js';
 import { MAX_DEDUPLICATION_SECONDS, type TopicState } from '#model/topics/topic-state.js';
 import {
+  copiedTenantProblem,
   disclosureProblem,
   movedEvent,
   movedRecord,
@@ -155,6 +156,8 @@ export class MoveDeadLetters implements OnApplicationBootstrap {
       const event = movedEvent(stored, queue, attempts);
       return { event, record: movedRecord(read, event, error.message, topic) };
     }
+    const doubt = copiedTenantProblem(read, this.topics.get(route.topic));
+    if (doubt !== undefined) throw new DeadLetterTopicInvalid(doubt);
     const event = await this.letters.asDelivered(uid, read);
     // The move would delete the letter, which may be the only copy of the data.
     const failure = transformFailureOf(event);

@@ -34,7 +34,10 @@ export function withHistory(before: Subscription, after: Subscription): Subscrip
 /** The names of the values that a queue has never had. */
 export function neverHad(queue: Subscription, wanted: Reliance): readonly string[] {
   const had = new Set(digestsOf(queue));
+  // A patch stores a filter that contains null inside of `all`.
+  const hasHad = (name: string, value: unknown): boolean =>
+    [value, { all: [value] }].some((form) => had.has(digestOf(name, form)));
   return Object.entries(wanted)
-    .filter(([name, value]) => value !== undefined && !had.has(digestOf(name, value)))
+    .filter(([name, value]) => value !== undefined && !hasHad(name, value))
     .map(([name]) => name);
 }

@@ -287,7 +287,7 @@ export class EventsUnwritten extends errorClass('SUBSCRIPTIONS.EVENTS_UNWRITTEN'
 
 /**
  * A queue with this id was deleted, and Millrace does not know which of its jobs were finished. It
- * had over 5,000 unfinished jobs between finished ones, or the module `queues` did not answer.
+ * had another tenant or over 5,000 jobs in progress, or the module `queues` did not answer.
  * @remedy Give the new queue a `start`.
  */
 export class ResumeUnknown extends errorClass('SUBSCRIPTIONS.RESUME_UNKNOWN', 'conflict') {

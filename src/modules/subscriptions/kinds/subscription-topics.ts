@@ -10,7 +10,12 @@ import { requireTopic } from '#kits/auth/permissions.js';
 import type { Principal } from '#kits/auth/principal.js';
 import { LogPositions, type FixedStart } from '#kits/subscriptions/positions/log-positions.js';
 import type { StartPosition } from '#kits/subscriptions/positions/start-position.js';
-import { lacksTenant, requireAudience, requireNamedAudience } from '#model/events/tenant-rule.js';
+import {
+  isForCustomers,
+  lacksTenant,
+  requireAudience,
+  requireNamedAudience,
+} from '#model/events/tenant-rule.js';
 import { TopicNotFound } from '#model/events/topic.errors.js';
 import type { SubscriptionInput } from '#model/subscriptions/subscription-shapes.js';
 import type {
@@ -223,8 +228,10 @@ export class SubscriptionTopics {
     requireWithinRetention(definition, topic?.retentionSeconds, present);
   }
 
-  private hasCustomers({ name, portal, openToTenants, customerTransform }: TopicState): boolean {
-    if (portal || openToTenants || customerTransform) return true;
-    return this.ofTenants.groups().some(({ first }) => subscribedTopics(first).includes(name));
+  private hasCustomers(topic: TopicState): boolean {
+    if (isForCustomers(topic)) return true;
+    return this.ofTenants
+      .groups()
+      .some(({ first }) => subscribedTopics(first).includes(topic.name));
   }
 }

@@ -12,6 +12,7 @@ import type { SubscriptionTally } from '#model/access/tenant-state.js';
 import { healthStates, type HealthReport, type HealthState } from '#model/subscriptions/health.js';
 import {
   PAUSED_BY_RESTORE,
+  STILL_PAUSED_BY_RESTORE,
   type SubscribedTopic,
 } from '#model/subscriptions/subscription-state.js';
 import { SubscriptionIdTaken } from '../domain/subscription.errors.js';
@@ -104,10 +105,12 @@ const subscriptionOf = (row: SubscriptionEntity | null) =>
 /** Pauses the kinds that need no key to send events away. */
 export const pauseRestored: OnRestore = (manager, uids) =>
   manager.query(
-    `UPDATE subscriptions SET status = 'paused', reason = $2, since = now(), version = version + 1
-     WHERE status = 'active' AND kind IN ('webhook', 'batch')
-       AND ($1::uuid[] IS NULL OR uid = ANY ($1))`,
-    [uids, PAUSED_BY_RESTORE],
+    `UPDATE subscriptions SET status = 'paused', version = version + 1,
+       reason = CASE status WHEN 'active' THEN $2::text ELSE $3::text END,
+       since = CASE status WHEN 'active' THEN now() ELSE since END
+     WHERE status <> 'broken' AND kind IN ('webhook', 'batch')
+       AND coalesce(reason, '') NOT IN ($2, $3) AND ($1::uuid[] IS NULL OR uid = ANY ($1))`,
+    [uids, PAUSED_BY_RESTORE, STILL_PAUSED_BY_RESTORE],
   );
 
 /** Subscriptions in Postgres. Methods with a manager use its transaction. */
@@ -185,7 +188,7 @@ export class SubscriptionStore {
   /** Locks some of the subscriptions that match, in the same order as `lockByUids`. */
   async lockSome(
     manager: EntityManager,
-    where: { readonly tenant: string } | { readonly status: 'paused'; readonly reason: string },
+    where: { readonly tenant: string } | { readonly status: 'paused'; readonly reason: string }[],
     take: number,
   ): Promise<readonly Subscription[]> {
     return subscriptionsOf(await manager.find(SubscriptionEntity, { where, ...lockInOrder, take }));

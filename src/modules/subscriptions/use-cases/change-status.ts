@@ -17,7 +17,9 @@ import { auditEntry, subjectOf } from '#kits/telemetry/audit/audit-entry.js';
 import { recordAction } from '#kits/telemetry/audit/record-action.js';
 import { CLOCK, type Clock } from '#lib/time/clock.js';
 import {
+  awaitsConfirmation,
   PAUSED_BY_RESTORE,
+  STILL_PAUSED_BY_RESTORE,
   type SubscriptionLifecycle,
 } from '#model/subscriptions/subscription-state.js';
 import { RestoreUnconfirmed } from '../domain/subscription.errors.js';
@@ -48,7 +50,7 @@ export class ChangeStatus {
   /** Resumes delivery where it stopped. @throws RestoreUnconfirmed, and like `pause` */
   resume(principal: Principal, id: string): Promise<Subscription> {
     const rule = (present: Subscription, at: Date): Subscription => {
-      if (present.reason === PAUSED_BY_RESTORE && !hasScope(principal, 'admin'))
+      if (awaitsConfirmation(present) && !hasScope(principal, 'admin'))
         throw new RestoreUnconfirmed();
       return resume(present, at);
     };
@@ -58,10 +60,17 @@ export class ChangeStatus {
   /** Resumes some of the subscriptions that a restore has paused. @returns how many */
   resumeRestored(actor: AuditEntry['actor']): Promise<number> {
     return this.unitOfWork.run(async (tx) => {
-      const where = { status: 'paused', reason: PAUSED_BY_RESTORE } as const;
+      const where = [PAUSED_BY_RESTORE, STILL_PAUSED_BY_RESTORE].map((reason) => ({
+        status: 'paused' as const,
+        reason,
+      }));
       const paused = await this.store.lockSome(tx.manager, where, RESUMED_AT_ONCE);
       const at = this.clock.now();
       for (const each of paused) {
+        if (each.reason === STILL_PAUSED_BY_RESTORE) {
+          await this.writer.update(tx, pause(resume(each, at), each.since), subscriptionPaused, at);
+          continue;
+        }
         recordAction(
           tx,
           auditEntry(actor, 'subscription.resumed', subjectOf('subscription', each)),

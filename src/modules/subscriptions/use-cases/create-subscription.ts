@@ -196,8 +196,12 @@ export class CreateSubscription {
   }
 
   /** Continues where a deleted queue has stopped, if the topic had one with this id. */
-  private async resumed(id: string, earliest: Selection): Promise<Partial<Selection & Resumed>> {
-    const position = await this.deletedQueues.find({ id, topicUid: earliest.topicUid });
+  private async resumed(
+    id: string,
+    tenant: string | null,
+    earliest: Selection,
+  ): Promise<Partial<Selection & Resumed>> {
+    const position = await this.deletedQueues.find({ id, tenant, topicUid: earliest.topicUid });
     if (position === null) throw new ResumeUnknown(id);
     if (position?.kafkaTopicId !== earliest.kafkaTopicId) return {};
     const offsets = { ...earliest.start };
@@ -250,7 +254,7 @@ export class CreateSubscription {
       tenant,
       options,
       requestedStart,
-      ...(asked === 'resume' && (await this.resumed(id, selection))),
+      ...(asked === 'resume' && (await this.resumed(id, tenant, selection))),
       recordHeaders,
       status: 'active',
       reason: null,

@@ -16,7 +16,11 @@ import { parseStart } from '#kits/subscriptions/positions/start-position.js';
 import { auditEntry, subjectOf } from '#kits/telemetry/audit/audit-entry.js';
 import { newUid } from '#lib/entities/ids.js';
 import { compileFilter } from '#model/events/filter/compile-filter.js';
-import { requireAudience } from '#model/events/tenant-rule.js';
+import {
+  isForCustomers,
+  requireAudience,
+  requireNamedAudience,
+} from '#model/events/tenant-rule.js';
 import { TopicNotFound } from '#model/events/topic.errors.js';
 import { usesRegistry, type TopicState } from '#model/topics/topic-state.js';
 import { JobIdTaken } from '../../domain/jobs/job.errors.js';
@@ -100,6 +104,8 @@ export class CreateJob {
     const topic = await this.topics.lookup(definition.topic);
     if (topic === undefined) throw new TopicNotFound(definition.topic);
     requireAudience(definition, topic);
+    if (definition.files !== null && isForCustomers(topic))
+      requireNamedAudience(definition, topic.name);
     const { topicId, ranges } = await this.fixRange(definition);
     const slices = planSlices(ranges, definition.sliceEvents);
     const subject = subjectOf('job', { ...definition, uid, id });

@@ -14,6 +14,7 @@ export class RememberQueues1798588800231 implements Migration {
         id text NOT NULL,
         -- Null: it is not known.
         position jsonb,
+        tenant text,
         PRIMARY KEY (topic_uid, id)
       )`);
   }

@@ -84,16 +84,20 @@ export class ExpiringBacklog {
       const record = delivery.record ?? (await this.read(owned, delivery));
       if (!this.maySave || !owned.mayDeliver) break;
       if (record === undefined || !reliesOnLog(delivery)) continue;
-      if (record.timestamp > this.disabledAt) return this.finish(owned, 0);
+      // Older events of a tenant or a key may wait outside of the lane, and follow those just saved.
+      const isDone = left === bytes;
+      if (record.timestamp > this.disabledAt) return isDone ? this.finish(owned, 0) : 0;
       const size = ROW_BYTES + (record.value?.length ?? 0);
       const ms = this.msUntil(owned, retention, delivery.offset, record);
+      if (ms > 0 && !isDone && owned.lane.overflows) return 0;
       if (ms > 0) return hasSize ? Math.min(ms, LOOK_AGAIN_MS.withSize) : ms;
       owned.lane.outcomes.giveUp(delivery, record, NOT_SENT);
       this.webhook.services.countsOf(owned.state.topic).deadLetters += 1;
       owned.progressed();
       if ((left -= size) <= 0) break;
     }
-    const hasMore = waiting.length > 0 || owned.lane.position.isBefore(owned.owner.liveOffset);
+    const { overflows, position } = owned.lane;
+    const hasMore = waiting.length > 0 || overflows || position.isBefore(owned.owner.liveOffset);
     if (!hasMore) return this.finish(owned, LOOK_AGAIN_MS.afterError);
     return this.maySave ? 0 : LOOK_AGAIN_MS.afterError;
   }
