@@ -17,6 +17,11 @@ const INSTALLED = 'node_modules/.package-lock.json';
 const LOCKED = 'package-lock.json';
 const SERVER = ['src', 'packages/kafka-protocol/src', 'packages/broker/src'];
 
+/** The server's files that the command line and the console use too. */
+const SHARED = ['json/long-numbers', 'json/exact-numbers', 'files/strict-text'].map(
+  (name) => `src/lib/${name}.ts`,
+);
+
 const modules = (folder) => ({
   builder: 'modules',
   folder,
@@ -26,7 +31,12 @@ const modules = (folder) => ({
 const library = (...names) => ({
   builder: 'package',
   output: `packages/${names[0]}/dist`,
-  inputs: [...names.map((name) => `packages/${name}/src`), 'tsconfig.json', LOCKED],
+  inputs: [
+    ...names.map((name) => `packages/${name}/src`),
+    ...(names.includes('cli') ? SHARED : []),
+    'tsconfig.json',
+    LOCKED,
+  ],
 });
 
 /** A target's `builder` is a file of this folder. Its files go to the folder `output`. */
@@ -47,7 +57,7 @@ export const TARGETS = {
   console: {
     builder: 'console',
     output: 'web/dist',
-    inputs: ['web', 'packages/client/src', LOCKED],
+    inputs: ['web', 'packages/client/src', ...SHARED, LOCKED],
   },
 };
 

@@ -1,6 +1,6 @@
 /**
  * `npm run test:python [-- PYTEST'S ARGUMENTS]`: lint, format, types and tests of packages/python.
- * With arguments, it runs only pytest. `--oldest` runs that on the oldest Python and Django that the
+ * With arguments, it runs only pytest. `--oldest` runs that on the oldest Django that the
  * client supports.
  */
 import { spawnSync } from 'node:child_process';
@@ -8,7 +8,6 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import {
-  hasMicromamba,
   hasPython,
   oldestPythonClientTools,
   pythonClientTools,
@@ -49,7 +48,6 @@ function runPytest(environment, pytestArgs) {
 }
 
 if (args[0] !== '--oldest') runPytest(tools, args);
-else if (await hasMicromamba()) runPytest(await oldestPythonClientTools(), args.slice(1));
-else console.log('== no micromamba here: the tests on Python 3.11 and Django 5.2 were left out');
+else runPytest(await oldestPythonClientTools(), args.slice(1));
 console.log(`${passed} passed, ${failed} failed`);
 process.exitCode = failed > 0 ? 1 : 0;

@@ -263,10 +263,10 @@ export const boundaryRules: readonly IForbiddenRuleType[] = [
   },
   {
     name: 'console-knows-no-server',
-    comment: 'The console knows Millrace only by its REST interface.',
+    comment: 'The console knows Millrace only by its REST interface, and shares one pure rule.',
     severity: 'error',
     from: { path: '^web/' },
-    to: { path: SERVER },
+    to: { path: SERVER, pathNot: '^src/lib/json/long-numbers\\.ts$' },
   },
   {
     name: 'shared-console-code-knows-no-feature',

@@ -50,8 +50,7 @@ const PROVIDER_SDKS = [
   'discord-interactions@4.4.0',
   '@line/bot-sdk@11.0.0',
 ];
-/** The oldest versions that the Python client supports. */
-const OLDEST_PYTHON = 'python=3.11';
+/** The oldest version that the Python client supports. */
 const OLDEST_DJANGO = 'django==5.2.20';
 const POSTGRES = 'postgresql=15.18';
 const caches = process.env.XDG_CACHE_HOME ?? join(homedir(), '.cache');
@@ -172,8 +171,7 @@ export const pythonClientTools = async () => environmentWith(...(await pythonCli
 /** The same with the oldest Python and Django that the client supports. It needs micromamba. */
 export async function oldestPythonClientTools() {
   const pins = (await pythonClientPins()).filter((pin) => !pin.startsWith('django=='));
-  const python = join(await condaPrograms(OLDEST_PYTHON), 'python');
-  return environmentOf(python, [OLDEST_DJANGO, ...pins]);
+  return environmentWith(OLDEST_DJANGO, ...pins);
 }
 
 /** A virtual environment with `openapi-python-client`. */

@@ -1,4 +1,4 @@
-import { MillraceError } from '@millrace/client';
+import { stringify, MillraceError } from '@millrace/client';
 
 /** The exit codes of docs/reference/cli-details.md. */
 export const ExitCode = {
@@ -55,7 +55,7 @@ export function failureOf(error: unknown): Failure {
     );
   const lines = [`${error.message} (${error.code})`];
   const { errors, adoptable, topic } = error.problem;
-  if (Array.isArray(errors)) lines.push(...errors.map((each) => `  ${JSON.stringify(each)}`));
+  if (Array.isArray(errors)) lines.push(...errors.map((each) => `  ${stringify(each)}`));
   if (adoptable === true) lines.push(`Or run: millrace topics adopt ${String(topic)}`);
   if (error.status === 401) lines.push(KEY_HINT);
   return new Failure(kindOf(error), lines.join('\n'));

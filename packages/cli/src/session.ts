@@ -1,4 +1,4 @@
-import { Millrace } from '@millrace/client';
+import { stringify, Millrace } from '@millrace/client';
 import { Failure } from './failure.js';
 import type { Host } from './host.js';
 import { Patience } from './patience.js';
@@ -113,14 +113,14 @@ export class Session {
 
   /** Prints a result: the value with `--json`, otherwise the text. */
   show(value: unknown, text: string): Promise<void> {
-    return this.print([this.json ? JSON.stringify(value) : text]);
+    return this.print([this.json ? stringify(value) : text]);
   }
 
   /** Prints all pages of a list. */
   async list<Entry>(pageAt: PageReader<Entry>, rowOf: (entry: Entry) => object): Promise<void> {
     const rows: object[] = [];
     for await (const data of pagesOf(pageAt))
-      if (this.json) await this.print(data.map((entry) => JSON.stringify(entry)));
+      if (this.json) await this.print(data.map((entry) => stringify(entry)));
       else rows.push(...data.map(rowOf));
     if (!this.json) await this.print([rows.length === 0 ? 'There are none.' : table(rows)]);
   }

@@ -1,3 +1,4 @@
+import { stringify } from '@millrace/client';
 /** Replaces control characters, so that the content of an event cannot steer a terminal. */
 export const printable = (text: string): string => text.replaceAll(/\p{Cc}/gu, ' ');
 
@@ -6,7 +7,7 @@ export const printableLines = (text: string): string => text.split('\n').map(pri
 
 function cell(value: unknown): string {
   if (value === null || value === undefined) return '-';
-  return printable(typeof value === 'object' ? JSON.stringify(value) : String(value));
+  return printable(typeof value === 'object' ? stringify(value) : String(value));
 }
 
 function aligned(rows: readonly (readonly string[])[]): string {

@@ -1,7 +1,7 @@
 /** Parsers for the values of options. Each throws InvalidArgumentError. */
 import { InvalidArgumentError, Option } from 'commander';
 
-import { replaceInexact } from './numbers.js';
+import { parseKeepingDigits } from '../../../src/lib/json/long-numbers.js';
 
 const SECONDS = { s: 1, m: 60, h: 3_600, d: 86_400 };
 const DURATION = /^\d{1,7}[smhd]$/;
@@ -59,20 +59,10 @@ export function position(text: string): Position {
   return { offsets: Object.fromEntries(pairs.map(([, partition, at]) => [partition, Number(at)])) };
 }
 
-function rejectNumber(): never {
-  throw new Error('Numbers beyond 2^53, or with more than 15 digits, need the REST API');
-}
-
-/** Any JSON value. @param inexact replaces a number that JavaScript would round */
-export function jsonValue(
-  text: string,
-  expected = 'JSON',
-  inexact: (number: string) => string = rejectNumber,
-): unknown {
+/** Any JSON value. Long numbers keep their digits. */
+export function jsonValue(text: string, expected = 'JSON'): unknown {
   try {
-    // A syntax error must name a place in the text as it was given.
-    JSON.parse(text);
-    return JSON.parse(replaceInexact(text, inexact));
+    return parseKeepingDigits(text);
   } catch (error) {
     throw new InvalidArgumentError(
       `Use ${expected} in single quotes. ${(error as Error).message}.`,
@@ -80,14 +70,12 @@ export function jsonValue(
   }
 }
 
-function objectOf(text: string, inexact?: (number: string) => string): Record<string, unknown> {
+/** Like `jsonValue`, for an object. */
+export function jsonObject(text: string): Record<string, unknown> {
   if (!text.trimStart().startsWith('{'))
     throw new InvalidArgumentError('Use a JSON object in single quotes. It must begin with {.');
-  return jsonValue(text, 'a JSON object', inexact) as Record<string, unknown>;
+  return jsonValue(text, 'a JSON object') as Record<string, unknown>;
 }
-
-/** Like `jsonValue`, for an object. It rejects numbers that JavaScript would round. */
-export const jsonObject = (text: string) => objectOf(text);
 
 /** An HTTP address. */
 export function httpUrl(text: string): string {
@@ -119,7 +107,7 @@ export const filterOption = () =>
   new Option(
     '--filter <json>',
     `only matching events, such as '{"prefix":{"type":"order."}}'`,
-  ).argParser((text) => objectOf(text, (number) => `{"number":"${number}"}`));
+  ).argParser(jsonObject);
 
 /** The filter expression of both options. */
 export const filterOf = ({ type, filter }: FilterOptions) =>

@@ -24,6 +24,7 @@ export type {
   Ref,
   State,
 } from './http/handle.js';
+export { parse, stringify } from './json.js';
 export { Millrace, type MillraceOptions, type PortalLinkOptions } from './millrace.js';
 export type { components, paths } from './openapi.generated.js';
 export type { JobOutcome, QueueOutcome, SkippedRange } from './events/outcomes.js';

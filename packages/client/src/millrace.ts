@@ -14,6 +14,7 @@ import {
   type RequestOptions,
   type ResponseOf,
 } from './http/request.js';
+import { stringify } from './json.js';
 import { managementOf, type Management } from './management/management.js';
 import { Webhook } from './management/webhook.js';
 import type { components } from './openapi.generated.js';
@@ -107,7 +108,7 @@ export class Millrace<Events = AnyEvents> {
    * @typeParam Jobs maps job types to their data
    */
   queue<Jobs = Events>(name: string, settings: QueueSettings = {}): Queue<Jobs> {
-    const key = JSON.stringify([name, settings]);
+    const key = stringify([name, settings]);
     if (!this.queues.has(key))
       this.queues.set(key, new Queue(this.connection, this.publisher, name, settings));
     return this.queues.get(key) as Queue<Jobs>;

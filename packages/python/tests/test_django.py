@@ -13,15 +13,20 @@ from support import Run, until
 from millrace_client import Millrace
 
 ENQUEUE = """
-import json, time
+import json, time, pytest
+from millrace_client import ValueDroppedError
 from shop.tasks import count_orders, divide, echo
 
 results = [echo.enqueue({1: (2, 3)}, b=None), count_orders.enqueue(), divide.enqueue(1, 0)]
+results.append(echo.enqueue("x" * 70_000))
 while not all(each.is_finished for each in results):
     time.sleep(0.05)
     for each in results:
         each.refresh()
-echoed, counted, failed = results
+echoed, counted, failed, large = results
+assert large.status == "SUCCESSFUL"
+with pytest.raises(ValueDroppedError):
+    large.return_value
 [error] = failed.errors
 assert echoed.return_value[1] == echoed.id
 assert echoed.enqueued_at <= echoed.started_at <= echoed.finished_at

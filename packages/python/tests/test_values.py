@@ -14,7 +14,7 @@ from uuid import UUID
 import pytest
 from django.utils.functional import lazystr
 from pydantic import BaseModel, ConfigDict, Field, SecretStr, computed_field
-from typing_extensions import TypedDict
+from typing import TypedDict
 
 from millrace_client import ArgumentError, Job, Millrace, Queue, Reject
 from millrace_client.testing import FakeMillrace

@@ -366,7 +366,6 @@ def test_keeps_deadlines_when_prefetched_jobs_come_to_an_idle_worker(
             return 200, {"results": [{"ok": True}] * len(body["receipts"])}
         return None
 
-    # A look at the other threads' stacks would be simpler, but it can freeze Python 3.11.
     asleep, wait = set[str](), threading.Condition.wait
 
     def noted_wait(lock: threading.Condition, timeout: float | None = None) -> bool:

@@ -310,17 +310,20 @@ export function deliveryRequests(owner: ModuleName, kind: string) {
       pageRequest,
       s.object({ deadLetters: anyList, next: s.nullable(s.string()) }),
     ),
-    deadLetter: request<DeadLetterRequest, DeadLetterWithEvent>(
-      'dead-letter.get',
-      `One dead letter of a ${kind} subscription with its event.`,
-      deadLetterRequest,
-      s.object({
-        deadLetter: s.anyObject(),
-        event: s.anyObject(),
-        headers: anyList,
-        debug: s.optional(s.anyObject()),
-      }),
-    ),
+    deadLetter: {
+      keepsDigits: true as const,
+      ...request<DeadLetterRequest, DeadLetterWithEvent>(
+        'dead-letter.get',
+        `One dead letter of a ${kind} subscription with its event.`,
+        deadLetterRequest,
+        s.object({
+          deadLetter: s.anyObject(),
+          event: s.anyObject(),
+          headers: anyList,
+          debug: s.optional(s.anyObject()),
+        }),
+      ),
+    },
     deleteDeadLetter: request<DeadLetterDeletion, { readonly deleted: true }>(
       'dead-letter.delete',
       `Deletes one dead letter of a ${kind} subscription.`,

@@ -29,6 +29,7 @@ export const testWebhook = defineRequest({
   description: 'Sends a test event to the endpoint of a webhook subscription.',
   schema: aboutSubscription({ event: s.nullable(s.anyObject()), topic: s.optional(s.string()) }),
   replySchema: testDeliverySchema,
+  keepsDigits: true,
   // A customer's endpoint may hang. The quota `webhook_requests` limits tests, and is fair to tenants.
   concurrency: 1_000,
 });

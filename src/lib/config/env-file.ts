@@ -2,6 +2,7 @@ import { ConfigModule, getDefaultParser } from '@nestjs/config';
 import { accessSync, lstatSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { messageOf } from '#lib/errors/message-of.js';
+import { strictText } from '#lib/files/strict-text.js';
 import { StartRefused } from './start-refused.js';
 import { Variables } from './variables.js';
 
@@ -53,10 +54,8 @@ export async function loadEnvFile(directory = '.'): Promise<EnvFile | undefined>
   const path = resolve(directory, '.env');
   let file: EnvFile | undefined;
   const parser = (content: Buffer): Record<string, string> => {
-    const text = content.toString();
-    // Windows PowerShell writes UTF-16, in which the parser finds nothing.
-    if (text.includes('\0')) throw new Error('it is not UTF-8');
-    const parsed: Record<string, string> = getDefaultParser()(content);
+    const text = strictText('.env', content);
+    const parsed: Record<string, string> = getDefaultParser()(Buffer.from(text));
     const taken = Object.entries(parsed).filter(([name]) => isTaken(name));
     file = { path, names: taken.map(([name]) => name), warnings: warningsOf(text, parsed) };
     return Object.fromEntries(taken);

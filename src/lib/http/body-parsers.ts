@@ -3,8 +3,8 @@ import { RouteConfig } from '@nestjs/platform-fastify';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 
 import { parseExactly } from '#lib/json/exact-numbers.js';
-import { parseKeepingDigits } from '#lib/json/long-numbers.js';
-import { ForbiddenKey, BodyNotUtf8, BodyNotJson } from './request-errors.js';
+import { parseKeepingDigits, withDoubles } from '#lib/json/long-numbers.js';
+import { FieldInvalid, ForbiddenKey, BodyNotUtf8, BodyNotJson } from './request-errors.js';
 
 /** `application/json` and every `+json` type (RFC 6839). */
 export const JSON_TYPE = /^application\/(?:[\w.!#$&^+-]+\+)?json(?:\s*;|$)/i;
@@ -57,13 +57,27 @@ export const KeepDigits = (): MethodDecorator =>
 export const KeepRawBody = (): MethodDecorator =>
   RouteConfig({ keepRawBody: true } satisfies BodyConfig);
 
+function requireExactTransform(text: string): void {
+  const body = Object(parseKeepingDigits(text));
+  for (const part of [body, ...Object.values(body)]) {
+    const { transform } = Object(part);
+    if (JSON.stringify(transform) !== JSON.stringify(withDoubles(transform)))
+      throw new FieldInvalid(
+        'transform',
+        'It has a number that would be rounded. Write it as text.',
+      );
+  }
+}
+
 /**
  * Only a filter understands `NumberText`, so all other numbers become doubles. A command has its
  * filter one level down, in its definition or its patch.
+ * @throws FieldInvalid if that would change what a transform sends
  */
 function parseWithExactFilter(text: string): unknown {
   const body: unknown = JSON.parse(text);
   const exact = Object(parseExactly(text));
+  requireExactTransform(text);
   const members = Object.entries(Object(body)).map(([name, member]) => [member, exact[name]]);
   for (const [plain, withDigits] of [[body, exact], ...members])
     if (Object.hasOwn(Object(plain), 'filter')) plain.filter = withDigits.filter;
@@ -84,6 +98,7 @@ export function parseJsonBody(body: Buffer, config: BodyConfig = {}): unknown {
     if (config.keepsDigits) value = parseKeepingDigits(text);
     else value = config.exactNumbers ? parseWithExactFilter(text) : JSON.parse(text);
   } catch (error) {
+    if (error instanceof FieldInvalid) throw error;
     throw new BodyNotJson('The body is not valid JSON.', {}, { cause: error });
   }
   if (SUSPECT.test(text) && pollutesPrototypes(value)) {

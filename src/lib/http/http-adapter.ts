@@ -6,7 +6,6 @@ import { FastifyAdapter } from '@nestjs/platform-fastify';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 
 import type { MillraceError } from '#lib/errors/millrace-error.js';
-import { stringifyKeepingDigits } from '#lib/json/long-numbers.js';
 import { readsOwnBody, useJsonBodies } from './body-parsers.js';
 import { answerClientError } from './client-errors.js';
 import { DEFAULT_HTTP_LIMITS, type HttpLimits } from './http-limits.js';
@@ -181,7 +180,6 @@ class MillraceHttpAdapter extends FastifyAdapter {
       else sendProblem(this.draining ? reply.header('connection', 'close') : reply, fault);
     });
     useJsonBodies(server);
-    server.setReplySerializer(stringifyKeepingDigits);
   }
 
   /** Rejects new requests on open connections from now on, so that clients use another process. */

@@ -1,4 +1,4 @@
-import { parseKeepingDigits, stringifyKeepingDigits } from './long-numbers.js';
+import { parseKeepingDigits } from './long-numbers.js';
 
 describe('JSON with long numbers', () => {
   it.each([
@@ -7,7 +7,7 @@ describe('JSON with long numbers', () => {
     '[1e400,1E-400,1e9999999999999999]',
     '{"text":"\\" 1234567890123456789","number":{"__proto__":1234567890123456789}}',
   ])('keeps %s', (text) => {
-    expect(stringifyKeepingDigits(parseKeepingDigits(text))).toBe(text);
+    expect(JSON.stringify(parseKeepingDigits(text))).toBe(text);
   });
 
   it('has plain numbers where a double keeps the value', () => {
@@ -17,7 +17,7 @@ describe('JSON with long numbers', () => {
 
   it('shows no mark to a plain JSON.stringify, also after a failure', () => {
     const value = parseKeepingDigits('1234567890123456789');
-    expect(() => stringifyKeepingDigits([value, 1n])).toThrow('BigInt');
+    expect(() => JSON.stringify([value, 1n])).toThrow('BigInt');
     expect(JSON.stringify(value)).toBe('1234567890123456800');
   });
 });

@@ -1,39 +1,39 @@
-/** Carries a user's JSON through Millrace without rounding. */
-import { randomUUID } from 'node:crypto';
-
+/**
+ * Carries a user's JSON without rounding. The console and the command line use this file too, so it
+ * imports nothing of Node.
+ */
 import { decimalOf, fitsDouble, tokens } from './exact-numbers.js';
 
 /** Begins a string that stands for a number. It never leaves this file, so no input has it. */
-const MARK = randomUUID();
-const MARKED = new RegExp(`"${MARK}([^"]+)"`, 'g');
+const MARK = crypto.getRandomValues(new Uint32Array(4)).join('-') + ':';
 const MAY_BE_ROUNDED = /(?:^|[\s:,[])-?(?:[\d.]{16}|[\d.]{1,15}[eE])/;
 
-/** The number of marks that `stringifyKeepingDigits` has written; undefined: it does not run. */
-let marks: number | undefined;
-
-/** A number that a double would change. A plain `JSON.stringify` rounds it. */
+/** A number that a double would change. `JSON.stringify` writes all its digits. */
 export class LongNumber {
   constructor(readonly text: string) {}
 
-  toJSON(): string | number {
-    if (marks === undefined) return Number(this.text);
-    marks += 1;
-    return MARK + this.text;
+  toJSON(): unknown {
+    return JSON.rawJSON(this.text);
+  }
+
+  toString(): string {
+    return this.text;
   }
 }
 
-const isRounded = (token: string): boolean =>
-  !token.startsWith('"') &&
-  !fitsDouble(token) &&
-  decimalOf(`${Number(token)}`) !== (decimalOf(token) ?? token);
+/** Whether a JSON number would have another value after `JSON.parse` and `JSON.stringify`. */
+export const isRounded = (number: string): boolean =>
+  !fitsDouble(number) && decimalOf(`${Number(number)}`) !== (decimalOf(number) ?? number);
 
 /** Like `JSON.parse`, with a `LongNumber` for each number that it would round. @throws SyntaxError */
 export function parseKeepingDigits(text: string): unknown {
   const value: unknown = JSON.parse(text);
   if (!MAY_BE_ROUNDED.test(text)) return value;
-  const marked = text.replace(tokens, (token) => (isRounded(token) ? `"${MARK}${token}"` : token));
+  const marked = text.replace(tokens, (token) =>
+    !token.startsWith('"') && isRounded(token) ? `"${MARK}${token}"` : token,
+  );
   if (marked.length === text.length) return value;
-  // This loop takes any depth, unlike a reviver.
+  // A reviver gets each number's source, but overflows the stack below 3,000 levels.
   const root = { value: JSON.parse(marked) as unknown };
   const open: object[] = [root];
   for (const node of open)
@@ -45,13 +45,6 @@ export function parseKeepingDigits(text: string): unknown {
   return root.value;
 }
 
-/** Like `JSON.stringify`, with all digits of each `LongNumber`. Without one, it costs no more. */
-export function stringifyKeepingDigits(value: unknown): string {
-  marks = 0;
-  try {
-    const json = JSON.stringify(value);
-    return marks === 0 ? json : json.replace(MARKED, '$1');
-  } finally {
-    marks = undefined;
-  }
-}
+/** A copy with a double for each `LongNumber`, for code that calculates. */
+export const withDoubles = <Json>(value: Json): Json =>
+  value === undefined ? value : (JSON.parse(JSON.stringify(value)) as Json);

@@ -1,4 +1,5 @@
 import { checkJson } from '#lib/json/json-check.js';
+import { parseKeepingDigits } from '#lib/json/long-numbers.js';
 import { ByteRange } from './byte-range.js';
 import { skipSpace } from './codec/json-scan.js';
 import { contentClassOf } from './content-type.js';
@@ -163,6 +164,11 @@ export class EventData {
     if (this.parsed !== undefined) return this.parsed;
     const text = this.bytes.toString('utf8');
     return (this.parsed = kind === 'json' ? (JSON.parse(text) as unknown) : text);
+  }
+
+  /** Like `value`, with a `LongNumber` for each number that it rounds. */
+  get exactValue(): unknown {
+    return this.kind === 'json' ? parseKeepingDigits(this.bytes.toString('utf8')) : this.value;
   }
 
   /** Whether the JSON may contain numbers that lose digits in `value`, which has doubles. */

@@ -2,6 +2,7 @@
 import { isUtf8 } from 'node:buffer';
 import { hasOnlyAttributes, holdsAttribute } from './codec/read-headers.js';
 import { headersRange, type KafkaHeader } from './codec/record-bytes.js';
+import { AttributeInvalid } from './event.errors.js';
 
 /** A header in JSON: its value as text, or as base64 if the bytes are not UTF-8. */
 export type ShownHeader =
@@ -15,6 +16,22 @@ export const showHeaders = (headers: readonly KafkaHeader[]): readonly ShownHead
       ? { name, value: value.toString('utf8') }
       : { name, valueBase64: value.toString('base64') },
   );
+
+const MAX_GIVEN_BYTES = 64 * 1024;
+
+/** The reverse of `showHeaders`, for unchecked JSON. @throws AttributeInvalid */
+export function parseRecordHeaders(given: unknown): readonly KafkaHeader[] {
+  const invalid = new AttributeInvalid(
+    `"recordHeaders" must be a list of {name, value} or {name, valueBase64}, of at most ${MAX_GIVEN_BYTES} bytes, and without attributes.`,
+  );
+  if (!Array.isArray(given) || JSON.stringify(given).length > MAX_GIVEN_BYTES) throw invalid;
+  return given.map((header: unknown) => {
+    const { name, value, valueBase64 } = Object(header) as Record<string, unknown>;
+    const text = value ?? valueBase64;
+    if (typeof name !== 'string' || holdsAttribute(name) || typeof text !== 'string') throw invalid;
+    return { name, value: Buffer.from(text, value === undefined ? 'base64' : 'utf8') };
+  });
+}
 
 const none: readonly KafkaHeader[] = [];
 

@@ -21,6 +21,7 @@ import { SchemasController } from './http/schemas.controller.js';
 import { TopicsController } from './http/topics.controller.js';
 import { TopicsHandlers } from './kafka/topics.handlers.js';
 import { CreateCatalog1798588800011 } from './persistence/migrations/1798588800011-create-catalog.js';
+import { KeepDigitsOfExamples1798588800233 } from './persistence/migrations/1798588800233-keep-digits-of-examples.js';
 import { SchemaSubjectEntity } from './persistence/schema-subject.entity.js';
 import { SchemaVersionEntity } from './persistence/schema-version.entity.js';
 import { SchemaStore, withSchema } from './persistence/schema.store.js';
@@ -51,7 +52,11 @@ import { WarnOfCopiedHeaders } from './use-cases/warn-of-copied-headers.js';
       module: 'catalog',
       hostsProbe: true,
       entities: [TopicEntity, SchemaSubjectEntity, SchemaVersionEntity],
-      migrations: [CreateTransport1798588800001, CreateCatalog1798588800011],
+      migrations: [
+        CreateTransport1798588800001,
+        CreateCatalog1798588800011,
+        KeepDigitsOfExamples1798588800233,
+      ],
     }),
     TransportModule.forModule({ module: 'catalog', sendsRequests: true }),
   ],

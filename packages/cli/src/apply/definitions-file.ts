@@ -1,7 +1,7 @@
 import type { Document, LineCounter, YAMLError } from 'yaml';
+import { isRounded } from '../../../../src/lib/json/long-numbers.js';
 
 import { Failure } from '../failure.js';
-import { isInexact } from '../numbers.js';
 import { printable } from '../text.js';
 import type { Definitions, Fault, Path } from './definitions.js';
 import { faultsOf } from './validate.js';
@@ -52,8 +52,13 @@ function inexactNumbers(yaml: Yaml, document: Document): Located[] {
   yaml.visit(document, {
     Scalar(_, { value, range, source = '', format }) {
       if (typeof value !== 'number') return;
+      // YAML also allows `+1`, `.5`, `1.` and `007`.
+      const asJson = source
+        .replace(/^\+?(-?)0*(?=\d)|^\+?(-?)(?=\.)/, (_, a, b) => a ?? `${b}0`)
+        .replace(/\.(?!\d)/, '');
       const isDecimal = format !== 'HEX' && format !== 'OCT';
-      if (!Number.isFinite(value) || isInexact(isDecimal ? source : String(value)))
+      // Millrace would show a long integer with other digits than the file, as a change.
+      if (!(Math.abs(value) <= Number.MAX_SAFE_INTEGER) || (isDecimal && isRounded(asJson)))
         found.push([range![0], INEXACT]);
     },
   });
@@ -75,6 +80,15 @@ function contentOf(document: Document, name: string): unknown {
     const [reason] = (error as Error).message.split('\n');
     throw new Failure('usage', `${name} has an alias that cannot be resolved: ${reason}.`);
   }
+}
+
+/** As in a Compose file, a section may be empty, and a name with `x-` only holds anchors. */
+function withoutScaffolding(content: unknown): unknown {
+  if (typeof content !== 'object' || content === null || Array.isArray(content)) return content;
+  // An empty one counts as missing, so that `--prune` does not trust a file that was cut off.
+  return Object.fromEntries(
+    Object.entries(content).filter(([name, section]) => section !== null && !name.startsWith('x-')),
+  );
 }
 
 /**
@@ -107,7 +121,7 @@ export async function parseDefinitions(
     );
   const written = contentOf(document, name);
   if (written === null) throw new Failure('usage', `${name} is empty. Nothing was changed.`);
-  const content = variables.fillFile(written);
+  const content = variables.fillFile(withoutScaffolding(written));
   const faults = [...variables.faults, ...(await faultsOf(content))];
   if (faults.length > 0) throw new Failure('usage', explain(faults));
   return { definitions: content as Definitions, hide: variables.hide, explain };

@@ -1,3 +1,4 @@
+import { stringify } from '@millrace/client';
 import type { Command } from 'commander';
 
 import type { Change, Difference } from '../apply/change.js';
@@ -123,7 +124,7 @@ const titleOf = (change: Change): string =>
 /** Where a variable gives the new value, the old one was probably a secret too. */
 function withoutSecrets(file: DefinitionsFile, { field, from, to }: Difference): Difference {
   const isOpen = (value: unknown) => {
-    const text = JSON.stringify(value ?? null);
+    const text = stringify(value ?? null);
     return file.hide(text) === text;
   };
   return isOpen(from) && isOpen(to) ? { field, from, to } : { field, from: HIDDEN, to: HIDDEN };
@@ -139,7 +140,7 @@ function show(session: Session, file: DefinitionsFile, change: Change): Promise<
     `${SIGNS[change.action]} ${titleOf(change)}${'withEvents' in change && change.withEvents ? ', with its events' : ''}`,
     ...differences.map(
       ({ field, from, to }) =>
-        `    ${field}: ${JSON.stringify(from) ?? 'none'} → ${JSON.stringify(to) ?? 'none'}`,
+        `    ${field}: ${stringify(from) ?? 'none'} → ${stringify(to) ?? 'none'}`,
     ),
   ];
   const action = isResent ? 'update' : change.action;

@@ -1,4 +1,4 @@
-import { MillraceError } from '@millrace/client';
+import { stringify, MillraceError } from '@millrace/client';
 import type { Command } from 'commander';
 
 import { atLeast } from '../values.js';
@@ -61,7 +61,7 @@ function list(session: Session, queue: string, options: { limit: number }) {
       attempts,
       next: job.nextAttemptAt,
       worker: job.debug?.worker,
-      detail: job.error?.message ?? JSON.stringify(job.result ?? job.progress)?.slice(0, 80),
+      detail: job.error?.message ?? stringify(job.result ?? job.progress)?.slice(0, 80),
     }),
   );
 }

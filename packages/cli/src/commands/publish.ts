@@ -6,12 +6,15 @@ import type {
   Scheduled,
   WaitOptions,
 } from '@millrace/client';
+import { stringify } from '@millrace/client';
 import type { Command } from 'commander';
 import { addAbortSignal } from 'node:stream';
+import { eventOfExport, isExported } from '../exported-event.js';
 
 import { Failure } from '../failure.js';
+import { textOf } from '../input-file.js';
 import type { Session } from '../session.js';
-import { examples, stateText } from '../text.js';
+import { counted, examples, stateText } from '../text.js';
 import { topicsOf } from '../topics-of.js';
 import { atOption, duration, inOption, timingOf } from '../values.js';
 
@@ -21,7 +24,7 @@ export function addPublish(program: Command, session: () => Session): void {
     .command('publish')
     .summary('publish events, now or later')
     .description(
-      'Publishes an event, and prints its position when it is stored. Without a payload, it publishes each line of standard input. It stops after an error, and names the lines that failed. With --at or --in, Millrace keeps the events and publishes them later.',
+      'Publishes an event, and prints its position when it is stored. Without a payload, it publishes each line of standard input: a JSON payload, or a whole event from `export`. It stops after an error, and names the lines that failed. With --at or --in, Millrace keeps the events and publishes them later.',
     )
     .argument('<topic>')
     .argument('[json]', 'the payload')
@@ -85,12 +88,12 @@ interface Publication {
 interface Line {
   readonly number: number;
   readonly text: string;
+  readonly json: unknown;
 }
 
 async function publish(session: Session, json: string | undefined, publication: Publication) {
   if (json !== undefined) {
-    const lines = [{ number: 1, text: json }];
-    requireJson(lines);
+    const lines = [lineAt(1, json, 'The payload')];
     if (publication.waiting) await requireWaitable(session, publication);
     return send(session, lines, publication);
   }
@@ -100,40 +103,55 @@ async function publish(session: Session, json: string | undefined, publication: 
   for (const [option, value] of Object.entries(naming))
     if (value !== undefined)
       throw new Failure('usage', `--${option} names one event. Give its payload as an argument.`);
-  for await (const lines of inputOf(session)) {
-    const filled = lines.filter(({ text }) => text.trim() !== '');
-    requireJson(filled);
-    await send(session, filled, publication).catch((error: unknown) => {
-      session.note(`No line after line ${lines.at(-1)!.number} was sent.`);
-      throw error;
-    });
-  }
-}
-
-/** Yields the lines that arrive together, so they share a request. */
-async function* inputOf({ host, signal }: Session): AsyncGenerator<Line[]> {
-  const decoder = new TextDecoder('utf-8', { fatal: true });
-  let rest = '';
-  let count = 0;
-  for await (const chunk of addAbortSignal(signal, host.stdin)) {
-    const texts = (rest + decoder.decode(chunk, { stream: true })).split(/\r?\n/);
-    rest = texts.pop()!;
-    yield texts.map((text) => ({ number: ++count, text }));
-  }
-  yield [{ number: count + 1, text: rest + decoder.decode() }];
-}
-
-function requireJson(lines: readonly Line[]): void {
-  for (const { number, text } of lines) {
-    try {
-      JSON.parse(text);
-    } catch (error) {
-      const reason = (error as Error).message;
-      throw new Failure(
-        'usage',
-        `Line ${number} is not JSON: ${reason}. Nothing from line ${lines[0]!.number} on was sent.`,
-      );
+  let [stored, sentUpTo] = [0, 0];
+  try {
+    for await (const lines of inputOf(session)) {
+      sentUpTo = lines.at(-1)?.number ?? sentUpTo;
+      await send(session, lines, publication, () => (stored += 1));
     }
+  } catch (error) {
+    const rest = sentUpTo === 0 ? 'No line was sent.' : `No line after line ${sentUpTo} was sent.`;
+    session.note(`Stored ${counted(stored, 'event')}. ${rest}`);
+    throw error;
+  }
+}
+
+const LINE_FEED = 10;
+
+/** Yields the lines that arrive together, so they share a request. @throws Failure */
+async function* inputOf({ host, signal }: Session): AsyncGenerator<Line[]> {
+  let count = 0;
+  const linesIn = (parts: readonly Buffer[]): Line[] =>
+    textOf('-', Buffer.concat(parts), count + 1)
+      .split(/\r?\n/)
+      .flatMap((text) => {
+        count += 1;
+        const line = text.replace(/\r$/, '');
+        return line.trim() === ''
+          ? []
+          : lineAt(count, line, `Line ${count} of standard input`, ONE_PER_LINE);
+      });
+  let rest: Buffer[] = [];
+  for await (const part of addAbortSignal(signal, host.stdin)) {
+    const chunk = Buffer.from(part);
+    const end = chunk.lastIndexOf(LINE_FEED);
+    if (end >= 0) {
+      yield linesIn([...rest, chunk.subarray(0, end)]);
+      rest = [];
+    }
+    rest.push(chunk.subarray(end + 1));
+  }
+  yield linesIn(rest);
+}
+
+const ONE_PER_LINE =
+  " Each line must be one whole payload. `jq -c .` makes such a line of an indented file, and `jq -c '.[]'` one of each item in an array.";
+
+function lineAt(number: number, text: string, name: string, advice = ''): Line {
+  try {
+    return { number, text, json: JSON.parse(text) };
+  } catch (error) {
+    throw new Failure('usage', `${name} is not JSON: ${(error as Error).message}.${advice}`);
   }
 }
 
@@ -149,18 +167,18 @@ function describe(result: Published | Scheduled): string {
     : `Stored ${messageId} ${place}`;
 }
 
-function sendLine(
+async function sendLine(
   { client, signal }: Session,
-  { text }: Line,
+  { text, json }: Line,
   { topic, event, idempotencyKey, timing, replace }: Publication,
 ): Promise<Published | Scheduled> {
   // As bytes, so that long numbers keep their digits.
   const data = Uint8Array.from(Buffer.from(text));
-  const extensions = { ...event.extensions, datacontenttype: 'application/json' };
-  const [whole, options] = [
-    { ...event, extensions, data },
-    { signal, idempotencyKey },
-  ];
+  const { event: own, recordHeaders } = isExported(json)
+    ? eventOfExport(text, json)
+    : { event: { data, extensions: { datacontenttype: 'application/json' } } };
+  const whole = { ...own, ...event };
+  const options = { signal, idempotencyKey, ...(recordHeaders && { recordHeaders }) };
   return timing === undefined
     ? client.publish(topic, whole, options)
     : client.schedule(topic, whole, { ...options, ...timing, replace });
@@ -185,7 +203,7 @@ const lineOf = ({
   if (supersededByOffset)
     return `${id} (${kind}): ${state}, superseded by offset ${supersededByOffset}`;
   const detail = result === undefined ? (resultError ?? error?.message) : result;
-  return `${id} (${kind}): ${stateText({ state, reason })}${detail === undefined ? '' : ` ${JSON.stringify(detail)}`}`;
+  return `${id} (${kind}): ${stateText({ state, reason })}${detail === undefined ? '' : ` ${stringify(detail)}`}`;
 };
 
 async function showOutcomes(session: Session, published: Published, options: WaitOptions) {
@@ -204,13 +222,19 @@ async function showOutcomes(session: Session, published: Published, options: Wai
   if (!handled) throw new Failure('failed', `The event is stored, but ${who} it.`);
 }
 
-async function send(session: Session, lines: readonly Line[], publication: Publication) {
+async function send(
+  session: Session,
+  lines: readonly Line[],
+  publication: Publication,
+  onStored?: () => void,
+) {
   const results = await Promise.allSettled(
     lines.map((line) => sendLine(session, line, publication)),
   );
   let firstError: PublishError | undefined;
   for (const [index, result] of results.entries()) {
     if (result.status === 'fulfilled') {
+      onStored?.();
       await session.show(result.value, describe(result.value));
       if (publication.waiting)
         await showOutcomes(session, result.value as Published, publication.waiting);

@@ -1,3 +1,4 @@
+import { stringify } from '@millrace/client';
 import { Option, type Command } from 'commander';
 
 import { codeOf, Failure } from '../failure.js';
@@ -118,7 +119,7 @@ const listTypes = (session: Session, topic: string) =>
 
 async function showType(session: Session, topic: string, type: string) {
   const found = await session.request('GET', TYPE_PATH, { params: { topic, type } });
-  await session.show(found, JSON.stringify(found, null, 2));
+  await session.show(found, stringify(found, 2));
 }
 
 async function removeType(session: Session, topic: string, type: string) {

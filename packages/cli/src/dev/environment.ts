@@ -2,9 +2,10 @@ import { createSocket } from 'node:dgram';
 import { readFileSync } from 'node:fs';
 import { connect, isIPv4 } from 'node:net';
 import { join } from 'node:path';
-import { parseEnv } from 'node:util';
+import { parse } from 'dotenv';
 
 import { codeOf, Failure } from '../failure.js';
+import { textOf } from '../input-file.js';
 
 /** These belong to the user's application, or would leave a part of Millrace out, or need an option. */
 const IGNORED =
@@ -16,7 +17,7 @@ const ALLOW_LISTS = ['WEBHOOK', 'WEBHOOK_TENANT', 'FILES'].map(
 /** The text of a file; undefined if there is none. A Python project may have a folder `.env`. */
 export function textIn(file: string): string | undefined {
   try {
-    return readFileSync(file, 'utf8');
+    return textOf(file, readFileSync(file));
   } catch (error) {
     if (codeOf(error) === 'ENOENT' || codeOf(error) === 'EISDIR') return undefined;
     throw error;
@@ -24,8 +25,8 @@ export function textIn(file: string): string | undefined {
 }
 
 /** The variables of `.env`, unless the environment forbids reading it. */
-export const envFile = (env: NodeJS.ProcessEnv): NodeJS.ProcessEnv =>
-  env['MILLRACE_IGNORE_ENV_FILE'] === 'true' ? {} : { ...parseEnv(textIn('.env') ?? '') };
+export const envFile = (env: NodeJS.ProcessEnv, file = '.env'): NodeJS.ProcessEnv =>
+  env['MILLRACE_IGNORE_ENV_FILE'] === 'true' ? {} : parse(textIn(file) ?? '');
 
 /** The server's environment, and the names that it leaves out. `given` wins over the file. */
 export function serverEnvironment(given: NodeJS.ProcessEnv, file: NodeJS.ProcessEnv) {

@@ -1,4 +1,4 @@
-import { readFileSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { parseDefinitions } from '../apply/definitions-file.js';
@@ -30,7 +30,7 @@ export function followDefinitions(session: Session): () => Promise<void> {
     if (name === undefined) return;
     if (ignored) session.note(`warning: ${ignored} is ignored, because ${name} exists. Keep one.`);
     session.note(`Applying ${name}`);
-    const file = await parseDefinitions(name, readFileSync(name, 'utf8'), {
+    const file = await parseDefinitions(name, textIn(name) ?? '', {
       ...envFile(env),
       ...env,
     });

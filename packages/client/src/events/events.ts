@@ -1,4 +1,5 @@
 import { messageOf, MillraceError } from '../errors.js';
+import { stringify } from '../json.js';
 import {
   asExtension,
   PRIORITIES,
@@ -19,7 +20,7 @@ export interface Cause {
 export interface NewEvent<Data = unknown> extends QueueOptions {
   /** Default: the topic's name. */
   readonly type?: string;
-  /** Anything that `JSON.stringify` accepts, or bytes in a `Uint8Array`. */
+  /** A JSON value, which may have a `bigint`, or bytes in a `Uint8Array`. */
   readonly data?: Data;
   /** Events with the same key stay in order. */
   readonly key?: string;
@@ -151,6 +152,7 @@ export interface EventOptions {
   readonly idempotencyKey?: string;
   /** Tells the repeats of this call from other calls with the same `id`. */
   readonly callId?: string;
+  readonly recordHeaders?: readonly object[];
   readonly publishAt?: string;
   readonly delaySeconds?: number;
   readonly replace?: true;
@@ -222,7 +224,7 @@ export function encodeEvent(
       const name = option.toLowerCase();
       own[name] = asExtension(event[option] ?? own[name]);
     }
-    return JSON.stringify(own);
+    return stringify(own);
   } catch (error) {
     throw eventInvalid(messageOf(error), error);
   }

@@ -6,6 +6,7 @@ import {
   type Logger,
 } from '../errors.js';
 import { untraced } from '../events/trace.js';
+import { parse, stringify } from '../json.js';
 import { after, onAbort, silence, sleep } from '../signals.js';
 import { findDevServer } from './dev-server.js';
 import { connectionFailed, errorOf, isShuttingDown, unexpectedResponse } from './request-errors.js';
@@ -62,7 +63,7 @@ const WARN_EVERY_MS = 10_000;
 
 function textOf(value: unknown): string {
   if (value instanceof Date) return value.toISOString();
-  return typeof value === 'object' ? JSON.stringify(value) : String(value);
+  return typeof value === 'object' ? stringify(value) : String(value);
 }
 
 function addressOf({ path, params, query, token }: Call): string {
@@ -240,7 +241,7 @@ export class Connection {
     if (!reply.ok) throw await errorOf(this.url, reply);
     const { status, headers } = reply;
     const type = headers.get('content-type') ?? '';
-    if (/[/+]json/.test(type) && status !== 204) return (await reply.json()) as Result;
+    if (/[/+]json/.test(type) && status !== 204) return parse(await reply.text());
     // A gateway may replace a type that it does not know.
     if (binary && status !== 204 && !type.includes('html')) {
       const chunks: Uint8Array[] = [];

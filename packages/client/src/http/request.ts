@@ -1,3 +1,4 @@
+import { stringify } from '../json.js';
 import type { paths } from '../openapi.generated.js';
 import type { Call, Connection } from './connection.js';
 import { isShuttingDown } from './request-errors.js';
@@ -52,7 +53,7 @@ export async function request<M extends Method, P extends PathOf<M>>(
 ): Promise<ResponseOf<M, P>> {
   const { body, query, retry = method !== 'POST' && method !== 'PATCH' } = options;
   const { timeoutMs = (30 + waitSecondsOf(body) + waitSecondsOf(query)) * 1000 } = options;
-  const call = { ...options, method, path, timeoutMs, body: JSON.stringify(body) } as Call;
+  const call = { ...options, method, path, timeoutMs, body: stringify(body) } as Call;
   if (options.retry === false) return connection.attempt(call);
   return connection.retrying(call, retry ? undefined : isShuttingDown);
 }

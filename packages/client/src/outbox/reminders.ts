@@ -6,6 +6,7 @@ import type { Query } from '../database.js';
 import { requireThat, type MillraceError } from '../errors.js';
 import type { NewEvent } from '../events/events.js';
 import { timingOf, type Timing } from '../events/timing.js';
+import { parse, stringify } from '../json.js';
 import type { Millrace } from '../millrace.js';
 import { known } from '../options.js';
 import { byteLength } from '../runtime.js';
@@ -44,7 +45,7 @@ function rowOf(topic: string, event: Record<string, string | undefined>): unknow
     'The id, source, type, key and tenant of a scheduled event may have at most 1024 bytes.',
   );
   requireThat(!('replace' in event), '"replace" is an option, not an extension.');
-  return [topic, id, JSON.stringify(event), tenant ?? '', source ?? null, crypto.randomUUID()];
+  return [topic, id, stringify(event), tenant ?? '', source ?? null, crypto.randomUUID()];
 }
 
 /**
@@ -60,7 +61,7 @@ export function scheduling(topic: string, event: NewEvent, json: string, timing:
     seconds <= MAX_DELAY_SECONDS,
     'Pass a delay, or a time with its zone. The limit is ten years.',
   );
-  const encoded = JSON.parse(json) as Record<string, string>;
+  const encoded = parse<Record<string, string>>(json);
   // Millrace sets the time of the publication.
   if (event.time === undefined) delete encoded['time'];
   const action = replace ? 'replace' : 'schedule';

@@ -1,6 +1,7 @@
 /** Publishes the rows that a relay has taken, and decides what each failure leads to. */
 import { messageOf, requireThat, type MillraceError } from '../errors.js';
 import type { NewEvent } from '../events/events.js';
+import { parse } from '../json.js';
 import { outsideContext } from '../runtime.js';
 import { GIVES_UP, onAbort, within, type Attempts } from '../signals.js';
 import type { Reminder } from './reminders.js';
@@ -41,14 +42,29 @@ const codeOf = (error: unknown): string => String((error as MillraceError | unde
 
 const isOverRate = (error: unknown): boolean => codeOf(error) === 'INGEST.TENANT_RATE_EXCEEDED';
 
+type StoredEvent = NewEvent &
+  Partial<Record<'specversion' | 'partitionkey' | 'data_base64', string>>;
+
 function decode(json: string): NewEvent {
-  const stored = JSON.parse(json);
+  const stored = parse<StoredEvent>(json);
   // Somebody has edited the row. `publish` would make up what is missing.
   requireThat(stored?.id, 'The row has no CloudEvent with an id.');
   const { specversion: _, partitionkey: key, data_base64: bytes, ...event } = stored;
   const { id, source, type, subject, time, tenant, data, ...extensions } = event;
   const payload = bytes === undefined ? data : Uint8Array.from(Buffer.from(bytes, 'base64'));
-  return { id, source, type, subject, time, tenant, key, extensions, data: payload, cause: null };
+  const others = extensions as NewEvent['extensions'];
+  return {
+    id,
+    source,
+    type,
+    subject,
+    time,
+    tenant,
+    key,
+    extensions: others,
+    data: payload,
+    cause: null,
+  };
 }
 
 function byKey(rows: Row[]): Row[][] {

@@ -50,10 +50,12 @@ export interface PublishOptions {
    * gets its default `id` from Millrace.
    */
   readonly idempotencyKey?: string;
+  /** Only for `publish`: Kafka headers that are no attributes. It needs the scope `manage`. */
+  readonly recordHeaders?: readonly { name: string; value?: string; valueBase64?: string }[];
 }
 
 /** Options of one call of `schedule`: either a time or a delay. */
-export type ScheduleOptions = PublishOptions & Timing;
+export type ScheduleOptions = Omit<PublishOptions, 'recordHeaders'> & Timing;
 
 /** An event that Millrace publishes later. */
 export type Scheduled = components['schemas']['ScheduledEventView'];
@@ -102,9 +104,13 @@ export class Publisher {
     prepare?: Prepare,
   ): Promise<Published> {
     for (const name of QUEUE_OPTIONS) requireThat(!(name in Object(options)), IN_EVENT);
-    const { idempotencyKey } = known(options, ...OPTIONS);
+    const { idempotencyKey, recordHeaders } = known(options, ...OPTIONS, 'recordHeaders');
     // A generated id already names this call. Your own id may have named earlier ones too.
-    const sent = { idempotencyKey, callId: event?.id == null ? undefined : crypto.randomUUID() };
+    const sent = {
+      idempotencyKey,
+      recordHeaders,
+      callId: event?.id == null ? undefined : crypto.randomUUID(),
+    };
     return this.#send('events', topic, event, sent, options, prepare);
   }
 

@@ -3,6 +3,7 @@ import { inContextOf } from '../events/trace.js';
 import type { Call, Connection } from '../http/connection.js';
 import { linesOf, readLines } from '../http/lines.js';
 import { STREAM } from '../http/paths.js';
+import { parse } from '../json.js';
 import { onAbort } from '../signals.js';
 import { Committer } from './committer.js';
 import { obey, type Line, type ReadOptions } from './control.js';
@@ -58,7 +59,7 @@ export async function* subscribe<Data>(
     while (!signal?.aborted) {
       for (const text of await nextLines(commits.outdated)) {
         if (signal?.aborted) return;
-        const line = JSON.parse(text) as Line<Data>;
+        const line = parse<Line<Data>>(text);
         if (line.control === undefined) {
           inHand = true;
           yield line;

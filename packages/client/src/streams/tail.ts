@@ -2,6 +2,7 @@ import type { Message } from '../events/events.js';
 import type { Call, Connection } from '../http/connection.js';
 import { LINE_FEED, linesOf, readLines, textOf } from '../http/lines.js';
 import { TOPIC } from '../http/paths.js';
+import { parse } from '../json.js';
 import { obey, type Control, type ReadOptions } from './control.js';
 
 /** The offsets that are left to read in a partition. */
@@ -118,6 +119,6 @@ export async function* tail<Data>(
   for await (const bytes of tailBytes(connection, topic, options))
     for (const line of linesOf(bytes)) {
       if (options.signal?.aborted) return;
-      yield JSON.parse(line) as StoredMessage<Data>;
+      yield parse<StoredMessage<Data>>(line);
     }
 }

@@ -3,6 +3,7 @@ import type { Message } from '../events/events.js';
 import type { Call, Connection } from '../http/connection.js';
 import { linesOf, readLines } from '../http/lines.js';
 import { STREAM } from '../http/paths.js';
+import { parse } from '../json.js';
 import { abortable } from '../signals.js';
 import { obey, type Line, type ReadOptions } from './control.js';
 
@@ -46,7 +47,7 @@ export async function* watch<Data>(
     for await (const lines of readLines(connection, call, signal)) {
       for (const text of linesOf(lines)) {
         if (signal?.aborted) return;
-        const line = JSON.parse(text) as Line<Data>;
+        const line = parse<Line<Data>>(text);
         cursor = line.cursor;
         if (line.control === undefined) yield line;
         else await obey(line, id, options, connection.logger);

@@ -1,4 +1,5 @@
 import type { CloudEvent, MessageKey } from '../events/events.js';
+import { parse } from '../json.js';
 
 /** An event of a webhook. The payload `standard` has only type, time, key, chain and data. */
 export type WebhookEvent<Data = unknown> = Partial<CloudEvent<Data>> &
@@ -24,10 +25,10 @@ export const messageWith = (messageId: string, event: WebhookEvent): WebhookMess
  * @param chain the header `webhook-correlation-id`
  */
 export function jsonMessages(messageId: string, text: string, chain?: string): WebhookMessage[] {
-  const json = JSON.parse(text);
+  const json = parse<Partial<CloudEvent> & Record<string, unknown>>(text);
   // The signature covers the id, but not the content type.
   if (messageId.startsWith('batch_'))
-    return (json as CloudEvent[]).map((event) =>
+    return (json as unknown as CloudEvent[]).map((event) =>
       messageWith(event['millracemessageid'] as string, event),
     );
   const {
@@ -37,9 +38,15 @@ export function jsonMessages(messageId: string, text: string, chain?: string): W
     tombstone: millracetombstone,
     ...rest
   } = json;
-  const standard = { time, partitionkey, partitionkeybase64, millracetombstone, ...rest };
-  if (chain) standard.correlationid = decodeURIComponent(chain);
-  return [messageWith(messageId, json.specversion ? json : standard)];
+  const standard: Record<string, unknown> = {
+    time,
+    partitionkey,
+    partitionkeybase64,
+    millracetombstone,
+    ...rest,
+  };
+  if (chain) standard['correlationid'] = decodeURIComponent(chain);
+  return [messageWith(messageId, (json.specversion ? json : standard) as WebhookEvent)];
 }
 
 /** Reads the payload `cloudevents-binary`. `text` is the body, if that is UTF-8. */
@@ -63,7 +70,7 @@ function dataOf(contentType: string, text: string): unknown {
   if (!/[/+]json\s*(;|$)/i.test(contentType))
     return /^text\/|[/+-](xml|yaml|urlencoded)\s*(;|$)/i.test(contentType) ? text : undefined;
   try {
-    return JSON.parse(text);
+    return parse(text);
   } catch {
     // Other programs can write anything to Kafka. The handler gets it as bytes.
     return undefined;

@@ -4,6 +4,7 @@
  * becomes part of one long string.
  */
 import type { Call, Connection } from '../http/connection.js';
+import { parse } from '../json.js';
 import { hostProcess } from '../runtime.js';
 import type { QueueMessage } from './handler.js';
 
@@ -66,11 +67,11 @@ export function decodeJobs(
     if (typeof field !== 'number') return field;
     return keepsBytes ? take(field) : take(field).toString('base64');
   };
-  const received = JSON.parse(take(take(4).readUInt32BE()).toString());
+  const received = parse<{ messages: QueueMessage[] }>(take(take(4).readUInt32BE()).toString());
   for (const job of received.messages as Framed[]) {
     const { record, dataLength } = job;
     if (dataLength !== undefined) {
-      job.event.data = JSON.parse(take(dataLength).toString());
+      job.event.data = parse(take(dataLength).toString());
       delete job.dataLength;
     }
     if (!record) continue;

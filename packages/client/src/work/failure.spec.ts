@@ -16,10 +16,15 @@ describe('the reason of a failure', () => {
     expect(settlementFor(error)).toMatchObject({ reason: 'RangeError [REFUSED-429]: No.' });
   });
 
-  it("names the first invalid field of Nest's ValidationPipe", () => {
+  it("names each invalid field of Nest's ValidationPipe", () => {
     const response = { message: ['total must be a number', 'id must be a string'] };
     expect(settlementFor(Object.assign(new Error('Bad Request'), { response }))).toMatchObject({
-      reason: 'Bad Request; caused by: total must be a number',
+      reason: 'Bad Request; caused by: total must be a number; id must be a string',
+    });
+    const constraints = { min: 'cents must not be less than 1', isInt: 'cents must be an integer' };
+    const rejected = [{ property: 'order', children: [{ property: 'cents', constraints }] }];
+    expect(settlementFor(rejected)).toMatchObject({
+      reason: Object.values(constraints).join('; '),
     });
   });
 

@@ -44,8 +44,11 @@ function causeOf(error: unknown): unknown {
     issues,
     errors = issues ?? response?.message,
   } = (error ?? {}) as Thrown;
-  const first: unknown = Array.isArray(errors) ? errors[0] : undefined;
-  return cause ?? meta?.driverAdapterError?.cause?.originalMessage ?? first;
+  const all: readonly unknown[] = Array.isArray(errors) ? errors : [];
+  // Each fault of a validator counts, but the addresses that `net` has tried all fail alike.
+  const isValidation = errors === issues || errors === response?.message;
+  const listed = isValidation && all.length > 1 ? all.map(describe).join('; ') : all[0];
+  return cause ?? meta?.driverAdapterError?.cause?.originalMessage ?? listed;
 }
 
 /** An error and its causes, the outermost first. */
@@ -121,7 +124,13 @@ function kindOf(error: Thrown): string | undefined {
 function describe(thrown: unknown): string {
   const isObject = (typeof thrown === 'object' && thrown !== null) || typeof thrown === 'function';
   if (!isObject) return String(thrown);
+  if (Array.isArray(thrown)) return thrown.map(describe).join('; ');
   const error = thrown as Thrown;
+  // The errors of class-validator have no message.
+  if (error['property'] !== undefined && error.message === undefined) {
+    const faults = [...Object.values(error['constraints'] ?? {}), error['children'] ?? []];
+    return faults.map(describe).filter(Boolean).join('; ');
+  }
   const path = Array.isArray(error['path']) ? error['path'].map(String).join('.') : undefined;
   return [kindOf(error), path, error.message]
     .filter((part) => typeof part === 'string' && part !== '')

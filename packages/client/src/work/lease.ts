@@ -1,4 +1,5 @@
 import { MillraceError } from '../errors.js';
+import { parse } from '../json.js';
 import type { QueueMessage, WorkContext } from './handler.js';
 import { jsonOf, valueDropped } from './result.js';
 import type { Pending, Settler } from './settler.js';
@@ -252,7 +253,7 @@ export class Lease {
     try {
       if (progress === undefined) return undefined;
       this.#isNewestDropped = false;
-      return (this.#lastProgress = JSON.parse(jsonOf(progress, MAX_PROGRESS_BYTES)));
+      return (this.#lastProgress = parse(jsonOf(progress, MAX_PROGRESS_BYTES)));
     } catch (error) {
       return this.#dropProgress(error);
     }

@@ -1,6 +1,7 @@
 import type { MillraceError } from '../errors.js';
 import type { Connection } from '../http/connection.js';
 import { QUEUE } from '../http/paths.js';
+import { stringify } from '../json.js';
 import { hostAndPid } from '../runtime.js';
 import { after } from '../signals.js';
 import { Alarm } from './alarm.js';
@@ -338,7 +339,7 @@ export class Receiver<Data> {
     const nack = nacks.length > 0 ? nacks.map(nackOf) : undefined;
     const worker = this.#workerName;
     const partitions = this.#partitions;
-    let body = JSON.stringify({ max, ...fields, leaseSeconds, ack, nack, worker, partitions });
+    let body = stringify({ max, ...fields, leaseSeconds, ack, nack, worker, partitions });
     if (acks.some(({ entry }) => entry))
       body = `${body.slice(0, -1)},"results":[${acks.map(({ entry = '{}' }) => entry)}]}`;
     const received = await this.#connection.attempt<Received<Data>>({

@@ -1,4 +1,5 @@
 import { MillraceError } from '../errors.js';
+import { exactReplacer } from '../json.js';
 import { byteLength } from '../runtime.js';
 
 /** An entry of an ack's `results`, as JSON. */
@@ -20,12 +21,13 @@ export const errorEntry = (error: unknown): ResultEntry =>
  */
 export function jsonOf(value: unknown, maxBytes: number): string {
   let members = 0;
+  const exact = exactReplacer();
   const tooLarge = () => new RangeError(`It has more than ${maxBytes} bytes of JSON.`);
-  const json: string | undefined = JSON.stringify(value, (key, member) => {
+  const json: string | undefined = JSON.stringify(value, function replace(key, member) {
     if (++members > maxBytes) throw tooLarge();
     if (key === '__proto__' || (key === 'constructor' && member?.prototype !== undefined))
       throw new TypeError(`It has the key ${key}.`);
-    return member;
+    return exact.call(this, key, member);
   });
   if (json === undefined) throw new TypeError('It is not JSON.');
   if (byteLength(json) > maxBytes) throw tooLarge();

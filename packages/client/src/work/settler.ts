@@ -2,6 +2,7 @@ import { MillraceError } from '../errors.js';
 import type { Call, Connection } from '../http/connection.js';
 import { QUEUE } from '../http/paths.js';
 import { unexpectedResponse } from '../http/request-errors.js';
+import { stringify } from '../json.js';
 import { nextTurn } from '../signals.js';
 import type { ResultEntry } from './result.js';
 
@@ -122,10 +123,7 @@ export class Settler {
   send(settlement: Settlement, pending: Pending): void {
     // Acks without a return value get their own request, so that they do not fail when a request is
     // refused for another job's return value.
-    const kind = JSON.stringify([
-      isFailure(settlement) ? settlement.verb : settlement,
-      !pending.entry,
-    ]);
+    const kind = stringify([isFailure(settlement) ? settlement.verb : settlement, !pending.entry]);
     const waiting = this.#waiting.get(kind);
     if (waiting) waiting.set(pending, settlement);
     else void this.#run(kind, new Map([[pending, settlement]]));
@@ -156,7 +154,7 @@ export class Settler {
   /** Settles the receipts that get a final result, and throws if others remain. */
   async #attempt({ verb, ...fields }: ReturnType<typeof joined>, batch: Pending[]): Promise<void> {
     const sentAt = performance.now();
-    let body = JSON.stringify({ ...fields, receipts: batch.map(({ receipt }) => receipt) });
+    let body = stringify({ ...fields, receipts: batch.map(({ receipt }) => receipt) });
     if (batch[0]!.entry)
       body = `${body.slice(0, -1)},"results":[${batch.map(({ entry }) => entry)}]}`;
     // If the connection hangs, the timeout must leave time for another extension within the lease.

@@ -1,4 +1,4 @@
-import { MillraceError } from '@millrace/client';
+import { stringify, MillraceError } from '@millrace/client';
 import { ClientKafka, type CustomClientOptions, type ReadPacket } from '@nestjs/microservices';
 import { Partitioners, type Admin, type ConsumerGroupJoinEvent } from 'kafkajs';
 import { randomUUID } from 'node:crypto';
@@ -131,7 +131,7 @@ export class MillraceKafka extends ClientKafka {
         authorization: this.authorization(),
         'millrace-deadline': `${Date.now() + ms}`,
       };
-      return super.send(topic, { value: JSON.stringify(request), headers }).pipe(
+      return super.send(topic, { value: stringify(request), headers }).pipe(
         timeout({ first: ms, with: () => throwError(() => timedOut(topic, ms)) }),
         catchError((failure) => throwError(() => errorOf(topic, failure))),
       );

@@ -1,4 +1,5 @@
 import type { CloudEvent } from '@millrace/client';
+import { parse, stringify } from '@millrace/client';
 import type { Deserializer, IncomingEvent } from '@nestjs/microservices';
 import { isUtf8 } from 'node:buffer';
 
@@ -20,7 +21,7 @@ export interface ReceivedRecord {
 
 /** Nest's own parser has made JSON of a text that begins with `{` or `[`. */
 const textOf = (value: unknown): string =>
-  typeof value === 'string' || Buffer.isBuffer(value) ? value.toString() : JSON.stringify(value);
+  typeof value === 'string' || Buffer.isBuffer(value) ? value.toString() : stringify(value);
 
 /** JSON is parsed and text is a string. Everything else stays bytes. */
 function dataOf(value: Buffer | null, type: string | undefined): unknown {
@@ -29,7 +30,7 @@ function dataOf(value: Buffer | null, type: string | undefined): unknown {
   const text = value.toString();
   if (type !== undefined && !isJsonType(type)) return text;
   try {
-    return JSON.parse(text);
+    return parse(text);
   } catch {
     // An error here would block the partition for ever.
     return text;

@@ -1,4 +1,11 @@
-import { currentCause, withChain, type CloudEvent, type NewEvent } from '@millrace/client';
+import {
+  parse,
+  stringify,
+  currentCause,
+  withChain,
+  type CloudEvent,
+  type NewEvent,
+} from '@millrace/client';
 import { encodeCheckedEvent } from '@millrace/client/outbox';
 import type { Serializer } from '@nestjs/microservices';
 
@@ -40,7 +47,7 @@ function payloadOf({ data, data_base64, datacontenttype: type }: CloudEvent) {
     return { value: Buffer.from(data_base64, 'base64'), type: type ?? 'application/octet-stream' };
   if (data === undefined) return { value: null, type };
   if (type !== undefined && !isJsonType(type)) return { value: data as string, type };
-  return { value: JSON.stringify(data), type: type ?? 'application/json' };
+  return { value: stringify(data), type: type ?? 'application/json' };
 }
 
 /**
@@ -56,7 +63,7 @@ export class CloudEventSerializer implements Serializer<unknown, EventRecord> {
     const given = eventOf(message);
     const source = given.source ?? this.source;
     const { json } = encodeCheckedEvent(options?.pattern ?? '', { ...given, source });
-    const event = JSON.parse(json) as CloudEvent;
+    const event = parse<CloudEvent>(json);
     const { partitionkeybase64: base64, ...rest } = event;
     const { data: _data, data_base64: _bytes, datacontenttype: _type, ...attributes } = rest;
     const { value, type } = payloadOf(event);

@@ -11,7 +11,7 @@ from typing import Any, Generic, Literal, TypedDict, TypeVar, Unpack
 
 from ._causes import links_to_cause
 from ._errors import ArgumentError, Duration, in_seconds, require_known
-from ._json import ENCODER, encode
+from ._json import encode
 
 T = TypeVar("T")
 
@@ -172,7 +172,6 @@ def encode_event(
     data: object,
     given: EventOptions,
     members: Mapping[str, object],
-    encoder: json.JSONEncoder = ENCODER,
 ) -> tuple[str | None, bytes]:
     """Returns an event's id, and the event in the JSON format of CloudEvents.
 
@@ -203,6 +202,6 @@ def encode_event(
             event["data_base64"] = base64.b64encode(data).decode()
         elif data is not None:
             event["data"] = data
-        return event_id, encode(event, encoder=encoder)
+        return event_id, encode(event)
     except ValueError as error:
         raise ArgumentError("CLIENT.EVENT_INVALID", f"The event is invalid: {error}.") from error

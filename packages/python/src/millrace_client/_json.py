@@ -3,8 +3,6 @@
 import dataclasses
 import json
 import re
-import sys
-from collections.abc import Callable
 from datetime import date, datetime, time, timedelta
 from decimal import Decimal
 from enum import Enum
@@ -38,7 +36,9 @@ def plain(value: Any) -> object:
     if isinstance(value, Enum):
         return value.value
     if hasattr(value, "model_dump"):
-        return value.model_dump(mode="json", by_alias=True)
+        from ._values import write_model
+
+        return write_model(value)
     if dataclasses.is_dataclass(value) and not isinstance(value, type):
         return {field.name: getattr(value, field.name) for field in dataclasses.fields(value)}
     if isinstance(value, time | timedelta | PurePath):
@@ -53,22 +53,15 @@ def plain(value: Any) -> object:
     raise TypeError(f"JSON has no {type(value).__name__}")
 
 
-def encoder_with(default: Callable[[Any], object]) -> json.JSONEncoder:
-    """An encoder for `encode` that has another function in place of `plain`."""
-    return json.JSONEncoder(
-        default=default, allow_nan=False, ensure_ascii=False, separators=(",", ":")
-    )
+_ENCODER = json.JSONEncoder(
+    default=plain, allow_nan=False, ensure_ascii=False, separators=(",", ":")
+)
 
 
-ENCODER = encoder_with(plain)
-
-
-def encode(
-    value: object, max_bytes: int | None = None, encoder: json.JSONEncoder = ENCODER
-) -> bytes:
+def encode(value: object, max_bytes: int | None = None) -> bytes:
     """Returns a value as JSON in UTF-8. Raises ValueError with the reason if it cannot."""
     try:
-        text = encoder.encode(value).encode()
+        text = _ENCODER.encode(value).encode()
     except Exception as error:  # A model's own serializer may raise anything.
         raise ValueError(str(error)) from error
     if max_bytes is not None and len(text) > max_bytes:
@@ -84,10 +77,6 @@ def decode(text: bytes) -> Any:
     Raises:
         ValueError: It is not JSON.
     """
-    # Python 3.11 collects garbage in the middle of parsing. Near the recursion limit, the
-    # application's finalizers would fail for lack of stack, so the parser must not get there.
-    if sys.version_info < (3, 12) and depth_of(text) > _MAX_DEPTH:
-        text = _within_limits(text)
     try:
         return json.loads(text)
     except (ValueError, RecursionError):

@@ -11,9 +11,7 @@ from typing import Any, Protocol, TypeVar
 from ._connection import BRIEF_SECONDS, DEFAULT_SECONDS, Connection, error_of, log, segment
 from ._errors import Duration, MillraceError, PublishError, PublishTimeoutError, require, seconds_of
 from ._events import EventOptions, Published, Scheduled, encode_event
-from ._json import ENCODER
 from ._threads import Call, clock, spawn
-from ._values import JOB_ENCODER
 
 T = TypeVar("T")
 
@@ -117,7 +115,7 @@ def pending_event(
 
     # A generated id already names this call. Your own id may have named earlier ones too.
     members = {} if options.get("id") is None else {"callId": str(uuid.uuid4())}
-    event = encode_event(topic, kind, data, options, members, JOB_ENCODER if queue else ENCODER)
+    event = encode_event(topic, kind, data, options, members)
     pending = Pending(event, options, result_of, queue)
     pending.declares_repeats = options.get("idempotency_key") is None
     return pending

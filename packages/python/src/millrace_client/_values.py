@@ -2,14 +2,14 @@
 
 import dataclasses
 import inspect
-import sys
 import typing
+from annotationlib import Format
 from collections.abc import Callable, Mapping
 from functools import cache, partial
 from typing import Any
 
 from ._errors import ArgumentError
-from ._json import decode, depth_of, encode, encoder_with, plain
+from ._json import decode, depth_of, encode, plain
 
 _SHOWN_FAULTS = 3
 # pydantic reads no deeper, and `_changed_path` recurses for each level.
@@ -31,11 +31,7 @@ def name_of(handler: object) -> str:
 
 def signature_of(function: Callable[..., object]) -> inspect.Signature:
     """Leaves the annotations unresolved, because some may not exist at run time."""
-    if sys.version_info >= (3, 14):
-        from annotationlib import Format
-
-        return inspect.signature(function, annotation_format=Format.FORWARDREF)
-    return inspect.signature(function)
+    return inspect.signature(function, annotation_format=Format.FORWARDREF)
 
 
 def resolve(annotation: object, function: Callable[..., object]) -> Any:
@@ -148,9 +144,6 @@ class Codec:
 _codec_of: Callable[[type], Codec] = cache(Codec)
 
 
-def _plain_in_job(value: Any) -> object:
-    return _codec_of(type(value)).write(value) if hasattr(value, "model_dump") else plain(value)
-
-
-JOB_ENCODER = encoder_with(_plain_in_job)
-"""For `encode`. It refuses a model that a handler's `Job[Model]` would get changed."""
+def write_model(model: object) -> object:
+    """A model for JSON. Raises ValueError if a reader of the same model would get it changed."""
+    return _codec_of(type(model)).write(model)

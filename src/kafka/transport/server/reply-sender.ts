@@ -2,7 +2,6 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { OutgoingRecord } from '#kafka/client/event-log.js';
 import { LogRecordTooLarge, LogRequestInvalid, LogTopicGone } from '#kafka/client/log.errors.js';
 import { backOffMs } from '#lib/async/back-off.js';
-import { stringifyKeepingDigits } from '#lib/json/long-numbers.js';
 import type { RecordSender } from '../connection/record-sender.js';
 import { ReplyTooLarge } from '../transport.errors.js';
 import { headerNames, recordHeaders } from '../wire/headers.js';
@@ -89,7 +88,6 @@ function encode(
   ];
   if ('error' in outcome) return { headers, value: null };
   const { result = null } = outcome;
-  const value =
-    result instanceof JsonReply ? result.json : Buffer.from(stringifyKeepingDigits(result));
+  const value = result instanceof JsonReply ? result.json : Buffer.from(JSON.stringify(result));
   return { headers, value };
 }

@@ -1,7 +1,6 @@
 import { publishEvents } from '#kafka/contracts/ingest.contracts.js';
 import { settleMessages } from '#kafka/contracts/queues.contracts.js';
 import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
-import { stringifyKeepingDigits } from '#lib/json/long-numbers.js';
 import { assertFits, payloadOf } from './contract-schemas.js';
 
 const state = {
@@ -62,5 +61,5 @@ describe('a command with a member that is not parsed', () => {
 
 it("keeps the digits of a worker's result", () => {
   const text = '{"id":"jobs","verb":"ack","receipts":["r"],"result":1234567890123456789}';
-  expect(stringifyKeepingDigits(payloadOf(settleMessages, Buffer.from(text)))).toBe(text);
+  expect(JSON.stringify(payloadOf(settleMessages, Buffer.from(text)))).toBe(text);
 });

@@ -1,5 +1,5 @@
 /** Takes out of a response what its caller may not see. Pure. */
-import { LongNumber, parseKeepingDigits, stringifyKeepingDigits } from '#lib/json/long-numbers.js';
+import { LongNumber, parseKeepingDigits } from '#lib/json/long-numbers.js';
 import type { Scope } from '#model/access/key-state.js';
 import { HIDDEN_PATH } from '#model/subscriptions/stored-url.js';
 import { hasAnyScope, hasScope } from '../permissions.js';
@@ -67,7 +67,7 @@ export function maskJson(json: string, principal: Principal, parts: readonly Hid
   const hidden = parts.filter(({ shownTo }) => !hasAnyScope(principal, ...shownTo));
   if (hidden.length === 0) return text;
   const whole = parseKeepingDigits(text);
-  return stringifyKeepingDigits(hidden.reduce((rest, { mask }) => masked(rest, mask), whole));
+  return JSON.stringify(hidden.reduce((rest, { mask }) => masked(rest, mask), whole));
 }
 
 /** A masked copy. A missing value and null stay as they are. */

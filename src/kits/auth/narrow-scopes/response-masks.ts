@@ -9,7 +9,7 @@ import { HttpAdapterHost } from '@nestjs/core';
 import type { FastifyInstance } from 'fastify';
 import { map, type Observable } from 'rxjs';
 
-import { parseKeepingDigits, stringifyKeepingDigits } from '#lib/json/long-numbers.js';
+import { parseKeepingDigits } from '#lib/json/long-numbers.js';
 import type { Principal } from '../principal.js';
 import { maskJson, type HiddenPart } from './masks.js';
 
@@ -50,6 +50,6 @@ export class ReplyMasks implements NestInterceptor {
     if (mask === undefined) return next.handle();
     return next
       .handle()
-      .pipe(map((reply: unknown) => parseKeepingDigits(mask(stringifyKeepingDigits(reply)))));
+      .pipe(map((reply: unknown) => parseKeepingDigits(mask(JSON.stringify(reply)))));
   }
 }

@@ -5,6 +5,7 @@
  */
 import type { KafkaHeader } from '#model/events/codec/kafka-binding.js';
 import { AttributeInvalid } from '#model/events/event.errors.js';
+import { parseRecordHeaders } from '#model/events/record-headers.js';
 import type { AcceptedEvent } from './accept-event.js';
 
 const CALL_HEADER = 'millrace-call';
@@ -18,6 +19,8 @@ export interface ClientCall {
   readonly callId?: string;
   /** Set in a repeat: how long ago the first attempt began that may have stored the event. */
   readonly firstAttemptAgeSeconds?: number;
+  /** Headers for the record that are no attributes, as an export has them. */
+  readonly recordHeaders?: readonly KafkaHeader[];
 }
 
 /** A record, with the id and the type of its event. */
@@ -29,7 +32,7 @@ interface NamedRecord {
 
 /** Whether a member of an event in JSON format belongs to `ClientCall`. */
 export const isCallMember = (name: string): boolean =>
-  name === 'callId' || name === 'firstAttemptAgeSeconds';
+  name === 'callId' || name === 'firstAttemptAgeSeconds' || name === 'recordHeaders';
 
 /** Checks the members of an event that describe its call. @throws AttributeInvalid */
 export function clientCallOf(members: Readonly<Record<string, unknown>>): ClientCall {
@@ -38,15 +41,19 @@ export function clientCallOf(members: Readonly<Record<string, unknown>>): Client
     throw new AttributeInvalid('"callId" must have 1 to 64 visible ASCII characters.');
   if (age !== undefined && !(typeof age === 'number' && age >= 0))
     throw new AttributeInvalid('"firstAttemptAgeSeconds" must be a number, and not negative.');
-  return { callId, firstAttemptAgeSeconds: age };
+  const given = members['recordHeaders'];
+  const recordHeaders = given === undefined ? undefined : parseRecordHeaders(given);
+  return { callId, firstAttemptAgeSeconds: age, recordHeaders };
 }
 
-/** The event with a record that names its call, if that has an id. */
-export function withCallId(accepted: AcceptedEvent, call: ClientCall | undefined): AcceptedEvent {
-  if (call?.callId === undefined) return accepted;
-  const { key, value, headers, partitionBy } = accepted.record;
-  const header = { name: CALL_HEADER, value: Buffer.from(call.callId) };
-  return { ...accepted, record: { key, value, headers: [...headers, header], partitionBy } };
+/** The event with a record that names its call, if that has an id, and has the call's headers. */
+export function withCall(accepted: AcceptedEvent, call: ClientCall | undefined): AcceptedEvent {
+  if (call?.callId === undefined && call?.recordHeaders === undefined) return accepted;
+  const { key, value, partitionBy } = accepted.record;
+  const headers = [...accepted.record.headers, ...(call.recordHeaders ?? [])];
+  if (call.callId !== undefined)
+    headers.push({ name: CALL_HEADER, value: Buffer.from(call.callId) });
+  return { ...accepted, record: { key, value, headers, partitionBy } };
 }
 
 /** The `callId` with which a record was published. */

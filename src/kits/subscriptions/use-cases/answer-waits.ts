@@ -9,7 +9,6 @@ import type { PeriodicTask } from '#lib/async/periodic-task.js';
 import { TaskRunner } from '#lib/async/task-runner.js';
 import { WorkList } from '#lib/async/work-list.js';
 import { messageOf } from '#lib/errors/message-of.js';
-import { stringifyKeepingDigits } from '#lib/json/long-numbers.js';
 import type { DeliveryStatus } from '#model/deliveries/delivery-status.js';
 import { isUnfinished } from '#model/deliveries/public-state.js';
 import { KIND_ADAPTER, type KindAdapter } from '../kind-adapter.js';
@@ -22,7 +21,7 @@ const KEEP_MS = 2 * RENEW_WITHIN_SECONDS * 1_000;
 const MAX_NOTED_BYTES = 4_096;
 
 function jsonOf(status: DeliveryStatus): string {
-  const json = stringifyKeepingDigits(status);
+  const json = JSON.stringify(status);
   const bytes = Buffer.byteLength(json);
   if (bytes <= MAX_NOTED_BYTES) return json;
   const { state, reason, isTracked, truncatedAt } = status;

@@ -14,12 +14,11 @@ const attributesOf = (event: CloudEvent): Record<string, unknown> => {
 
 /**
  * An event as an object in JSON format: JSON and text as `data`, other bytes as `data_base64`.
- * The payload's numbers become JavaScript's; `writeEvent` keeps them as written.
  */
 export const toJsonEvent = (event: CloudEvent): Record<string, unknown> => {
   const json = attributesOf(event);
   if (event.data === undefined) return json;
   if (event.data.kind === 'bytes') json['data_base64'] = event.data.bytes.toString('base64');
-  else json['data'] = event.data.value;
+  else json['data'] = event.data.exactValue;
   return json;
 };

@@ -13,6 +13,30 @@ describe('compileSchema', () => {
     expect(validate({ b: 1 })[0]?.message).toContain('"b"');
   });
 
+  it('takes each price for a multiple of 0.01, and no fraction of a cent', () => {
+    const validate = compileSchema({ multipleOf: 0.01 });
+    for (let cents = 0; cents < 100; cents += 1)
+      expect(validate(Number(`19.${String(cents).padStart(2, '0')}`))).toEqual([]);
+    expect(validate(19.011)).toEqual([{ path: '', message: 'must be multiple of 0.01' }]);
+  });
+
+  const text = { $id: '/fragment/text', $ref: '#/$defs/it', $defs: { it: { type: 'string' } } };
+  it.each([
+    [{ $schema: 'https://json-schema.org/draft-07/schema#', type: 'string' }, 'a', 1],
+    [{ properties: { a: text, b: text } }, { a: '', b: '' }, { a: '', b: 1 }],
+    [{ nullable: true, allOf: [{ type: 'string' }] }, 'a', 1],
+    [{ nullable: true, type: 'string' }, null, 1],
+    [{ id: 'order', properties: { nullable: { $async: true, const: 1 } } }, {}, { nullable: 2 }],
+  ])('reads %j', (schema, good, bad) => {
+    const validate = compileSchema(schema);
+    expect([validate(good).length, validate(bad).length]).toEqual([0, 1]);
+  });
+
+  it('refuses two different fragments with one $id', () => {
+    const properties = { a: text, b: { $id: text.$id, type: 'number' } };
+    expect(() => compileSchema({ properties })).toThrow('/fragment/text');
+  });
+
   it('applies the rules of each draft', () => {
     const tuple = { items: [{ type: 'string' }] };
     expect(compileSchema({ $schema: draft07, ...tuple })([1])).toHaveLength(1);

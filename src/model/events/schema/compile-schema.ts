@@ -3,6 +3,7 @@ import formats from 'ajv-formats';
 import { Ajv2020 } from 'ajv/dist/2020.js';
 
 import { SchemaInvalid } from '../event.errors.js';
+import { forAjv, multipleOf } from './as-written.js';
 import { linearPatterns, TimeLimit, uniqueItems } from './bounded-checks.js';
 
 /** Supported drafts of JSON Schema. */
@@ -12,6 +13,7 @@ const drafts: ReadonlyMap<string, SchemaDraft> = new Map([
   ['http://json-schema.org/draft-07/schema', 'draft-07'],
   ['https://json-schema.org/draft-07/schema', 'draft-07'],
   ['http://json-schema.org/schema', '2020-12'],
+  ['http://json-schema.org/draft/2020-12/schema', '2020-12'],
   ['https://json-schema.org/draft/2020-12/schema', '2020-12'],
 ]);
 
@@ -94,8 +96,9 @@ const faultsOf = (validate: () => readonly ErrorObject[]): readonly SchemaFault[
  */
 export const compileSchema = (schema: JsonSchemaDocument): SchemaValidator => {
   const draft = draftOf(schema);
-  requireValid(schema, draft);
   try {
+    const readable = forAjv(schema) as JsonSchemaDocument;
+    requireValid(readable, draft);
     // References can multiply the work with each level of the schema or the document.
     const text = JSON.stringify(schema);
     let isUnbounded = /"\$(?:ref|dynamicRef|recursiveRef)":/.test(text);
@@ -104,16 +107,17 @@ export const compileSchema = (schema: JsonSchemaDocument): SchemaValidator => {
     const ajv = draft === 'draft-07' ? new Ajv(all) : new Ajv2020(all);
     formats.default(ajv);
     ajv.removeKeyword('uniqueItems').addKeyword(uniqueItems);
-    // With this keyword of its own, Ajv would return a promise. The drafts ignore it.
-    const validate = ajv.compile(
-      typeof schema === 'object' ? { ...schema, $async: false } : schema,
-    );
+    ajv.removeKeyword('multipleOf').addKeyword(multipleOf);
+    // Ajv refuses this keyword of draft 4, which later drafts ignore.
+    ajv.removeKeyword('id');
+    const validate = ajv.compile(readable);
     const limit = new TimeLimit();
     return (document, bytes = Infinity) => {
       const check = () => faultsOf(() => (validate(document) ? [] : (validate.errors ?? [])));
       return isUnbounded || bytes > smallBytes ? (limit.run(check, bytes) ?? [TOO_SLOW]) : check();
     };
   } catch (error) {
+    if (error instanceof SchemaInvalid) throw error;
     const why = error instanceof Error ? error.message : 'it cannot be compiled';
     throw new SchemaInvalid(`The JSON Schema is not valid: ${why.slice(0, 500)}.`, { draft });
   }

@@ -1,5 +1,6 @@
 import { FieldInvalid } from '#lib/http/request-errors.js';
 import { isDeeperThan } from '#lib/json/depth.js';
+import { withDoubles } from '#lib/json/long-numbers.js';
 import type { SchemaValidator } from '#model/events/schema/compile-schema.js';
 import { ExampleMismatch, ExamplesTooLarge } from './catalog.errors.js';
 import { ANY_TYPE, schemaLimits, type TypeDocumentation } from './event-schema.js';
@@ -40,7 +41,7 @@ export function requireMatchingExamples(
   validate: SchemaValidator,
 ): void {
   for (const [index, example] of examples.entries()) {
-    const errors = validate(example);
+    const errors = validate(withDoubles(example));
     if (errors[0] === undefined) continue;
     throw new ExampleMismatch(
       `examples[${index}] of "${type}" does not match the schema: ${errors[0].path || 'it'} ${errors[0].message}.`,

@@ -24,10 +24,12 @@ import {
 import type { Principal } from '#kits/auth/principal.js';
 import { RequireScope } from '#kits/auth/require-scope.decorator.js';
 import { mapPage, type Page } from '#lib/collections/paging.js';
+import { KeepDigits } from '#lib/http/body-parsers.js';
 import { DryRunQuery } from '#lib/http/dry-run-query.js';
 import { PageQuery } from '#lib/http/page-query.js';
 import { RequestInvalid } from '#lib/http/request-errors.js';
 import { setVersion, type Write } from '#lib/http/set-version.js';
+import { withDoubles } from '#lib/json/long-numbers.js';
 import { Explain, PathExamples } from '#lib/openapi/explain.decorator.js';
 import { Responds } from '#lib/openapi/responds.decorator.js';
 import { ManageSchemas, type FoundSchema } from '../use-cases/manage-schemas.js';
@@ -155,6 +157,7 @@ export class SchemasController {
   }
 
   @Put(':type')
+  @KeepDigits()
   @RequireScope('manage')
   @Explain({
     summary: 'Register an event type or its schema',
@@ -174,7 +177,9 @@ export class SchemasController {
     @Headers('if-match') ifMatch: string | undefined,
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<SchemaView> {
-    return this.store(principal, { topic, type, ...body, ifMatch, dryRun }, reply);
+    // Only the examples are payloads. The validator calculates with a schema's numbers.
+    const request = { ...body, schema: withDoubles(body.schema) };
+    return this.store(principal, { topic, type, ...request, ifMatch, dryRun }, reply);
   }
 
   @Put(':type/:version')

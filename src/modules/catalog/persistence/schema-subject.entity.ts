@@ -1,4 +1,5 @@
 import { Column, Entity, PrimaryColumn } from 'typeorm';
+import { parseKeepingDigits } from '#lib/json/long-numbers.js';
 
 import type { CompatibilityMode } from '#model/topics/topic-state.js';
 import type { SchemaDocument, SchemaSubject } from '../domain/event-schema.js';
@@ -14,7 +15,10 @@ export class SchemaSubjectEntity implements SchemaSubject {
   @Column('int') newest!: number;
   @Column('json', { nullable: true }) schema!: SchemaDocument | null;
   @Column('text') description!: string;
-  @Column('json') examples!: readonly unknown[];
+  @Column('text', {
+    transformer: { to: (value) => value && JSON.stringify(value), from: parseKeepingDigits },
+  })
+  examples!: readonly unknown[];
   @Column('boolean') deprecated!: boolean;
   @Column('int') version!: number;
   @Column('timestamptz') createdAt!: Date;

@@ -35,7 +35,7 @@ export class SchemaStore {
   async list(topicUid: string, limit: number, afterType = ''): Promise<readonly SubjectSummary[]> {
     return this.dataSource.query(
       `SELECT uid, type, compatibility, newest, description, deprecated,
-              json_array_length(examples) AS "exampleCount"
+              json_array_length(examples::json) AS "exampleCount"
        FROM schema_subjects WHERE topic_uid = $1 AND type > $2 ORDER BY type LIMIT $3`,
       [topicUid, afterType, limit],
     );
@@ -46,7 +46,7 @@ export class SchemaStore {
     const [found] = await this.dataSource.query<{ name: string }[]>(
       `SELECT t.name FROM schema_subjects s JOIN topics t ON t.uid = s.topic_uid
        WHERE s.type = $1 AND t.name = ANY($2::text[])
-       ORDER BY json_array_length(s.examples) = 0, array_position($2::text[], t.name) LIMIT 1`,
+       ORDER BY s.examples = '[]', array_position($2::text[], t.name) LIMIT 1`,
       [type, topics],
     );
     return found?.name;

@@ -34,7 +34,7 @@ const cutExamples = (hidden: CustomerTransform, examples: readonly unknown[]): u
   examples.flatMap((example) => {
     const event = { specversion: '1.0', id: '', source: '', type: '', extensions: {} } as const;
     const { data } = shapeEvent(hidden, { ...event, data: EventData.json(example) });
-    return data === undefined ? [] : [data.value];
+    return data === undefined ? [] : [data.exactValue];
   });
 
 /** Reads and deletes a topic's event types. `PutSchema` creates and changes them. */

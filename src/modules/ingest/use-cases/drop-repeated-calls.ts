@@ -7,7 +7,7 @@ import { EVENT_LOG, type EventLog, type TopicDescription } from '#kafka/client/e
 import { LogUnavailable } from '#kafka/client/log.errors.js';
 import { partitionFor } from '#kafka/client/publish/batcher.js';
 import type { AcceptedEvent } from '#kits/publishing/domain/accept-event.js';
-import { callIdOf, withCallId, type ClientCall } from '#kits/publishing/domain/client-call.js';
+import { callIdOf, withCall, type ClientCall } from '#kits/publishing/domain/client-call.js';
 import type { Position, PublishOutcome } from '#kits/publishing/domain/stored-events.js';
 import { PublishMetrics } from '#kits/publishing/writing/publish-metrics.js';
 import type { Holder } from '#lib/quota/quota.js';
@@ -72,7 +72,7 @@ export class DropRepeatedCalls {
   async execute(request: CalledEvents, store: StoreSome): Promise<readonly PublishOutcome[]> {
     const { accepted, calls } = request;
     const events =
-      calls.length === 0 ? accepted : accepted.map((each, at) => withCallId(each, calls[at]));
+      calls.length === 0 ? accepted : accepted.map((each, at) => withCall(each, calls[at]));
     const outcomes = calls.some(isRepeat) ? this.storeRest(request, events, store) : store(events);
     this.running.set(request, outcomes);
     try {

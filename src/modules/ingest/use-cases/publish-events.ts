@@ -2,7 +2,7 @@ import { Injectable, Optional } from '@nestjs/common';
 
 import { requireInTime } from '#kafka/transport/transport.errors.js';
 import { holderOf } from '#kits/auth/holder.js';
-import { requirePublishing } from '#kits/auth/permissions.js';
+import { requirePublishing, requireScope } from '#kits/auth/permissions.js';
 import type { Principal } from '#kits/auth/principal.js';
 import {
   acceptAll,
@@ -58,7 +58,9 @@ const isDeduplicated = ({ deduplicationSeconds = 0 }: TopicState, caller: Caller
 /** A reservation finds the repeats of its event, so such an event keeps only the id of its call. */
 const callsOf = (topic: TopicState, { calls = [], deduplication }: Caller) =>
   calls.map((call, index) =>
-    topic.deduplicationSeconds || deduplication?.[index] ? { callId: call?.callId } : call,
+    topic.deduplicationSeconds || deduplication?.[index]
+      ? { ...call, firstAttemptAgeSeconds: undefined }
+      : call,
   );
 
 /** Checks events and publishes them to Kafka if all are valid. */
@@ -114,8 +116,17 @@ export class PublishEvents {
    * Finds the topic to publish to.
    * @throws TopicForbidden, TopicNotFound, DeadlinePassed, TransportUnavailable
    */
-  async topicOf({ topic: name, events, principal, deadline }: Publication): Promise<TopicState> {
+  async topicOf({
+    topic: name,
+    events,
+    principal,
+    deadline,
+    calls,
+  }: Publication): Promise<TopicState> {
     requirePublishing(principal, name);
+    // Consumers trust such headers. One of them tells a Nest service where to send its reply.
+    if (calls?.some((call) => call?.recordHeaders))
+      requireScope(principal, principal.tenant === null ? 'manage' : 'admin');
     if (this.topicCreator) await this.topicCreator.ensure(name);
     const topic = await this.rules.topicFor(name, events);
     requireInTime(deadline);

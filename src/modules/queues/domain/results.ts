@@ -1,7 +1,6 @@
 /** Turns the results and the progress in a worker's request into text of bounded size. Pure. */
 import { RequestInvalid } from '#lib/http/request-errors.js';
 import { isDeeperThan } from '#lib/json/depth.js';
-import { stringifyKeepingDigits } from '#lib/json/long-numbers.js';
 import type { AckResult } from '#model/deliveries/lease-shapes.js';
 import type { SettleRequest } from '#model/deliveries/queue-shapes.js';
 import { queueLimits } from '#model/subscriptions/queue-settings.js';
@@ -26,7 +25,7 @@ export const bytesOf = (result: AckResult | null): number =>
 function encode(name: string, value: unknown, maxBytes: number): AckResult {
   if (isDeeperThan(MAX_DEPTH, value))
     return { error: `The ${name} is nested more than ${MAX_DEPTH} levels deep.` };
-  const json = stringifyKeepingDigits(value);
+  const json = JSON.stringify(value);
   const bytes = Buffer.byteLength(json);
   if (bytes <= maxBytes) return { json };
   return { error: `The ${name} has ${bytes} bytes of JSON, and the limit is ${maxBytes}.` };

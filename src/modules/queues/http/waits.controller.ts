@@ -8,7 +8,6 @@ import type { Principal } from '#kits/auth/principal.js';
 import { RequireScope } from '#kits/auth/require-scope.decorator.js';
 import { ClientGone } from '#lib/http/client-gone.decorator.js';
 import { problemOf } from '#lib/http/problem.js';
-import { stringifyKeepingDigits } from '#lib/json/long-numbers.js';
 import type * as s from '#lib/json/schema.js';
 import { Explain, PathExamples } from '#lib/openapi/explain.decorator.js';
 import { Responds } from '#lib/openapi/responds.decorator.js';
@@ -75,6 +74,6 @@ export class WaitsController {
   ): Promise<void> {
     const { queue, answers } = await this.awaitJobs.execute(principal, id, body, gone);
     const data = answers.map((answer) => viewOf(queue, answer));
-    void reply.type('application/json; charset=utf-8').send(stringifyKeepingDigits({ data }));
+    void reply.type('application/json; charset=utf-8').send(JSON.stringify({ data }));
   }
 }

@@ -5,7 +5,6 @@ import { holderOf } from '#kits/auth/holder.js';
 import type { Principal } from '#kits/auth/principal.js';
 import { REVIEW_EVERY_MS, StatusWaiter } from '#kits/status-waits/status-waiter.js';
 import { WakeUp } from '#lib/async/wake-up.js';
-import { stringifyKeepingDigits } from '#lib/json/long-numbers.js';
 import { Quotas, ShareUsedUp } from '#lib/quota/quotas.js';
 import type { DeliveryStatus } from '#model/deliveries/delivery-status.js';
 import { isUnfinished } from '#model/deliveries/public-state.js';
@@ -66,7 +65,7 @@ class OpenWait {
     if ('status' in answer && this.asked.withoutResult)
       answer = { status: { ...answer.status, result: undefined, resultKept: undefined } };
     const result = 'status' in answer ? answer.status.result : undefined;
-    const length = result === undefined ? 0 : stringifyKeepingDigits(result).length;
+    const length = result === undefined ? 0 : JSON.stringify(result).length;
     if (length > SMALL_RESULT_LENGTH) this.largeLength = length;
     else this.answer = { id: this.asked.id, ...answer };
     this.onAnswer?.();

@@ -3,7 +3,6 @@ import { hash } from 'node:crypto';
 
 import { hasAnyScope, hasScope, seesTopic } from '#kits/auth/permissions.js';
 import type { Principal } from '#kits/auth/principal.js';
-import { stringifyKeepingDigits } from '#lib/json/long-numbers.js';
 import { debugInfoOf } from '#model/deliveries/delivery-shapes.js';
 import type { DeliveryStatus } from '#model/deliveries/delivery-status.js';
 import { isUnfinished, shownState } from '#model/deliveries/public-state.js';
@@ -37,7 +36,7 @@ export function versionOf(principal: Principal, queue: SubscriptionState, status
   const part = hasAnyScope(principal, 'consume', 'manage', 'browse') ? 'message' : 'code';
   const forKeys = principal.grant ? null : [status.error?.[part], status.attempts ?? 0];
   const shown = [progressOf(principal, queue, status), forKeys];
-  return hash('sha256', stringifyKeepingDigits(shown)).slice(0, 16);
+  return hash('sha256', JSON.stringify(shown)).slice(0, 16);
 }
 
 /** The JSON of a job, with the fields that the caller may see. */
@@ -45,7 +44,7 @@ export function showJob(principal: Principal, queue: SubscriptionState, job: Job
   const { status, debug, version } = job;
   const shown = { ...progressOf(principal, queue, status), version };
   // A token sees no error, because its text can contain anything.
-  if (principal.grant) return stringifyKeepingDigits(shown);
+  if (principal.grant) return JSON.stringify(shown);
   const { topic, partition, offset } = job.position;
   const { attempts, startedAt = null, finishedAt = null, error, until = null } = status;
   const isHidden = isWithheld(principal, status);
@@ -56,7 +55,7 @@ export function showJob(principal: Principal, queue: SubscriptionState, job: Job
   // A backoff stands still while the queue is paused, so its end is unknown.
   const isPlanned =
     shown.state === 'delayed' || (shown.state === 'retrying' && queue.status === 'active');
-  const json = stringifyKeepingDigits({
+  const json = JSON.stringify({
     ...job.names,
     ...(isHidden && { key: null, keyBase64: undefined }),
     topic,

@@ -2,7 +2,6 @@
 import { isDeepStrictEqual } from 'node:util';
 
 import { isJsonObject } from '#lib/json/json-object.js';
-import { stringifyKeepingDigits } from '#lib/json/long-numbers.js';
 import * as s from '#lib/json/schema.js';
 import { queueFields, queueRetrySchema } from '#model/subscriptions/queue-settings.js';
 import { mergePatch, patchBetween } from './merge-patch.js';
@@ -50,7 +49,7 @@ const differences = (has: Fields, wanted: Fields, path = ''): string[] =>
     if (value === undefined || isDeepStrictEqual(value, found)) return [];
     if (name !== 'filter' && name !== 'transform' && isJsonObject(found) && isJsonObject(value))
       return differences(found, value, `${name}.`);
-    return `${path}${name} ${stringifyKeepingDigits(found)}, not ${stringifyKeepingDigits(value)}`;
+    return `${path}${name} ${JSON.stringify(found)}, not ${JSON.stringify(value)}`;
   });
 
 /** A filter and a transform replace the present ones. Merged, they would select other events. */
@@ -85,7 +84,7 @@ export function compareQueue(
   const shown = { ...has, ...has.queue, filter: isHidden ? '(hidden)' : has.filter };
   const kept = sentence(differences(shown, { filter, ...(mayManage && { transform }), ...queue }));
   const patch = patchOf(mayManage ? has : {}, { filter, transform, queue });
-  const cure = `With the scope manage, set update: true, or call subscriptions.update("${has.id}", ${stringifyKeepingDigits(patch)}).`;
+  const cure = `With the scope manage, set update: true, or call subscriptions.update("${has.id}", ${JSON.stringify(patch)}).`;
   return {
     topic: has.topic,
     conflict: sentence(differences(shown, { kind: 'queue', topic, tenant: tenant ?? undefined })),

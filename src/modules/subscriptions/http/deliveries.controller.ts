@@ -8,7 +8,7 @@ import { withVisibleDebugInfo } from '#kits/auth/permissions.js';
 import type { Principal } from '#kits/auth/principal.js';
 import { RequireScope } from '#kits/auth/require-scope.decorator.js';
 import { accepted, acceptedHeaders } from '#kits/subscriptions/http/operation.dto.js';
-import { ExactNumbers } from '#lib/http/body-parsers.js';
+import { ExactNumbers, KeepDigits } from '#lib/http/body-parsers.js';
 import { PageQuery } from '#lib/http/page-query.js';
 import * as s from '#lib/json/schema.js';
 import { Explain, PathExamples } from '#lib/openapi/explain.decorator.js';
@@ -122,6 +122,7 @@ export class DeliveriesController {
   }
 
   @Post('test')
+  @KeepDigits()
   @RequireScope('manage')
   @Explain({
     summary: 'Test a webhook',

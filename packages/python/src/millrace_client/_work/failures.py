@@ -61,14 +61,7 @@ def _traceback_of(error: BaseException, length: int) -> str:
 
 def stack_of(thread: int | None, reason: str) -> str:
     """Where a thread is now, in the form of a traceback. It is empty if that is not known."""
-    # Python 3.11 can freeze if it collects garbage during this call.
-    collects = gc.isenabled()
-    gc.disable()
-    try:
-        frame = sys._current_frames().get(thread or 0)
-    finally:
-        if collects:
-            gc.enable()
+    frame = sys._current_frames().get(thread or 0)
     return _format(traceback.extract_stack(frame), reason, _STACK_LENGTH) if frame else ""
 
 

@@ -21,6 +21,7 @@ from django.utils import timezone
 from django.utils.json import normalize_json
 
 from .. import EventOptions, Job, JobInfo, Millrace, MillraceError, Queue, Reject, Snooze
+from .._errors import ValueDroppedError
 from .._work.failures import verdict_of
 
 _OPTIONS = ("url", "api_key", "timeout", "prefix", "queue")
@@ -91,6 +92,18 @@ def _update(result: Any, **fields: object) -> None:
         object.__setattr__(result, name, value)
 
 
+class _Dropped(str):
+    """Says why Millrace has not kept a return value. `refresh` copies it like that value."""
+
+
+class _TaskResult(TaskResult):  # type: ignore[misc]
+    @property
+    def return_value(self) -> Any:
+        if isinstance(value := super().return_value, _Dropped):
+            raise ValueDroppedError("CLIENT.VALUE_DROPPED", value)
+        return value
+
+
 class MillraceBackend(BaseTaskBackend):  # type: ignore[misc]
     """Stores each task as a job in the queue of its `queue_name`, which retries it if it fails.
 
@@ -140,8 +153,10 @@ class MillraceBackend(BaseTaskBackend):  # type: ignore[misc]
         job = self._find(name, job_id)
         if not job or job.type not in _tasks or not (arguments := _arguments_in(job.data)):
             raise TaskResultDoesNotExist(result_id)
-        if job.state == "unknown" or (job.state == "completed" and not job.raw["resultKept"]):
-            reason = job.raw.get("resultError") or "Its result is gone. See result_seconds."
+        is_dropped = bool(job.raw.get("resultError"))
+        is_gone = job.state == "completed" and not job.raw["resultKept"] and not is_dropped
+        if job.state == "unknown" or is_gone:
+            reason = "Its result is gone. See result_seconds."
             raise TaskResultDoesNotExist(f"The task {result_id} has ended. {reason}")
         status, started_at = _STATUSES.get(job.state, Status.FAILED), _time_of(job.raw["startedAt"])
         task = _tasks[job.type].using(queue_name=name, backend=self.alias)
@@ -155,7 +170,7 @@ class MillraceBackend(BaseTaskBackend):  # type: ignore[misc]
             finished_at=_time_of(job.raw["finishedAt"]),
             errors=[_error_of(self.queue(name), job)] if has_failed else [],
             worker_ids=["millrace"] * (job.attempts or 0),
-            _return_value=job.result,
+            _return_value=_Dropped(job.raw["resultError"]) if is_dropped else job.result,
         )
         return result
 
@@ -190,7 +205,7 @@ class MillraceBackend(BaseTaskBackend):  # type: ignore[misc]
 
     def _result(self, task: Any, id: str, arguments: Any, enqueued_at: datetime | None) -> Any:
         unknown = dict.fromkeys(("started_at", "finished_at", "last_attempted_at"))
-        return TaskResult(
+        return _TaskResult(
             task=task,
             id=id,
             status=Status.READY,

@@ -1,5 +1,4 @@
 import { FieldInvalid } from '#lib/http/request-errors.js';
-import { stringifyKeepingDigits } from '#lib/json/long-numbers.js';
 import { PositionInvalid } from '#model/events/topic.errors.js';
 import type { Gap } from '#model/log/position.js';
 import {
@@ -135,7 +134,7 @@ export function advanced(
   result = slice.result,
 ): Slice {
   if (requireWithin(slice, nextOffset) < slice.nextOffset) return slice;
-  const bytes = Buffer.byteLength(stringifyKeepingDigits(result));
+  const bytes = Buffer.byteLength(JSON.stringify(result));
   if (bytes > MAX_RESULT_BYTES) throw new ResultTooLarge(bytes, MAX_RESULT_BYTES);
   const attempts = nextOffset > slice.nextOffset ? 0 : slice.attempts;
   return { ...slice, nextOffset, result, attempts };

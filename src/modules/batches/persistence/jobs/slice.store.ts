@@ -5,7 +5,6 @@ import { DataSource, IsNull, type EntityManager } from 'typeorm';
 import { hasEnded } from '#lib/database/deadlines.js';
 import { entityOf, queryEntities } from '#lib/database/entities.js';
 import { EPOCH_STEP } from '#lib/database/failover/heartbeat.js';
-import { stringifyKeepingDigits } from '#lib/json/long-numbers.js';
 import { JobNotFound } from '../../domain/jobs/job.errors.js';
 import type { Job, JobStatus } from '../../domain/jobs/job.js';
 import {
@@ -146,7 +145,7 @@ async function startClock(manager: EntityManager, { uid }: Job): Promise<void> {
 async function save(manager: EntityManager, job: Job, slice: Slice): Promise<Slice> {
   const { number, status, epoch, attempts, nextOffset, result, error, gaps, sealed } = slice;
   const seconds = status === 'leased' ? job.definition.leaseSeconds : null;
-  const texts = [result, error, gaps, sealed].map((value) => stringifyKeepingDigits(value));
+  const texts = [result, error, gaps, sealed].map((value) => JSON.stringify(value));
   const [saved] = await queryEntities(
     manager,
     SliceEntity,
