@@ -55,7 +55,8 @@ export class MillraceClient {
 
   /**
    * Sends a request. The tests' topics are open to tenants, so a webhook, batch subscription or export that
-   * does not mention `tenant` confirms that it is for all of them, if Millrace asks for that.
+   * has no tenant confirms that it is for all of them, if Millrace asks for that.
+   * With `tenant: undefined`, it does not.
    */
   async call<Body = Record<string, unknown>>(
     method: string,
@@ -66,7 +67,7 @@ export class MillraceClient {
     const { json } = options;
     const isAsked =
       answer.status === 400 && answer.body.detail?.includes('has events of customers');
-    if (!isAsked || !json || 'tenant' in json) return answer;
+    if (!isAsked || !json || ('tenant' in json && json.tenant === undefined)) return answer;
     return this.send<Body>(method, path, { ...options, json: { ...json, allTenants: true } });
   }
 

@@ -57,6 +57,7 @@ export function failureOf(error: unknown): Failure {
   const { errors, adoptable, topic } = error.problem;
   if (Array.isArray(errors)) lines.push(...errors.map((each) => `  ${stringify(each)}`));
   if (adoptable === true) lines.push(`Or run: millrace topics adopt ${String(topic)}`);
+  if (/confirm with force/.test(error.message)) lines.push('The option for that is --force.');
   if (error.status === 401) lines.push(KEY_HINT);
   return new Failure(kindOf(error), lines.join('\n'));
 }

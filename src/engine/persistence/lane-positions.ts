@@ -3,6 +3,7 @@
  * `covered_lanes`, `partition_floors` and `seeks`. Most lanes are at their partition's floor, the
  * lowest offset that is not settled.
  */
+import { columnWithoutSeek, stateIn } from '../core/stored-states.js';
 
 /**
  * A relation with the rows of `lanes`, plus an equivalent row for each lane that is only listed in
@@ -69,3 +70,9 @@ export const OFF_THE_FLOOR = `
 export const FLOOR_POSITIONS = `
   SELECT topic, json_object_agg(partition, json_build_array(topic_id, floor)) AS positions
   FROM partition_floors WHERE floor IS NOT NULL GROUP BY topic`;
+
+/** SQL about a pending record `e`: whether it is still to be delivered, and whether it has ended. */
+export const ROW_IS = { undelivered: stateIn('undelivered'), finished: stateIn('finished') };
+
+/** SQL for the id of a pending record's topic, also while a seek has set the row aside. */
+export const TOPIC_ID_OF_ROW = columnWithoutSeek('topic_id');

@@ -72,7 +72,14 @@ export class Webhook {
     const { url, settings, ...selection } = endpoint;
     const { pauses = PAUSES, ...more } = settings;
     const webhook = { ...more, url, retry: retryAfter(pauses) };
-    const definition = { id, ...selection, kind: 'webhook', start: 'earliest', webhook };
+    const definition = {
+      id,
+      allTenants: !selection.tenant,
+      ...selection,
+      kind: 'webhook',
+      start: 'earliest',
+      webhook,
+    };
     const create = () =>
       call(target, 'POST', '/v1/subscriptions', definition).then(
         () => true,

@@ -447,12 +447,12 @@ describe('a queue that gets bad input', () => {
 });
 
 describe('a delay that cannot be obeyed', () => {
-  const createTopic = () => millrace().createTopic({ partitions: 1, retentionSeconds: 3_600 });
+  const createTopic = () => millrace().createTopic({ partitions: 1, retentionSeconds: 7_200 });
 
   it.concurrent.each([
     ['2592000', 'at most 604800'],
     ['3d', 'number of seconds'],
-    ['3601', 'only 3600 s'],
+    ['3601', 'the delay to 3600 s'],
   ])('is refused at publishing: %s', async (delayseconds, why) => {
     const json = { specversion: '1.0', id: '1', source: '/', type: 't', delayseconds };
     const headers = { 'content-type': 'application/cloudevents+json' };
@@ -484,7 +484,7 @@ describe('a delay that cannot be obeyed', () => {
       () => millrace().call('POST', `/v1/queues/${id}/nack`, nack),
       ({ body }) => body['code'] === 'QUEUES.DELAY_INVALID',
     );
-    let retentionSeconds = 3_600;
+    let retentionSeconds = 7_200;
     const shorten = () =>
       millrace().call('PUT', `/v1/topics/${topic}`, {
         json: { retentionSeconds: (retentionSeconds -= 1) },

@@ -234,6 +234,7 @@ describe("the client's management", () => {
     await subscriptions.put(id, {
       topic,
       kind: 'webhook',
+      allTenants: true,
       webhook: { url: 'http://127.0.0.1:1/' },
     });
     expect(await client.webhook(id).secret()).toMatch(/^whsec_/);

@@ -250,7 +250,7 @@ sources:
       /\ndropped .*waiting.*\na\/b .*blue/,
     );
     expect(await start(`topics delete ${topic} --with-events`).ended).toMatchObject({
-      code: 2,
+      code: 1,
       stderr: expect.stringContaining('--force'),
     });
     await must(`scheduled-events cancel ${topic} dropped`);
@@ -422,7 +422,9 @@ sources:
   it('forwards the same requests as a webhook', async () => {
     const [topic, id] = [await millrace().createTopic({ partitions: 1 }), uniqueName('hook')];
     const [real, local] = [await Receiver.listen(), await Receiver.listen()];
-    await must(`subscriptions create ${id} --topic ${topic} --kind webhook --endpoint ${real.url}`);
+    await must(
+      `subscriptions create ${id} --topic ${topic} --kind webhook --all-tenants --endpoint ${real.url}`,
+    );
     try {
       for (const [index, [type, body]] of PAYLOADS.entries()) {
         const attributes = { 'ce-specversion': '1.0', 'ce-source': '/s', 'ce-type': 't' };

@@ -172,7 +172,7 @@ describe('nothing is lost or runs wrongly by default', () => {
     await seekToStart(webhook.id);
     const letters = await eventually(
       () => webhook.deadLetters(),
-      (all) => all.some(({ id }) => id !== first.id),
+      (all) => all.some(({ deadAt }) => deadAt !== first.deadAt),
     );
     expect(letters).toHaveLength(1);
   });

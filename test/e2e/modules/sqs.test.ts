@@ -407,7 +407,7 @@ describe('the SQS front', () => {
       for (const limit of [
         { tenant: uniqueName('t') },
         { topics: ['none'] },
-        { subscriptions: ['none'] },
+        { subscriptions: ['none'], publishTopics: [] },
       ]) {
         const client = connect(await createKey(limit));
         expect(await client.listQueues({})).not.toHaveProperty('QueueUrls');

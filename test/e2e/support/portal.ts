@@ -240,7 +240,11 @@ export function describePortal(millrace: () => MillraceClient): void {
     it('shows deliveries, resends one, and recovers those that failed since a time', async () => {
       const tenant = uniqueName('cus');
       const { call } = await openPortal(millrace(), tenant);
-      const hook = await subscribe(group, { retry: { maxAttempts: 1 } }, { tenant });
+      const hook = await subscribe(
+        group,
+        { retry: { maxAttempts: 1 }, showInPortal: true },
+        { tenant },
+      );
       const path = `endpoints/${hook.id}`;
       hook.respond(() => ({ status: 500, body: 'not today' }));
       await publish(tenant, 'early1');

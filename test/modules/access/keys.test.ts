@@ -73,6 +73,7 @@ describe('API keys', () => {
       id,
       scopes: ['publish', 'consume'],
       topics: ['orders'],
+      publishTopics: null,
       subscriptions: null,
       tenant: 'acme',
       status: 'active',

@@ -101,8 +101,9 @@ describe('the definition of a webhook', () => {
   });
 
   it('of a tenant has a generated id, and only a PUT for that tenant replaces it', async () => {
-    const definition = { name: 'production', topic, kind: 'webhook', webhook: { url } };
-    const [blue, red] = ['blue', 'red'].map((tenant) => app.as({ tenant, topics: [topic] }));
+    const { name } = await app.createTopic();
+    const definition = { name: 'production', topic: name, kind: 'webhook', webhook: { url } };
+    const [blue, red] = [app.as({ tenant: 'blue' }), app.as({ tenant: 'red' })];
     const { id } = await blue.must<Shown>('POST', '/v1/subscriptions', { json: definition });
     const ofRed = await red.must<Shown>('POST', '/v1/subscriptions', { json: definition });
     expect(await red.must('GET', '/v1/subscriptions?name=production')).toMatchObject({

@@ -62,7 +62,7 @@ describe('a webhook with topics', () => {
   ])('cannot have %j', (more) => expect(create(more)).rejects.toThrow('TOPICS_INVALID'));
 
   it('obeys the rules of each topic', async () => {
-    await expect(create({ topics: [BILLS, STRICT], tenant: null })).rejects.toThrow(
+    await expect(create({ topics: [BILLS, STRICT], tenant: undefined })).rejects.toThrow(
       'TENANT_REQUIRED',
     );
     await expect(create({ topics: [BILLS, 'none'] })).rejects.toThrow('TOPIC_NOT_FOUND');
@@ -70,7 +70,7 @@ describe('a webhook with topics', () => {
     await expect(call('PATCH', { allTenants: false })).rejects.toThrow('TENANT_REQUIRED');
     const { name } = await app.createTopic({ openToTenants: false });
     const internal = await create({ topics: [name] });
-    const wider = { topics: [name, BILLS], tenant: null };
+    const wider = { topics: [name, BILLS], tenant: undefined };
     await expect(internal.call('PATCH', wider)).rejects.toThrow('TENANT_REQUIRED');
   });
 

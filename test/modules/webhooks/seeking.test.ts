@@ -101,7 +101,7 @@ describe('a webhook that is moved to another offset', () => {
     expect(await receiver.takes(2)).toEqual(['b1', 'a4']);
   });
 
-  it('keeps its dead letters, and gets their events again, under any owner', async () => {
+  it('gets the events of its dead letters again, whose outcomes replace them, under any owner', async () => {
     const state = await subscribe({ retry: { maxAttempts: 1, backoffSeconds: [], jitter: 0 } });
     receiver.respond(failing('a1', 'a2'));
     await app.publish(state.topic, labels('a', 3));
@@ -114,7 +114,11 @@ describe('a webhook that is moved to another offset', () => {
     await receiver.takes(3);
     await receiver.tried('a2', 2);
     await rows.followed(state.topic, 1);
-    expect(await rows.pending(state.uid)).toMatchObject([...dead, { state: 'dead' }]);
+    await eventually(
+      () => rows.pending(state.uid),
+      ({ length }) => length === 1,
+    );
+    expect(await rows.pending(state.uid)).toMatchObject([{ state: 'dead', offset: 1 }]);
     // Otherwise this owner may move before it has stopped, and `a2` fails once more.
     jest.spyOn(app.get(PostgresCheckpointStore), 'seeks').mockResolvedValue([]);
     await seek(state, 0);
@@ -124,7 +128,10 @@ describe('a webhook that is moved to another offset', () => {
     app.know(state.uid, state);
     expect((await receiver.takes(6)).slice(3).toSorted()).toEqual(labels('a', 3));
     await rows.followed(state.topic, 1);
-    expect(await rows.pending(state.uid)).toHaveLength(3);
+    await eventually(
+      () => rows.pending(state.uid),
+      ({ length }) => length === 0,
+    );
   });
 
   it('first waits for running attempts, so that no key gets two at once', async () => {

@@ -1,7 +1,6 @@
 import type { DataSource } from 'typeorm';
 
-import { stateIn } from '#engine/core/stored-states.js';
-import { LANE_POSITIONS } from '#engine/persistence/lane-positions.js';
+import { LANE_POSITIONS, ROW_IS } from '#engine/persistence/lane-positions.js';
 import { MOST_UNFINISHED, type StoredLane } from '../domain/queue-position.js';
 
 const offsetsWhere = (condition: string): string => `ARRAY(
@@ -19,8 +18,8 @@ export class PositionStore {
       `SELECT partition, topic_id AS "topicId", passed::float8, from_offset IS NULL AS "followsFloor",
          settled_until::float8 AS "settledUntil", coalesce(unsettled::float8[], '{}') AS unsettled,
          overflow_from IS NOT NULL AS "hasOverflow", sought::float8,
-         ${offsetsWhere(stateIn('undelivered'))} AS waiting,
-         ${offsetsWhere(`${stateIn('finished')} AND e."offset" >= l.passed`)} AS ended
+         ${offsetsWhere(ROW_IS.undelivered)} AS waiting,
+         ${offsetsWhere(`${ROW_IS.finished} AND e."offset" >= l.passed`)} AS ended
        FROM ${LANE_POSITIONS} l WHERE subscription_uid = $1`,
       [uid],
     );

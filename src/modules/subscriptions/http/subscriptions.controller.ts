@@ -158,7 +158,10 @@ export class SubscriptionsController {
     const { isDevelopment } = this;
     const { filter, transform, queue } = body;
     const ordering = queue?.ordering === null ? queueDefaults.ordering : queue?.ordering;
-    const lacking = neverHad(subscription, { ordering, filter, transform });
+    // A member of another group is refused when it joins, and no update would be the cure.
+    const group = subscription.kind === 'queue' ? subscription.settings.consumerGroup : null;
+    const isStranger = (body.queue?.consumerGroup ?? group) !== group;
+    const lacking = isStranger ? [] : neverHad(subscription, { ordering, filter, transform });
     const compared = compareQueue(found, body, hasScope(principal, 'manage'), lacking);
     return { ...compared, tenant, priorities: found.queue?.priorities === true, isDevelopment };
   }

@@ -1,8 +1,7 @@
 import type { DataSource } from 'typeorm';
 
-import { columnWithoutSeek } from '#engine/core/stored-states.js';
 import { shareFloorsOf } from '#engine/persistence/floors.js';
-import { PASSED, WITH_POSITIONS } from '#engine/persistence/lane-positions.js';
+import { PASSED, TOPIC_ID_OF_ROW, WITH_POSITIONS } from '#engine/persistence/lane-positions.js';
 import { keepSubscriptions } from '#kits/subscriptions/persistence/deleted-subscriptions.js';
 import { recordGaps } from '#kits/subscriptions/persistence/gaps.js';
 import { mayHaveRows } from '#lib/database/row-probe.js';
@@ -44,7 +43,7 @@ export class UnsentLetterStore {
       const [expired] = await manager.query<[Expired[]]>(
         `DELETE FROM pending_records WHERE state = 'dead' AND id = ANY (ARRAY(
            SELECT e.id FROM ${WITH_POSITIONS} WHERE e.id = ANY (ARRAY(${old})) AND ${PASSED}))
-         RETURNING subscription_uid AS "subscriptionUid", ${columnWithoutSeek('topic_id')} AS "topicId",
+         RETURNING subscription_uid AS "subscriptionUid", ${TOPIC_ID_OF_ROW} AS "topicId",
            partition, "offset"::float8`,
         [topic, seconds],
       );

@@ -406,6 +406,7 @@ describe('a checkpoint', () => {
         'WITH owned',
         'WITH written',
         'DELETE FROM',
+        'DELETE FROM',
         'COMMIT',
       ]);
     } finally {

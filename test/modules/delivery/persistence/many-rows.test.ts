@@ -144,11 +144,12 @@ describe('a large manual retry', () => {
   it('outlasts a seek with its deferred retries, of which the new lane loads few', async () => {
     const { seek, rows, take } = await laneWith(4_000, { ...IN_LINE, operationId: 'retry-dead' });
     const { kept, calls } = await seek(2);
-    expect([kept.length, calls]).toEqual([250, 2]);
+    expect([kept.length, calls]).toEqual([250, 1]);
     expect(kept[0]).toMatchObject({ attempts: 1, due: DUE, topicId: TOPIC_ID });
     expect(await rows(`state = 'requested' AND key_slot IS NULL AND NOT blocked`)).toBe(4_000);
     expect(await take(3)).toEqual([250, 251, 252]);
-    expect(await rows(`topic_id = '${TOPIC_ID}'`)).toBe(250);
+    // No row makes way for a second job of its event.
+    expect(await rows(`topic_id = '${TOPIC_ID}'`)).toBe(4_000);
   });
 });
 

@@ -91,7 +91,7 @@ describe('the outcome of a passed event', () => {
     await seek(9, 3);
     expect(await states(1, 2, 3, 6)).toBe('completed skipped waiting waiting');
     await seek(4, 9);
-    expect(await states(3, 4, 6, 8)).toBe('completed skipped completed skipped');
+    expect(await states(3, 4, 6, 8)).toBe('completed dead completed skipped');
   });
 
   it('stays unknown within an overflow through seeks back and ahead, unless it is replayed', async () => {

@@ -69,7 +69,10 @@ describe('requested seeks', () => {
     const { uid, partition, ownerEpoch, row, seek } = await sought(4);
     const operation = { id: randomUUID(), subscriptionUid: uid, type: 'retry' } as const;
     await new RequestedRetryStore(schema.dataSource).ask(operation, [partition.topic], null);
-    expect(await store.seek({ seek, ownerEpoch, row, passed })).toMatchObject([{ offset: 2 }]);
+    expect(await store.seek({ seek, ownerEpoch, row, passed })).toMatchObject([
+      { offset: 2 },
+      { offset: 3, state: 'dead' },
+    ]);
     expect(await store.seeks([partition])).toEqual([]);
     expect(await find(operation.id)).toMatchObject({
       total: 2,

@@ -1,9 +1,17 @@
+import type { Breaker } from '#engine/core/breaker.js';
 import type { KeptRecord } from '#engine/core/checkpoint.js';
 import type { Delivery } from '#engine/core/delivery.js';
 import { RecordMissing } from '#engine/runtime/record-loader.js';
-import type { SubscriberLane } from '#engine/runtime/subscriber.js';
+import type { Subscriber, SubscriberLane } from '#engine/runtime/subscriber.js';
 import { msUntilExpiring, NOT_SENT, type Retention } from '../core/expiring-events.js';
-import type { PushSubscriber } from './push-subscriber.js';
+import type { PushServices } from './push-services.js';
+
+/** The webhook whose backlog is saved. */
+type Webhook = Omit<Subscriber, 'services'> & {
+  readonly services: PushServices;
+  readonly breaker: Pick<Breaker, 'state'>;
+  pump(): unknown;
+};
 
 /** The stored failures are measured every 2 s, so a round may take only a small part of their space. */
 const ROUND = { everyMs: 250, shareOfSpace: 1 / 100 };
@@ -21,7 +29,7 @@ export class ExpiringBacklog {
   private lookAt = 0;
   private isSaving = false;
 
-  constructor(private readonly webhook: PushSubscriber) {}
+  constructor(private readonly webhook: Webhook) {}
 
   /** Starts a round if one is due. @returns when to call again, as a monotonic time */
   review(mono: number): number {
