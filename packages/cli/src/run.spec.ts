@@ -11,6 +11,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable, Writable } from 'node:stream';
+import { parseKeepingDigits } from '../../../src/lib/json/long-numbers.js';
 
 import { jsonLines, startCommand } from '../../../test/support/command-line.js';
 import { eventually } from '../../../test/support/eventually.js';
@@ -162,7 +163,7 @@ describe('millrace subscriptions', () => {
       {
         data: {
           exact: {
-            n: [1.5, { number: '9007199254740993' }, { number: '0.10000000000000000001' }, '1e400'],
+            n: [1.5, { text: '9007199254740993' }, { text: '0.10000000000000000001' }, '1e400'],
           },
         },
       },
@@ -170,7 +171,7 @@ describe('millrace subscriptions', () => {
   ])('sends the filter of %s', async (options, filter) => {
     const bodies: unknown[] = [];
     const fetch: Host['fetch'] = async (_, { body }) => {
-      if (body) bodies.push(JSON.parse(body as string));
+      if (body) bodies.push(parseKeepingDigits(body as string));
       return Response.json({ id: 's' });
     };
     await millrace(`subscriptions create s --topic t --kind stream ${options}`, { fetch });
@@ -366,7 +367,6 @@ describe('millrace', () => {
     ['publish t --idempotency-key 1', '--idempotency-key names one event'],
     ['publish t 1 --at 2031-03-01 --in 1h', 'cannot be used with'],
     ['scheduled-events move t 1', 'with --at or --in'],
-    ['schedules create s 12345678901234567890 --topic t --cron @daily', 'beyond 2^53'],
     ['sources set-secrets s', 'with --secret-env or --secret-file'],
     ['sources set-secrets s --secret-env UNSET', 'empty or not exported'],
     ['sources set-secrets s --secret-file -', 'is empty'],

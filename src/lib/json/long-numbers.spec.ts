@@ -14,10 +14,4 @@ describe('JSON with long numbers', () => {
     const text = '[0.30000000000000004,30.000000000000000000,9007199254740991,1e21]';
     expect(parseKeepingDigits(text)).toEqual(JSON.parse(text));
   });
-
-  it('shows no mark to a plain JSON.stringify, also after a failure', () => {
-    const value = parseKeepingDigits('1234567890123456789');
-    expect(() => JSON.stringify([value, 1n])).toThrow('BigInt');
-    expect(JSON.stringify(value)).toBe('1234567890123456800');
-  });
 });

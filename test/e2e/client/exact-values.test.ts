@@ -1,7 +1,7 @@
 import { parse, RejectMessage, stringify } from '@millrace/client';
 import { outbox } from '@millrace/client/outbox';
 import { verifyWebhook } from '@millrace/client/webhooks';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Readable } from 'node:stream';
 import { Pool } from 'pg';
 
@@ -57,7 +57,7 @@ describe('a value', () => {
   const run = backgroundLoops();
 
   it('is the same through each way in and out', async () => {
-    const values = fc.sample(fc.tuple(json, long), 25);
+    const values = await fc.sample(fc.tuple(json, long), 25);
     const [client, topic, receiver, database] = [
       millrace().library(),
       await newTopic(),

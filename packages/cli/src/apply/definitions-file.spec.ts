@@ -53,7 +53,7 @@ subscriptions:
       'm.yaml:2: Numbers beyond',
     ],
     ['topics:\n  a: { retentionSeconds: .inf }', 'm.yaml:2: Numbers beyond'],
-    ['topics: {}\nsubscriptions:', 'm.yaml:2: subscriptions must be a mapping.'],
+    ['topics: {}\nsubscriptions: []', 'm.yaml:2: subscriptions must be a mapping.'],
     [
       'topics:\n  a:\n    partitons: 2',
       'm.yaml:3: topics.a has no field "partitons". Use partitions,',

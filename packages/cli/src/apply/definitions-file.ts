@@ -54,7 +54,7 @@ function inexactNumbers(yaml: Yaml, document: Document): Located[] {
       if (typeof value !== 'number') return;
       // YAML also allows `+1`, `.5`, `1.` and `007`.
       const asJson = source
-        .replace(/^\+?(-?)0*(?=\d)|^\+?(-?)(?=\.)/, (_, a, b) => a ?? `${b}0`)
+        .replace(/^\+?(-?)0*(?=\d)|^\+?(-?)(?=\.)/, (_all, a, b) => a ?? `${b}0`)
         .replace(/\.(?!\d)/, '');
       const isDecimal = format !== 'HEX' && format !== 'OCT';
       // Millrace would show a long integer with other digits than the file, as a change.

@@ -241,7 +241,10 @@ export class Connection {
     if (!reply.ok) throw await errorOf(this.url, reply);
     const { status, headers } = reply;
     const type = headers.get('content-type') ?? '';
-    if (/[/+]json/.test(type) && status !== 204) return parse(await reply.text());
+    if (/[/+]json/.test(type) && status !== 204)
+      return Object.hasOwn(reply, 'json')
+        ? ((await reply.json()) as Result)
+        : parse(await reply.text());
     // A gateway may replace a type that it does not know.
     if (binary && status !== 204 && !type.includes('html')) {
       const chunks: Uint8Array[] = [];

@@ -3,6 +3,7 @@
  * processor time of `fetch` (docs/design/node-client.md).
  */
 import type { Agent, IncomingMessage } from 'node:http';
+import { parse } from '../json.js';
 
 import { byteLength, hostProcess } from '../runtime.js';
 
@@ -20,7 +21,7 @@ export interface Outgoing {
   readonly body: string | undefined;
 }
 
-/** The part of a response that the client uses. The console's `fetch` has its own `json`. */
+/** The part of a response that the client uses. An own `json`, like the console's, replaces `parse`. */
 export interface Reply extends Pick<Response, 'ok' | 'status' | 'json' | 'text'> {
   readonly headers: { get(name: 'content-type' | 'retry-after'): string | null | undefined };
   readonly body?: AsyncIterable<Uint8Array> | Iterable<Uint8Array> | null;
@@ -75,7 +76,7 @@ function replyOf({ statusCode: status = 0, headers }: IncomingMessage, body: Buf
     status,
     headers: { get: (name) => headers[name] },
     body,
-    json: async () => JSON.parse(text()),
+    json: async () => parse(text()),
     text: async () => text(),
   };
 }

@@ -31,10 +31,10 @@ export function assertFits(contract: string, schema: JsonSchema, payload: unknow
 }
 
 /** Reads a record's value as JSON. @throws ContractViolated if there is none, or it is no JSON */
-export function parseValue(contract: string, value: Buffer | null): unknown {
+export function parseValue(contract: string, value: Buffer | null, keepsDigits = false): unknown {
   if (value === null) throw new ContractViolated(`A message of ${contract} has no value.`);
   try {
-    return JSON.parse(value.toString('utf8'));
+    return (keepsDigits ? parseKeepingDigits : JSON.parse)(value.toString('utf8'));
   } catch (cause) {
     throw new ContractViolated(`A message of ${contract} is not JSON.`, { contract }, { cause });
   }
@@ -79,7 +79,7 @@ export function payloadOf(
   value: Buffer | null,
 ): unknown {
   if (contract.access === 'internal') {
-    const payload = parseValue(contract.name, value);
+    const payload = parseValue(contract.name, value, contract.keepsDigits);
     assertFits(contract.name, contract.schema, payload);
     return payload;
   }

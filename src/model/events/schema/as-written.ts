@@ -40,7 +40,11 @@ export function forAjv(schema: unknown): unknown {
       const named = Object.entries(value).map(([name, each]) => [name, inner(each)]);
       return [[keyword, Object.fromEntries(named)]];
     });
-    return Object.fromEntries(members);
+    const copied = Object.fromEntries(members) as Record<string, unknown>;
+    if (id === undefined || !('$ref' in copied)) return copied;
+    // Ajv never ends if these two keywords stand side by side in a fragment.
+    const { $ref, allOf = [], ...others } = copied;
+    return { ...others, allOf: [allOf, { $ref }].flat() };
   };
   return copy(schema, 'schema://root/');
 }
