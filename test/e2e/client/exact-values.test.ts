@@ -168,23 +168,45 @@ describe('a value', () => {
       deliveryId: delivery.id,
     };
     const { paths } = await millrace().must('GET', '/openapi.json');
+    const ids = { queues: [topic], subscriptions: [topic, webhook], streams: [`${topic}-stream`] };
     const showing = new Set<string>();
-    for (const route of Object.keys(paths).filter(
-      (path) => paths[path].get && path.startsWith('/v1/'),
-    ))
-      for (const own of route.includes('{id}') ? [topic, webhook, `${topic}-stream`, id] : [id]) {
-        const path = route.replaceAll(
-          /\{(\w+)\}/g,
-          (_, name) => ({ ...values, id: own })[name] ?? id,
-        );
-        const query = route.endsWith('/events') ? '?from=earliest&waitSeconds=0' : '';
-        const text = await millrace().text(
-          path + (route.startsWith('/v1/streams') ? query : query.slice(0, 14)),
-        );
-        expect([route, text.includes('1234567890123456800')]).toEqual([route, false]);
-        if (text.includes(`${data.id}`)) showing.add(route);
-      }
-    expect([...showing]).toEqual([]);
+    const ask = async (route: string, own: string) => {
+      const path = route.replaceAll(
+        /\{(\w+)\}/g,
+        (_, name) => ({ ...values, id: own })[name] ?? id,
+      );
+      const query = route.endsWith('}/events') ? '?from=earliest' : '';
+      const headers = { accept: 'application/json' };
+      const { installation } = millrace();
+      const answer = await fetch(installation.url('GET', path + query), {
+        headers: { ...headers, authorization: `Bearer ${installation.adminKey}` },
+      });
+      const text = await answer.text();
+      expect([route, text.includes('1234567890123456800')]).toEqual([route, false]);
+      if (text.includes(`${data.id}`)) showing.add(route);
+    };
+    const routes = Object.keys(paths).filter((path) => paths[path].get && path.startsWith('/v1/'));
+    await Promise.all(
+      routes.flatMap((route) => (ids[route.split('/')[2]] ?? [id]).map((own) => ask(route, own))),
+    );
+    // The lists of all topics may have other tests' entries first.
+    expect([...showing]).toEqual(
+      expect.arrayContaining([
+        '/v1/queues/{id}/jobs',
+        '/v1/queues/{id}/jobs/{jobId}',
+        '/v1/events/{messageId}',
+        '/v1/schedules/{id}',
+        '/v1/streams/{id}/events',
+        '/v1/subscriptions/{id}/dead-letters/{messageId}',
+        '/v1/subscriptions/{id}/deliveries',
+        '/v1/subscriptions/{id}/deliveries/{deliveryId}',
+        '/v1/topics/{topic}/events',
+        '/v1/topics/{topic}/events/{partition}/{offset}',
+        '/v1/topics/{topic}/events/{partition}/{offset}/deliveries',
+        '/v1/topics/{topic}/scheduled-events/{id}',
+        '/v1/topics/{topic}/schemas/{type}',
+      ]),
+    );
     await receiver.close();
   });
 

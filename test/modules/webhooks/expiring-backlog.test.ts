@@ -1,4 +1,7 @@
+import { jest } from '@jest/globals';
 import { topicsState } from '#kafka/contracts/catalog.contracts.js';
+import { UnsentLetterStore } from '#modules/webhooks/persistence/unsent-letter.store.js';
+import { ExpireUnsentLetters } from '#modules/webhooks/use-cases/expire-unsent-letters.js';
 import { eventually } from '../../support/eventually.js';
 import { labels, LabelledReceiver } from '../../support/labelled-receiver.js';
 import { topicState } from '../../support/module-app.js';
@@ -10,12 +13,14 @@ describe('the events that wait for a receiver that is down', () => {
   let rows: StoredRows;
   let receiver: LabelledReceiver;
   let app: WebhooksApp;
+  let keepsLetters: { mockRestore(): void };
 
   beforeAll(async () => {
     bed = await testBed();
     [rows, receiver] = await Promise.all([StoredRows.open(bed), LabelledReceiver.listen()]);
     receiver.respond(() => ({ status: 503 }));
     app = await WebhooksApp.start(bed);
+    keepsLetters = jest.spyOn(app.get(UnsentLetterStore), 'topics').mockResolvedValue([]);
   });
   afterAll(async () => {
     await app.stop();
@@ -42,13 +47,8 @@ describe('the events that wait for a receiver that is down', () => {
     return { topic, state, saved };
   }
 
-  it.concurrent('become dead letters before the retention removes them', async () => {
-    const saved = await (await outage(4)).saved();
-    expect(saved.at(-2)).toMatchObject({ state: 'dead', error: { code: 'WEBHOOKS.NOT_SENT' } });
-  });
-
-  it.concurrent('do so too if the outage has disabled the webhook, which then reads no more', async () => {
-    const { topic, state, saved } = await outage(20);
+  it('are saved if the outage has disabled the webhook, which then reads no more', async () => {
+    const { topic, state, saved } = await outage(12);
     const since = new Date().toISOString();
     app.know(state.uid, { ...state, status: 'disabled', reason: 'failing', since });
     await eventually(() => Date.now() > Date.parse(since), Boolean);
@@ -56,5 +56,22 @@ describe('the events that wait for a receiver that is down', () => {
     await saved();
     await eventually(() => rows.isHalted(state.uid), Boolean);
     expect(await rows.pending(state.uid)).toHaveLength(200);
+  });
+
+  it('become dead letters before the retention removes them, and a gap after one more', async () => {
+    const { state, saved } = await outage(4);
+    const unsent = (await saved()).filter(({ error }) => error?.code === 'WEBHOOKS.NOT_SENT');
+    expect(unsent.at(-1)).toMatchObject({ state: 'dead', attempts: 0 });
+
+    keepsLetters.mockRestore();
+    await eventually(
+      async () => {
+        await app.get(ExpireUnsentLetters).execute(new AbortController().signal);
+        return rows.pending(state.uid);
+      },
+      ({ length }) => length === 200 - unsent.length,
+    );
+    const gaps = await rows.gaps(state.uid);
+    expect(gaps.reduce((sum, { from, to }) => sum + to - from, 0)).toBe(unsent.length);
   });
 });

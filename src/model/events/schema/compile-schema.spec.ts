@@ -25,6 +25,7 @@ describe('compileSchema', () => {
     [{ $schema: 'https://json-schema.org/draft-07/schema#', type: 'string' }, 'a', 1],
     [{ properties: { a: text, b: text } }, { a: '', b: '' }, { a: '', b: 1 }],
     [{ nullable: true, allOf: [{ type: 'string' }] }, 'a', 1],
+    [{ required: ['constructor'] }, { constructor: 1 }, {}],
     [{ nullable: true, type: 'string' }, null, 1],
     [{ id: 'order', properties: { nullable: { $async: true, const: 1 } } }, {}, { nullable: 2 }],
   ])('reads %j', (schema, good, bad) => {

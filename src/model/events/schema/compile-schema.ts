@@ -52,6 +52,8 @@ const options: Options = {
   strict: false,
   logger: false,
   meta: false,
+  // Otherwise each object would have the properties `constructor` and `toString`.
+  ownProperties: true,
   validateSchema: false,
 };
 

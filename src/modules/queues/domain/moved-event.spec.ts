@@ -1,6 +1,7 @@
 import type { CloudEvent } from '#model/events/cloud-event.js';
 import type { KafkaHeader } from '#model/events/codec/kafka-binding.js';
 import {
+  copiedTenantProblem,
   disclosureProblem,
   movedEvent,
   movedRecord,
@@ -18,6 +19,14 @@ const eventOf = (extensions: CloudEvent['extensions'], tenant?: string): CloudEv
 });
 
 describe('a moved event', () => {
+  it("stays if its key is not its headers', unless the topic trusts those", () => {
+    const event = { ...eventOf({}, 'acme'), partitionkey: 'acme' };
+    const withKey = (key: string) => ({ key: Buffer.from(key), event });
+    expect(copiedTenantProblem(withKey('globex'), {})).toContain('may be copied');
+    expect(copiedTenantProblem(withKey('globex'), { cloudEventsHeaders: 'trust' })).toBeUndefined();
+    expect(copiedTenantProblem(withKey('acme'), {})).toBeUndefined();
+  });
+
   it("leaves the operator's queue only for a topic that hides the same fields", () => {
     const route = { topic: 'a', target: 'b', tenant: null };
     const hiding = { customerTransform: { omit: ['cost'] } };

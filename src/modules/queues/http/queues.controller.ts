@@ -121,6 +121,7 @@ export class QueuesController {
   }
 
   @Post('nack')
+  @KeepDigits()
   @RequireScope('consume')
   @SettlesReceipts({
     summary: 'Return failed messages',
@@ -173,6 +174,7 @@ export class QueuesController {
   }
 
   @Post('reject')
+  @KeepDigits()
   @RequireScope('consume')
   @SettlesReceipts({
     summary: 'Reject messages',
