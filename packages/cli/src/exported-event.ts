@@ -1,4 +1,6 @@
 import type { NewEvent, StoredMessage } from '@millrace/client';
+import { isDeepStrictEqual } from 'node:util';
+import { parseKeepingDigits } from '../../../src/lib/json/long-numbers.js';
 
 import { dataTextOf } from './payload.js';
 
@@ -12,12 +14,24 @@ export function isExported(line: unknown): line is Exported {
   );
 }
 
+function isTextOf(data: unknown, text: string): boolean {
+  try {
+    return isDeepStrictEqual(parseKeepingDigits(text), data);
+  } catch (error) {
+    if (error instanceof SyntaxError) return false;
+    throw error;
+  }
+}
+
 function bytesOf(line: string, message: Exported): Buffer | undefined {
   const { data, data_base64, datacontenttype = '' } = message.event;
   if (data_base64 !== undefined) return Buffer.from(data_base64, 'base64');
   if (data === undefined) return undefined;
   if (!/[/+]json\s*(;|$)/i.test(datacontenttype)) return Buffer.from(data as string);
-  return Buffer.from(dataTextOf(line.trim(), message)!);
+  const { event } = parseKeepingDigits(line) as StoredMessage;
+  const text = dataTextOf(line.trim(), message)!;
+  // A tool such as jq may have moved or changed the payload. Then the original text is void.
+  return Buffer.from(isTextOf(event.data, text) ? text : JSON.stringify(event.data));
 }
 
 /** The event of an exported line, with the headers of its record. */

@@ -27,6 +27,7 @@ describe("the client's JSON", () => {
   it.each([
     [{ tags: new Set(['a']) }, 'JSON has no Set, which is at tags'],
     [{ a: [1, { prices: new Map() }] }, 'JSON has no Map, which is at a.1.prices'],
+    [{ query: new URLSearchParams('a=1') }, 'JSON has no URLSearchParams, which is at query'],
     [{ total: NaN }, 'JSON has no NaN, which is at total'],
     [[new Date(NaN)], 'JSON has no invalid Date, which is at 0'],
     [{ bytes: new Uint8Array(1) }, 'JSON has no Uint8Array, which is at bytes'],

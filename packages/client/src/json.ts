@@ -44,7 +44,7 @@ function isPlain(value: unknown): boolean {
   const open = [value];
   while (open.length > 0) {
     const node = open.pop();
-    if (typeof node === 'number' && !Number.isFinite(node)) return false;
+    if (typeof node === 'number' ? !Number.isFinite(node) : typeof node === 'bigint') return false;
     if (typeof node !== 'object' || node === null) continue;
     const isList = Array.isArray(node);
     if (!isList && (Object.getPrototypeOf(node) !== Object.prototype || 'toJSON' in node)) {
@@ -64,11 +64,9 @@ function lossOf(given: unknown, written: unknown): string | undefined {
   if (written === null) return kindOf(given) === 'Date' ? 'invalid Date' : undefined;
   if (typeof written !== 'object') return undefined;
   const kind = kindOf(written);
-  return /^(?:(?:Weak)?(?:Map|Set)|Promise|RegExp|.+Array|.*ArrayBuffer|Blob|.*Iterator|.*Generator)$/.test(
-    kind,
-  )
-    ? kind
-    : undefined;
+  if (['Object', 'Array', 'Number', 'String', 'Boolean'].includes(kind)) return undefined;
+  // The other kinds, such as a Set or a File, keep their content where JSON does not look.
+  return ArrayBuffer.isView(written) || Object.keys(written).length === 0 ? kind : undefined;
 }
 
 /**
@@ -78,10 +76,13 @@ function lossOf(given: unknown, written: unknown): string | undefined {
 export function exactReplacer(): (this: unknown, key: string, member: unknown) => unknown {
   const paths = new Map<unknown, string>();
   return function replace(key, member) {
-    if (typeof member === 'bigint') return JSON.rawJSON(String(member));
+    const given = (this as Record<string, unknown>)[key];
+    // Many applications give `BigInt` a `toJSON` that returns text.
+    const integer = typeof given === 'bigint' ? given : member;
+    if (typeof integer === 'bigint') return JSON.rawJSON(String(integer));
     if (typeof member === 'string') return member;
     const path = [paths.get(this), key].filter(Boolean).join('.');
-    const loss = lossOf((this as Record<string, unknown>)[key], member);
+    const loss = lossOf(given, member);
     if (loss) throw new TypeError(`JSON has no ${loss}${path && `, which is at ${path}`}`);
     if (typeof member === 'object') paths.set(member, path);
     return member;

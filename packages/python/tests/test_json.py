@@ -1,7 +1,7 @@
 """A payload's depth is the publisher's choice, and must do no harm to the process that reads it."""
 
 import pytest
-from pydantic import BaseModel, SecretStr
+from pydantic import BaseModel, SecretStr, computed_field
 
 from millrace_client._json import decode, depth_of, encode
 
@@ -11,6 +11,17 @@ def test_a_deep_payload_stays_a_list() -> None:
     while node:
         assert isinstance(node, list)
         node = node[0]
+
+
+def test_a_model_keeps_its_computed_fields() -> None:
+    class Order(BaseModel):
+        cents: int
+
+        @computed_field
+        def euros(self) -> int:
+            return self.cents // 100
+
+    assert encode(Order(cents=200)) == b'{"cents":200,"euros":2}'
 
 
 def test_no_model_is_written_without_its_secret() -> None:

@@ -249,6 +249,13 @@ describe('a value', () => {
         });
     expect(essence(original)[3].headers).toHaveLength(2);
     expect(essence(await exportOf(copy))).toEqual(essence(original));
+    const [line, edited] = [parse(original.split('\n')[3]), await newTopic()];
+    await command(
+      ['publish', edited],
+      stringify({ ...line, event: { ...line.event, data: { b: 2 } } }),
+    );
+    expect(essence(await exportOf(edited))).toMatchObject([{ event: { data: { b: 2 } } }]);
+
     const key = await millrace().createKey({ scopes: ['publish'] });
     const recordHeaders = [{ name: 'kafka_replyTopic', value: 'payments' }];
     await expect(

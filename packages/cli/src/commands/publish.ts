@@ -177,6 +177,8 @@ async function sendLine(
   const { event: own, recordHeaders } = isExported(json)
     ? eventOfExport(text, json)
     : { event: { data, extensions: { datacontenttype: 'application/json' } } };
+  if (timing !== undefined && recordHeaders)
+    throw new Failure('usage', 'A scheduled event cannot have record headers. Omit --at and --in.');
   const whole = { ...own, ...event };
   const options = { signal, idempotencyKey, ...(recordHeaders && { recordHeaders }) };
   return timing === undefined

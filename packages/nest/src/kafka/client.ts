@@ -1,5 +1,10 @@
-import { stringify, MillraceError } from '@millrace/client';
-import { ClientKafka, type CustomClientOptions, type ReadPacket } from '@nestjs/microservices';
+import { MillraceError, parse, stringify } from '@millrace/client';
+import {
+  ClientKafka,
+  KafkaParser,
+  type CustomClientOptions,
+  type ReadPacket,
+} from '@nestjs/microservices';
 import { Partitioners, type Admin, type ConsumerGroupJoinEvent } from 'kafkajs';
 import { randomUUID } from 'node:crypto';
 import { catchError, defer, lastValueFrom, throwError, timeout, type Observable } from 'rxjs';
@@ -78,6 +83,26 @@ function nestOptionsOf(options: MillraceKafkaClientOptions): NestKafkaOptions {
   } as NestKafkaOptions;
 }
 
+/** Nest's parser would round the long integers in Millrace's replies. */
+class ReplyParser extends KafkaParser {
+  constructor(
+    private readonly replyTopic: string,
+    config: ConstructorParameters<typeof KafkaParser>[0],
+  ) {
+    super(config);
+  }
+
+  override parse<Parsed>(data: {
+    readonly topic?: string;
+    readonly value?: Buffer | null;
+  }): Parsed {
+    const parsed = super.parse<{ value: unknown }>(data);
+    const text = data.topic === this.replyTopic ? String(data.value) : '';
+    const isJson = parsed.value instanceof Object && !Buffer.isBuffer(parsed.value);
+    return (isJson && /\d{16}/.test(text) ? { ...parsed, value: parse(text) } : parsed) as Parsed;
+  }
+}
+
 /**
  * Nest's `ClientKafka` with the options of `millraceKafkaClient`. Inject the client with this type.
  * All instances of a service read its one reply topic, and each takes the replies that it waits
@@ -104,6 +129,7 @@ export class MillraceKafka extends ClientKafka {
     this.events = new CloudEventSerializer(`/${options.service}`);
     this.#apiKey = options.apiKey;
     this.responsePatterns.push(this.replyTopic);
+    this.parser = new ReplyParser(this.replyTopic, this.options.parser);
   }
 
   /**

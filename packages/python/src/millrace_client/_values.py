@@ -5,6 +5,7 @@ import inspect
 import typing
 from annotationlib import Format
 from collections.abc import Callable, Mapping
+from contextlib import suppress
 from functools import cache, partial
 from typing import Any
 
@@ -144,6 +145,14 @@ class Codec:
 _codec_of: Callable[[type], Codec] = cache(Codec)
 
 
-def write_model(model: object) -> object:
+def write_model(model: Any) -> object:
     """A model for JSON. Raises ValueError if a reader of the same model would get it changed."""
-    return _codec_of(type(model)).write(model)
+    codec = _codec_of(type(model))
+    checked = codec.write(model)
+    # Only this form has the computed fields, but a model may refuse to read it.
+    whole = model.model_dump(mode="json", by_alias=True, warnings=False, fallback=plain)
+    if whole != checked:
+        with suppress(ValueError):
+            if _changed_path(model, codec.read(whole)) is None:
+                return whole
+    return checked

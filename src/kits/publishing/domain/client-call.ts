@@ -3,10 +3,13 @@
  * names its call by itself. A caller may use its own id again, so the client adds a `callId`, which
  * the record keeps in a header (docs/design/publishing.md#a-repeated-call). Pure.
  */
+import type { CloudEvent } from '#model/events/cloud-event.js';
 import type { KafkaHeader } from '#model/events/codec/kafka-binding.js';
+import { toRecord } from '#model/events/codec/to-record.js';
 import { AttributeInvalid } from '#model/events/event.errors.js';
 import { parseRecordHeaders } from '#model/events/record-headers.js';
-import type { AcceptedEvent } from './accept-event.js';
+import { eventBytes, type AcceptedEvent } from './accept-event.js';
+import { EventTooLarge } from './admission.errors.js';
 
 const CALL_HEADER = 'millrace-call';
 const VALID_CALL_ID = /^[!-~]{1,64}$/;
@@ -54,6 +57,22 @@ export function withCall(accepted: AcceptedEvent, call: ClientCall | undefined):
   if (call.callId !== undefined)
     headers.push({ name: CALL_HEADER, value: Buffer.from(call.callId) });
   return { ...accepted, record: { key, value, headers, partitionBy } };
+}
+
+/** The record gets a call's headers after the check of its size. @throws EventTooLarge */
+export function requireRoomForHeaders(
+  event: CloudEvent,
+  call: ClientCall | undefined,
+  maxEventBytes: number,
+): void {
+  if (call?.recordHeaders === undefined) return;
+  const record = toRecord(event);
+  const bytes = eventBytes({ ...record, headers: [...record.headers, ...call.recordHeaders] });
+  if (bytes > maxEventBytes)
+    throw new EventTooLarge(
+      `With its recordHeaders, the event takes ${bytes} bytes; the topic's maxEventBytes is ${maxEventBytes}.`,
+      { bytes, maxEventBytes },
+    );
 }
 
 /** The `callId` with which a record was published. */

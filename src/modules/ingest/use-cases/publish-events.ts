@@ -9,7 +9,7 @@ import {
   withoutTopicRules,
   type AcceptedEvent,
 } from '#kits/publishing/domain/accept-event.js';
-import type { ClientCall } from '#kits/publishing/domain/client-call.js';
+import { requireRoomForHeaders, type ClientCall } from '#kits/publishing/domain/client-call.js';
 import { TooManyReservations } from '#kits/publishing/domain/ingest.errors.js';
 import {
   storedEvents,
@@ -129,6 +129,7 @@ export class PublishEvents {
       requireScope(principal, principal.tenant === null ? 'manage' : 'admin');
     if (this.topicCreator) await this.topicCreator.ensure(name);
     const topic = await this.rules.topicFor(name, events);
+    calls?.forEach((call, at) => requireRoomForHeaders(events[at]!, call, topic.maxEventBytes));
     requireInTime(deadline);
     return topic;
   }
