@@ -375,7 +375,7 @@ describe('the roles', () => {
     const [list, now] = [`${topic}/scheduled-events`, { json: { delaySeconds: 0 } }];
     await millrace().must('POST', `${list}?delaySeconds=86400&id=a`, { json: 1 });
     expect((await operator.call('PATCH', `${list}/a`, now)).body).toMatchObject({ code: DENIED });
-    await millrace().must('PUT', topic, { json: { requireTenant: true } });
+    await millrace().must('PUT', topic, { json: { requireTenant: true, force: true } });
     await untilPasses(() =>
       expect(millrace().must('POST', `${list}?delaySeconds=86400`, { json: 1 })).rejects.toThrow(
         'TENANT_REQUIRED',

@@ -3,10 +3,10 @@ import * as fc from 'fast-check';
 import { parse, stringify } from './json.js';
 
 describe("the client's JSON", () => {
-  it('has a bigint for exactly the integers beyond 2^53, wherever they stand', () => {
+  it('has a bigint for exactly the integers beyond 2^53, wherever they stand', async () => {
     const long = fc.bigInt({ min: 2n ** 53n, max: 10n ** 30n });
     const around = fc.oneof(fc.string(), fc.stringMatching(/^[ \d]{0,20}$/), fc.maxSafeInteger());
-    fc.assert(
+    await fc.assert(
       fc.property(around, long, fc.boolean(), (before, size, isNegative) => {
         const id = isNegative ? -size : size;
         expect(parse(stringify([before, { id }]))).toEqual([before, { id }]);

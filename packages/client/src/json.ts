@@ -4,6 +4,9 @@
 const LONG = 16;
 const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
 
+/** Projects that compile this file may use older declarations. */
+type WithRawJson = JSON & { rawJSON(text: string): unknown };
+
 const isDigit = (text: string, at: number): boolean =>
   (text.charCodeAt(at) - 48) >>> 0 <= 9 && at < text.length;
 
@@ -79,7 +82,7 @@ export function exactReplacer(): (this: unknown, key: string, member: unknown) =
     const given = (this as Record<string, unknown>)[key];
     // Many applications give `BigInt` a `toJSON` that returns text.
     const integer = typeof given === 'bigint' ? given : member;
-    if (typeof integer === 'bigint') return JSON.rawJSON(String(integer));
+    if (typeof integer === 'bigint') return (JSON as WithRawJson).rawJSON(String(integer));
     if (typeof member === 'string') return member;
     const path = [paths.get(this), key].filter(Boolean).join('.');
     const loss = lossOf(given, member);

@@ -7,7 +7,7 @@ import threading
 import time
 from collections.abc import Callable
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
-from typing import Any, TypeVar
+from typing import Any
 
 import urllib3
 
@@ -15,12 +15,11 @@ from millrace_client import Millrace, Queue
 from millrace_client._queue import JobInfo, JobRef
 from millrace_client.pytest_plugin import MillraceServer
 
-T = TypeVar("T")
 Answer = tuple[int, object]
 Run = Callable[..., subprocess.Popen[bytes]]
 
 
-def eventually(ask: Callable[[], T | None]) -> T:
+def eventually[T](ask: Callable[[], T | None]) -> T:
     """Asks until the answer is true, and returns it."""
     deadline = time.monotonic() + 60
     while not (answer := ask()):

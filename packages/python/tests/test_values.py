@@ -8,13 +8,12 @@ from dataclasses import dataclass
 from datetime import UTC, datetime, time, timedelta
 from decimal import Decimal
 from pathlib import Path
-from typing import Any
+from typing import Any, TypedDict
 from uuid import UUID
 
 import pytest
 from django.utils.functional import lazystr
 from pydantic import BaseModel, ConfigDict, Field, SecretStr, computed_field
-from typing import TypedDict
 
 from millrace_client import ArgumentError, Job, Millrace, Queue, Reject
 from millrace_client.testing import FakeMillrace

@@ -40,7 +40,7 @@ def test_validates_models_and_names_the_field_but_not_its_value(
     images = millrace.queue(name)
 
     @images.handler("resize")
-    def resize(job: "Job[Resize]") -> Size:
+    def resize(job: Job[Resize]) -> Size:
         return Size(width=job.data.size.width // 2)
 
     @images.handler("raw")

@@ -57,7 +57,7 @@ export class SharedMillrace {
     for (const kind of ['subscriptions', 'sources', 'schedules', 'keys'])
       for (const { id } of await this.list(kind)) await this.call('DELETE', `${kind}/${id}`);
     for (const { name } of await this.list('topics')) {
-      await this.call('DELETE', `topics/${name}?data=delete`);
+      await this.call('DELETE', `topics/${name}?data=delete&force=true`);
       // The next page may use the same name, so the deletion must have come back from Kafka.
       await eventually(
         () => this.send('GET', `topics/${name}/events`),

@@ -32,6 +32,16 @@ describe('@millrace/nest/kafka', () => {
     return { prefix, other };
   }
 
+  it('keeps the digits of a long integer in a reply', async () => {
+    const [topic, data] = [await millrace().createTopic({ partitions: 1 }), { id: 2n ** 63n + 1n }];
+    const id = await millrace().createQueue(topic);
+    await millrace().publish(topic, data);
+    const client = await services().connect({});
+    const receive = () => lastValueFrom(client.send('queues.messages.receive.v1', { id }));
+    const { messages } = await eventually(receive, (reply) => reply.messages.length > 0);
+    expect(messages[0].event.data).toEqual(data);
+  });
+
   it('gives each instance of each service its own replies, while others come and go', async () => {
     const service = uniqueName('billing');
     const name = await millrace().createTopic({ partitions: 1 });

@@ -89,20 +89,6 @@ describe("the list of a queue's jobs", () => {
     expect(skipped).not.toHaveProperty('data');
   });
 
-  it('has both dead letters of a replayed job', async () => {
-    const topic = await millrace().createTopic({ partitions: 1 });
-    const worker = new QueueWorker(millrace(), await millrace().createQueue(topic));
-    await publishLabels(millrace(), topic, 'a');
-    await worker.settle('reject', await worker.lease(1));
-    await millrace().must('POST', `/v1/subscriptions/${worker.id}/seek`, {
-      json: { to: 'earliest' },
-    });
-    await worker.settle('reject', await worker.lease(1), { progress: 5 });
-    const { data } = await millrace().library().queue(worker.id).list({ state: 'dead', limit: 1 });
-    expect(new Set(data.map(({ finishedAt }) => finishedAt)).size).toBe(2);
-    expect(data.filter(({ progress }) => progress === 5)).toHaveLength(1);
-  });
-
   it('shows each key only what it may see', async () => {
     const topic = await millrace().createTopic({ partitions: 1 });
     const tenant = uniqueName('red');

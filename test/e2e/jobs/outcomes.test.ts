@@ -159,7 +159,7 @@ describe('the outcomes of a queue', () => {
     const { client } = opened;
     const open = () => client.topics.put(opened.target, { openToTenants: true });
     await expect(open()).rejects.toMatchObject({ code: 'TOPICS.OUTCOMES_NOT_SHARED' });
-    await client.topics.delete(opened.target, { data: 'delete' });
+    await client.topics.delete(opened.target, { data: 'delete', force: true });
     await open();
 
     // The outcome becomes a dead letter, which returns to the first queue.
@@ -204,7 +204,7 @@ describe('the outcomes of a queue', () => {
   it.concurrent('outlast the deletion of their topic, and follow the queue to another', async () => {
     const { target, id, client, finish } = await setUp({}, { requireSchemas: true });
     await finish({ id: 'a' });
-    await client.topics.delete(target, { data: 'delete' });
+    await client.topics.delete(target, { data: 'delete', force: true });
     await finish({ id: 'b' });
     const outcomeTopic = await millrace().createTopic({ partitions: 1, openToTenants: false });
     await client.subscriptions.update(id, { queue: { outcomeTopic } });

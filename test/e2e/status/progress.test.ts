@@ -43,7 +43,7 @@ describe("the figures of a subscription's progress", () => {
 
   afterAll(async () => {
     await s3.stop();
-    for (const kind of kinds) await millrace().must('DELETE', pathOf(kind));
+    for (const kind of kinds) await millrace().must('DELETE', `${pathOf(kind)}?force=true`);
     await millrace().must('PUT', `/v1/topics/${topic}`, { json: { portal: false } });
   });
 

@@ -108,7 +108,7 @@ describe('a timeline', () => {
         [setting]: second,
         shareOutcomes: setting === 'outcomeTopic',
       });
-      await client.topics.delete(second, { data: 'delete' });
+      await client.topics.delete(second, { data: 'delete', force: true });
       const job = await client.publish(first, { type: 'job' });
       await worker.settle('reject', await worker.lease(1));
       expect(await client.timeline(job)).toMatchObject({

@@ -22,7 +22,7 @@ R = TypeVar("R", covariant=True)
 T = TypeVar("T")
 
 
-async def _in_executor(deadline: float, call: Callable[[float], T]) -> T:
+async def _in_executor[T](deadline: float, call: Callable[[float], T]) -> T:
     """Runs a short blocking call. Its timeout includes the wait for a free thread."""
 
     def run() -> T:
@@ -107,7 +107,7 @@ class AsyncWorker:
 class AsyncTask(BaseTask[P, R]):
     """A `Task` whose `add` and `result` are awaited. Its function may be a `def` all the same."""
 
-    def __init__(self, function: Callable[P, R], queue: "AsyncQueue", options: TaskOptions) -> None:
+    def __init__(self, function: Callable[P, R], queue: AsyncQueue, options: TaskOptions) -> None:
         super().__init__(function, queue, options)
         self.queue = queue
 
@@ -117,7 +117,7 @@ class AsyncTask(BaseTask[P, R]):
 
     @overload
     async def result(
-        self: "AsyncTask[..., Coroutine[Any, Any, T]]",
+        self: AsyncTask[..., Coroutine[Any, Any, T]],
         job: JobRef,
         *,
         timeout: Duration | None = None,

@@ -16,7 +16,7 @@ _CORRELATION_ID = re.compile(r"[^\x00-\x1f\x7f-\x9f\ud800-\udfff\ufdd0-\ufdef\uf
 
 # The list is emptied at the handler's end. A task that the handler has started has a copy of its
 # context, and may serve other jobs later.
-_running: ContextVar["list[Job[Any]]"] = ContextVar("millrace_cause")
+_running: ContextVar[list[Job[Any]]] = ContextVar("millrace_cause")
 
 
 def _propagator() -> Any:
@@ -28,17 +28,17 @@ def _propagator() -> Any:
     return TraceContextTextMapPropagator()
 
 
-def _trace_of(message: "Message[Any]") -> dict[str, str]:
+def _trace_of(message: Message[Any]) -> dict[str, str]:
     return {name: text for name in _TRACE if isinstance(text := message.event.get(name), str)}
 
 
-def current_job() -> "Job[Any] | None":
+def current_job() -> Job[Any] | None:
     """The job whose task or handler is running here. None: somebody has called it directly."""
     return next(iter(_running.get([])), None)
 
 
 @contextmanager
-def caused_by(job: "Job[Any]") -> Iterator[None]:
+def caused_by(job: Job[Any]) -> Iterator[None]:
     """Makes a job the cause of what is published inside, and continues its trace."""
     scope = [job]
     with ExitStack() as stack:

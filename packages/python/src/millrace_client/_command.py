@@ -92,7 +92,7 @@ class _Watch:
         try:
             while self._parent.poll():
                 self._told = self._parent.recv()
-        except (EOFError, OSError):  # The parent was killed.
+        except EOFError, OSError:  # The parent was killed.
             self._told = max(self._told, 1)
         # systemd signals all processes, so only the parent can count.
         asked, before = max(self._told, min(self._signals(), 1)), self._asked

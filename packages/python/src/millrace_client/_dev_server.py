@@ -28,7 +28,7 @@ def _server_in(folder: Path) -> DevServer | None:
         os.kill(described["pid"], 0)
         url = described["url"]
         return DevServer(url, described.get("apiKey")) if _LOOPBACK.fullmatch(url) else None
-    except (OSError, ValueError, KeyError, TypeError):
+    except OSError, ValueError, KeyError, TypeError:
         return None
 
 

@@ -92,7 +92,7 @@ class PublishError(MillraceError):
     """
 
     event_id: str | None = None
-    outcomes: "Sequence[Published | PublishError]" = ()
+    outcomes: Sequence[Published | PublishError] = ()
 
 
 class PublishTimeoutError(PublishError, UnavailableError):

@@ -1,22 +1,19 @@
 """Events as you publish them, and as Millrace delivers them."""
 
 import base64
-import json
 import re
 import uuid
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime
-from typing import Any, Generic, Literal, TypedDict, TypeVar, Unpack
+from typing import Any, Literal, TypedDict, Unpack
 
 from ._causes import links_to_cause
 from ._errors import ArgumentError, Duration, in_seconds, require_known
 from ._json import encode
 
-T = TypeVar("T")
 
-
-class Message(Generic[T]):
+class Message[T]:
     """A delivered event.
 
     Attributes:

@@ -79,7 +79,7 @@ def decode(text: bytes) -> Any:
     """
     try:
         return json.loads(text)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return json.loads(_within_limits(text))
 
 

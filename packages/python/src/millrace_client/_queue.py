@@ -162,7 +162,7 @@ def all_stored(outcomes: Sequence[Published | PublishError]) -> list[Published]:
 class Task(BaseTask[P, R]):
     """A function that a worker runs. See `Queue.task`."""
 
-    def __init__(self, function: Callable[P, R], queue: "Queue", options: TaskOptions) -> None:
+    def __init__(self, function: Callable[P, R], queue: Queue, options: TaskOptions) -> None:
         super().__init__(function, queue, options)
         self.queue = queue
 
@@ -172,7 +172,7 @@ class Task(BaseTask[P, R]):
 
     @overload
     def result(
-        self: "Task[..., Coroutine[Any, Any, T]]", job: JobRef, *, timeout: Duration | None = None
+        self: Task[..., Coroutine[Any, Any, T]], job: JobRef, *, timeout: Duration | None = None
     ) -> T: ...
     @overload
     def result(self, job: JobRef, *, timeout: Duration | None = None) -> R: ...

@@ -125,7 +125,7 @@ class Definition:
             "queue": {"resultSeconds": 3_600, **self._wanted["queue"]},
         }
 
-    def until(self, deadline: float) -> "Definition":
+    def until(self, deadline: float) -> Definition:
         """The same definition, with requests that end by a deadline."""
         limited = copy.copy(self)
         limited._deadline = deadline

@@ -4,7 +4,7 @@ import copy
 import inspect
 from collections.abc import Callable, Mapping
 from functools import cached_property, partial, update_wrapper
-from typing import Any, Generic, ParamSpec, Self, TypeVar, Unpack
+from typing import Any, Self, Unpack
 
 from ._errors import ArgumentError, Reject, ValueDroppedError, require, require_known
 from ._events import EventOptions, NewJob
@@ -13,8 +13,6 @@ from ._work.failures import verdict_of
 from ._work.handlers import Handlers, Route
 from ._work.job import Job
 
-P = ParamSpec("P")
-R = TypeVar("R", covariant=True)
 RetryOn = tuple[type[BaseException], ...]
 
 
@@ -97,7 +95,7 @@ class TaskOptions(EventOptions, total=False):
     """Other exceptions make the job a dead letter at once. `Retry` always counts. Default: all."""
 
 
-class BaseTask(Generic[P, R]):
+class BaseTask[**P, R]:
     """What `Task` and `AsyncTask` share. Calling a task runs its function here, without a job.
 
     Attributes:

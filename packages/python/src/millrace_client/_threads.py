@@ -9,9 +9,6 @@ from collections.abc import Callable
 from concurrent.futures import Future, InvalidStateError
 from contextlib import suppress
 from functools import partial
-from typing import Generic, TypeVar
-
-T = TypeVar("T")
 
 clock = partial(time.monotonic)
 """The seconds of all deadlines. The `partial` keeps freezegun from stopping it in a test."""
@@ -22,7 +19,7 @@ def spawn(name: str, work: Callable[[], object]) -> None:
     threading.Thread(target=work, name=f"millrace-{name}", daemon=True).start()
 
 
-class PerProcess(Generic[T]):
+class PerProcess[T]:
     """A value that a forked process makes anew.
 
     A child has its parent's sockets and locks, but none of its threads. With the parent's
@@ -40,7 +37,7 @@ class PerProcess(Generic[T]):
         )
 
 
-class Call(Generic[T]):
+class Call[T]:
     """A call that another thread completes, and whose caller waits until a deadline.
 
     A caller that leaves, also by Ctrl-C or a cancelled task, ends the call: `is_open` turns false,

@@ -49,7 +49,7 @@ def _delivered(topic: str, event: Mapping[str, Any], offset: int = 0) -> dict[st
     return {**place, **names, "event": event, "deliveryCount": 1}
 
 
-def make_job(data: T, *, type: str = "test", attempts: int = 1) -> Job[T]:
+def make_job[T](data: T, *, type: str = "test", attempts: int = 1) -> Job[T]:
     """A job with which a test can call a handler. Its `data` is not converted."""
     delivered = _delivered("test", {"type": type, "data": data})
     return Job({**delivered, "deliveryCount": attempts}, "test", _Lease())

@@ -1,6 +1,5 @@
 """Describes a handler's exception in the form by which Millrace groups failures."""
 
-import gc
 import re
 import sys
 import traceback

@@ -116,7 +116,7 @@ class Registered:
         return make(self.middleware) if make else None
 
 
-with_handlers: "weakref.WeakSet[Handlers]" = weakref.WeakSet()
+with_handlers: weakref.WeakSet[Handlers] = weakref.WeakSet()
 """The queues of this process that have a handler or a task."""
 
 

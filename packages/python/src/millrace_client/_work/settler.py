@@ -34,7 +34,7 @@ class Settlement(NamedTuple):
     reason: str = ""
     stack: str = ""
 
-    def simpler(self, refusal: MillraceError) -> "Settlement | None":
+    def simpler(self, refusal: MillraceError) -> Settlement | None:
         """What to send if Millrace or a firewall refuses this, so that the job still ends."""
         if self.progress:
             return self._replace(progress=None)
