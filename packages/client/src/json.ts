@@ -2,6 +2,8 @@
 
 /** The number of digits of `Number.MAX_SAFE_INTEGER`. */
 const LONG = 16;
+/** Beyond this, `isPlain` could overflow the stack. */
+const DEEPEST = 1_000;
 const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
 
 /** Projects that compile this file may use older declarations. */
@@ -43,19 +45,22 @@ export function parse<Value = unknown>(text: string): Value {
 }
 
 /** Whether a value has only lists, ordinary objects, dates and what JSON writes as it is. */
-function isPlain(value: unknown): boolean {
-  const open = [value];
-  while (open.length > 0) {
-    const node = open.pop();
-    if (typeof node === 'number' ? !Number.isFinite(node) : typeof node === 'bigint') return false;
-    if (typeof node !== 'object' || node === null) continue;
-    const isList = Array.isArray(node);
-    if (!isList && (Object.getPrototypeOf(node) !== Object.prototype || 'toJSON' in node)) {
-      if (node instanceof Date && !Number.isNaN(node.getTime())) continue;
-      return false;
-    }
-    for (const child of isList ? node : Object.values(node))
-      if (typeof child !== 'string') open.push(child);
+function isPlain(node: unknown, depth = 0): boolean {
+  if (typeof node === 'number') return Number.isFinite(node);
+  if (typeof node !== 'object' || node === null) return typeof node !== 'bigint';
+  if (depth > DEEPEST) return false;
+  if (Array.isArray(node)) {
+    for (const item of node)
+      if (typeof item !== 'string' && !isPlain(item, depth + 1)) return false;
+    return true;
+  }
+  const { constructor, toJSON } = node as { toJSON?: unknown };
+  if (constructor !== Object || toJSON !== undefined)
+    return node instanceof Date && !Number.isNaN(node.getTime());
+  // Every payload passes through here, and `Object.values` would take twice as long.
+  for (const key in node) {
+    const member = (node as Record<string, unknown>)[key];
+    if (typeof member !== 'string' && !isPlain(member, depth + 1)) return false;
   }
   return true;
 }
@@ -97,13 +102,12 @@ export function exactReplacer(): (this: unknown, key: string, member: unknown) =
  * @throws TypeError with the path of a value that JSON cannot hold, such as a `Set` or `NaN`
  */
 export function stringify(value: unknown, indent?: number): string {
+  if (isPlain(value)) return JSON.stringify(value, undefined, indent);
   try {
-    // It ends at a cycle, unlike `isPlain`.
-    const json = JSON.stringify(value, undefined, indent);
-    if (isPlain(value)) return json;
+    return JSON.stringify(value, exactReplacer(), indent);
   } catch (error) {
-    // This may be about a `bigint`. The second attempt throws any other error again.
-    if ((error as Error | undefined)?.name !== 'TypeError') throw error;
+    // Only without a replacer does Node take thousands of levels.
+    if (error instanceof RangeError) return JSON.stringify(value, undefined, indent);
+    throw error;
   }
-  return JSON.stringify(value, exactReplacer(), indent);
 }
