@@ -61,7 +61,13 @@ describe("a handler's return value", () => {
   it('shares a request with others, and becomes a reason if it is unusable', async () => {
     const circle: unknown[] = [];
     circle.push(circle);
-    const unusable = [circle, 1n, () => {}, 'ä'.repeat(50), JSON.parse('{"__proto__":1}')];
+    const unusable = [
+      circle,
+      { tags: new Set() },
+      () => {},
+      'ä'.repeat(50),
+      JSON.parse('{"__proto__":1}'),
+    ];
     const values = [0, null, ...unusable];
     const { bodies, errors } = await work(7, ({ receipt }) => values[Number(receipt)], 100);
     const reasons = unusable.map(() => ({ error: expect.any(String) }));
