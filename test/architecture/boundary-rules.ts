@@ -251,8 +251,15 @@ export const boundaryRules: readonly IForbiddenRuleType[] = [
     name: 'packages-know-no-server',
     comment: 'The packages for users know Millrace only by its public interfaces.',
     severity: 'error',
-    from: { path: '^packages/(client|cli|nest|testing)/' },
+    from: { path: '^packages/(client|nest|testing)/' },
     to: { path: SERVER },
+  },
+  {
+    name: 'command-line-knows-no-server',
+    comment: 'It bundles two pure files, so that it reads numbers and text as the server does.',
+    severity: 'error',
+    from: { path: '^packages/cli/' },
+    to: { path: SERVER, pathNot: '^src/lib/(json/long-numbers|files/strict-text)\\.ts$' },
   },
   {
     name: 'nest-needs-no-kafka-for-rest',

@@ -17,6 +17,7 @@ import {
 } from '#model/deliveries/delivery-shapes.js';
 import type { Counted } from '#model/deliveries/delivery-stats.js';
 import type { ModuleName } from '#model/module-names.js';
+import type { UnreadRange } from '#model/subscriptions/positions.js';
 import { leaderEpochsSchema } from '#model/subscriptions/subscription-state.js';
 import { auditEntrySchema } from './audit.contracts.js';
 import { backlogRequest } from './backlog.contracts.js';
@@ -192,14 +193,6 @@ export interface DeadLetterPage {
 
 /** Operations may read thousands of events, or wait for an owner, before they reply. */
 const OPERATION_TIMEOUT_MS = 30_000;
-
-/** The offsets of a partition from a subscription's position to the end. */
-export interface UnreadRange {
-  readonly topic: string;
-  readonly partition: number;
-  readonly from: number;
-  readonly to: number;
-}
 
 /** Defines internal requests of one owner. */
 const requestsOf =

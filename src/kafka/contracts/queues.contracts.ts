@@ -23,7 +23,7 @@ import { stallReasons } from '#model/deliveries/stall.js';
 import * as sample from '#model/samples.js';
 import { envelopeFields } from '#model/subscriptions/event-shapes.js';
 import { queueLimits, receiveDefaults } from '#model/subscriptions/queue-settings.js';
-import { finishedSchema } from '#model/subscriptions/subscription-state.js';
+import { queuePositionSchema } from '#model/subscriptions/positions.js';
 import type { AuditEntry } from './audit.contracts.js';
 import { defineCommand, defineQuery, defineRequest } from './contract.js';
 import {
@@ -379,19 +379,13 @@ export const callOwner = defineRequest<OwnerRequest, OwnerReply>({
 /** Wakes the requests that follow a job. */
 export const noteMessageStatuses = statusNoteRequest('queues');
 
-const queuePosition = s.object({
-  kafkaTopicId: s.string(),
-  start: s.record(s.integer(), 'The first unfinished offset of each partition.'),
-  finished: finishedSchema,
-});
-/** Which jobs of its topic a queue has finished. A dead letter counts as finished. */
-export type QueuePosition = s.Infer<typeof queuePosition>;
-
 /** Asked before a queue is deleted, so that a new one of its id can resume there. */
 export const getQueuePosition = defineRequest({
   name: 'queues.position.get.v1',
   owner: 'queues',
   description: 'Says which jobs a queue has finished.',
   schema: aboutSubscription({}),
-  replySchema: s.object({ position: s.nullable(queuePosition, 'Null: too many are unfinished.') }),
+  replySchema: s.object({
+    position: s.nullable(queuePositionSchema, 'Null: too many are unfinished.'),
+  }),
 });

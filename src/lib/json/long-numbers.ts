@@ -21,9 +21,13 @@ export class LongNumber {
   }
 }
 
+/** JavaScript writes these with an exponent, which makes them floats for their readers. */
+const HUGE_INTEGER = /^-?\d{22,}$/;
+
 /** Whether a JSON number would have another value after `JSON.parse` and `JSON.stringify`. */
 export const isRounded = (number: string): boolean =>
-  !fitsDouble(number) && decimalOf(`${Number(number)}`) !== (decimalOf(number) ?? number);
+  HUGE_INTEGER.test(number) ||
+  (!fitsDouble(number) && decimalOf(`${Number(number)}`) !== (decimalOf(number) ?? number));
 
 /** Like `JSON.parse`, with a `LongNumber` for each number that it would round. @throws SyntaxError */
 export function parseKeepingDigits(text: string): unknown {

@@ -10,7 +10,6 @@ import { labelsOf, QueueWorker } from '../support/queue-worker.js';
 import { publishLabels, webhooksOf } from '../support/webhooks.js';
 
 const millrace = useMillrace();
-const subscribe = webhooksOf(millrace, afterAll);
 
 const newTopic = (settings: object = {}) =>
   millrace().createTopic({ partitions: 1, openToTenants: false, ...settings });
@@ -26,6 +25,8 @@ async function seekToStart(id: string) {
 }
 
 describe('nothing leaks by default', () => {
+  const subscribe = webhooksOf(millrace, afterAll);
+
   it.concurrent("from a queue's key into another topic", async () => {
     const [mail, payments, audit] = await Promise.all([newTopic(), newTopic(), newTopic()]);
     const subscriptions = [await millrace().createQueue(mail)];
@@ -117,6 +118,8 @@ describe('nothing leaks by default', () => {
 });
 
 describe('nothing is lost or runs wrongly by default', () => {
+  const subscribe = webhooksOf(millrace, afterAll);
+
   it.concurrent('when a worker names an ordering or a transform that its queue has never had', async () => {
     const client = millrace().library({ onRetry: () => {}, logger: { warn() {}, error() {} } });
     const name = await newTopic();

@@ -22,7 +22,7 @@ const listed = ({ own, away, nowhere }: Targets): readonly string[] =>
 export const reaches: readonly Reach[] = [
   {
     to: 'subscriptions',
-    limits: (targets) => ({ subscriptions: listed(targets) }),
+    limits: (targets) => ({ subscriptions: listed(targets), publishTopics: [] }),
     opens: {
       publish: places,
       topic: [],

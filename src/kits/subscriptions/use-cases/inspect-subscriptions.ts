@@ -1,7 +1,7 @@
 import { Inject, Injectable, Optional } from '@nestjs/common';
 
 import type { BacklogPage, BacklogRequest } from '#kafka/contracts/backlog.contracts.js';
-import type { StatsRequest, UnreadRange } from '#kafka/contracts/delivery-requests.js';
+import type { StatsRequest } from '#kafka/contracts/delivery-requests.js';
 import {
   MAX_RESULTS_BYTES,
   type DeliveryStatuses,
@@ -13,6 +13,7 @@ import {
 import { batched } from '#lib/async/group-commit.js';
 import type { OperationState } from '#model/deliveries/delivery-shapes.js';
 import type { DeliveryStatus } from '#model/deliveries/delivery-status.js';
+import type { UnreadRange } from '#model/subscriptions/positions.js';
 import { inTopic } from '#model/subscriptions/subscription-topics.js';
 import { ownStats } from '../domain/own-stats.js';
 import { backlogOf } from '../domain/progress.js';

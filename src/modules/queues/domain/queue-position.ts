@@ -1,5 +1,5 @@
 /** Sums up which jobs a queue has finished, from what it has stored. Pure. */
-import type { QueuePosition } from '#kafka/contracts/queues.contracts.js';
+import type { QueuePosition } from '#model/subscriptions/positions.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 
 /** A position must fit into a state record. */

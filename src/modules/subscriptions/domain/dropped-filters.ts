@@ -1,7 +1,7 @@
 /** A subscription keeps only its latest filters. Pure. */
 import { isDeepStrictEqual } from 'node:util';
 
-import type { UnreadRange } from '#kafka/contracts/delivery-requests.js';
+import type { UnreadRange } from '#model/subscriptions/positions.js';
 import { revisionAt } from '#kits/subscriptions/domain/subscription-matcher.js';
 import { inTopic, topicViews } from '#model/subscriptions/subscription-topics.js';
 import type { Selection } from './webhook/webhook-topics.js';

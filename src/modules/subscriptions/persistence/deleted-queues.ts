@@ -2,7 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource, type EntityManager } from 'typeorm';
 
-import type { QueuePosition } from '#kafka/contracts/queues.contracts.js';
+import type { QueuePosition } from '#model/subscriptions/positions.js';
 import type { Subscription } from '../domain/subscription.js';
 
 type QueueName = Pick<Subscription, 'id' | 'topicUid' | 'tenant'>;

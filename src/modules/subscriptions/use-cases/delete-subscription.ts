@@ -2,7 +2,7 @@ import { Injectable, Logger } from '@nestjs/common';
 import { setTimeout as pause } from 'node:timers/promises';
 
 import type { AuditEntry } from '#kafka/contracts/audit.contracts.js';
-import { getQueuePosition, type QueuePosition } from '#kafka/contracts/queues.contracts.js';
+import { getQueuePosition } from '#kafka/contracts/queues.contracts.js';
 import { subscriptionDeleted } from '#kafka/contracts/subscriptions.contracts.js';
 import { RequestClient } from '#kafka/transport/client/request-client.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
@@ -13,6 +13,7 @@ import { auditEntry, subjectOf } from '#kits/telemetry/audit/audit-entry.js';
 import { recordAction } from '#kits/telemetry/audit/record-action.js';
 import { requireIfMatch } from '#lib/entities/etag.js';
 import { messageOf } from '#lib/errors/message-of.js';
+import type { QueuePosition } from '#model/subscriptions/positions.js';
 import { EventsUnwritten } from '../domain/subscription.errors.js';
 import type { Subscription } from '../domain/subscription.js';
 import { DeletedQueues } from '../persistence/deleted-queues.js';

@@ -190,7 +190,12 @@ export function exportingCases(app: () => JobsApp): void {
 
     it('shows a store that it cannot reach, and never its credentials', async () => {
       const s3 = { endpoint: 'http://127.0.0.1:9', accessKeyId: 'hush', secretAccessKey: 'hush' };
-      const json = { id: 'away', topic: await app().topicWith(1), files: { url: 's3://lake', s3 } };
+      const json = {
+        id: 'away',
+        topic: await app().topicWith(1),
+        allTenants: true,
+        files: { url: 's3://lake', s3 },
+      };
       await app().createJob(json);
       const job = await app().createJob(json);
       const shown = await job.until(({ error }) => error !== null);
