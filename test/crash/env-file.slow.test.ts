@@ -136,7 +136,7 @@ describe("a developer's .env", () => {
     // This root has no bundler, which would change the bundle under other tests.
     await mkdir('scripts');
     await writeFile('package.json', '{ "scripts": { "start": "node scripts/start.mjs" } }');
-    await writeFile('scripts/build.mjs', '');
+    for (const name of ['build', 'bundle-code']) await writeFile(`scripts/${name}.mjs`, '');
     await writeFile('scripts/start.mjs', `import ${urlOf('test/support/run-millrace.mjs')};`);
     const output =
       await runScript(`import { Platform } from ${urlOf('bench/webhooks/platform.mjs')};

@@ -163,7 +163,11 @@ export const findScheduled = defineRequest({
   name: 'scheduler.topic.find.v1',
   owner: 'scheduler',
   description: 'Names the schedules of a topic, and counts its waiting events.',
-  schema: s.closed({ topic: s.string(), withoutTenant: s.boolean('Leaves out those of tenants.') }),
+  schema: s.closed({
+    topic: s.string(),
+    topicUid: s.string(),
+    withoutTenant: s.boolean('Leaves out those of tenants.'),
+  }),
   replySchema: s.object({
     schedules: s.array(s.string(), 'At most 1,000 ids.'),
     waiting: s.integer(),

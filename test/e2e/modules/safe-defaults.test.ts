@@ -267,7 +267,13 @@ describe('nothing is lost or runs wrongly by default', () => {
     const hideAll = { customerTransform: { keep: [] } };
     expect(await call('PUT', path, hideAll)).toMatchObject(broken({}));
     await must('PUT', path, { ...hideAll, force: true });
+    await must('POST', `${path}/scheduled-events?delaySeconds=3600`, {});
     await must('DELETE', `${path}?data=delete&force=true`);
+
+    // What was scheduled for the former topic does not count for a new one.
+    await must('DELETE', `subscriptions/${id}`);
+    await untilPasses(() => must('PUT', path, {}));
+    await must('DELETE', `${path}?data=delete`);
   });
 
   it.concurrent('when nobody has created the topic for notifications', async () => {

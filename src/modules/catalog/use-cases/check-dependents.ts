@@ -49,7 +49,7 @@ export class CheckDependents {
     const after: TopicState = { ...before, ...Object.fromEntries(changes) };
     const needsTenant = after.requireTenant && !before.requireTenant;
     const { schedules, waiting } = needsTenant
-      ? await this.scheduled(name, true)
+      ? await this.scheduled(topic, true)
       : NOTHING_SCHEDULED;
     if (waiting > 0) others.push(`${waiting} of its scheduled events have no tenant.`);
     const queues = await this.queuesHarmed(before, after);
@@ -62,7 +62,7 @@ export class CheckDependents {
     const { name } = topic;
     const queues = await this.queuesHarmed(topicStateOf(topic), undefined);
     const sources = [...this.sources.values()].filter((each) => each.topic === name);
-    const { schedules, waiting } = await this.scheduled(name, false);
+    const { schedules, waiting } = await this.scheduled(topic, false);
     const others = waiting > 0 ? [`${waiting} of its scheduled events would be deleted.`] : [];
     const ofSchedule = 'would be deleted';
     this.refuse(name, {
@@ -74,9 +74,9 @@ export class CheckDependents {
     });
   }
 
-  private async scheduled(topic: string, withoutTenant: boolean) {
+  private async scheduled({ name: topic, uid: topicUid }: Topic, withoutTenant: boolean) {
     return (await this.users.hasEverRun(findScheduled.owner))
-      ? this.requests.request(findScheduled, { topic, withoutTenant })
+      ? this.requests.request(findScheduled, { topic, topicUid, withoutTenant })
       : NOTHING_SCHEDULED;
   }
 

@@ -71,7 +71,9 @@ export class SchedulerHandlers {
   }
 
   @HandlesRequest(findScheduled)
-  find(@Payload() { topic, withoutTenant }: RequestOf<typeof findScheduled>): Promise<Scheduled> {
+  find(
+    @Payload() { withoutTenant, ...topic }: RequestOf<typeof findScheduled>,
+  ): Promise<Scheduled> {
     return this.schedules.ofTopic(topic, withoutTenant);
   }
 

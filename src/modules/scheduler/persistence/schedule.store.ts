@@ -16,7 +16,7 @@ import { mayHaveRows } from '#lib/database/row-probe.js';
 import type { DueListChange } from '../domain/round.js';
 import { FAILED_RUNS_KEPT, type Schedule, type ScheduleName } from '../domain/schedule.js';
 import { lockDueLists, updateDueLists } from './due-lists.js';
-import { KnownTopics } from './known-topics.js';
+import { KnownTopics, type OfTopic } from './known-topics.js';
 import { InspectedSchedule, RUN_STATUS, ScheduleEntity } from './schedule.entity.js';
 
 /** Selects schedules. Null allows all. */
@@ -197,13 +197,15 @@ export class ScheduleStore {
   }
 
   /** The ids of some of a topic's schedules, and how many of its events wait. */
-  async ofTopic(topic: string, withoutTenant: boolean): Promise<Scheduled> {
+  async ofTopic({ topic, topicUid }: OfTopic, withoutTenant: boolean): Promise<Scheduled> {
     const matches = `topic = $1 AND (tenant = '' OR NOT $2)`;
+    // The rows of a deleted topic with this name stay for a minute.
     const [found] = await this.dataSource.query<[Scheduled]>(
-      `SELECT ARRAY(SELECT id FROM schedules WHERE ${matches} ORDER BY id LIMIT 1000) AS schedules,
+      `SELECT ARRAY(SELECT id FROM schedules WHERE ${matches} AND topic_uid = $3 ORDER BY id LIMIT 1000) AS schedules,
          coalesce(sum(waiting), 0)::float8 AS waiting
-       FROM due_lists WHERE ${matches}`,
-      [topic, withoutTenant],
+       FROM due_lists l WHERE ${matches} AND EXISTS (
+         SELECT FROM unpublished_events WHERE list = l.list AND waiting AND topic_uid = $3)`,
+      [topic, withoutTenant, topicUid],
     );
     return found;
   }
