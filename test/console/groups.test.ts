@@ -167,7 +167,7 @@ describe('60 topics with long names, and twelve services', () => {
   it('have a map with whole names and one box for each, which fits and zooms', async () => {
     const page = await harness.open('/map');
     await page.locator('.map-from-events').nth(39).waitFor({ state: 'attached' });
-    expect(await page.locator('.map-box').count()).toBe(72);
+    expect(await page.locator('.map-box').filter({ hasNotText: 'notifications' }).count()).toBe(72);
     expect(await page.locator('.map-name').allTextContents()).toContain(CODE_REQUEST);
     expect(await page.locator('.map-arrow-trouble text').allTextContents()).toEqual(['Stuck']);
     await expectText(page.locator('.map-box', { hasText: FAILING }), '2 dead');

@@ -69,7 +69,7 @@ describe('a system of 50 topics', () => {
     const page = await harness.open('/map');
     const boxes = page.locator('.map-box');
     await page.locator('.map-from-events').nth(39).waitFor({ state: 'attached' });
-    expect(await boxes.count()).toBe(91);
+    expect(await boxes.filter({ hasNotText: 'notifications' }).count()).toBe(91);
     await expectGoodLooks(page, 'map-50');
     await page.getByRole('navigation', { name: 'Needs attention' }).getByRole('link').click();
     await expectText(page, 'stopped committing in partition 0');

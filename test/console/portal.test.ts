@@ -242,7 +242,7 @@ describe('the portal, in a frame of another site', () => {
     const { millrace } = harness;
     const tenant = uniqueName('customer');
     const receiver = await receiverThatAnswers(500, HOSTILE);
-    const webhook = { url: receiver.url, retry: { maxAttempts: 1 } };
+    const webhook = { url: receiver.url, retry: { maxAttempts: 1 }, showInPortal: true };
     const id = await millrace.createWebhook(TOPIC, webhook, { tenant, name: 'Billing' });
     const path = `/v1/subscriptions/${id}`;
     const { data } = githubEvents('star.')[0]!;
@@ -370,7 +370,7 @@ describe('the portal, on its own', () => {
     const tenant = uniqueName('customer');
     const { url } = await receiverThatAnswers(200);
     for (const path of ['production', 'staging']) {
-      const webhook = { url: `${url}/integrations/shipping/${path}` };
+      const webhook = { url: `${url}/integrations/shipping/${path}`, showInPortal: true };
       const id = await millrace.createWebhook(TOPIC, webhook, { tenant });
       await millrace.must('POST', `/v1/subscriptions/${id}/pause`);
     }

@@ -76,6 +76,8 @@ describe('subscription form', () => {
     await fill(page, { Id: await harness.millrace.createStream(topic), URL: 'http://10.0.0.1/' });
     await expectFault(page, 'URL', 'its address is not public');
     await fill(page, { URL: url });
+    await expectFault(page, 'Tenant', 'has events of customers');
+    await page.getByRole('checkbox', { name: 'It gets the events of all tenants' }).check();
     await expectFault(page, 'Id', 'already has the id');
     const id = uniqueName('issues');
     await unfold(page, 'Retries and limits');
@@ -177,6 +179,7 @@ describe('subscription form', () => {
 
   it('creates a batch subscription, and changes it without its credentials', async () => {
     const page = await openNew('batch');
+    await page.getByRole('checkbox', { name: 'It gets the events of all tenants' }).check();
     await fill(page, {
       Destination: 's3://lake/events',
       'S3 endpoint': 'http://127.0.0.1:1',

@@ -50,7 +50,7 @@ export const TOPICS: Setting = {
 export const ALL_TENANTS: Setting = {
   path: 'allTenants',
   label: 'It gets the events of all tenants',
-  hint: 'A topic that requires a tenant needs this confirmation.',
+  hint: 'A topic with customers needs this confirmation.',
   type: 'flag',
   when: ({ tenant }) => !tenant?.trim(),
 };
