@@ -12,7 +12,7 @@ import { freshDatabase } from '../../support/fresh-database.js';
 import { produce } from '../../support/produce.js';
 import { Receiver } from '../../support/receiver.js';
 import { untilPasses } from '../../support/until-passes.js';
-import { useMillrace } from '../../support/use-millrace.js';
+import { layout, useMillrace } from '../../support/use-millrace.js';
 import { backgroundLoops } from '../support/background.js';
 
 const millrace = useMillrace();
@@ -104,7 +104,10 @@ describe('a value', () => {
     await receiver.close();
   });
 
-  it('keeps its digits on each route that shows it', async () => {
+  // A process with one module has only its own routes in its OpenAPI document.
+  const withWholeDocument = layout === 'split' ? it.skip : it;
+
+  withWholeDocument('keeps its digits on each route that shows it', async () => {
     const data = { id: 1234567890123456789n };
     const [client, topic, receiver] = [
       millrace().library(),
