@@ -105,113 +105,122 @@ describe('a value', () => {
   });
 
   // A process with one module has only its own routes in its OpenAPI document.
-  const withWholeDocument = layout === 'split' ? it.skip : it;
-
-  withWholeDocument('keeps its digits on each route that shows it', async () => {
-    const data = { id: 1234567890123456789n };
-    const [client, topic, receiver] = [
-      millrace().library(),
-      await newTopic({ portal: true }),
-      await Receiver.listen(),
-    ];
-    const [queue, webhook, id] = [client.queue(topic), uniqueName('webhook'), uniqueName('id')];
-    const send = (method: string, path: string, body: object) =>
-      millrace().must(method, `/v1/${path}`, {
-        body: stringify(body),
-        headers: { 'content-type': 'application/json' },
-      });
-    receiver.respond(() => ({ status: 422 }));
-    await millrace().createWebhook(
-      topic,
-      { url: receiver.url, retry: { maxAttempts: 1 } },
-      { id: webhook },
-    );
-    await millrace().createStream(topic, { id: `${topic}-stream` });
-    await client.topics.putSchema(topic, 'a', { schema: { type: 'object' }, examples: [data] });
-    await client.schedule(topic, { id, type: 'a', data }, { delaySeconds: 3_600 });
-    await send('PUT', `schedules/${id}`, { topic, cron: '0 0 1 1 *', event: { type: 'a', data } });
-    const job = await queue.add('a', data);
-    run((signal) =>
-      queue.work(
-        async (_, { progress }) => {
-          await progress(data);
-          throw new RejectMessage('No.');
-        },
-        { signal, onError: () => {} },
-      ),
-    );
-    await expect(queue.result(job.id)).rejects.toThrow('No.');
-    await receiver.received(1);
-    await send('POST', `subscriptions/${webhook}/test`, {
-      event: { specversion: '1.0', id, source: '/a', type: 'a', data },
-    });
-    await send('POST', `subscriptions/${webhook}/test/a`, {});
-    expect(receiver.requests.map(({ body }) => parse(body.toString()).data)).toEqual([
-      data,
-      data,
-      data,
-    ]);
-    const transform = { body: data };
-    await expect(send('PATCH', `subscriptions/${webhook}`, { transform })).rejects.toThrow(
-      'rounded',
-    );
-
-    const [delivery] = await eventually(
-      async () => (await millrace().must('GET', `/v1/subscriptions/${webhook}/deliveries`)).data,
-      ([first]) => first?.state === 'dead',
-    );
-    const values = {
-      topic,
-      type: 'a',
-      partition: 0,
-      offset: 0,
-      jobId: job.id,
-      messageId: job.id,
-      deadLetterId: job.id,
-      deliveryId: delivery.id,
-    };
-    const { paths } = await millrace().must('GET', '/openapi.json');
-    const ids = { queues: [topic], subscriptions: [topic, webhook], streams: [`${topic}-stream`] };
-    const showing = new Set<string>();
-    const ask = async (route: string, own: string) => {
-      const path = route.replaceAll(
-        /\{(\w+)\}/g,
-        (_, name) => ({ ...values, id: own })[name] ?? id,
+  if (layout !== 'split')
+    it('keeps its digits on each route that shows it', async () => {
+      const data = { id: 1234567890123456789n };
+      const [client, topic, receiver] = [
+        millrace().library(),
+        await newTopic({ portal: true }),
+        await Receiver.listen(),
+      ];
+      const [queue, webhook, id] = [client.queue(topic), uniqueName('webhook'), uniqueName('id')];
+      const send = (method: string, path: string, body: object) =>
+        millrace().must(method, `/v1/${path}`, {
+          body: stringify(body),
+          headers: { 'content-type': 'application/json' },
+        });
+      receiver.respond(() => ({ status: 422 }));
+      await millrace().createWebhook(
+        topic,
+        { url: receiver.url, retry: { maxAttempts: 1 } },
+        { id: webhook },
       );
-      const query = route.endsWith('}/events') ? '?from=earliest' : '';
-      const headers = { accept: 'application/json' };
-      const { installation } = millrace();
-      const answer = await fetch(installation.url('GET', path + query), {
-        headers: { ...headers, authorization: `Bearer ${installation.adminKey}` },
+      await millrace().createStream(topic, { id: `${topic}-stream` });
+      await client.topics.putSchema(topic, 'a', { schema: { type: 'object' }, examples: [data] });
+      await client.schedule(topic, { id, type: 'a', data }, { delaySeconds: 3_600 });
+      await send('PUT', `schedules/${id}`, {
+        topic,
+        cron: '0 0 1 1 *',
+        event: { type: 'a', data },
       });
-      const text = await answer.text();
-      expect([route, text.includes('1234567890123456800')]).toEqual([route, false]);
-      if (text.includes(`${data.id}`)) showing.add(route);
-    };
-    const routes = Object.keys(paths).filter((path) => paths[path].get && path.startsWith('/v1/'));
-    await Promise.all(
-      routes.flatMap((route) => (ids[route.split('/')[2]] ?? [id]).map((own) => ask(route, own))),
-    );
-    // The lists of all topics may have other tests' entries first.
-    expect([...showing]).toEqual(
-      expect.arrayContaining([
-        '/v1/queues/{id}/jobs',
-        '/v1/queues/{id}/jobs/{jobId}',
-        '/v1/events/{messageId}',
-        '/v1/schedules/{id}',
-        '/v1/streams/{id}/events',
-        '/v1/subscriptions/{id}/dead-letters/{messageId}',
-        '/v1/subscriptions/{id}/deliveries',
-        '/v1/subscriptions/{id}/deliveries/{deliveryId}',
-        '/v1/topics/{topic}/events',
-        '/v1/topics/{topic}/events/{partition}/{offset}',
-        '/v1/topics/{topic}/events/{partition}/{offset}/deliveries',
-        '/v1/topics/{topic}/scheduled-events/{id}',
-        '/v1/topics/{topic}/schemas/{type}',
-      ]),
-    );
-    await receiver.close();
-  });
+      const job = await queue.add('a', data);
+      run((signal) =>
+        queue.work(
+          async (_, { progress }) => {
+            await progress(data);
+            throw new RejectMessage('No.');
+          },
+          { signal, onError: () => {} },
+        ),
+      );
+      await expect(queue.result(job.id)).rejects.toThrow('No.');
+      await receiver.received(1);
+      await send('POST', `subscriptions/${webhook}/test`, {
+        event: { specversion: '1.0', id, source: '/a', type: 'a', data },
+      });
+      await send('POST', `subscriptions/${webhook}/test/a`, {});
+      expect(receiver.requests.map(({ body }) => parse(body.toString()).data)).toEqual([
+        data,
+        data,
+        data,
+      ]);
+      const transform = { body: data };
+      await expect(send('PATCH', `subscriptions/${webhook}`, { transform })).rejects.toThrow(
+        'rounded',
+      );
+
+      const [delivery] = await eventually(
+        async () => (await millrace().must('GET', `/v1/subscriptions/${webhook}/deliveries`)).data,
+        ([first]) => first?.state === 'dead',
+      );
+      const values = {
+        topic,
+        type: 'a',
+        partition: 0,
+        offset: 0,
+        jobId: job.id,
+        messageId: job.id,
+        deadLetterId: job.id,
+        deliveryId: delivery.id,
+      };
+      const { paths } = await millrace().must('GET', '/openapi.json');
+      const ids = {
+        queues: [topic],
+        subscriptions: [topic, webhook],
+        streams: [`${topic}-stream`],
+      };
+      const showing = new Set<string>();
+      const ask = async (route: string, own: string) => {
+        const path = route.replaceAll(
+          /\{(\w+)\}/g,
+          (_, name) => ({ ...values, id: own })[name] ?? id,
+        );
+        const query = route.endsWith('}/events') ? '?from=earliest' : '';
+        const headers = { accept: 'application/json' };
+        const { installation } = millrace();
+        const answer = await fetch(installation.url('GET', path + query), {
+          headers: { ...headers, authorization: `Bearer ${installation.adminKey}` },
+        });
+        const text = await answer.text();
+        expect([route, text.includes('1234567890123456800')]).toEqual([route, false]);
+        if (text.includes(`${data.id}`)) showing.add(route);
+      };
+      const routes = Object.keys(paths).filter(
+        (path) => paths[path].get && path.startsWith('/v1/'),
+      );
+      await Promise.all(
+        routes.flatMap((route) => (ids[route.split('/')[2]] ?? [id]).map((own) => ask(route, own))),
+      );
+      // The lists of all topics may have other tests' entries first.
+      expect([...showing]).toEqual(
+        expect.arrayContaining([
+          '/v1/queues/{id}/jobs',
+          '/v1/queues/{id}/jobs/{jobId}',
+          '/v1/events/{messageId}',
+          '/v1/schedules/{id}',
+          '/v1/streams/{id}/events',
+          '/v1/subscriptions/{id}/dead-letters/{messageId}',
+          '/v1/subscriptions/{id}/deliveries',
+          '/v1/subscriptions/{id}/deliveries/{deliveryId}',
+          '/v1/topics/{topic}/events',
+          '/v1/topics/{topic}/events/{partition}/{offset}',
+          '/v1/topics/{topic}/events/{partition}/{offset}/deliveries',
+          '/v1/topics/{topic}/scheduled-events/{id}',
+          '/v1/topics/{topic}/schemas/{type}',
+        ]),
+      );
+      await receiver.close();
+    });
 
   it('goes from an export back in whole', async () => {
     const [old, copy] = await Promise.all([newTopic(), newTopic()]);
