@@ -55,7 +55,7 @@ export interface BrokerOptions {
   readonly port: number;
   /** Clients on this machine need no login. */
   readonly isOpen?: boolean;
-  /** Who may log in besides Millrace. */
+  /** A file with further users of the broker. */
   readonly usersFile?: string;
   readonly external?: ExternalListener;
   /** The name that containers use. The broker then listens on all addresses, without a login. */

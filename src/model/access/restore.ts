@@ -1,4 +1,4 @@
-/** What a restore brings back, until the operator has confirmed it (docs/operations/backup.md). */
+/** Restored keys and subscriptions wait until the operator confirms them (docs/operations/backup.md). */
 import * as s from '#lib/json/schema.js';
 
 /** Ends each message about a suspension. */

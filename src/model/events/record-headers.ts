@@ -21,14 +21,16 @@ const MAX_GIVEN_BYTES = 64 * 1024;
 
 /** The reverse of `showHeaders`, for unchecked JSON. @throws AttributeInvalid */
 export function parseRecordHeaders(given: unknown): readonly KafkaHeader[] {
-  const invalid = new AttributeInvalid(
-    `"recordHeaders" must be a list of {name, value} or {name, valueBase64}, of at most ${MAX_GIVEN_BYTES} bytes, and without attributes.`,
-  );
-  if (!Array.isArray(given) || JSON.stringify(given).length > MAX_GIVEN_BYTES) throw invalid;
+  const invalid = () =>
+    new AttributeInvalid(
+      `"recordHeaders" must be a list of {name, value} or {name, valueBase64}, of at most ${MAX_GIVEN_BYTES} bytes, and without attributes.`,
+    );
+  if (!Array.isArray(given) || JSON.stringify(given).length > MAX_GIVEN_BYTES) throw invalid();
   return given.map((header: unknown) => {
     const { name, value, valueBase64 } = Object(header) as Record<string, unknown>;
     const text = value ?? valueBase64;
-    if (typeof name !== 'string' || holdsAttribute(name) || typeof text !== 'string') throw invalid;
+    if (typeof name !== 'string' || holdsAttribute(name) || typeof text !== 'string')
+      throw invalid();
     return { name, value: Buffer.from(text, value === undefined ? 'base64' : 'utf8') };
   });
 }

@@ -101,7 +101,7 @@ export interface LaneOptions {
   /** Where a lane without a row starts. */
   readonly startOffset: number;
   readonly startEpoch?: number | undefined;
-  /** What a deleted queue of the same id has finished after `startOffset`. */
+  /** The offsets after `startOffset` that a deleted queue of the same id has finished. */
   readonly startSettled?: SettledOffsets | undefined;
   readonly liveOffset: number;
   readonly filterRevision: number;

@@ -55,7 +55,7 @@ export class InspectSubscriptions {
     @Optional() private readonly live?: LiveStatuses,
   ) {}
 
-  /** What the log still has from a subscription's positions on. @throws SubscriptionNotFound */
+  /** Returns the ranges of the log that a subscription has not read. @throws SubscriptionNotFound */
   async unread(subscriptionUid: string): Promise<readonly UnreadRange[]> {
     const subscription = await this.directory.require(subscriptionUid);
     const { partitions } = await this.read.progress(subscription, 'highWatermark');

@@ -1,6 +1,6 @@
 /**
  * Keeps a schema and a payload from blocking the process. Patterns and `uniqueItems` take linear
- * time. What no algorithm can bound gets a time limit.
+ * time. All other slow checks get a time limit.
  */
 import type { FuncKeywordDefinition, Options } from 'ajv';
 import { createContext, Script } from 'node:vm';

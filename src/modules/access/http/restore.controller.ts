@@ -14,7 +14,7 @@ const example: Suspended = {
   subscriptions: [{ id: 'acme-orders', tenant: 'acme' }],
 };
 
-/** What a restore has brought back. */
+/** Lists and confirms the keys and subscriptions that a restore has suspended. */
 @ApiTags('access')
 @Controller('restore')
 export class RestoreController {

@@ -59,7 +59,7 @@ export class ConfirmRestore {
     });
   }
 
-  /** What is suspended now. */
+  /** Lists the suspended keys and subscriptions. */
   async list(): Promise<Suspended> {
     await Promise.all([this.keys.caughtUp(), this.subscriptions.caughtUp()]);
     return { keys: sorted(this.suspendedKeys), subscriptions: sorted(this.paused) };

@@ -240,7 +240,7 @@ export class SchemaSettingsConflict extends FieldInvalid {
  */
 export class HeadersInUse extends errorClass('TOPICS.HEADERS_IN_USE', 'conflict') {}
 
-/** What a change would break. Each list has ids. */
+/** The dependents that a change would break. Each list has ids. */
 export interface Dependents {
   readonly subscriptions: readonly string[];
   readonly sources: readonly string[];

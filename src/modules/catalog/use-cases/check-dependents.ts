@@ -118,7 +118,7 @@ interface Harm {
   readonly queues?: ReadonlyMap<string, string>;
   readonly sources?: readonly string[];
   readonly schedules?: readonly string[];
-  /** What happens to each schedule. */
+  /** The end of the sentence about each schedule. */
   readonly ofSchedule?: string;
   readonly others: readonly string[];
 }

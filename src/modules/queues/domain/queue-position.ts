@@ -5,7 +5,7 @@ import type { SubscriptionState } from '#model/subscriptions/subscription-state.
 /** A position must fit into a state record. */
 export const MOST_UNFINISHED = 5_000;
 
-/** What is stored about one partition of a queue. */
+/** The stored state of one partition of a queue. */
 export interface StoredLane {
   readonly partition: number;
   readonly topicId: string;

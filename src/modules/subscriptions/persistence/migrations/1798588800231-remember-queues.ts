@@ -2,7 +2,7 @@ import type { QueryRunner } from 'typeorm';
 
 import type { Migration } from '#lib/database/data-source-options.js';
 
-/** What a queue has been: its former settings, and where it stood when it was deleted. */
+/** Stores a queue's former settings, and its position when it is deleted. */
 export class RememberQueues1798588800231 implements Migration {
   readonly name = 'RememberQueues1798588800231';
 
