@@ -9,7 +9,7 @@ import {
   type WorkContext,
 } from '../work/handler.js';
 import { BREAKER_OPEN, stallText } from '../work/options.js';
-import { DEFAULT_TIMEOUT_SECONDS, timedOut } from '../work/worker.js';
+import { DEFAULT_TIMEOUT_SECONDS, timedOut } from '../work/held-jobs.js';
 import type { MemberLogger } from './options.js';
 import { Partition, type Assigned, type PartitionRules } from './partition.js';
 import { heartbeatFor, messageOf } from './payload.js';

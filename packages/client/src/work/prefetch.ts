@@ -13,6 +13,11 @@ export const START_WITHIN_MS = 250;
  * start within `START_WITHIN_MS`, even after the prefetched jobs.
  */
 export const FOLLOWERS_PER_PREFETCH = 3;
+/**
+ * A worker asks for its next jobs early only while this many still wait for a slot, and only for at
+ * least as many. Smaller requests would cost more than the wait that they save.
+ */
+export const EARLY_JOBS = 100;
 /** If a release or an ack is this late, a handler has blocked the event loop. */
 const BLOCKED_MS = 1_000;
 /** After a blocked event loop, prefetch pauses for this many times the delay that it caused. */
