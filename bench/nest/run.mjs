@@ -27,14 +27,17 @@ const KEYED = { partitions: 6, keys: 5_000, concurrency: 100, waitMs: 0, instanc
 const SMALL = { ...KEYED, records: 300_000 };
 const LARGE = { ...KEYED, records: 120_000, isLarge: true };
 const ONE_PARTITION = { ...SMALL, partitions: 1, concurrency: undefined };
-/** Each aim is a ratio to 0.4.0: of the rate, or with `perSecond` the most of the CPU time. */
+const WAITING = { ...SMALL, waitMs: 5 };
+/** An aim is a ratio to a side: the least of the rate, or with `perSecond` the most of the CPU time. */
 const LOADS = {
-  '10 kB, no work': { ...LARGE, aim: 1.7 },
-  '10 kB, 5 ms': { ...LARGE, waitMs: 5, aim: 1.7 },
-  '300 bytes, no work': { ...SMALL, aim: 1.3 },
-  '300 bytes, 5 ms': { ...SMALL, waitMs: 5, aim: 1 },
-  '100 records a second': { ...SMALL, perSecond: 100, aim: 0.85 },
-  'ordinary jobs of 10 kB, with results': { ...LARGE, concurrency: 10, isOrdinary: true, aim: 1.3 },
+  '300 bytes, no work': { ...SMALL, aim: [0.7, 'nest'] },
+  '10 kB, no work': { ...LARGE, aim: [0.85, 'nest'] },
+  '300 bytes, 5 ms': { ...WAITING, aim: [0.9, 'floor'] },
+  '10 kB, 5 ms': { ...LARGE, waitMs: 5, aim: [0.9, 'floor'] },
+  '100 records a second': { ...SMALL, perSecond: 100, aim: [1.15, 'nest'] },
+  '0.01 % fail, 5 ms': { ...WAITING, failures: 0.0001, aim: [1, 'former'] },
+  '1 % fail, 5 ms': { ...WAITING, failures: 0.01, aim: [1, 'former'] },
+  'ordinary jobs of 10 kB, with results': { ...LARGE, concurrency: 10, isOrdinary: true },
   '50 keys, one partition, defaults': { ...ONE_PARTITION, keys: 50 },
   'no keys, one partition, defaults, 5 ms': {
     ...ONE_PARTITION,
@@ -42,8 +45,8 @@ const LOADS = {
     waitMs: 5,
     records: 5_000,
   },
-  'three instances, 10 kB': { ...LARGE, instances: 3, aim: 2.5 },
-  'three instances, 300 bytes': { ...SMALL, instances: 3, aim: 1.4 },
+  'three instances, 10 kB': { ...LARGE, instances: 3 },
+  'three instances, 300 bytes': { ...SMALL, instances: 3 },
 };
 
 const payloads = loadPayloads();
@@ -87,14 +90,14 @@ async function topicOf(site, load) {
   return topic;
 }
 
-/** The CPU seconds of each program so far. The floor's server counts as the application. */
-async function cpuOf({ instances }, transport, service, floor) {
+/** The CPU seconds of each program so far. */
+async function cpuOf({ instances }, transport, service) {
   const { cpuSecondsOf: parts } = await usageOfAll(instances[0]);
-  const pids = floor ? [floor.pid] : instances.map(({ pid }) => pid);
+  const pids = instances.map(({ pid }) => pid);
   const application = (await Promise.all(pids.map(cpuSecondsOf))).reduce((sum, each) => sum + each);
   const cpu = { service: await cpuSecondsOf(service.pid), broker: parts.broker };
-  if (transport === 'nest') return cpu;
-  return { application, ...cpu, ...(!floor && { postgres: parts.postgres }) };
+  if (transport !== 'millrace') return cpu;
+  return { application, ...cpu, postgres: parts.postgres };
 }
 
 /** @returns the records a second, each program's microseconds for a record, and the peak memory */
@@ -104,11 +107,7 @@ async function measure(transport, site, load) {
   const topic = await topicOf(site, load);
   const ended = new AbortController();
   const producing = load.perSecond && produce(site, topic, load, ended.signal);
-  const floor =
-    transport === 'floor' &&
-    fork(join(import.meta.dirname, 'floor.mjs'), [JSON.stringify([brokers, topic, load])]);
-  const [floorPort] = floor ? await once(floor, 'message') : [];
-  const run = { root, transport, topic, group, brokers, millrace, floorPort, load };
+  const run = { root, transport, topic, group, brokers, millrace, load };
   const profiles = process.env.BENCH_CPU_PROF;
   const execArgv = profiles ? ['--cpu-prof', `--cpu-prof-dir=${profiles}/${group}`] : [];
   const service = fork(join(import.meta.dirname, 'service.mjs'), [JSON.stringify(run)], {
@@ -117,15 +116,14 @@ async function measure(transport, site, load) {
   const exit = once(service, 'exit');
   const messages = on(service, 'message', { close: ['exit'] });
   await messages.next();
-  const before = await cpuOf(site, transport, service, floor);
+  const before = await cpuOf(site, transport, service);
   await watchMemory(instances[0]);
   const { value: [{ records, seconds }] = [{}] } = await messages.next();
-  const after = await cpuOf(site, transport, service, floor);
+  const after = await cpuOf(site, transport, service);
   const megabytes = await residentMegabytes(instances[0], 'VmHWM');
   ended.abort();
   service.kill();
   await Promise.all([exit, producing]);
-  if (floor) floor.kill();
   if (records === undefined) throw new Error(`The service on ${transport} has ended early.`);
   // A queue with results stays, because their deletion would disturb the next measurement.
   if (transport === 'millrace' && !load.isOrdinary)
@@ -152,7 +150,8 @@ async function install({ root }) {
 /** @param sides by name: a transport and its installation. The first is the base of all ratios. */
 async function compare(sides, rounds, name, load) {
   const entries = Object.entries(sides).filter(
-    ([, [transport]]) => transport === 'millrace' || !(load.isOrdinary || load.instances > 1),
+    ([, [transport]]) =>
+      transport === 'millrace' || !(load.isOrdinary || load.failures || load.instances > 1),
   );
   for (const [, [, site]] of entries) {
     while (site.instances.length < load.instances) {
@@ -170,9 +169,14 @@ async function compare(sides, rounds, name, load) {
   for (const [side, own] of results) {
     const ratios = own.map((each, round) => each[figure] / ofBase[round][figure]);
     const figures = showSpread(own.map((each) => each[figure]));
-    const isMet = load.perSecond ? median(ratios) <= load.aim : median(ratios) >= load.aim;
-    const hasAim = values.against && load.aim && side === 'millrace';
-    const verdict = hasAim ? `; aim ${load.aim}: ${isMet ? 'met' : 'MISSED'}` : '';
+    const [aim, of] = load.aim ?? [];
+    const other =
+      side === 'millrace' && results.get(of === 'former' ? values.against && title : of);
+    const ratio = other && median(own.map((each, round) => each[figure] / other[round][figure]));
+    const isMet = load.perSecond ? ratio <= aim : ratio >= aim;
+    const verdict = other
+      ? `; ${ratio.toFixed(2)} of ${of}, aim ${aim}: ${isMet ? 'met' : 'MISSED'}`
+      : '';
     const middle = (of) => Math.round(median(own.map(of)));
     const parts = Object.keys(own[0].parts).map(
       (part) => `${part} ${middle((each) => each.parts[part])}`,
@@ -191,8 +195,8 @@ const { present, former, title, remove } = await comparison(values);
 try {
   const own = await install(present);
   const all = {
-    ...(former && { [title]: ['millrace', await install(former)] }),
     nest: ['nest', own],
+    ...(former && { [title]: ['millrace', await install(former)] }),
     millrace: ['millrace', own],
     floor: ['floor', own],
   };

@@ -9,15 +9,14 @@ import { floorServer } from './floor.mjs';
 
 const [WARM_UP_MS, MEASURE_MS] = [5_000, 5_000];
 
-const { root, transport, topic, group, brokers, millrace, floorPort, load } = JSON.parse(
-  process.argv[2],
-);
+const { root, transport, topic, group, brokers, millrace, load } = JSON.parse(process.argv[2]);
 const installed = (name) => import(createRequire(join(root, 'package.json')).resolve(name));
-const { partitions, concurrency, waitMs, records, perSecond } = load;
+const { partitions, concurrency, waitMs, records, perSecond, failures = 0 } = load;
 
 let [handled, began, counted] = [0, undefined, undefined];
 async function handle() {
   if (waitMs > 0) await sleep(waitMs);
+  if (Math.random() < failures) throw new Error('It has failed this time.');
   const now = performance.now();
   handled += 1;
   began ??= now;
@@ -66,9 +65,10 @@ async function listen() {
     millrace: () => ({
       strategy: new MillraceServer(options, { ...millrace, concurrency, adoptTopics: true }),
     }),
-    floor: () => ({ strategy: floorServer(ServerKafka, floorPort, topic, concurrency) }),
+    floor: () => ({ strategy: floorServer(ServerKafka, options, topic, concurrency) }),
   }[transport]();
-  await (await NestFactory.createMicroservice(App, { ...server, logger: ['error'] })).listen();
+  const logger = failures === 0 && ['error'];
+  await (await NestFactory.createMicroservice(App, { ...server, logger })).listen();
 }
 
 // An orderly end lets Node write a profile.

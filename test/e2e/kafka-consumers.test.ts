@@ -115,11 +115,11 @@ describe('a consumer with withMillrace', () => {
         const service = await group.start({ millrace: {}, fromBeginning: false });
         await group.untilCommitted(0, 0);
         group.keepSending();
-        await group.untilAllComeFrom('kafka');
+        await group.untilAllAre('alone');
         expect(await service.status()).toMatchObject({ ok: false, topics: [{ state: 'kafka' }] });
         await group.until('log', logged('error', /comes from Kafka/));
       });
-      await group.untilAllComeFrom('queue');
+      await group.untilAllAre('served');
       expect(await group.finish()).toEqual(EXACT);
     },
   );
@@ -132,7 +132,12 @@ describe('a consumer with withMillrace', () => {
       await group.send('fails', 'bad');
       await group.sendSome(6);
       await group.finish();
-      await group.withoutMillrace('is silent', () => group.until('failed', ({ isJob }) => !isJob));
+      await untilMatches(() => group.client.library().subscriptions.stats(group.queue), {
+        retrying: 1,
+      });
+      await group.withoutMillrace('is silent', () =>
+        group.until('failed', ({ isServed }) => !isServed),
+      );
       await eventually(service.status, ({ ok }) => ok);
       await group.sendSome(1);
       await group.finish();
@@ -140,7 +145,7 @@ describe('a consumer with withMillrace', () => {
       await group.client.must('POST', `/v1/subscriptions/${group.queue}/retry`, retry);
       await group.untilCommitted(8);
       expect(await group.deadLetters()).toMatchObject([{ offset: 0 }]);
-      expect(group.lines('failed').filter(({ isJob }) => isJob)).toHaveLength(2);
+      expect(group.lines('failed').filter(({ isServed }) => isServed)).toHaveLength(2);
       expect(await group.finish()).toEqual(EXACT);
     },
   );
@@ -154,6 +159,9 @@ describe('a consumer with withMillrace', () => {
       await group.send('fails', 'bad');
       await group.sendSome(5);
       await group.finish();
+      await untilMatches(() => group.client.library().subscriptions.stats(group.queue), {
+        retrying: 1,
+      });
       const partitions = [{ partition: 0, offset: '3' }];
       await group.admin.deleteTopicRecords({ topic: group.topic, partitions });
       await group.withoutMillrace('refuses', async () => {
@@ -221,9 +229,9 @@ describe('a consumer with withMillrace', () => {
         const second = await group.start({ millrace: {} });
         await untilMatches(second.status, { ok: false, topics: [{ state: 'waiting' }] });
       });
+      expect(group.lines('began')).toHaveLength(1);
       await group.client.library().subscriptions.resume(group.queue);
       expect(await group.finish()).toEqual(EXACT);
-      expect(group.lines('began').filter(({ isJob }) => !isJob)).toEqual([]);
     },
   );
 
@@ -241,7 +249,7 @@ describe('a consumer with withMillrace', () => {
     await group.start({ millrace });
     await service.stop();
     await group.finish();
-    expect(group.lines('began')).toMatchObject([{ by: 'new-2', isJob: true }]);
+    expect(group.lines('began')).toMatchObject([{ by: 'new-2', isServed: true }]);
   });
 
   withEach(
@@ -365,6 +373,72 @@ describe('a consumer with withMillrace', () => {
     expect((await group.finish()).faults).toEqual([]);
   });
 
+  const KAFKAJS = { kafkajs: {} };
+
+  withEach(
+    'goes to the queue without waiting for a long handler, and returns by itself',
+    1,
+    async (group) => {
+      await group.start({ millrace: { ...millrace, queue: { retry: { backoffSeconds: [3] } } } });
+      await group.send('lasts', 'slow');
+      await group.send('works', 'slow');
+      group.keepSending();
+      await group.until('handled', () => true, 10);
+      expect(group.lines('began').filter(({ isJob }) => isJob)).toEqual([]);
+      await group.send('stumbles', 'bad');
+      await group.until('handled', ({ key, isJob }) => isJob && key === 'bad');
+      expect(group.lines('handled').filter(({ key }) => key === 'slow')).toEqual([]);
+      group.mend();
+      const before = group.lines('handled').at(-1)!.offset;
+      await group.until('handled', ({ offset, isJob }) => offset > before && !isJob, 10);
+      expect(await group.finish()).toEqual(EXACT);
+      expect(group.lines('began').filter(({ key }) => key === 'slow')).toHaveLength(2);
+    },
+    KAFKAJS,
+  );
+
+  for (const share of [0.02, 0.3])
+    withEach(
+      `keeps each key's order while ${share * 100} % of its records fail at first, and through a kill`,
+      2,
+      async (group) => {
+        const options = {
+          millrace: { ...millrace, queue: { leaseSeconds: 5, retry: { backoffSeconds: [1] } } },
+        };
+        const first = await group.start(options);
+        group.keepSending(share);
+        await group.until('handled', () => true, 150);
+        expect(await group.finish()).toEqual(EXACT);
+        group.keepSending(share);
+        await group.until('handled', () => true, group.lines('handled').length + 50);
+        await first.stop('SIGKILL');
+        await group.start(options);
+        expect((await group.finish()).faults).toEqual([]);
+        expect(await group.deadLetters()).toEqual([]);
+      },
+      KAFKAJS,
+    );
+
+  withEach(
+    'goes on in a topic that is created again with fewer partitions while a handler runs',
+    3,
+    async (group) => {
+      const { admin, topic } = group;
+      await group.start({ millrace });
+      await group.sendSome(9);
+      await group.untilCommitted(3, 3, 3);
+      await group.send('lasts', 'slow', 2);
+      await group.until('began', ({ key }) => key === 'slow');
+      await admin.deleteTopics({ topics: [topic] });
+      await createKafkaTopic(admin, { topic, numPartitions: 1 });
+      group.mend();
+      await group.until('joined', ({ partitions }) => partitions.length === 1);
+      await group.send('works', 'new');
+      await group.until('handled', ({ key }) => key === 'new');
+    },
+    KAFKAJS,
+  );
+
   withEach(
     'repeats nothing in the partition that a rebalance leaves it, although it has not committed',
     2,
@@ -408,19 +482,23 @@ describe('consumers with withMillrace under load', () => {
         const hasOwnAssigner = true;
         const old = await group.start({ hasOwnAssigner });
         group.keepSending();
-        await group.untilAllComeFrom('kafka');
+        await group.untilAllAre('alone');
         const first = await group.start({ millrace, hasOwnAssigner });
-        await group.until('handled', ({ isJob }) => isJob, 10);
+        await group.until('handled', ({ isServed }) => isServed === true, 10);
         const second = await group.start({ millrace, hasOwnAssigner });
         await old.stop();
-        await group.untilAllComeFrom('queue');
+        await group.untilAllAre('served');
         await group.start({ hasOwnAssigner });
         await first.stop();
         await second.stop();
-        await group.untilAllComeFrom('kafka');
+        await group.untilAllAre('alone');
         // The queue follows what the old version has done meanwhile.
         const third = await group.start({ millrace, hasOwnAssigner });
-        await group.until('handled', ({ by, isJob }) => isJob && by === third.name, 10);
+        await group.until(
+          'handled',
+          ({ by, isServed }) => isServed === true && by === third.name,
+          10,
+        );
         expect(await group.finish()).toEqual(EXACT);
       }),
     TIMEOUT_MS,
@@ -430,25 +508,25 @@ describe('consumers with withMillrace under load', () => {
     'go on while Millrace is killed or its Postgres is away, and when one of them is killed',
     () =>
       withGroups(async (groups) => {
-        const allComeFrom = async (source: 'queue' | 'kafka') =>
-          void (await Promise.all(groups.map((group) => group.untilAllComeFrom(source))));
+        const allAre = async (state: 'served' | 'alone') =>
+          void (await Promise.all(groups.map((group) => group.untilAllAre(state))));
         const pairs = await Promise.all(
           groups.map((group) =>
             Promise.all([group.start({ millrace }), group.start({ millrace })]),
           ),
         );
         for (const group of groups) group.keepSending();
-        await allComeFrom('queue');
-        await installation.restart(() => allComeFrom('kafka'), 'SIGKILL');
-        await allComeFrom('queue');
+        await allAre('served');
+        await installation.restart(() => allAre('alone'), 'SIGKILL');
+        await allAre('served');
         await postgres.goAway('refuses');
         try {
-          await allComeFrom('kafka');
+          await allAre('alone');
           for (const [one] of pairs) expect(await one.status()).toMatchObject({ ok: false });
         } finally {
           await postgres.comeBack('refuses');
         }
-        await allComeFrom('queue');
+        await allAre('served');
 
         await Promise.all(
           groups.map(async (group, at) => {
@@ -457,13 +535,13 @@ describe('consumers with withMillrace under load', () => {
             expect([faults, repeats.slice(10)]).toEqual([[], []]);
             const [one, other] = pairs[at]!;
             group.keepSending();
-            await group.untilAllComeFrom('queue');
+            await group.untilAllAre('served');
             await other.stop('SIGKILL');
             await group.until(
               'joined',
               ({ by, partitions }) => by === one.name && partitions.length === 4,
             );
-            await group.untilAllComeFrom('queue');
+            await group.untilAllAre('served');
             expect((await group.finish()).faults).toEqual([]);
             expect(await one.status()).toMatchObject({ ok: true });
           }),

@@ -1,6 +1,6 @@
 /**
  * `npm run generate` generates this file from the OpenAPI document. Do not edit it.
- * Source: a76768b34cd9103abef312eb20984d81937dfcbce65c331fea436f2271de600d
+ * Source: c5bad17c4ff08e167e45246a710ba494a97e42cdb91c78d23f5ac7fd0bb283e3
  */
 export interface paths {
     "/livez": {
@@ -4129,6 +4129,8 @@ export interface components {
             partitions?: {
                 [key: string]: number;
             };
+            /** @description With `partitions`, for a member with one handler: while none of a partition's messages has failed, it gets them by offset. All but the first then have `follows`, whatever their keys. */
+            inOrder?: boolean | null;
         };
         AckBody: {
             receipts: string[];
@@ -4205,6 +4207,31 @@ export interface components {
                     offset: number;
                     /** @description Finished messages from this offset on run again. */
                     until?: number;
+                    handled?: {
+                        /** @description The members have read Kafka from here on. */
+                        from: number;
+                        /** @description All messages before it are finished, except for `except`. */
+                        until: number;
+                        except: number[];
+                    };
+                };
+                /** @description Without `epoch`: the member takes no jobs now, but would follow a seek or a purge. */
+                follows?: boolean;
+                handled?: {
+                    /** @description The epoch in which the members have left the queue to read Kafka. */
+                    epoch: number;
+                    topicId: string;
+                    /** @description All messages before it are finished, except for `except`. */
+                    until: number;
+                    except: number[];
+                };
+                counts?: {
+                    /** @description Records from Kafka that have succeeded since the last response. */
+                    succeeded: number;
+                    /** @description Their failed attempts. */
+                    failed: number;
+                    /** @description When the last of them began. */
+                    succeededMsAgo: number;
                 };
             }[];
             /** @description The member's Kafka. Millrace refuses another one. */
@@ -11898,7 +11925,7 @@ export interface operations {
                                  * @description Why it is behind.
                                  * @enum {string}
                                  */
-                                reason: "start" | "full" | "halted" | "breaker" | "filter" | "seek" | "batch" | "registry" | "kafka";
+                                reason: "start" | "full" | "halted" | "breaker" | "filter" | "seek" | "batch" | "registry" | "kafka" | "member";
                             } | null;
                         }[];
                         /** @description Unfinished deliveries that are stored in Postgres. See `maxPending`. */
@@ -18089,6 +18116,13 @@ export interface operations {
                      * @example {
                      *       "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
                      *       "reasonToWait": null,
+                     *       "mayReadKafka": true,
+                     *       "rules": {
+                     *         "ordering": "key-or-partition",
+                     *         "maxAttempts": 6,
+                     *         "firstBackoffSeconds": 1
+                     *       },
+                     *       "ignoresHeaders": false,
                      *       "isFailing": false,
                      *       "partitions": [
                      *         {
@@ -18104,6 +18138,8 @@ export interface operations {
                      *             ]
                      *           ],
                      *           "startOffset": 0,
+                     *           "topicId": "7f3a9c52-1d4e-4b8a-9e61-2c5d8f0b7a13",
+                     *           "isTroubled": true,
                      *           "leased": 0
                      *         }
                      *       ],
@@ -18115,6 +18151,17 @@ export interface operations {
                         uid: string;
                         /** @description Why the member must not read Kafka while Millrace is away, such as `is paused`. */
                         reasonToWait: string | null;
+                        /** @description Whether a member may read Kafka for a partition without trouble. */
+                        mayReadKafka: boolean;
+                        /** @description The settings that a member obeys while it reads Kafka. */
+                        rules: {
+                            /** @enum {string} */
+                            ordering: "none" | "key" | "key-or-partition" | "partition";
+                            maxAttempts: number | null;
+                            firstBackoffSeconds: number;
+                        };
+                        /** @description Whether the topic has `cloudEventsHeaders: ignore`. */
+                        ignoresHeaders: boolean;
                         /** @description Whether an open circuit breaker has held these partitions back for 3 s. False in a pause. */
                         isFailing: boolean;
                         partitions: {
@@ -18134,6 +18181,10 @@ export interface operations {
                             unfinished: number[][];
                             /** @description The lowest offset to which the member may move the queue. */
                             startOffset: number;
+                            /** @description Kafka's id of the topic. It is part of a plain record's message id. */
+                            topicId: string;
+                            /** @description Whether a job needs the queue: it has failed, has a long lease or was sent again, or a cancelled or dead one lies ahead. */
+                            isTroubled: boolean;
                             /** @description Messages whose leases have run for more than about a second. */
                             leased: number;
                         }[];

@@ -14,6 +14,7 @@ import type {
   EventSummary,
 } from '#model/deliveries/delivery-shapes.js';
 import type { AckResult } from '#model/deliveries/lease-shapes.js';
+import type { HandledOffsets } from '#model/deliveries/member-shapes.js';
 import type { Priority } from '#model/events/priority.js';
 import type { RetryOptions } from '#model/events/retry-options.js';
 import type { RecordHeader } from '#model/log/log-record.js';
@@ -400,6 +401,8 @@ export interface StoredSeek extends PartitionName, PendingName {
    * stay finished. See `afterMove`.
    */
   readonly keptUntil?: number | null;
+  /** For such a move: what the group's members have finished on Kafka. */
+  readonly handled?: HandledOffsets | null;
 }
 
 /** A seek that the owner of its partition carries out. */
@@ -553,4 +556,6 @@ export interface StoredProgress {
   /** From this offset on, there may be unfinished jobs that the other fields do not show. */
   readonly unlistedFrom: number | null;
   readonly leased: number;
+  /** Whether a job has a row that Kafka would not obey, such as that of a retry or a cancellation. */
+  readonly isTroubled: boolean;
 }

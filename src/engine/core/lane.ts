@@ -19,7 +19,7 @@ import { LaneRows } from './lane/lane-rows.js';
 import { LaneRules } from './lane/lane-rules.js';
 import type { LaneLimiter } from './limits/lane-limiter.js';
 import { LaneOverflow } from './overflow/lane-overflow.js';
-import { FormerlySettled } from './settled-offsets.js';
+import { FormerlySettled, type SettledOffsets } from './settled-offsets.js';
 
 /** The options of a lane and of its rules. */
 export type LaneSetup = DebounceOptions & DelayOptions;
@@ -215,6 +215,18 @@ export class Lane {
     this.overflow.cut(settledBefore);
     if (settledBefore < Infinity) this.delays.readsAgain(settledBefore);
     this.reading.jump(offset, reason, settledBefore);
+  }
+
+  /** Whether `pass` may be called: the lane knows no unfinished event that it could not read again. */
+  get mayPass(): boolean {
+    const hasRows = [...this.contents.deliveries].some((each) => this.rows.has(each));
+    return !hasRows && this.overflow.isEmpty && this.delays.keys.isEmpty && !this.halted;
+  }
+
+  /** Goes forward without reading, because a queue's consumer group has handled the events itself. */
+  pass(offset: number, settled: SettledOffsets): void {
+    this.reading.jump(offset, 'member', Infinity);
+    this.position.formerlySettled = new FormerlySettled(settled);
   }
 
   /**

@@ -20,6 +20,9 @@ export const MOST_DELAYED_KEYS = 5_000;
 /** A member's row is written this often. It counts for three times as long: see `HAS_MEMBER`. */
 const RENEW_SECONDS = 5;
 
+/** So many of the highest cancelled and dead jobs are compared with what the lane has passed. */
+const MOST_ENDED = 1_000;
+
 const COUNTS = `topic_id = l.topic_id AND operation_id IS NULL`;
 
 /** SQL: the lowest `deferred` row of the lane `l`, from the two halves of the index for lists. */
@@ -36,7 +39,8 @@ const LOWEST_DELAYED = `least(${['true', 'false'].map(
  */
 const PROGRESS = `
   WITH unblocked AS MATERIALIZED (
-    SELECT partition, topic_id, "offset", order_key, operation_id, false AS is_leased FROM pending_records
+    SELECT partition, topic_id, "offset", order_key, operation_id, false AS is_leased, true AS is_troubled
+    FROM pending_records
     WHERE subscription_uid = $1 AND state = 'deferred' AND NOT blocked
     ORDER BY due LIMIT ${MOST_DELAYED_KEYS})
   SELECT asked.partition, l.topic_id AS "topicId", coalesce(l.seek, 0)::float8 AS epoch, group_partitions.epoch::float8 AS "knownEpoch",
@@ -49,7 +53,13 @@ const PROGRESS = `
         AND "offset" >= l.passed AND "offset" < l.settled_until ORDER BY "offset")) AS "withRows",
     least(l.overflow_from, CASE WHEN (SELECT count(*) FROM unblocked) = ${MOST_DELAYED_KEYS}
       THEN ${LOWEST_DELAYED} END)::float8 AS "unlistedFrom",
-    found.rows, found.leased
+    to_json(ARRAY(SELECT "offset" FROM pending_records
+      WHERE subscription_uid = $1 AND topic_id = l.topic_id AND partition = l.partition
+        AND "offset" >= l.passed AND ${filter(`state IN ('dead', 'done')`)}
+      ORDER BY "offset" DESC LIMIT ${MOST_ENDED})) AS ended,
+    found.rows, found.leased, found.is_troubled OR EXISTS (SELECT FROM pending_records
+      WHERE subscription_uid = $1 AND topic = $2 AND partition = asked.partition
+        AND state = 'requested' AND NOT taken) AS "isTroubled"
   FROM unnest($3::int[]) AS asked (partition)
   LEFT JOIN LATERAL (SELECT * FROM ${LANE_POSITIONS} l
     WHERE subscription_uid = $1 AND partition = asked.partition OFFSET 0) AS l ON l.topic = $2
@@ -57,11 +67,15 @@ const PROGRESS = `
     ON group_partitions.subscription_uid = $1 AND group_partitions.partition = asked.partition,
   LATERAL (
     WITH heads AS (
-      SELECT topic_id, "offset", order_key, operation_id, lease IS NOT NULL AS is_leased FROM pending_records
+      SELECT topic_id, "offset", order_key, operation_id, lease IS NOT NULL AS is_leased,
+        attempts > 0 OR expired_leases > 0 OR error IS NOT NULL OR operation_id IS NOT NULL
+          OR lease IS NOT NULL OR due > now() AS is_troubled
+      FROM pending_records
       WHERE subscription_uid = $1 AND topic = $2 AND partition = asked.partition AND ${WAITS_IN_MEMORY}
-      UNION ALL SELECT topic_id, "offset", order_key, operation_id, is_leased FROM unblocked
+      UNION ALL SELECT topic_id, "offset", order_key, operation_id, is_leased, is_troubled FROM unblocked
       WHERE partition = asked.partition)
     SELECT (SELECT count(*)::int FROM heads WHERE is_leased) AS leased,
+      EXISTS (SELECT FROM heads WHERE is_troubled) AS is_troubled,
       coalesce(json_agg(json_build_array(first, encode(order_key, 'hex'))), '[]') AS rows FROM (
       SELECT min("offset") AS first, order_key FROM heads WHERE ${COUNTS}
       GROUP BY order_key, CASE WHEN order_key IS NULL THEN "offset" END
@@ -81,6 +95,7 @@ interface ProgressRow extends Presence, Omit<StoredProgress, 'settled'> {
   readonly until: number | null;
   readonly unsettled: number[] | null;
   readonly withRows: number[];
+  readonly ended: number[];
 }
 
 /** SQL: the number of the newest seek in the lane of the row `w`. */
@@ -114,12 +129,16 @@ export class MemberStore {
       );
       return manager.query<ProgressRow[]>(PROGRESS, [uid, topic, partitions]);
     });
-    return found.map(({ until, unsettled, withRows, rows, ...rest }) => {
+    return found.map(({ until, unsettled, withRows, ended, rows, ...rest }) => {
       // The lane lists an offset until the checkpoint after the one that has stored its row.
       const hasRow = new Set(withRows);
-      const except = unpackOffsets(unsettled ?? []).filter((offset) => !hasRow.has(offset));
+      const listed = new Set(unpackOffsets(unsettled ?? []));
+      const except = [...listed].filter((offset) => !hasRow.has(offset));
+      // A member on Kafka would run such a job.
+      const isAhead = (offset: number): boolean => offset >= (until ?? 0) || listed.has(offset);
       return {
         ...rest,
+        isTroubled: rest.isTroubled || ended.some(isAhead),
         settled: until === null ? null : { until, except },
         rows: rows.map(([offset, key]) => [
           offset,
@@ -130,7 +149,7 @@ export class MemberStore {
   }
 
   /**
-   * Notes that members take the jobs of the partitions with an `epoch`, and not those of the others.
+   * Notes that the partitions with an `epoch` or with `follows` have a member, and the others none.
    * An outdated epoch changes nothing.
    */
   async noteMembers({ uid }: Queue, reports: readonly MemberReport[]): Promise<void> {
@@ -138,14 +157,15 @@ export class MemberStore {
       await keepSubscriptions(manager);
       await manager.query(
         `WITH w AS (SELECT $1::uuid AS subscription_uid, *
-             FROM unnest($2::int[], $3::bigint[]) AS given (partition, epoch)),
-           left_alone AS (UPDATE group_partitions g SET seen_at = NULL FROM w
+             FROM unnest($2::int[], $3::bigint[], $4::boolean[]) AS given (partition, epoch, follows)),
+           without_epoch AS (UPDATE group_partitions g
+             SET seen_at = CASE WHEN follows THEN clock_timestamp() END FROM w
              WHERE (g.subscription_uid, g.partition) = (w.subscription_uid, w.partition) AND w.epoch IS NULL)
-         INSERT INTO group_partitions AS g SELECT *, clock_timestamp() FROM w
+         INSERT INTO group_partitions AS g SELECT subscription_uid, partition, epoch, clock_timestamp() FROM w
          WHERE epoch = ${EPOCH} AND ${OF_KNOWN_SUBSCRIPTION} ORDER BY partition
          ON CONFLICT (subscription_uid, partition) DO UPDATE
          SET epoch = greatest(g.epoch, excluded.epoch), seen_at = excluded.seen_at`,
-        [uid, ...columnsOf(reports, 'partition', 'epoch')],
+        [uid, ...columnsOf(reports, 'partition', 'epoch', 'follows')],
       );
     });
   }
@@ -164,12 +184,22 @@ export class MemberStore {
       await keepSubscriptions(manager);
       const added = await manager.query<{ partition: number }[]>(
         `INSERT INTO seeks
-           (subscription_uid, topic, topic_id, filter_revision, operation_ids, partition, "offset", kept_until)
-         SELECT subscription_uid, $2, $3, $4, '{}', partition, "offset", coalesce(until, ${Number.MAX_SAFE_INTEGER})
+           (subscription_uid, topic, topic_id, filter_revision, operation_ids, partition, "offset", kept_until,
+             handled)
+         SELECT subscription_uid, $2, $3, $4, '{}', partition, "offset", coalesce(until, ${Number.MAX_SAFE_INTEGER}),
+           handled
          FROM (SELECT $1::uuid AS subscription_uid, *
-           FROM unnest($5::int[], $6::bigint[], $7::bigint[]) AS given (partition, "offset", until)) AS w
+           FROM unnest($5::int[], $6::bigint[], $7::bigint[], $8::json[])
+             AS given (partition, "offset", until, handled)) AS w
          WHERE ${OF_KNOWN_SUBSCRIPTION} ORDER BY partition ON CONFLICT DO NOTHING RETURNING partition`,
-        [uid, topic, topicId, filterRevision, ...columnsOf(moves, 'partition', 'offset', 'until')],
+        [
+          uid,
+          topic,
+          topicId,
+          filterRevision,
+          ...columnsOf(moves, 'partition', 'offset', 'until'),
+          moves.map(({ handled }) => handled && JSON.stringify(handled)),
+        ],
       );
       // Only now is the epoch certain, because the new rows keep other seeks out.
       const asked = new Set(added.map(({ partition }) => partition));

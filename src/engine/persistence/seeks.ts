@@ -6,6 +6,7 @@ import {
   OFFSET_COLUMNS,
   recordOffsets,
   recordSeek,
+  recordSuccesses,
   type SubscriptionOffset,
 } from '#kits/subscriptions/persistence/offset-history.js';
 import {
@@ -16,6 +17,7 @@ import {
 import type { OperationState } from '#model/deliveries/delivery-shapes.js';
 import type { LeaderEpochs, PartitionOffsets } from '#model/subscriptions/subscription-state.js';
 import type { LaneMove, PartitionName, StoredSeek } from '../core/checkpoint.js';
+import { runsAgainFrom } from '../core/move.js';
 import { IS_LOADED, setAside, WAITS_IN_MEMORY } from '../core/stored-states.js';
 import { unblockFirstRows } from './delayed.store.js';
 import { lastingEnds, restoreEnds } from './early-ends.js';
@@ -59,7 +61,7 @@ export async function requestedSeeks(
   return manager.query<StoredSeek[]>(
     `SELECT subscription_uid AS "subscriptionUid", topic, partition, topic_id AS "topicId",
        "offset"::float8 AS "offset", filter_revision AS "filterRevision", number::float8 AS number,
-       leader_epoch AS "leaderEpoch", kept_until::float8 AS "keptUntil"
+       leader_epoch AS "leaderEpoch", kept_until::float8 AS "keptUntil", handled
      FROM seeks JOIN unnest($1::text[], $2::int[]) AS p (topic, partition) USING (topic, partition)
      ORDER BY number`,
     namesOf(partitions),
@@ -108,7 +110,7 @@ export async function moveLane(manager: EntityManager, move: LaneMove): Promise<
   if (move.isAnnounced && seek.offset > passed.start) await announceSeek(manager, seek, []);
   await keepSuccesses(manager, move);
   await storeLanes(manager, [{ ...seek, lanes: [row] }]);
-  await manager.query(FORGET_DONE, [...laneOf(seek), row.settled?.until ?? row.fromOffset]);
+  await manager.query(FORGET_DONE, [...laneOf(seek), runsAgainFrom(seek, row)]);
   await restoreEnds(manager, lasting);
   await manager.query(NOTE_MOVE, keyOf(seek));
   return true;
@@ -124,7 +126,9 @@ async function endPassed(manager: EntityManager, seek: StoredSeek): Promise<bool
   const statements = [END_PASSED_LOADED, END_PASSED_DELAYED];
   const parts: ChangedPart[] = [];
   for (let full = 0; full < PARTS && statements.length > 0;) {
-    const parameters = [...laneOf(seek), seek.topicId, seek.offset];
+    const { until = 0, except = [] } = seek.handled ?? {};
+    const stays = except.filter((each) => each >= seek.offset);
+    const parameters = [...laneOf(seek), seek.topicId, Math.max(seek.offset, until), stays];
     const [part] = await manager.query<[ChangedPart]>(statements[0]!, parameters);
     parts.push(part);
     if (part.offsets.length < ENDED_AT_ONCE) statements.shift();
@@ -159,6 +163,10 @@ async function keepSuccesses(manager: EntityManager, { seek, passed }: LaneMove)
   const cut = rows[LISTED_ROWS - 1]?.offset;
   const mixed = cut ? { from: 0, until: Math.max(cut, passed.mixed?.until ?? 0) } : passed.mixed;
   await recordSeek(manager, seek, { ...passed, except, mixed }, done);
+  if (!seek.handled) return;
+  // The lane's new position shows the successes from the move's offset on.
+  const dead = rows.filter(({ state }) => state === 'dead').map(({ offset }) => offset);
+  await recordSuccesses(manager, seek, Math.max(seek.handled.from, cut ?? 0), dead);
 }
 
 /** Checks the caller's owner epoch, and locks the partition's floor as a checkpoint does. */
@@ -311,7 +319,9 @@ const END_MANUAL_RETRIES = changePart(
   `${IN_LANE} AND state = 'requested' AND NOT taken AND ${ENDS}`,
 );
 
-const IS_PASSED = filter(`topic_id = $4 AND "offset" < $5 AND operation_id IS NULL`);
+const IS_PASSED = filter(
+  `topic_id = $4 AND "offset" < $5 AND "offset" <> ALL ($6::bigint[]) AND operation_id IS NULL`,
+);
 const END_PASSED_LOADED = changePart(`${IN_LANE} AND ${WAITS_IN_MEMORY} AND ${IS_PASSED}`);
 const END_PASSED_DELAYED = changePart(
   `${IN_LANE} AND state = 'deferred' AND "offset" < $5 AND ${IS_PASSED} ORDER BY "offset"`,
@@ -391,6 +401,7 @@ export class SeekStore {
          SET topic_id = excluded.topic_id, "offset" = excluded."offset",
            filter_revision = excluded.filter_revision, number = excluded.number,
            requested_at = excluded.requested_at, leader_epoch = excluded.leader_epoch, kept_until = NULL,
+           handled = NULL,
            operation_ids = seeks.operation_ids || excluded.operation_ids`,
         [
           operation.subscriptionUid,

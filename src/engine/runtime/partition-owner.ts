@@ -10,6 +10,7 @@ import {
 import { skippedAfter } from '#kafka/client/skipped-after.js';
 import { newestRevision } from '#kits/subscriptions/domain/subscription-matcher.js';
 import { forEachYielding } from '#lib/async/for-each-yielding.js';
+import { untilNextTick } from '#lib/async/wait.js';
 import { WakeUp } from '#lib/async/wake-up.js';
 import { messageOf } from '#lib/errors/message-of.js';
 import {
@@ -45,6 +46,8 @@ export const FIRST_SEQUENCE = 1;
 
 const SLICE_RECORDS = 500;
 const SLICE_BYTES = 1024 * 1024;
+/** While no lane needs its records, the live reader only looks at the log's end this often. */
+const LOOK_EVERY_MS = 1_000;
 /**
  * The live reader yields to the event loop after it has had to build this many lanes that were not
  * in memory. In a burst of events for many customers, the first lanes can then finish and be
@@ -119,6 +122,9 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
    * until the store has confirmed them.
    */
   private readonly sleeperGaps: LaneGap[] = [];
+  /** The queues whose consumer groups read this partition themselves. See `isUnneeded`. */
+  private readonly leftToMembers = new Set<string>();
+  private readonly needed = new WakeUp();
   private nextOffset: number;
   /** The unprocessed part of the last slice, which waits for a later turn of the event loop. */
   private rest: LogSlice | undefined;
@@ -238,7 +244,13 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     if (this.hasAllLanes) void this.live.run();
   }
 
+  /** Notes that a queue's lane follows the reports of its members, and not the log. */
+  leaveToMembers(uid: string): void {
+    this.leftToMembers.add(uid);
+  }
+
   remove(uid: string): void {
+    if (this.leftToMembers.delete(uid)) this.needed.wake();
     this.lanes.remove(uid);
     this.changed();
   }
@@ -281,7 +293,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
    * @throws if it is unknown whether the store has moved the lane; acquire the partition again then
    */
   async seek(seek: StoredSeek, store: Pick<CheckpointStore, 'seek' | 'move'>): Promise<boolean> {
-    const { subscriptionUid, offset, keptUntil } = seek;
+    const { subscriptionUid, offset, keptUntil, handled } = seek;
     const owned = this.lanes.wake(subscriptionUid);
     if (owned === undefined || seek.topicId !== this.topicId) return false;
     if (!owned.stopForSeek(seek)) return true;
@@ -296,7 +308,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
       seek: seek.number,
       putAt: offset,
       putEpoch: seek.leaderEpoch ?? undefined,
-      ...(keptUntil != null && afterMove(passed, offset, keptUntil)),
+      ...(keptUntil != null && afterMove(passed, offset, keptUntil, handled)),
     };
     const isAnnounced = owned.subscriber.hasOutcomes;
     const move = { seek, ownerEpoch: this.ownerEpoch, row, passed, isAnnounced };
@@ -314,6 +326,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     const { topicId, nextOffset: offset } = this;
     // After a failure or a pause, read without waiting, so that `readError` and `isAway` clear even
     // if no new event comes.
+    const { isUnneeded } = this;
     const maxWaitMs = this.readError === undefined && !this.pace.isAway ? undefined : 0;
     return {
       topic: this.name.topic,
@@ -321,7 +334,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
       topicId,
       offset,
       maxRecords: SLICE_RECORDS,
-      maxBytes: SLICE_BYTES,
+      maxBytes: isUnneeded ? 1 : SLICE_BYTES,
       maxWaitMs,
     };
   }
@@ -332,7 +345,8 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
       if (signal.aborted) return true;
       this.take(this.rest);
     }
-    if (this.pace.shouldPause) {
+    if (this.isUnneeded) await this.skipToEnd(signal);
+    else if (this.pace.shouldPause) {
       // Close the reader first, or the long poll at the log's end would keep fetching this
       // partition.
       await this.live.release();
@@ -509,6 +523,31 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
   /** Requests a checkpoint. */
   changed(): void {
     if (!this.dropped) this.services.onChange(this);
+  }
+
+  /** Whether all of the topic's subscriptions are queues whose members read this partition. */
+  private get isUnneeded(): boolean {
+    const { leftToMembers, lanes } = this;
+    if (leftToMembers.size === 0) return false;
+    for (const uid of leftToMembers) if (lanes.followsLive(uid)) leftToMembers.delete(uid);
+    for (const { state } of this.services.subscribers)
+      if (!leftToMembers.has(state.uid)) return false;
+    return true;
+  }
+
+  /**
+   * Waits, and then passes all known records but the last. Reading that one shows where the log
+   * ends now, its leader epoch, and whether it was truncated or deleted.
+   */
+  private async skipToEnd(signal: AbortSignal): Promise<void> {
+    this.pace.interrupted();
+    this.needed.reset();
+    await this.live.release();
+    await this.needed.wait(untilNextTick(LOOK_EVERY_MS), signal);
+    const from = this.nextOffset;
+    if (signal.aborted || !this.isUnneeded || this.endOffset - 1 <= from) return;
+    this.nextOffset = this.endOffset - 1;
+    this.behind.liveMoved(from);
   }
 
   /** Keeps a cache of parsed events only while several lanes in catch-up reading can share it. */

@@ -37,6 +37,8 @@ export interface OwnedPartition extends Pick<
   LaneOwner,
   'name' | 'topicId' | 'liveOffset' | 'mayDeliver'
 > {
+  /** See `PartitionOwner.leaveToMembers`. */
+  leaveToMembers(uid: string): void;
   /** See `PartitionOwner`. */
   readonly unservedReason: string | undefined;
   /** See `LivePace`. */

@@ -37,9 +37,9 @@ export class CountAttempts {
     });
   }
 
-  succeeded(uid: string): void {
+  succeeded(uid: string, count = 1): void {
     const attempts = this.of(uid);
-    attempts.succeeded += 1;
+    attempts.succeeded += count;
     attempts.endsWithSuccess = true;
   }
 
@@ -48,10 +48,10 @@ export class CountAttempts {
    * @param isFirst whether the event has not failed before. First failures are counted separately,
    *   so that the retries of a few bad events do not make the whole subscription look failing.
    */
-  failed(uid: string, { code, status }: AttemptFault, isFirst: boolean): void {
+  failed(uid: string, { code, status }: AttemptFault, isFirst: boolean, count = 1): void {
     const attempts = this.of(uid);
-    attempts.failed += 1;
-    if (isFirst) attempts.failedFirst += 1;
+    attempts.failed += count;
+    if (isFirst) attempts.failedFirst += count;
     attempts.lastFailure = { at: this.clock.now().getTime(), error: { code, status } };
     attempts.isMixed ||= attempts.endsWithSuccess;
     attempts.endsWithSuccess = false;

@@ -11,6 +11,7 @@ import type {
   PartitionEpochs,
   Settlement,
 } from '#model/deliveries/lease-shapes.js';
+import type { KafkaWork } from '#model/deliveries/member-shapes.js';
 import {
   optionalInteger,
   queueStatsFields,
@@ -149,6 +150,12 @@ export const receiveFields = {
     s.record(
       s.integer({ minimum: 0 }),
       "Only for a queue with `consumerGroup`, which requires it: the member's partitions, each with the `epoch` from its last heartbeat.",
+    ),
+  ),
+  inOrder: s.optional(
+    s.nullable(
+      s.boolean(),
+      "With `partitions`, for a member with one handler: while none of a partition's messages has failed, it gets them by offset. All but the first then have `follows`, whatever their keys.",
     ),
   ),
 };
@@ -330,7 +337,11 @@ export type OwnerCall =
   | { readonly name: 'find'; readonly except: readonly number[] }
   | { readonly name: 'counts' }
   | { readonly name: 'watch'; readonly partitions?: PartitionEpochs | undefined }
-  | { readonly name: 'serves'; readonly partitions: readonly number[] }
+  | {
+      readonly name: 'serves';
+      readonly partitions: readonly number[];
+      readonly work?: readonly KafkaWork[];
+    }
   | { readonly name: 'forward'; readonly demand: Demand }
   | {
       readonly name: 'settle';

@@ -183,6 +183,7 @@ const behindReasons = [
   'batch',
   'registry',
   'kafka',
+  'member',
 ] as const;
 export type BehindReason = (typeof behindReasons)[number];
 

@@ -161,6 +161,8 @@ export interface Demand {
   readonly prefetch?: number;
   /** Further events that wait behind the given ones, and that the worker would handle in order. */
   readonly followers?: number;
+  /** From a member with one handler. See `takeInOrder`. */
+  readonly inOrder?: boolean | undefined;
   readonly maxBytes: number;
   /** Whether the worker accepts payloads as bytes, apart from the JSON. */
   readonly isBinary?: boolean;

@@ -2,8 +2,17 @@
 import * as s from '#lib/json/schema.js';
 
 const MAX_PARTITIONS = 10_000;
+/** A member looks at no more records while so many of a partition are unfinished. */
+const MAX_UNFINISHED = 5_000;
 const count = (description: string) =>
   s.integer({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER, description });
+
+const finished = {
+  until: count('All messages before it are finished, except for `except`.'),
+  except: s.array(count('An offset.'), { maxItems: MAX_UNFINISHED }),
+};
+
+const tally = (description: string) => s.integer({ minimum: 0, maximum: 2 ** 31 - 1, description });
 
 const reportSchema = s.closed({
   partition: s.integer({ minimum: 0, maximum: 2 ** 31 - 1 }),
@@ -17,10 +26,34 @@ const reportSchema = s.closed({
       epoch: count('The move is ignored unless this is still the epoch.'),
       offset: count('Everything before it is finished. It must not lie before `startOffset`.'),
       until: s.optional(count('Finished messages from this offset on run again.')),
+      handled: s.optional(
+        s.closed({ from: count('The members have read Kafka from here on.'), ...finished }),
+      ),
+    }),
+  ),
+  follows: s.optional(
+    s.boolean('Without `epoch`: the member takes no jobs now, but would follow a seek or a purge.'),
+  ),
+  handled: s.optional(
+    s.closed({
+      epoch: count('The epoch in which the members have left the queue to read Kafka.'),
+      topicId: s.string({ maxLength: 200 }),
+      ...finished,
+    }),
+  ),
+  counts: s.optional(
+    s.closed({
+      succeeded: tally('Records from Kafka that have succeeded since the last response.'),
+      failed: tally('Their failed attempts.'),
+      succeededMsAgo: count('When the last of them began.'),
     }),
   ),
 });
 export type MemberReport = s.Infer<typeof reportSchema>;
+/** What members have finished on Kafka, as a move states it. */
+export type HandledOffsets = NonNullable<NonNullable<MemberReport['move']>['handled']>;
+/** The part of a report that is for the partition's owner. */
+export type KafkaWork = Pick<MemberReport, 'partition' | 'handled' | 'counts'>;
 
 /** The fields of a member's heartbeat. */
 export const heartbeatFields = {
@@ -48,6 +81,10 @@ const progressSchema = s.object({
     "Each entry has an offset. It may also have the lowest 24 bits of the FNV-1a hash of that record's key, and then includes the later records with that hash.",
   ),
   startOffset: s.integer('The lowest offset to which the member may move the queue.'),
+  topicId: s.string("Kafka's id of the topic. It is part of a plain record's message id."),
+  isTroubled: s.boolean(
+    'Whether a job needs the queue: it has failed, has a long lease or was sent again, or a cancelled or dead one lies ahead.',
+  ),
   leased: s.integer('Messages whose leases have run for more than about a second.'),
 });
 export type MemberProgress = s.Infer<typeof progressSchema>;
@@ -59,6 +96,16 @@ export const heartbeatSchema = s.object({
     s.string(),
     'Why the member must not read Kafka while Millrace is away, such as `is paused`.',
   ),
+  mayReadKafka: s.boolean('Whether a member may read Kafka for a partition without trouble.'),
+  rules: s.object(
+    {
+      ordering: s.choice(['none', 'key', 'key-or-partition', 'partition']),
+      maxAttempts: s.nullable(s.integer()),
+      firstBackoffSeconds: s.number(),
+    },
+    'The settings that a member obeys while it reads Kafka.',
+  ),
+  ignoresHeaders: s.boolean('Whether the topic has `cloudEventsHeaders: ignore`.'),
   isFailing: s.boolean(
     'Whether an open circuit breaker has held these partitions back for 3 s. False in a pause.',
   ),

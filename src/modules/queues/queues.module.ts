@@ -48,6 +48,7 @@ import { AskOwners } from './use-cases/ask-owners.js';
 import { AwaitJobs } from './use-cases/await-jobs.js';
 import { CancelJob } from './use-cases/cancel-job.js';
 import { CountJobs } from './use-cases/count-jobs.js';
+import { CountKafkaWork } from './use-cases/count-kafka-work.js';
 import { FindJobEnds } from './use-cases/find-job-ends.js';
 import { FindJob } from './use-cases/find-job.js';
 import { FindRelatedJobs } from './use-cases/find-related-jobs.js';
@@ -129,6 +130,7 @@ class QueuePolicies implements DeliveryPolicies<PullPolicy> {
         statusWaiterFor('queues'),
         { provide: LiveStatuses, useExisting: AskOwners },
         AnswerHeartbeat,
+        CountKafkaWork,
         AskBlockFilters,
         AskOwners,
         FindJob,

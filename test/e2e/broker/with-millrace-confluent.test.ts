@@ -76,7 +76,7 @@ type Assignment = { topic: string; partition: number }[];
         await consumer.run({
           async eachMessage(payload) {
             const value = String(payload.message.value);
-            seen.push(jobOf(payload) ? value.toUpperCase() : value);
+            seen.push(jobOf(payload)?.source === 'queue' ? value.toUpperCase() : value);
             await handle(payload);
           },
         });

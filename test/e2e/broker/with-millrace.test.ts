@@ -6,6 +6,7 @@ import {
   type ConsumerRunConfig,
   type EachMessagePayload,
 } from 'kafkajs';
+import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { uniqueName } from '../../support/client.js';
@@ -59,7 +60,7 @@ describe('code that worked on kafkajs, under withMillrace', () => {
       allowAutoTopicCreation: false,
     });
     consumers.push(consumer);
-    /** Each value, in capitals if it has come from the queue. */
+    /** Each value, in capitals if its topic has a queue. */
     const seen: string[] = [];
     const run = async (
       handle: (payload: EachMessagePayload) => unknown = () => {},
@@ -275,19 +276,18 @@ describe('code that worked on kafkajs, under withMillrace', () => {
     const limits = { topics: [topic], subscriptions: [`${groupId}.${topic}`] };
     const { key: apiKey } = await keys.create({ scopes: ['consume', 'manage'], ...limits });
     const options = { apiKey, adoptTopics: false };
-    const { kafka, logs, seen, send, run, untilSeen } = await setUp('a', options, {
+    const { kafka, logs, send, run, untilSeen } = await setUp('a', options, {
       topic,
       groupId,
     });
     await run();
-    await untilSeen('a');
+    await untilSeen('A');
     expect(logs).toEqual([expect.stringContaining(`Run "millrace topics adopt ${topic}"`)]);
     await topics.put(topic, {}, { adopt: true });
     await eventually(kafka.millrace.status, ({ ok }) => ok);
-    await eventually(
-      () => send('b').then(() => seen.join('')),
-      (all) => all.endsWith('B'),
-    );
+    await send('b');
+    await untilSeen('AB');
+    await millrace().library().waitUntilEmpty(`${groupId}.${topic}`);
 
     // Another service of the same topic, and another topic of this service.
     const other = await setUp('a', options, { topic });
@@ -335,6 +335,139 @@ describe('code that worked on kafkajs, under withMillrace', () => {
     expect(await services().withAdmin((admin) => admin.fetchOffsets(asked))).toMatchObject([
       { partitions: [{ offset: '2' }] },
     ]);
+  });
+
+  describe('while it is healthy', () => {
+    const library = () => millrace().library();
+    const jobsOf = (payloads: EachMessagePayload[]) => payloads.map((each) => jobOf(each)!);
+
+    it.concurrent('reads Kafka, and Millrace shows its records as completed jobs', async () => {
+      const { topic, groupId, run, untilSeen } = await setUp('aba');
+      const [queue, payloads] = [
+        library().queue(`${groupId}.${topic}`),
+        [] as EachMessagePayload[],
+      ];
+      await run((payload) => payloads.push(payload));
+      await untilSeen('ABA');
+      await library().waitUntilEmpty(queue.id);
+      for (const { source, job } of jobsOf(payloads)) {
+        expect([source, job.attempts]).toEqual(['kafka', 1]);
+        const path = `/v1/queues/${queue.id}/jobs/${job.id}`;
+        expect(await millrace().must('GET', path)).toMatchObject({
+          state: 'completed',
+          offset: job.offset,
+        });
+      }
+      await untilMatches(() => library().subscriptions.stats(queue.id), { readFromKafka: [] });
+      await untilMatches(() => library().subscriptions.get(queue.id), {
+        health: { state: 'healthy' },
+      });
+    });
+
+    it.concurrent('retries once in memory, and the queue counts on from there', async () => {
+      const retry = { backoffSeconds: [0], maxAttempts: 4 };
+      const { topic, groupId, run, untilCommitted } = await setUp('a', { queue: { retry } });
+      const payloads: EachMessagePayload[] = [];
+      await run((payload) => Promise.reject(new Error(`Try ${payloads.push(payload)}.`)));
+      await untilCommitted(1);
+      const jobs = jobsOf(payloads);
+      expect(jobs.map(({ source, job }) => `${source} ${job.attempts}`).join()).toBe(
+        'kafka 1,kafka 2,queue 3,queue 4',
+      );
+      expect(new Set(jobs.map(({ job }) => job.id)).size).toBe(1);
+      const letters = await millrace().must(
+        'GET',
+        `/v1/subscriptions/${groupId}.${topic}/dead-letters`,
+      );
+      expect(letters).toMatchObject({ data: [{ attempts: 4, error: { message: 'Try 4.' } }] });
+    });
+
+    it.concurrent('goes to the queue for progress, a cancellation and a retried dead letter', async () => {
+      const { topic, groupId, send, run, untilSeen, untilCommitted } = await setUp('a');
+      const [path, stored] = [
+        `/v1/queues/${groupId}.${topic}/jobs`,
+        Promise.withResolvers<string>(),
+      ];
+      let isMended = false;
+      await run(async (payload) => {
+        const { job, work } = jobOf(payload)!;
+        if (job.offset === 1 && !isMended) throw new RejectMessage('Not yet.');
+        if (job.offset > 0) return;
+        while (!(await work.progress('half'))) await sleep(50);
+        stored.resolve(job.id);
+        await once(work.signal, 'abort');
+      });
+      const id = await stored.promise;
+      await untilMatches(() => millrace().must('GET', `${path}/${id}`), {
+        state: 'running',
+        progress: 'half',
+      });
+      await millrace().must('POST', `${path}/${id}/cancel`);
+      await send('b');
+      await untilCommitted(2);
+      isMended = true;
+      await library().subscriptions.retry(`${groupId}.${topic}`, { state: 'dead' });
+      await untilSeen('ABB');
+    });
+
+    it.concurrent('takes the queue for a cancelled record that it has not reached yet', async () => {
+      const { topic, groupId, consumer, send, run, untilSeen, untilCommitted } = await setUp('a');
+      const queue = `${groupId}.${topic}`;
+      await run();
+      await library().waitUntilEmpty(queue);
+      consumer.pause([{ topic }]);
+      const { messageId } = await library().publish(topic, { key: 'b', data: 'b' });
+      await send('c');
+      await millrace().must('POST', `/v1/queues/${queue}/jobs/${messageId}/cancel`);
+      const asked = { groupId, topics: [topic] };
+      await untilMatches(
+        () => services().withAdmin((admin) => admin.fetchOffsets(asked)),
+        [{ partitions: [{ metadata: expect.stringMatching(/^millrace1 q/) }] }],
+      );
+      consumer.resume([{ topic }]);
+      await untilCommitted(3);
+      expect(await untilSeen('AC')).toBe('AC');
+    });
+  });
+
+  it.concurrent.each([
+    ['Kafka', true],
+    ['the queue', false],
+  ])('gets rising offsets with one handler, from %s', async (_, autoCommit) => {
+    const keys = Array.from({ length: 300 }, (_each, at) => 'aabacdabbe'[(at * at + at) % 7]).join(
+      '',
+    );
+    const { run, untilSeen } = await setUp(keys);
+    const offsets: number[] = [];
+    await run(({ message }) => offsets.push(Number(message.offset)), { autoCommit });
+    await eventually(
+      () => offsets.length,
+      (count) => count === keys.length,
+    );
+    expect(offsets).toEqual([...offsets.keys()]);
+    await untilSeen(keys.toUpperCase());
+  });
+
+  it.concurrent("replays after kafkajs's reset to the earliest offset", async () => {
+    const { topic, groupId, consumer, run, untilSeen, untilCommitted } = await setUp('aa');
+    await run();
+    await untilCommitted(2);
+    await consumer.stop();
+    await services().withAdmin((admin) => admin.resetOffsets({ groupId, topic, earliest: true }));
+    await run();
+    expect(await untilSeen('AAAA')).toBe('AAAA');
+  });
+
+  it("leaves Millrace's own topics on Kafka if a pattern matches them", async () => {
+    const { topic, logs, run, untilCommitted } = await setUp('a');
+    const all = await services().withAdmin((admin) => admin.listTopics());
+    const own = all.find(
+      (name) =>
+        name.endsWith('catalog.topics.v1') && name.startsWith(millrace().installation.kafka.prefix),
+    )!;
+    await run(undefined, {}, [new RegExp(`^(${topic}|${own})$`)]);
+    await untilCommitted(1);
+    expect(logs).toContain(`These stay on Kafka: ${own}.`);
   });
 
   it('creates no topic if the service forbids that', async () => {

@@ -136,6 +136,7 @@ describe('MillraceServer', () => {
     async (_, more) => {
       const topic = await newTopic();
       const got = { kafka: [] as unknown[], first: [] as unknown[], retried: [] as unknown[] };
+      const ids: string[][] = [[], []];
       let isMended = false;
       @Controller()
       class Handlers {
@@ -148,7 +149,10 @@ describe('MillraceServer', () => {
           const list =
             context instanceof MillraceContext ? (isMended ? 'retried' : 'first') : 'kafka';
           got[list].push([JSON.parse(shown), context.getTopic(), context.getPartition()]);
-          if (list === 'first') throw new RejectMessage('Not yet.');
+          if (!(context instanceof MillraceContext)) return;
+          const { id, offset } = context.getJob();
+          ids[isMended ? 1 : 0]![offset] = id;
+          if (!isMended) throw new RejectMessage('Not yet.');
         }
       }
       await send(topic, ...FORMS);
@@ -163,6 +167,7 @@ describe('MillraceServer', () => {
 
       for (const list of [got.first, got.retried])
         expect(list).toEqual(expect.arrayContaining(got.kafka));
+      expect(ids[0]).toEqual(ids[1]);
     },
   );
 
@@ -433,7 +438,7 @@ describe('MillraceServer', () => {
     expect(JSON.stringify(timeline)).toContain(next);
   });
 
-  it('reads a topic from Kafka until somebody adopts it, and says so to a health check', async () => {
+  it('reads a topic without its queue until somebody adopts it, and says so to a health check', async () => {
     const [topic, sources] = [await newTopic(), [] as string[]];
     @Controller()
     class Handlers {
@@ -456,7 +461,7 @@ describe('MillraceServer', () => {
     );
     await send(topic, { value: 'second' });
     await untilLength(sources, 2);
-    expect(sources).toEqual(['KafkaContext', 'MillraceContext']);
+    expect(sources).toEqual(['MillraceContext', 'MillraceContext']);
   });
 
   it('takes no record for handled that has missed a handler', async () => {
@@ -546,7 +551,6 @@ describe('MillraceServer', () => {
           offset: String(Number(context.getMessage().offset) + 1),
         },
       ]);
-    /** A record from Kafka has no job, so a test that uses this fails on it. */
     const attemptOf = (context: MillraceContext) =>
       `${String(context.getMessage().value)} ${context.getJob().attempts}`;
 

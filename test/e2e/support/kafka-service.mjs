@@ -72,7 +72,8 @@ const { kafka, consumer, toSubscribe, toRun } = confluent ? onConfluent() : onKa
 async function eachMessage(payload) {
   const { partition, message } = payload;
   const [offset, does] = [Number(message.offset), String(message.value)];
-  const record = { partition, offset, key: String(message.key), isJob: Boolean(jobOf(payload)) };
+  const [isJob, isServed] = [jobOf(payload)?.source === 'queue', kafka.millrace?.status().ok];
+  const record = { partition, offset, key: String(message.key), isJob, isServed };
   note('began', record);
   try {
     // Uneven times let later records overtake, unless something keeps their order.
@@ -81,6 +82,9 @@ async function eachMessage(payload) {
     if (does === 'kills') process.kill(process.pid, 'SIGKILL');
     if (does === 'pauses' && !isMended) void sleep(300).then(payload.pause());
     if (['fails', 'pauses'].includes(does) && !isMended) throw new Error('It is bad.');
+    if (does === 'stumbles' && jobOf(payload).job.attempts <= 1 + (offset % 2))
+      throw new Error('Not yet.');
+    while (does === 'lasts' && !existsSync(`${file}.mended`)) await sleep(50);
     if (does === 'hangs') await new Promise(() => {});
     if (commitEvery && (offset + 1) % commitEvery === 0)
       await consumer.commitOffsets([{ topic, partition, offset: String(offset + 1) }]);

@@ -26,7 +26,10 @@ export interface Line {
   readonly partition: number;
   readonly offset: number;
   readonly key: string;
+  /** Whether the record comes from the queue. */
   readonly isJob: boolean;
+  /** Whether the service's status says that all is well, from whichever source it comes. */
+  readonly isServed?: boolean;
   readonly level: string;
   readonly text: string;
   readonly partitions: readonly number[];
@@ -155,23 +158,26 @@ export class WatchedGroup {
     const messages = [{ key, value, partition }];
     const [result] = await this.producer.send({ topic: this.topic, messages });
     const offset = Number(result!.baseOffset);
-    if (value === 'works') this.sent.add(nameOf({ partition, offset }));
+    if (value === 'works' || value === 'stumbles') this.sent.add(nameOf({ partition, offset }));
     return offset;
   }
 
   /** Writes records that work, for all keys and partitions in turn. */
-  async sendSome(count: number): Promise<void> {
+  async sendSome(count: number, value = 'works'): Promise<void> {
     for (let left = count; left > 0; left -= 1) {
       const key = this.sent.size % KEYS;
-      await this.send('works', `key ${key}`, key % this.partitions);
+      await this.send(value, `key ${key}`, key % this.partitions);
     }
   }
 
-  /** Goes on writing records until `finish`. */
-  keepSending(): void {
+  /** Goes on writing records until `finish`. @param share how many of them fail once or twice */
+  keepSending(share = 0): void {
     const stop = new AbortController();
     const send = async () => {
-      while (!stop.signal.aborted) await this.sendSome(1).then(() => sleep(40));
+      for (let count = 1; !stop.signal.aborted; count += 1) {
+        const stumbles = Math.floor(count * share) > Math.floor((count - 1) * share);
+        await this.sendSome(1, stumbles ? 'stumbles' : 'works').then(() => sleep(40));
+      }
     };
     this.sending = { stop, ended: send() };
   }
@@ -193,12 +199,12 @@ export class WatchedGroup {
     await eventually(counted, (found) => found >= count, WITHIN_SECONDS);
   }
 
-  /** Waits until each partition has new records that come from there. */
-  async untilAllComeFrom(source: 'queue' | 'kafka'): Promise<void> {
+  /** Waits until each partition has new records with a queue behind them, or from Kafka alone. */
+  async untilAllAre(state: 'served' | 'alone'): Promise<void> {
     const before = this.lines('handled').length;
     const partitions = () => {
       const lines = this.lines('handled').slice(before);
-      const ofSource = lines.filter(({ isJob }) => isJob === (source === 'queue'));
+      const ofSource = lines.filter(({ isServed = false }) => isServed === (state === 'served'));
       return new Set(ofSource.map(({ partition }) => partition)).size;
     };
     await eventually(partitions, (count) => count === this.partitions, WITHIN_SECONDS);

@@ -37,6 +37,12 @@ export function withCause<Result>(cause: Cause, work: () => Result): Promise<Awa
   return storage ? storage.run(scope, run) : run();
 }
 
+/** Like `withCause`, for a cause that is costly to make. `scope.cause` must end with the work. */
+export const inCauseScope = <Result>(
+  scope: { readonly cause: Cause | undefined },
+  work: () => Result,
+): Result => (storage ? storage.run(scope, work) : work());
+
 /**
  * Turns an event's cause into the CloudEvents correlation extension. Its own extensions win.
  * @throws MillraceError CLIENT.EVENT_INVALID

@@ -73,10 +73,10 @@ export function untraced<Result>(work: () => Result): Result {
 }
 
 /** Runs a handler in its event's trace, if the event has one and the application has OpenTelemetry. */
-export function inTraceOf<Result>({ event }: Message, handle: () => Result): Result {
+export function inTraceOf<Result>(message: Pick<Message, 'event'>, handle: () => Result): Result {
   const { context, propagation } = registryOf();
   if (!context || !propagation) return handle();
-  const { traceparent, tracestate } = event;
+  const { traceparent, tracestate } = message.event;
   if (typeof traceparent !== 'string') return handle();
   // Only these two: other attributes must not pass for baggage, or for another format's headers.
   const carrier = { traceparent, ...(typeof tracestate === 'string' && { tracestate }) };

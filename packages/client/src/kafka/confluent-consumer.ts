@@ -16,6 +16,9 @@ const ASSIGN_PARTITIONS = -175;
 /** From this offset up, an assignment names its own start. -2 and -1 are the log's start and end. */
 const LOWEST_OWN_OFFSET = -2;
 
+const UNKNOWN_VERSION =
+  "withMillrace cannot read the settings of this version of Confluent's client.";
+
 type Assignment = readonly (TopicPartition & { readonly offset?: number })[];
 type Settings = Readonly<Record<string, unknown>>;
 type Subscribe = { topic?: string | RegExp; topics?: (string | RegExp)[]; replace?: boolean };
@@ -68,6 +71,7 @@ function withCommonSettings(config: Settings, create: (config: Settings) => obje
   } finally {
     Reflect.deleteProperty(Object.prototype, key);
   }
+  requireThat(copies.length > 1, UNKNOWN_VERSION);
   return copies.at(-1)!;
 }
 
@@ -202,12 +206,11 @@ export class ConfluentConsumer extends QueuedConsumer {
     const { probe } = this;
     if (Object.keys(this.#settings).length === 0) {
       await probe.connect();
-      const settings = probe._getInternalClient?.()?.globalConfig;
+      const client = probe._getInternalClient?.();
+      const settings = client?.globalConfig;
+      const hasHooks = [client?.committed, client?.subscribe, client?.on].every(Boolean);
       await probe.disconnect();
-      requireThat(
-        settings,
-        "withMillrace cannot read the settings of this version of Confluent's client.",
-      );
+      requireThat(settings && hasHooks, UNKNOWN_VERSION);
       requireThat(!this.#leaving, 'The consumer was disconnected while it connected.');
       this.#settings = settings;
     }
@@ -268,7 +271,8 @@ export class ConfluentConsumer extends QueuedConsumer {
       await run({
         ...options,
         ...(eachMessage && {
-          eachMessage: (payload) => this.#unlessStopping(() => this.#fromKafka(payload)),
+          eachMessage: (payload) =>
+            this.#unlessStopping(() => this.#fromKafka(payload, eachMessage)),
         }),
         ...(eachBatch && {
           eachBatch: (payload) => this.#unlessStopping(() => this.#batch(payload, eachBatch)),
@@ -319,7 +323,7 @@ export class ConfluentConsumer extends QueuedConsumer {
     await this.member?.revoke(0);
   }
 
-  /** The client calls it between two fetches, and waits for it. No record from Kafka is running then. */
+  /** The client calls it between two fetches, and waits for it. */
   async #rebalance(...[event, given, functions]: Parameters<RebalanceCallback>) {
     const own = this.#config['rebalance_cb'];
     const callOwn = async (more = {}): Promise<Assignment | undefined> =>
@@ -384,7 +388,10 @@ export class ConfluentConsumer extends QueuedConsumer {
     await running.finally(() => this.#running.delete(running));
   }
 
-  async #fromKafka(payload: MessagePayload): Promise<void> {
+  async #fromKafka(
+    payload: MessagePayload,
+    eachMessage: NonNullable<RunOptions['eachMessage']>,
+  ): Promise<void> {
     const [member, session, name] = [this.member!, this.#session!, nameOf(payload)];
     if (session.isHeld(payload) || session.mayHaveSkippedTo(payload)) return;
     if (member.has(payload.topic) && session.hasLogChanged(payload)) {
@@ -395,7 +402,7 @@ export class ConfluentConsumer extends QueuedConsumer {
     }
     this.#seeks.delete(name);
     try {
-      await member.fromKafka(payload, (each) => session.handle(each));
+      await member.fromKafka(payload, (each) => this.#handle(each, eachMessage));
     } finally {
       this.#commitSeek(payload);
     }

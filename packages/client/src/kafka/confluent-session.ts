@@ -407,22 +407,21 @@ export class ConfluentSession implements Session {
 
   // The handler
 
-  handle(payload: MessagePayload): unknown {
-    return this.service.handle(payload);
-  }
-
-  handleJob(
-    { topic, partition }: TopicPartition,
-    given: MessagePayload['message'],
-    heartbeat: MessagePayload['heartbeat'],
-  ): unknown {
-    const { headers, value } = given as unknown as { headers: object; value: Buffer | null };
+  handle(...[{ topic, partition }, given, heartbeat, source]: Parameters<Session['handle']>) {
+    if (source === 'kafka')
+      return this.service.handle({ topic, partition, message: given, heartbeat });
+    const { value } = given;
+    // This client has no null for a header without a value.
+    const headers = Object.entries(given.headers!).map(([name, own]) => [
+      name,
+      Array.isArray(own) ? own.map((each) => each ?? Buffer.alloc(0)) : (own ?? Buffer.alloc(0)),
+    ]);
     const message = {
       ...given,
       // Unlike kafkajs, this client gives each value its own memory, which a handler may transfer.
       value: value && Buffer.from(new Uint8Array(value).buffer),
       size: value?.length ?? 0,
-      headers: Object.keys(headers).length > 0 ? headers : undefined,
+      headers: headers.length > 0 ? Object.fromEntries(headers) : undefined,
     };
     return this.service.handle({ topic, partition, message, heartbeat });
   }

@@ -91,7 +91,7 @@ export class KafkaJsConsumer extends QueuedConsumer {
     // kafkajs itself warns about a second call.
     if (this.returning || this.#isRunning) return this.real.run(options);
     const { groupId, readUncommitted } = this.config;
-    const settings = { ...options, groupId, readUncommitted };
+    const settings = { ...options, groupId, readUncommitted, switchesQuickly: true };
     const obstacle = this.obstacleOf(settings);
     if (obstacle) {
       this.logStay(obstacle);

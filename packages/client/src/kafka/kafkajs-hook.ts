@@ -4,7 +4,7 @@
  * wrapped it. The hook changes only the runners of `withMillrace`.
  * docs/reference/kafka-consumers.md lists what it relies on.
  */
-import type { ConsumerRunConfig, EachMessageHandler, EachMessagePayload } from 'kafkajs';
+import type { Batch, ConsumerRunConfig, EachMessageHandler, EachMessagePayload } from 'kafkajs';
 
 import { argumentInvalid, messageOf, requireThat } from '../errors.js';
 import type { Member } from './member.js';
@@ -18,6 +18,8 @@ interface Partitions<Partition = number> {
 type Offsets = Partitions<{ partition: number; offset: string; metadata?: string | null }>;
 type Asked = Partitions<{ partition: number }>;
 
+type FetchedBatch = Batch & { readonly fetchedOffset: string; isEmptyDueToFiltering(): boolean };
+
 /** The parts of kafkajs's `ConsumerGroup` that this file uses. */
 interface Group {
   readonly groupId: string;
@@ -29,6 +31,7 @@ interface Group {
   readonly cluster: {
     readonly brokerPool: { readonly metadata?: { readonly clusterId?: string | null } | null };
     refreshMetadata(): Promise<void>;
+    findTopicPartitionMetadata(topic: string): readonly unknown[];
     fetchTopicsOffset(topics: (Asked & { fromBeginning: boolean })[]): Promise<Offsets[]>;
   };
   /** Each session has its own. */
@@ -39,7 +42,7 @@ interface Group {
       offsetFetch(request: { groupId: string; topics: Asked[] }): Promise<{ responses: Offsets[] }>;
     }>;
   };
-  readonly preferredReadReplicasPerTopicPartition: Record<string, Record<number, number>>;
+  readonly preferredReadReplicasPerTopicPartition: Record<string, Record<number, unknown>>;
   recoverFromOffsetOutOfRange(error: TopicPartition): Promise<void>;
   joinAndSync(): Promise<void>;
   leave(): Promise<void>;
@@ -47,6 +50,8 @@ interface Group {
   getActiveTopicPartitions(): Record<string, Set<number>>;
   assigned(): Partitions[];
   seek(position: TopicPartition & { offset: string }): void;
+  hasSeekOffset(partition: TopicPartition): boolean;
+  resolveOffset(position: TopicPartition & { offset: string }): void;
   isPaused(topic: string, partition: number): boolean;
   pause(partitions: Partitions[]): void;
   resume(partitions: Partitions[]): void;
@@ -58,17 +63,49 @@ interface KafkaJsRunner {
   readonly instrumentationEmitter: { emit(name: string, payload: object): void };
   readonly eachBatchAutoResolve: { readonly [HOOK]?: Hook } | boolean;
   eachMessage: EachMessageHandler;
+  handleBatch(batch: FetchedBatch): Promise<void>;
+  heartbeat(): Promise<void>;
   start(): Promise<void>;
   stop(): Promise<void>;
 }
 
-const GROUP_METHODS =
-  'joinAndSync leave heartbeat getActiveTopicPartitions assigned seek isPaused pause resume recoverFromOffsetOutOfRange'.split(
-    ' ',
-  );
+/** All that this file needs of a runner, by path. */
+const OF_RUNNER = [
+  ...'eachMessage handleBatch heartbeat stop instrumentationEmitter.emit'.split(' '),
+  ...`joinAndSync leave heartbeat getActiveTopicPartitions assigned seek hasSeekOffset resolveOffset
+    isPaused pause resume recoverFromOffsetOutOfRange preferredReadReplicasPerTopicPartition
+    topicsSubscribed topicConfigurations sessionTimeout rebalanceTimeout maxWaitTime cluster.brokerPool
+    cluster.refreshMetadata cluster.findTopicPartitionMetadata cluster.fetchTopicsOffset`
+    .split(/\s+/)
+    .map((path) => `consumerGroup.${path}`),
+];
+const OF_OFFSET_MANAGER = ['commitOffsets', 'seek', 'getCoordinator'];
+const OF_BATCH = ['lastOffset', 'isEmpty', 'isEmptyDueToFiltering'];
 const HOOK = Symbol.for('millrace.kafkajs');
 /** While nothing is fetched, kafkajs sleeps for `maxWaitTimeInMs`. That would delay the fallback. */
 const MAX_WAIT_MS = 1_000;
+/** A fetch waits only this long while a partition that it leaves out may soon want records. */
+const SHORT_WAIT_MS = 25;
+/** For so long after the last sign of that. */
+const SOON_MS = 1_500;
+
+/** What a session tells the loop that fetches. */
+interface Fetching {
+  /** The partitions of topics with a queue that the member wants fetched. */
+  readonly wanted: Set<string>;
+  /** Until when fetches return quickly, in monotonic milliseconds. */
+  soonUntil: number;
+  /** Set if the assignment has a partition that no longer exists. */
+  isOutdated?: true;
+}
+
+/** @throws MillraceError CLIENT.ARGUMENT_INVALID if one of the paths leads nowhere */
+function requireParts(object: unknown, paths: readonly string[]): void {
+  const missing = paths.find(
+    (path) => path.split('.').reduce((at, name) => Object(at)[name], object) === undefined,
+  );
+  requireThat(!missing, `withMillrace needs kafkajs 2.2.4. This version lacks ${missing}.`);
+}
 
 /** What the hook needs for one call of `run`. */
 export interface Hook {
@@ -86,13 +123,28 @@ export interface Hook {
  */
 export async function installHook(): Promise<void> {
   let prototype: KafkaJsRunner & { [HOOK]?: true };
+  let inner: { default: { prototype: object } }[];
   try {
-    // @ts-expect-error kafkajs has no types for its inner files.
-    ({ prototype } = (await import('kafkajs/src/consumer/runner.js')).default);
+    [
+      {
+        default: { prototype },
+      },
+      ...inner
+    ] = await Promise.all([
+      // @ts-expect-error kafkajs has no types for its inner files.
+      import('kafkajs/src/consumer/runner.js'),
+      // @ts-expect-error The same.
+      import('kafkajs/src/consumer/offsetManager/index.js'),
+      // @ts-expect-error The same.
+      import('kafkajs/src/consumer/batch.js'),
+    ]);
   } catch (error) {
     throw argumentInvalid(`withMillrace cannot load kafkajs: ${messageOf(error)}`, error);
   }
   if (prototype[HOOK]) return;
+  requireParts(prototype, ['start']);
+  requireParts(inner[0]!.default.prototype, OF_OFFSET_MANAGER);
+  requireParts(inner[1]!.default.prototype, OF_BATCH);
   const { start } = prototype;
   prototype[HOOK] = true;
   prototype.start = async function () {
@@ -110,9 +162,8 @@ export const hookedOptions = (options: ConsumerRunConfig, hook: Hook): ConsumerR
 
 /** Puts a member between a runner and its handler, and starts the runner. */
 async function startWithMember(runner: KafkaJsRunner, hook: Hook, start: () => Promise<void>) {
-  const { consumerGroup: group, eachMessage: handle, stop } = runner;
-  const missing = GROUP_METHODS.find((name) => typeof group[name as keyof Group] !== 'function');
-  requireThat(!missing, `withMillrace needs kafkajs 2.2.4. This version lacks ${missing}.`);
+  requireParts(runner, OF_RUNNER);
+  const { consumerGroup: group, eachMessage: handle, handleBatch, stop } = runner;
   let isStopped = false;
   runner.stop = async () => void (isStopped = true);
   const member = await hook.memberFor({
@@ -121,7 +172,8 @@ async function startWithMember(runner: KafkaJsRunner, hook: Hook, start: () => P
     clusterId: clusterIdOf(group),
   });
   const { joinAndSync, leave, getActiveTopicPartitions, recoverFromOffsetOutOfRange } = group;
-  let fetched = new Set<string>();
+  const maxWaitMs = Math.min(group.maxWaitTime, MAX_WAIT_MS);
+  let fetching: Fetching = { wanted: new Set(), soonUntil: 0 };
   let joining: Promise<void> | undefined;
   let hasJoined = false;
 
@@ -135,37 +187,51 @@ async function startWithMember(runner: KafkaJsRunner, hook: Hook, start: () => P
 
   async function rejoin(): Promise<void> {
     await revoke(rebalanceGraceOf(group.rebalanceTimeout));
-    fetched = new Set();
+    fetching = { wanted: new Set(), soonUntil: 0 };
     hasJoined = false;
     await joinAndSync.call(group);
     hasJoined = true;
-    if (!isStopped) member.assign(sessionOf(runner, handle, fetched, member, hook));
+    fetching.soonUntil = performance.now() + SOON_MS;
+    if (!isStopped) member.assign(sessionOf(runner, handle, fetching, member, hook));
   }
 
-  group.maxWaitTime = Math.min(group.maxWaitTime, MAX_WAIT_MS);
   // Each broker's fetcher may ask for it.
   group.joinAndSync = () => (joining ??= rejoin().finally(() => (joining = undefined)));
   group.leave = () => revoke(hook.graceSeconds).then(() => leave.call(group));
   // kafkajs would jump to the log's end. A new session compares the commit with the log instead.
-  group.recoverFromOffsetOutOfRange = (error) => {
-    const follower = group.preferredReadReplicasPerTopicPartition[error.topic]?.[error.partition];
-    const isOwn = member.has(error.topic) && follower === undefined;
-    return isOwn ? group.joinAndSync() : recoverFromOffsetOutOfRange.call(group, error);
+  group.recoverFromOffsetOutOfRange = async (error) => {
+    if (!member.has(error.topic)) return recoverFromOffsetOutOfRange.call(group, error);
+    const followers = group.preferredReadReplicasPerTopicPartition[error.topic];
+    // A follower may only lag, so the next fetch asks the leader.
+    if (followers?.[error.partition] === undefined) await group.joinAndSync();
+    else delete followers[error.partition];
   };
   // This keeps the member's own pauses apart from those of the service.
   group.getActiveTopicPartitions = () => {
     // After a failed join, kafkajs would go on in its former session, which the member has ended.
-    if (!hasJoined && !joining)
-      throw Object.assign(new Error('The last join has failed.'), {
+    if ((!hasJoined || fetching.isOutdated) && !joining)
+      throw Object.assign(new Error('The assignment is outdated.'), {
         type: 'REBALANCE_IN_PROGRESS',
       });
+    const isSoon = performance.now() < fetching.soonUntil;
+    group.maxWaitTime = isSoon ? Math.min(SHORT_WAIT_MS, maxWaitMs) : maxWaitMs;
     const active = getActiveTopicPartitions.call(group);
     for (const [topic, partitions] of Object.entries(active))
       for (const partition of member.has(topic) ? partitions : [])
-        if (!fetched.has(nameOf({ topic, partition }))) partitions.delete(partition);
+        if (!fetching.wanted.has(nameOf({ topic, partition }))) partitions.delete(partition);
     return active;
   };
-  runner.eachMessage = (payload) => member.fromKafka(payload, handle as Session['handle']);
+  runner.eachMessage = (payload) => member.fromKafka(payload, handle as () => unknown);
+  runner.handleBatch = async (batch) => {
+    if (!member.has(batch.topic)) return handleBatch.call(runner, batch);
+    const { topic, partition, messages, fetchedOffset } = batch;
+    if ((!batch.isEmpty() || batch.isEmptyDueToFiltering()) && !group.hasSeekOffset(batch)) {
+      const offset = batch.lastOffset();
+      group.resolveOffset({ topic, partition, offset });
+      member.takeRecords(batch, messages, Number(offset) + 1, Number(fetchedOffset));
+    }
+    await runner.heartbeat();
+  };
   runner.stop = async () => {
     isStopped = true;
     void member.close(hook.graceSeconds);
@@ -184,7 +250,7 @@ const clusterIdOf = ({ cluster }: Group): string | undefined =>
 function sessionOf(
   { consumerGroup: group, instrumentationEmitter: events }: KafkaJsRunner,
   handle: EachMessageHandler,
-  fetched: Set<string>,
+  fetching: Fetching,
   member: Member,
   hook: Hook,
 ): Session {
@@ -229,7 +295,7 @@ function sessionOf(
     await seek.call(offsetManager, { topic, partition, offset: String(offset) });
   };
 
-  /** Lag monitors listen for the events around each batch. A job counts as a batch of one. */
+  /** Lag monitors listen for the events around each batch. A record counts as a batch of one. */
   async function handleAsBatch(payload: EachMessagePayload): Promise<void> {
     const { topic, partition, message } = payload;
     const began = Date.now();
@@ -256,6 +322,17 @@ function sessionOf(
     events.emit('consumer.end_batch_process', { ...batch, duration: Date.now() - began });
   }
 
+  const expectFetching = (): void => void (fetching.soonUntil = performance.now() + SOON_MS);
+
+  /** kafkajs notices only new partitions. It would never give up those of a topic that has shrunk. */
+  async function checkPartitions(): Promise<void> {
+    await cluster.refreshMetadata();
+    for (const [topic, partitions] of assigned) {
+      const { length } = cluster.findTopicPartitionMetadata(topic);
+      if (length > 0 && partitions.some((each) => each >= length)) fetching.isOutdated = true;
+    }
+  }
+
   return {
     assigned,
     clusterId: clusterIdOf(group),
@@ -267,9 +344,14 @@ function sessionOf(
         topics.get(topic)!.push({ partition, offset: String(offset), metadata });
       }
       // `consumer.commitOffsets` would retry after a rebalance, for partitions that have gone.
-      await offsetManager.commitOffsets({
-        topics: Array.from(topics, ([topic, partitions]) => ({ topic, partitions })),
-      });
+      await offsetManager
+        .commitOffsets({
+          topics: Array.from(topics, ([topic, partitions]) => ({ topic, partitions })),
+        })
+        .catch(async (error: { type?: string }) => {
+          if (error.type === 'UNKNOWN_TOPIC_OR_PARTITION') await checkPartitions();
+          throw error;
+        });
     },
     async commitsOf(topics) {
       const coordinator = await offsetManager.getCoordinator();
@@ -285,12 +367,16 @@ function sessionOf(
     },
     fetchFrom({ topic, partition }, offset) {
       group.seek({ topic, partition, offset: String(offset) });
-      fetched.add(nameOf({ topic, partition }));
+      fetching.wanted.add(nameOf({ topic, partition }));
     },
-    stopFetching: (partition) => void fetched.delete(nameOf(partition)),
+    stopFetching(partition) {
+      fetching.wanted.delete(nameOf(partition));
+      // Quick handlers make room again in a moment.
+      expectFetching();
+    },
+    expectFetching,
     isPaused: (topic, partition) => group.isPaused(topic, partition),
-    handle,
-    handleJob({ topic, partition }, message, heartbeat) {
+    handle({ topic, partition }, message, heartbeat) {
       const pause = () => {
         group.pause([{ topic, partitions: [partition] }]);
         return () => {

@@ -1,11 +1,13 @@
 import { AssignedTopic, atMost, type QueuedTopic } from './assigned-topic.js';
-import { encodeMark, decodeMark } from './mark.js';
+import { encodeHandover } from './handover.js';
+import { decodeMark } from './mark.js';
 import type { MemberLogger } from './options.js';
 import type { Commit, Partition } from './partition.js';
 import { Pulse } from './pulse.js';
 import {
   nameOf,
   type GroupCommit,
+  type KafkaMessage,
   type MessagePayload,
   type Session,
   type TopicPartition,
@@ -26,8 +28,9 @@ export interface TopicStatus {
   /** The id of the topic's queue. */
   readonly queue: string;
   /**
-   * `queue`: all is well. `failing`: the handlers keep failing, so the queue's circuit breaker is open.
-   * `kafka`: it reads Kafka itself, so a failing record blocks its partition.
+   * `queue`: all is well, whether records come from Kafka or, in trouble, from the queue.
+   * `failing`: the handlers keep failing, so the queue's circuit breaker is open.
+   * `kafka`: Millrace is away, so a failing record holds its key, and never becomes a dead letter.
    * `waiting`: it handles nothing.
    */
   readonly state: 'queue' | 'failing' | 'kafka' | 'waiting';
@@ -59,7 +62,7 @@ interface Assignment {
 }
 
 /**
- * A Kafka consumer that takes its records from Millrace's queues. It stays in its group, and the
+ * A Kafka consumer with a Millrace queue behind each topic. It stays in its group, and the
  * group alone decides which partitions it runs (ADR 335). This class follows the rebalances, and
  * commits about once a second for all topics, because a client has only one switch for that.
  */
@@ -189,18 +192,30 @@ export class Member {
     for (const topic of this.#assignment?.topics.values() ?? []) topic.update();
   }
 
-  /** Takes a record that Kafka has fetched. @throws the handler's error, for a topic without a queue */
-  async fromKafka(payload: MessagePayload, handle: Session['handle']): Promise<void> {
-    const assignment = this.#assignment;
-    if (this.has(payload.topic)) return assignment?.topics.get(payload.topic)?.fromKafka(payload);
-    await handle(payload);
-    if (assignment?.session === this.#assignment?.session)
-      this.passTo(payload, Number(payload.message.offset) + 1);
+  /** Takes the fetched records of a topic with a queue. See `KafkaReader.add`. */
+  takeRecords(
+    { topic, partition }: TopicPartition,
+    messages: readonly KafkaMessage[],
+    until: number,
+    from?: number,
+  ): void {
+    this.#assignment?.topics.get(topic)?.readers.get(partition)?.add(messages, until, from);
   }
 
-  /** Notes that all fetched records before an offset are handled. */
+  /** Takes one fetched record of any topic. @throws the handler's error, for a topic without a queue */
+  async fromKafka(
+    payload: MessagePayload,
+    handle: (payload: MessagePayload) => unknown,
+  ): Promise<void> {
+    const [assignment, next] = [this.#assignment, Number(payload.message.offset) + 1];
+    if (this.has(payload.topic)) return this.takeRecords(payload, [payload.message], next);
+    await handle(payload);
+    if (assignment?.session === this.#assignment?.session) this.passTo(payload, next);
+  }
+
+  /** For a topic without a queue: notes that all fetched records before an offset are handled. */
   passTo({ topic, partition }: TopicPartition, offset: number): void {
-    if (this.has(topic)) return this.partitionOf({ topic, partition })?.passTo(offset);
+    if (this.has(topic)) return;
     const commit = { topic, partition, offset, metadata: null };
     if (this.options.autoCommit) this.#assignment?.uncommitted.set(nameOf(commit), commit);
   }
@@ -219,12 +234,12 @@ export class Member {
     for (const { topic, queue, state, reason } of this.status()) {
       if (this.#logged.get(topic) === state) continue;
       this.#logged.set(topic, state);
-      if (state === 'queue') logger.log(`${topic} comes from the queue "${queue}".`);
+      if (state === 'queue') logger.log(`${topic} is served by the queue "${queue}".`);
       else if (state === 'failing') logger.error(`${topic} is failing. ${reason}`);
       else if (state === 'waiting') logger.error(`${topic} is not being consumed. ${reason}`);
       else
         logger.error(
-          `${topic} comes from Kafka, so a failing record blocks its partition. ${reason}`,
+          `${topic} comes from Kafka alone, so a failing record holds its key. ${reason}`,
         );
     }
   }
@@ -278,7 +293,7 @@ export class Member {
         for (const [number, partition] of partitions) {
           const commit = partition.commit(now);
           const { mark } = commit;
-          const metadata = mark ? encodeMark(mark, this.#maxEntriesLength) : null;
+          const metadata = mark ? encodeHandover(mark, this.#maxEntriesLength) : null;
           commits.push({ topic, partition: number, offset: mark?.offset ?? -1, metadata });
           sent.push([partition, commit]);
         }

@@ -42,7 +42,7 @@ export interface WithMillraceOptions
    * Default: only under `millrace dev`.
    */
   readonly adoptTopics?: boolean;
-  /** How long running handlers may take at a stop. Default: 20. */
+  /** How long running handlers may take at a stop. Default: no limit, as in kafkajs. */
   readonly graceSeconds?: number;
   /** How long the start waits for Millrace to confirm the key and the queues. Default: 5. */
   readonly startCheckSeconds?: number;

@@ -16,7 +16,7 @@ function meet(assigned: Partial<Assigned>, given: Partial<Progress>) {
       highWatermark: 100,
       ...assigned,
     },
-    { ...rules, onPassed() {} },
+    { ...rules, readsFirst: true, ordering: () => 'key', onPassed() {} },
   );
   const { offset = 0 } = given;
   const empty = { partition: 0, epoch: 0, unfinished: [], startOffset: 0, leased: 0 };
@@ -24,7 +24,7 @@ function meet(assigned: Partial<Assigned>, given: Partial<Progress>) {
   partition.committed(partition.commit(0));
   const queue = { uid: 'uid', reasonToWait: null, isFailing: false };
   const heartbeat = { ...queue, partitions: [progress], moved: [] };
-  partition.answered(heartbeat, progress, { partition: 0 });
+  partition.answered(heartbeat, progress, { partition: 0 }, 0);
   return [
     partition.offset,
     partition.report(0).move ? 'moves' : (partition.sourceAt(0) ?? 'follows'),
@@ -46,6 +46,7 @@ describe("a member's partition", () => {
       [80, 'moves'],
     ],
     ['a reset after that', { committed: 10 }, { offset: 60 }, [10, 'moves']],
+    ["kafkajs's reset to the earliest offset", { committed: -2 }, { offset: 60 }, [0, 'moves']],
     ['a queue, without a commit', {}, { offset: 60 }, [60, 'follows']],
     ['a commit of a former topic', { committed: 101 }, { offset: 60 }, [60, 'follows']],
     [

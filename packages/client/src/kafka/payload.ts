@@ -1,10 +1,15 @@
+import { sleep } from '../signals.js';
 import type { RecordField } from '../work/binary-jobs.js';
 import type { QueueMessage, WorkContext } from '../work/handler.js';
+import type { WorkOptions } from '../work/options.js';
+import type { Task } from '../work/runner.js';
 import type { MessagePayload } from './session.js';
 
-/** The job behind a record that comes from a queue. */
+/** The job behind a record of a topic that has a queue. */
 export interface QueuedRecord {
-  /** The job, with its `id`, its `attempts` and `lastDelivery`. */
+  /** Where this attempt comes from. A healthy partition reads Kafka itself. */
+  readonly source: 'kafka' | 'queue';
+  /** The job, with its `id`, its `attempts` and `lastDelivery`. From Kafka, its `receipt` is empty. */
   readonly job: Omit<QueueMessage, 'record'>;
   /** The job's `signal`, `stopping` and `progress`. */
   readonly work: WorkContext;
@@ -15,14 +20,18 @@ const JOB = Symbol.for('millrace.job');
 type Heartbeat = MessagePayload['heartbeat'] & { [JOB]?: QueuedRecord };
 type HeaderValue = Buffer | null;
 
-/**
- * Returns the job behind the payload of `eachMessage`, or undefined if the record comes from Kafka,
- * as it does while Millrace is away.
- */
+/** A handler that calls `heartbeat` this long after its last pause may have been computing. */
+const BUSY_MS = 50;
+/** It then pauses for this share of that time, so that requests can be sent and answered. */
+const PAUSE_SHARE = 0.02;
+const LONGEST_PAUSE_MS = 20;
+
+/** Returns the job behind the payload of `eachMessage`, or undefined if its topic has no queue. */
 export const jobOf = (payload: Pick<MessagePayload, 'heartbeat'>): QueuedRecord | undefined =>
   (payload.heartbeat as Heartbeat | undefined)?.[JOB];
 
-const bytesOf = (field: RecordField): Buffer | null =>
+/** The bytes of a job's key, value or header. */
+export const bytesOf = (field: RecordField): Buffer | null =>
   typeof field === 'string' ? Buffer.from(field, 'base64') : field;
 
 /** A job's record as kafkajs returns it, with a list for a repeated header. */
@@ -45,13 +54,27 @@ export function messageOf({ record, offset }: QueueMessage): MessagePayload['mes
 }
 
 /**
- * The `heartbeat` for a job. It sends nothing, because the client goes on with its own meanwhile. As
- * in kafkajs, it rejects once the record is no longer the handler's, which ends a loop that calls it.
+ * The `heartbeat` for a job. It sends nothing itself, but lets the client send its own, and renews
+ * the default timeout. As in kafkajs, it rejects once the record is no longer the handler's, which
+ * ends a loop that calls it.
  */
-export function heartbeatFor(queued: QueuedRecord): MessagePayload['heartbeat'] {
+export function heartbeatFor(
+  queued: QueuedRecord,
+  task: Task,
+  { timeoutSeconds }: WorkOptions,
+): MessagePayload['heartbeat'] {
+  let pausedAt = task.deadline - task.timeoutSeconds * 1000;
+  const pause = async (): Promise<void> => {
+    const now = performance.now();
+    if (timeoutSeconds === undefined) task.deadline = now + task.timeoutSeconds * 1000;
+    if (!(now - pausedAt < BUSY_MS)) {
+      await sleep(Math.min((now - pausedAt) * PAUSE_SHARE, LONGEST_PAUSE_MS) || 0);
+      pausedAt = performance.now();
+    }
+    queued.work.signal.throwIfAborted();
+  };
   const heartbeat: Heartbeat = () => {
-    const { aborted, reason } = queued.work.signal;
-    const beat = aborted ? Promise.reject(reason) : Promise.resolve();
+    const beat = pause();
     // A call that nobody awaits must not end the process. The attempt's failure is logged already.
     void Promise.allSettled([beat]);
     return beat;

@@ -1,15 +1,14 @@
 import { hostname } from 'node:os';
 
+import { Runner } from '../work/runner.js';
 import type { QueuedTopic } from './assigned-topic.js';
+import { FetchBudget } from './fetch-budget.js';
 import { Member, type TopicStatus } from './member.js';
 import { checkHandlerOptions, type MemberLogger, type WithMillraceOptions } from './options.js';
 import { looksRandom, queueIdOf } from './queue-id.js';
 import { nameOf, type TopicPartition } from './session.js';
-import { Slots } from './slots.js';
 import { TopicQueue, type QueueLink } from './topic-queue.js';
 
-/** How long running handlers may take at a stop. Kubernetes kills a pod after 30 s by default. */
-const DEFAULT_GRACE_SECONDS = 20;
 const DEFAULT_START_CHECK_SECONDS = 5;
 /** See `PartitionRules.fenceMs`. It must end well before the group can give a partition away. */
 const FENCE_MS = 5_000;
@@ -44,6 +43,8 @@ export interface RunSettings {
   readonly readUncommitted?: boolean | undefined;
   readonly eachMessage?: unknown;
   readonly autoCommit?: boolean | undefined;
+  /** Whether the client can switch a partition between Kafka and its queue at little cost. */
+  readonly switchesQuickly?: boolean;
   readonly partitionsConsumedConcurrently?: number | undefined;
 }
 
@@ -83,7 +84,7 @@ export abstract class QueuedConsumer {
   protected abstract seekInKafka(position: PartitionOffset): void;
 
   protected get graceSeconds(): number {
-    return this.shared.options.graceSeconds ?? DEFAULT_GRACE_SECONDS;
+    return this.shared.options.graceSeconds ?? Infinity;
   }
 
   /** Why no queue can serve this consumer. */
@@ -107,11 +108,14 @@ export abstract class QueuedConsumer {
     const { concurrency = run.partitionsConsumedConcurrently ?? 1 } = options;
     const autoCommit = run.autoCommit !== false;
     const fenceMs = Math.min(FENCE_MS, subscription.sessionTimeoutMs * FENCE_SHARE);
-    const slots = new Slots(concurrency);
+    // A service that commits by hand may buffer, so a success is not yet a finished record.
+    const readsFirst = autoCommit && run.switchesQuickly === true;
+    const common = { runner: new Runner(concurrency), budget: new FetchBudget() };
     const topics = new Map<string, QueuedTopic>();
     this.#addTopic = (topic, fromBeginning) => {
-      const rules = { fromBeginning, autoCommit, fenceMs };
-      const queued = topics.get(topic) ?? this.#queuedTopicOf(topic, concurrency, { slots, rules });
+      const rules = { fromBeginning, autoCommit, readsFirst, fenceMs };
+      const queued =
+        topics.get(topic) ?? this.#queuedTopicOf(topic, concurrency, { ...common, rules });
       if (queued) topics.set(topic, queued);
     };
     for (const [topic, { fromBeginning = false }] of subscription.topics)
@@ -126,9 +130,9 @@ export abstract class QueuedConsumer {
     running.add(this);
     const { startCheckSeconds = DEFAULT_START_CHECK_SECONDS } = options;
     await Promise.all(
-      Array.from(topics.values(), ({ queue }) =>
-        queue.prepare(startCheckSeconds, subscription.clusterId),
-      ),
+      Array.from(topics, async ([topic, { queue }]) => {
+        if (!(await queue.prepare(startCheckSeconds, subscription.clusterId))) topics.delete(topic);
+      }),
     );
     const others = [...subscription.topics.keys()].filter((topic) => !topics.has(topic));
     if (others.length > 0) logger.log(`These stay on Kafka: ${others.join(', ')}.`);
@@ -144,12 +148,12 @@ export abstract class QueuedConsumer {
   #queuedTopicOf(
     topic: string,
     concurrency: number,
-    { slots, rules }: Omit<QueuedTopic, 'queue'>,
+    { runner, budget, rules }: Omit<QueuedTopic, 'queue'>,
   ): QueuedTopic | undefined {
     const { groupId } = this;
     const { forTopic, queue, timeoutSeconds, prefetch, update, adoptTopics } = this.shared.options;
-    // A pattern may match Kafka's own topics, which cannot be adopted.
-    const given = !topic.startsWith('__') && (forTopic?.(topic) ?? {});
+    // A pattern may match the topics of Kafka or Millrace themselves, which cannot be adopted.
+    const given = !/^(__|millrace\.)/.test(topic) && (forTopic?.(topic) ?? {});
     if (given === false) return undefined;
     checkHandlerOptions(given, topic);
     const { queue: ownQueue, ...own } = given;
@@ -172,7 +176,8 @@ export abstract class QueuedConsumer {
     return {
       queue: new TopicQueue(this.shared, queueIdOf(groupId, topic), settings, work),
       // A topic with its own timeout must not wait behind the slow handlers of another.
-      slots: own.concurrency || own.timeoutSeconds ? new Slots(work.concurrency) : slots,
+      runner: own.concurrency || own.timeoutSeconds ? new Runner(work.concurrency) : runner,
+      budget,
       rules,
     };
   }

@@ -1,3 +1,5 @@
+import type { Position } from './mark.js';
+
 /** After its return, the queue has this many heartbeats to hand out the jobs whose acks it lost. */
 const KEEP_FOR_HEARTBEATS = 60;
 /** More than a worker can have without their acks. */
@@ -39,7 +41,18 @@ export class RecentSuccesses {
     this.#heartbeatsLeft = KEEP_FOR_HEARTBEATS;
   }
 
-  /** Forgets all, because somebody wants records to run again. */
+  /** Whether the queue's progress shows the acks of all recent ones. */
+  areStoredIn({ until, unfinished }: Position): boolean {
+    const open = new Set(unfinished.map(([offset]) => offset));
+    return this.#recent.every((offset) => offset < until && !open.has(offset));
+  }
+
+  /** Notes that Kafka has been read up to an offset. Beyond all kept ones, none is needed again. */
+  reached(offset: number): void {
+    if (this.#kept.size > 0 && offset >= this.#keptUntil) this.clear();
+  }
+
+  /** Forgets all, as when somebody wants records to run again. */
   clear(): void {
     this.#recent = [];
     this.#forgetKept();

@@ -15,9 +15,23 @@ export interface GroupCommit extends TopicPartition {
   readonly metadata: string | null;
 }
 
+type HeaderValue = Buffer | string | null | undefined;
+
+/** A record as both clients give it to a handler, as far as a member reads it. */
+export interface KafkaMessage {
+  readonly offset: string;
+  readonly timestamp: string;
+  readonly key: Buffer | null;
+  readonly value: Buffer | null;
+  readonly headers?: Readonly<Record<string, HeaderValue | HeaderValue[]>> | undefined;
+  /** Confluent's client has the first, and kafkajs the second. */
+  readonly leaderEpoch?: number | undefined;
+  readonly batchContext?: { readonly partitionLeaderEpoch: number };
+}
+
 /** The argument of `eachMessage`, as far as a member reads it. */
 export interface MessagePayload extends TopicPartition {
-  readonly message: { readonly offset: string; readonly key: Buffer | null };
+  readonly message: KafkaMessage;
   readonly heartbeat: () => Promise<void>;
 }
 
@@ -37,15 +51,16 @@ export interface Session {
   /** A topic with a queue is fetched only between this call and `stopFetching`. */
   fetchFrom(partition: TopicPartition, offset: number): void;
   stopFetching(partition: TopicPartition): void;
+  /** Says that `fetchFrom` may follow in a moment. A fetch that waits for records would delay it. */
+  expectFetching?(): void;
   /** Whether the service itself has paused the partition. */
   isPaused(topic: string, partition: number): boolean;
-  /** Calls the service's handler with a record from Kafka. */
-  handle(payload: MessagePayload): unknown;
-  /** The same for one from the queue. */
-  handleJob(
+  /** Calls the service's handler with a record of a topic that has a queue. */
+  handle(
     partition: TopicPartition,
-    message: MessagePayload['message'],
+    message: KafkaMessage,
     heartbeat: MessagePayload['heartbeat'],
+    source: 'kafka' | 'queue',
   ): unknown;
 }
 

@@ -1,7 +1,4 @@
-/**
- * Limits how many handlers of a consumer run at once, over its topics and whether their records come
- * from the queue or from Kafka. They start in their order.
- */
+/** Limits how many requests run at once. They start in their order. */
 export class Slots {
   readonly #waiting: (() => void)[] = [];
   #free: number;

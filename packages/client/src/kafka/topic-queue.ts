@@ -2,13 +2,9 @@ import { MillraceError, messageOf } from '../errors.js';
 import type { Connection } from '../http/connection.js';
 import { request } from '../http/request.js';
 import { ensureQueue, requireFit, type QueueSettings } from '../queue/ensure-queue.js';
-import { outsideContext } from '../runtime.js';
-import type { RunningWorker, WorkHandler } from '../work/handler.js';
-import type { PartitionEpochs, WorkOptions } from '../work/options.js';
+import type { WorkOptions } from '../work/options.js';
 import type { Publishes } from '../work/publish-for.js';
-import { Worker } from '../work/worker.js';
 import type { Heartbeat, Report } from './partition.js';
-import type { Slots } from './slots.js';
 
 /** A heartbeat may take this long. When they have failed for as long, Millrace counts as away. */
 export const AWAY_AFTER_MS = 4_000;
@@ -22,6 +18,9 @@ export const explain = (error: unknown): string =>
 const isRefusal = (error: unknown): boolean =>
   error instanceof MillraceError && (error.status === 401 || error.status === 403);
 
+/** The settings of a queue that its members obey while they read Kafka. */
+export type QueueRules = Heartbeat['rules'];
+
 /** What all queues of a consumer share. */
 export interface QueueLink {
   readonly connection: Connection;
@@ -33,6 +32,10 @@ export interface QueueLink {
 export class TopicQueue {
   /** Why members must not read Kafka in its place, in the words of the heartbeat's response. */
   reasonToWait: string | null;
+  /** As Millrace has last told them. Until then, they are those that the service has asked for. */
+  rules: QueueRules;
+  /** A Millrace that tells no rules refuses the requests of Kafka first. */
+  hasToldRules = false;
   /** Set from a failed heartbeat on. `how` is as for `Partition.failed`. */
   failure: { readonly since: number; readonly text: string; how?: 'away' | 'refused' } | undefined;
   /** When a heartbeat has last said that the circuit breaker is open. */
@@ -41,7 +44,7 @@ export class TopicQueue {
   #isRechecking = false;
 
   constructor(
-    private readonly link: QueueLink,
+    readonly link: QueueLink,
     readonly id: string,
     readonly settings: QueueSettings & { readonly topic: string },
     readonly options: WorkOptions,
@@ -56,6 +59,13 @@ export class TopicQueue {
     ] as const;
     const limit = limits.find((name) => settings[name]);
     this.reasonToWait = limit ? `has ${limit}` : null;
+    const { ordering, retry } = settings;
+    // Nothing is retried quickly before Millrace has answered.
+    this.rules = {
+      ordering: ordering ?? 'none',
+      maxAttempts: retry?.maxAttempts ?? null,
+      firstBackoffSeconds: Infinity,
+    };
   }
 
   /** Whether its circuit breaker is open, or was until a moment ago. */
@@ -66,17 +76,20 @@ export class TopicQueue {
   /**
    * Creates the queue if it is missing, and checks that this consumer may use it. An outage, or a
    * topic that Millrace has not adopted, is no reason to keep the service down.
+   * @returns false if the topic is one of Millrace's own, which can have no queue
    * @throws MillraceError if Millrace refuses the key or the settings
    */
-  async prepare(seconds: number, clusterId: string | undefined): Promise<void> {
+  async prepare(seconds: number, clusterId: string | undefined): Promise<boolean> {
     try {
       await this.heartbeat([], clusterId, seconds * 1000);
+      return true;
     } catch (error) {
-      if (!(error instanceof MillraceError)) return;
-      const { code, transient } = error;
+      if (!(error instanceof MillraceError)) return true;
+      const { code, transient, message: text } = error;
+      if (code === 'TOPICS.NAME_INVALID' && text.includes('are reserved')) return false;
       const mayPass =
         transient || code === 'LOG.TOPIC_EXISTS' || code === 'CLIENT.UNEXPECTED_RESPONSE';
-      if (mayPass && !isRefusal(error)) return;
+      if (mayPass && !isRefusal(error)) return true;
       const message = `The consumer of ${this.settings.topic} cannot start: ${explain(error)}`;
       throw new MillraceError(code, message, error);
     }
@@ -98,6 +111,8 @@ export class TopicQueue {
         timeoutMs,
       });
       this.reasonToWait = heartbeat.reasonToWait;
+      this.hasToldRules = Boolean(heartbeat.rules);
+      if (this.hasToldRules) this.rules = heartbeat.rules;
       if (heartbeat.isFailing) this.#failingAt = performance.now();
       this.failure = undefined;
       return heartbeat;
@@ -115,28 +130,6 @@ export class TopicQueue {
     void Promise.allSettled([this.heartbeat([], clusterId)]).then(
       () => (this.#isRechecking = false),
     );
-  }
-
-  /** Starts a worker for these partitions. Each call of the handler takes one of the slots. */
-  work(
-    partitions: PartitionEpochs,
-    slots: Slots,
-    handler: WorkHandler,
-    more: WorkOptions,
-  ): RunningWorker {
-    const { connection, client } = this.link;
-    const options = { ...this.options, ...more, followers: true };
-    const worker = new Worker(connection, options, client, partitions);
-    const inSlot: WorkHandler = async (job, work) => {
-      const waiting = slots.take();
-      try {
-        if (waiting) await worker.untimed(job, waiting).then(() => work.signal.throwIfAborted());
-        await handler(job, work);
-      } finally {
-        slots.give();
-      }
-    };
-    return outsideContext(() => worker.start(this.id, inSlot));
   }
 
   /** It creates the queue only once, so that it does not undo an operator's deletion. */

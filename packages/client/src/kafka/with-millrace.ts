@@ -10,7 +10,7 @@ import type { QueuedConsumer } from './queued-consumer.js';
 
 /** How the consumers of a client get their records. */
 export interface MillraceStatus {
-  /** Whether each topic with a queue comes from it, and none is failing. */
+  /** Whether each topic's queue is available, and none is failing. */
   readonly ok: boolean;
   readonly topics: readonly TopicStatus[];
 }
@@ -69,9 +69,9 @@ const isTransactional = (config?: ProducerConfig): boolean =>
 
 /**
  * Gives the consumers of a Kafka client retries and dead letters. It takes the `Kafka` of kafkajs, or
- * of `@confluentinc/kafka-javascript`. A Millrace queue then serves each topic of `eachMessage`: a
- * failed record is retried while other keys go on. Each consumer stays in its group and commits as
- * before. It reads Kafka itself while Millrace is away, and you can remove this call at any time
+ * of `@confluentinc/kafka-javascript`. Each topic of `eachMessage` then gets a Millrace queue, which
+ * retries a failed record while other keys go on. Each consumer stays in its group and commits as
+ * before. It goes on while Millrace is away, and you can remove this call at any time
  * (docs/kafka/retries.md).
  *
  * @example

@@ -1,6 +1,5 @@
-import { MillraceError, requireThat } from '../errors.js';
+import { requireThat, type MillraceError } from '../errors.js';
 import { Alarm } from './alarm.js';
-import { settlementFor } from './failure.js';
 import type { QueueMessage } from './handler.js';
 import { complete, type Job } from './job.js';
 import { Lease, leaseLost, type LeaseHolder } from './lease.js';
@@ -16,15 +15,6 @@ import type { WorkerState } from './worker-state.js';
 const GIVE_UP_SECONDS = 30;
 /** After `graceSeconds`, a handler has this long to end, and its result as long to be saved. */
 export const AFTER_GRACE_SECONDS = 2;
-export const DEFAULT_TIMEOUT_SECONDS = 900;
-
-/** The error for a handler that has outlasted `timeoutSeconds`. */
-export function timedOut(seconds: number): MillraceError {
-  return new MillraceError(
-    'CLIENT.HANDLER_TIMEOUT',
-    `The handler did not finish within ${seconds} s. For long work, raise timeoutSeconds.`,
-  );
-}
 
 /**
  * Whether a job was leased together with other jobs of its key (the option `followers`). All their
@@ -127,8 +117,9 @@ export class HeldJobs<Data> {
 
   /** Returns whether a handler exists for the job's type. If not, it releases the job. */
   hasHandler(job: Job<Data>): boolean {
-    if (this.state.router.handlerOf(job.message)) return true;
-    this.finish(job, this.state.router.decline(job.receiver.queue.id, job.message));
+    const { router } = this.state;
+    if (!router || router.handlerOf(job.message)) return true;
+    this.finish(job, router.decline(job.receiver.queue.id, job.message));
     return false;
   }
 
@@ -226,10 +217,6 @@ export class HeldJobs<Data> {
     this.state.wake();
   }
 
-  timeoutSecondsOf({ leaseSeconds }: QueueMessage): number {
-    return this.state.options.timeoutSeconds ?? Math.max(DEFAULT_TIMEOUT_SECONDS, leaseSeconds);
-  }
-
   /**
    * Sets a deadline for saving a job's result. Only a stopping worker does this: a running worker
    * keeps trying through any outage.
@@ -258,10 +245,7 @@ export class HeldJobs<Data> {
     this.alarm.setBy(next);
   }
 
-  /**
-   * Handles a job whose `giveUpAt` has passed while it waited to start, ran, or waited for its
-   * result to be saved. A handler that takes too long keeps running, because nothing can end it.
-   */
+  /** Handles a job that is still waiting to start, running or being saved at its `giveUpAt`. */
   giveUp(job: Job<Data>): void {
     if (job.result) {
       job.result.isOpen = false;
@@ -271,16 +255,10 @@ export class HeldJobs<Data> {
       job.receiver.prefetch.missed(job.giveUpAt, performance.now());
       return this.finish(job);
     }
-    if (this.state.isPastGrace) {
-      // A release would let another worker run this job, or the next job of its key, while the
-      // handler still runs. So the lease is left to expire. The worker has announced its stop to
-      // Millrace, so that expiry does not count against the job.
-      job.lease.lose();
-      return this.#remove(job);
-    }
-    const error = timedOut(this.timeoutSecondsOf(job.message));
-    // Send only the error's message, because its stack shows nothing but the worker's timer.
-    this.finish(job, settlementFor(error.message));
-    job.lease.revoke(error);
+    // The grace period is over. A release would let another worker run this job, or the next job of
+    // its key, while the handler still runs. So the lease is left to expire. The worker has
+    // announced its stop to Millrace, so that expiry does not count against the job.
+    job.lease.lose();
+    this.#remove(job);
   }
 }

@@ -4,12 +4,15 @@ import { causedByAbort, settlementFor } from './failure.js';
 import type { HeldJobs } from './held-jobs.js';
 import { handlerEnded, type Job } from './job.js';
 import { HandlerContext } from './lease.js';
+import type { MemberCall } from './membership.js';
 import { withMiddleware } from './middleware.js';
 import { BREAKER_OPEN } from './options.js';
 import { EARLY_JOBS, START_WITHIN_MS } from './prefetch.js';
 import { publishFor, type Publishes } from './publish-for.js';
 import { warnIfUngrouped } from './queue-list.js';
 import { entryOf } from './result.js';
+import { DEFAULT_TIMEOUT_SECONDS, type Runner, type Task } from './runner.js';
+import type { Settlement } from './settler.js';
 import type { WorkerState } from './worker-state.js';
 
 /** Prefetched jobs start back to back for this long. Then acks, timers and requests get a turn. */
@@ -29,6 +32,7 @@ export class JobStarter<Data> {
   constructor(
     private readonly state: WorkerState<Data>,
     private readonly jobs: HeldJobs<Data>,
+    private readonly runner: Runner,
     private readonly client: Publishes,
   ) {}
 
@@ -109,52 +113,83 @@ export class JobStarter<Data> {
   }
 
   #start(job: Job<Data>): void {
-    const { message, lease, receiver } = job;
-    if (!this.jobs.isOpen(job)) return;
+    const { jobs, state } = this;
+    if (!jobs.isOpen(job)) return;
     const now = performance.now();
-    if (now >= job.giveUpAt) return this.jobs.giveUp(job);
-    if (lease.isLost || this.state.isStopping) return this.jobs.finish(job);
+    if (now >= job.giveUpAt) return jobs.giveUp(job);
+    if (job.lease.isLost || state.isStopping) return jobs.finish(job);
     job.startedAt = now;
-    this.jobs.freeSlots -= 1;
-    this.jobs.giveUpAfter(job, this.jobs.timeoutSecondsOf(message));
+    job.giveUpAt = Infinity;
+    jobs.freeSlots -= 1;
+    if (!state.membership) return this.#run(job, now);
+    const run = (): void =>
+      job.lease.isLost || state.isStopping ? jobs.finish(job) : this.#run(job);
+    const goOn = (result?: Settlement): void =>
+      result ? jobs.finish(job, result) : this.runner.whenFree(run);
+    const takenOver = state.membership.takeOver(job.message, job.lease);
+    if (takenOver) void takenOver.then(goOn);
+    else goOn();
+  }
+
+  #run(job: Job<Data>, now?: number): void {
+    const { jobs, state } = this;
+    const { connection, options, router, membership } = state;
+    const { message, lease, receiver } = job;
     const queue = receiver.queue.id;
-    this.jobs.overdue.check(queue, message, this.state.connection.logger);
-    warnIfUngrouped(receiver.queue, message, this.#warned, this.state.connection.logger);
-    job.isRunning = true;
-    const failed = (error: unknown): void => {
-      handlerEnded(job);
-      if (!this.jobs.isOpen(job)) return;
-      const settlement = settlementFor(error);
-      const mayReturn = this.state.isStopping && settlement.verb !== 'reject';
-      if (mayReturn && causedByAbort(error, lease.stopping.signal)) return this.jobs.finish(job);
-      const isAbort = lease.revokedBy && causedByAbort(error, lease.signal);
-      if (!isAbort && settlement.verb !== 'release') this.state.notify(error, message);
-      // Many libraries answer an abort with an error of their own. So after the grace period, an
-      // error that would cause a nack releases the job instead.
-      this.jobs.finish(
-        job,
-        this.state.isPastGrace && settlement.verb === 'nack' ? undefined : settlement,
-      );
+    let own: MemberCall | undefined;
+    const end = (settlement: Settlement): Settlement => {
+      const first = own;
+      own = undefined;
+      return first ? first.end(settlement) : settlement;
     };
-    const handler = withMiddleware(
-      this.state.router.handlerOf(message)!,
-      this.state.options.middleware,
-    );
-    const context = new HandlerContext(lease, queue, publishFor(this.client, message, queue));
-    try {
-      const work = inContextOf(message, queue, this.state.connection, () =>
-        handler(message, context),
-      );
-      Promise.resolve(work).then((value) => {
+    const task: Task = {
+      timeoutSeconds:
+        options.timeoutSeconds ?? Math.max(DEFAULT_TIMEOUT_SECONDS, message.leaseSeconds),
+      deadline: Infinity,
+      call: () => {
+        const handler =
+          own?.handler ?? withMiddleware(router!.handlerOf(message)!, options.middleware);
+        const context = new HandlerContext(lease, queue, publishFor(this.client, message, queue));
+        return inContextOf(message, queue, connection, () => handler(message, context));
+      },
+      returned: (value) => {
         handlerEnded(job);
-        if (this.state.stallReasons.get(queue) === BREAKER_OPEN)
-          this.state.stallReasons.delete(queue);
+        if (state.stallReasons.get(queue) === BREAKER_OPEN) state.stallReasons.delete(queue);
         const max = value === undefined ? undefined : job.maxResultBytes;
-        return this.jobs.finish(job, { verb: 'ack' }, max ? entryOf(value, max) : undefined);
-      }, failed);
-    } catch (error) {
-      failed(error);
-    }
+        jobs.finish(job, end({ verb: 'ack' }), max ? entryOf(value, max) : undefined);
+      },
+      threw: (error) => {
+        handlerEnded(job);
+        this.#failed(job, error, end(settlementFor(error)));
+      },
+      timedOut: (error) => {
+        // Send only the error's message, because its stack shows nothing but the runner's timer.
+        const settlement = end(settlementFor(error.message));
+        if (!jobs.isOpen(job) || state.isPastGrace) return;
+        jobs.finish(job, settlement);
+        lease.revoke(error);
+      },
+    };
+    const begun = membership?.begin(message, task);
+    if (begun && 'verb' in begun) return jobs.finish(job, begun);
+    own = begun;
+    jobs.overdue.check(queue, message, connection.logger);
+    warnIfUngrouped(receiver.queue, message, this.#warned, connection.logger);
+    job.isRunning = true;
+    this.runner.run(task, now);
+  }
+
+  #failed(job: Job<Data>, error: unknown, settlement: Settlement): void {
+    const { jobs, state } = this;
+    const { lease, message } = job;
+    if (!jobs.isOpen(job)) return;
+    const mayReturn = state.isStopping && settlement.verb !== 'reject';
+    if (mayReturn && causedByAbort(error, lease.stopping.signal)) return jobs.finish(job);
+    const isAbort = lease.revokedBy && causedByAbort(error, lease.signal);
+    if (!isAbort && settlement.verb !== 'release') state.notify(error, message);
+    // Many libraries answer an abort with an error of their own. So after the grace period, an
+    // error that would cause a nack releases the job instead.
+    jobs.finish(job, state.isPastGrace && settlement.verb === 'nack' ? undefined : settlement);
   }
 
   #startFollower(job: Job<Data>): void {

@@ -19,8 +19,8 @@ export interface Job<Data> {
   /** Set if the job's slot stays reserved while its result is saved. Call it to free the slot. */
   freeSlot?: () => void;
   /**
-   * The deadline of the job's current phase: waiting to start, running its handler, or saving its
-   * result. Infinity if that phase has no deadline.
+   * The deadline of the job's current phase: waiting to start, outlasting a stop's grace, or saving
+   * its result. Infinity if that phase has no deadline.
    */
   giveUpAt: number;
   /** The job's follower: the next job of its key, which may start when this one has succeeded. */

@@ -278,6 +278,9 @@ export class Lease {
   }
 }
 
+/** What a handler's context needs of a lease. A record from Kafka has a stand-in. */
+export type Control = Pick<Lease, 'signal' | 'stopping' | 'report'>;
+
 /**
  * A handler's second argument. The signals are own properties, so that a copy such as `{ ...context
  * }` has them too. All instances share the same getters: a getter created for each job would keep
@@ -302,10 +305,10 @@ export class HandlerContext {
   declare readonly stopping: AbortSignal;
   readonly queue: string;
   readonly progress = (value: unknown): Promise<boolean> => this.#lease.report(value);
-  readonly #lease: Lease;
+  readonly #lease: Control;
 
   constructor(
-    lease: Lease,
+    lease: Control,
     queue: string,
     readonly publish: WorkContext['publish'],
   ) {

@@ -7,7 +7,8 @@ import { after } from '../signals.js';
 import { Alarm } from './alarm.js';
 import { binaryJobsOver } from './binary-jobs.js';
 import type { QueueMessage } from './handler.js';
-import type { PartitionEpochs, QueueStall, WorkOptions } from './options.js';
+import type { Membership } from './membership.js';
+import type { QueueStall, WorkOptions } from './options.js';
 import { Prefetch } from './prefetch.js';
 import type { WorkQueue } from './queue-list.js';
 import {
@@ -94,7 +95,7 @@ export class Receiver<Data> {
   readonly #alarm = new Alarm(() => this.#endDelay());
   readonly #kept: Pending[] = [];
   readonly #workerName: string | undefined;
-  readonly #partitions: PartitionEpochs | undefined;
+  readonly #membership: Membership | undefined;
   #keptSince = 0;
   /** The characters of the return values and errors among the kept acks. */
   #keptLength = 0;
@@ -118,8 +119,8 @@ export class Receiver<Data> {
       leaseSeconds,
       prefetch,
       workerName = hostAndPid(),
-      partitions,
-    }: WorkOptions & { readonly partitions?: PartitionEpochs | undefined },
+      membership,
+    }: WorkOptions & { readonly membership?: Membership | undefined },
     signal?: AbortSignal,
   ) {
     this.#signal = signal;
@@ -133,7 +134,7 @@ export class Receiver<Data> {
     this.prefetch = new Prefetch(onPause, prefetch);
     this.#leaseSeconds = leaseSeconds;
     this.#workerName = workerName;
-    this.#partitions = partitions;
+    this.#membership = membership;
   }
 
   /** The number of acks that wait for the next `receive`. */
@@ -338,8 +339,9 @@ export class Receiver<Data> {
     const ack = acks.length > 0 ? acks.map(({ receipt }) => receipt) : undefined;
     const nack = nacks.length > 0 ? nacks.map(nackOf) : undefined;
     const worker = this.#workerName;
-    const partitions = this.#partitions;
-    let body = stringify({ max, ...fields, leaseSeconds, ack, nack, worker, partitions });
+    const partitions = this.#membership?.partitions;
+    const inOrder = this.#membership?.inOrder || undefined;
+    let body = stringify({ max, ...fields, leaseSeconds, ack, nack, worker, partitions, inOrder });
     if (acks.some(({ entry }) => entry))
       body = `${body.slice(0, -1)},"results":[${acks.map(({ entry = '{}' }) => entry)}]}`;
     const received = await this.#connection.attempt<Received<Data>>({

@@ -1,6 +1,7 @@
 import { MillraceError } from '../errors.js';
 import type { Connection } from '../http/connection.js';
 import type { QueueMessage } from './handler.js';
+import type { Membership } from './membership.js';
 import { BREAKER_OPEN, stallText, type WorkOptions } from './options.js';
 import type { Received, Receiver } from './receiver.js';
 import type { Router } from './router.js';
@@ -9,7 +10,8 @@ import type { Router } from './router.js';
 export class WorkerState<Data> {
   /** One for each queue. */
   receivers: Receiver<Data>[] = [];
-  router!: Router<Data>;
+  /** Only without a `membership`. */
+  router: Router<Data> | undefined;
   isStopping = false;
   isPastGrace = false;
   readonly stopping = new AbortController();
@@ -23,6 +25,7 @@ export class WorkerState<Data> {
     readonly connection: Connection,
     readonly options: WorkOptions,
     readonly fail: (error: unknown) => void,
+    readonly membership?: Membership,
   ) {}
 
   /** Resolves at the next call of `wake`. Only the polling loop waits here, so one waiter is enough. */

@@ -136,7 +136,7 @@ describe('a worker', () => {
     expect(worker.errors).toEqual([]);
   });
 
-  it('needs one request for each round of a backlog, and one timer for all messages', async () => {
+  it('needs one request for each round of a backlog, and two timers for all messages', async () => {
     const timers: number[] = [];
     const worker = start([...'abcdef'], () => void timers.push(jest.getTimerCount()));
     worker.statuses.set('ack c', 409);
@@ -148,7 +148,8 @@ describe('a worker', () => {
       'receive 2 e,f',
       'receive 2',
     ]);
-    expect(timers).toEqual(Array(6).fill(1));
+    // One serves the leases, and one the timeouts.
+    expect(timers).toEqual(Array(6).fill(2));
     expect(worker.errors).toMatchObject([{ status: 409 }]);
     await worker.drain();
   });

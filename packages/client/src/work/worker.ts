@@ -1,15 +1,17 @@
 import { requireThat } from '../errors.js';
 import type { Connection } from '../http/connection.js';
 import { after, onAbort } from '../signals.js';
-import type { QueueMessage, RunningWorker } from './handler.js';
+import type { RunningWorker } from './handler.js';
 import { AFTER_GRACE_SECONDS, HeldJobs } from './held-jobs.js';
 import { JobStarter } from './job-starter.js';
-import { checked, type PartitionEpochs, type WorkOptions } from './options.js';
+import type { Membership } from './membership.js';
+import { checked, type WorkOptions } from './options.js';
 import { pollOne, pollSeveral } from './polling.js';
 import type { Publishes } from './publish-for.js';
 import { listOf, type WorkQueues } from './queue-list.js';
 import { Receiver } from './receiver.js';
 import { Router, type Handlers } from './router.js';
+import { Runner } from './runner.js';
 import { Settler } from './settler.js';
 import { WorkerState } from './worker-state.js';
 
@@ -24,19 +26,20 @@ export class Worker<Data> {
   /** Aborts open polls once a stopping worker can no longer wait for the leases they may return. */
   readonly #polling = new AbortController();
   readonly #failures: unknown[] = [];
+  #hasAnnouncedStop = false;
 
   constructor(
     connection: Connection,
     options: WorkOptions,
     private readonly client: Publishes,
-    private readonly partitions?: PartitionEpochs,
+    membership?: Membership,
   ) {
-    this.#state = new WorkerState(connection, options, (error) => this.#fail(error));
+    this.#state = new WorkerState(connection, options, (error) => this.#fail(error), membership);
     this.#jobs = new HeldJobs(this.#state);
   }
 
   /** See `Millrace.work`. An invalid argument rejects the returned promise instead of throwing. */
-  start(queues: WorkQueues, handlers: unknown): RunningWorker {
+  start(queues: WorkQueues, handlers?: unknown): RunningWorker {
     const running = this.#run(queues, handlers as Handlers<Data>);
     return Object.assign(running, {
       setConcurrency: (concurrency: number) => this.#jobs.setConcurrency(concurrency),
@@ -61,15 +64,16 @@ export class Worker<Data> {
   /** Works until a stop or an error that is not transient, and then finishes the jobs it has. */
   async #run(named: WorkQueues, handlers: Handlers<Data>): Promise<void> {
     const [state, jobs, stopped] = [this.#state, this.#jobs, new AbortController()];
-    const { connection, options } = state;
+    const { connection, options, membership } = state;
     const { concurrency = 1, signal, weights, followers } = checked(options);
-    state.router = new Router(handlers, connection.logger, options.unhandledSeconds);
+    if (!membership)
+      state.router = new Router(handlers, connection.logger, options.unhandledSeconds);
     jobs.setConcurrency(concurrency);
     const queues = listOf(named, weights);
     requireThat(!followers || queues.length === 1, 'Only a worker of one queue takes followers.');
     state.receivers = queues.map((queue) => {
       const settler = new Settler(connection, { params: { id: queue.id }, signal: stopped.signal });
-      const own = { ...options, partitions: this.partitions };
+      const own = { ...options, membership };
       return new Receiver(connection, settler, queue, own, this.#polling.signal);
     });
     const cancel = onAbort(signal, () => this.#stop());
@@ -81,37 +85,36 @@ export class Worker<Data> {
     if (creating.length > 0)
       await Promise.all(creating).catch((error) => error === stopping.reason || this.#fail(error));
     const poll = queues.length > 1 ? pollSeveral : pollOne;
-    await poll(state, jobs, new JobStarter(state, jobs, this.client)).catch(state.fail);
+    const runner = membership?.runner ?? new Runner();
+    await poll(state, jobs, new JobStarter(state, jobs, runner, this.client)).catch(state.fail);
     state.flush();
     await state.until(() => jobs.all.size === 0);
     cancel();
     jobs.alarm.clear();
+    runner.rest(!membership);
     stopped.abort();
     if (this.#failures.length > 0) throw this.#failures[0];
   }
 
-  #stop(): void {
+  /** Takes no more jobs. Unlike at a stop, the running handlers are not told. */
+  retire(): void {
     const state = this.#state;
-    if (state.isStopping) return;
     state.isStopping = true;
     state.stopping.abort();
     state.flush();
-    this.#jobs.announceStop();
     state.wake();
+  }
+
+  #stop(): void {
+    if (this.#hasAnnouncedStop) return;
+    this.#hasAnnouncedStop = true;
+    this.retire();
+    this.#jobs.announceStop();
   }
 
   #fail(error: unknown): void {
     // A poll that the worker itself has aborted is not a failure.
     if (error !== this.#state.stopReason) this.#failures.push(error);
     this.#stop();
-  }
-
-  /** Stops a job's timeout while its handler waits for its turn, and then starts it anew. */
-  async untimed(message: QueueMessage, waiting: Promise<void>): Promise<void> {
-    const job = [...this.#jobs.all].find((each) => each.message === message);
-    if (job) job.giveUpAt = Infinity;
-    await waiting;
-    if (job?.giveUpAt === Infinity)
-      this.#jobs.giveUpAfter(job, this.#jobs.timeoutSecondsOf(message));
   }
 }

@@ -1,4 +1,5 @@
 import { withCause, type CloudEvent } from '@millrace/client';
+import { messageIdOf } from '@millrace/client/kafka';
 import {
   KafkaParser,
   ServerKafka,
@@ -10,7 +11,6 @@ import { Partitioners } from 'kafkajs';
 
 import { CloudEventDeserializer, type ReceivedRecord } from './cloud-event-deserializer.js';
 import { domainEventNames, type DomainEvents } from './contracts.generated.js';
-import { messageIdOf } from './message-id.js';
 import {
   checkOptions,
   DEFAULT_PREFIX,

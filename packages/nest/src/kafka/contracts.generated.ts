@@ -448,6 +448,8 @@ export interface components {
                     readonly partitions?: {
                         readonly [key: string]: number;
                     };
+                    /** @description With `partitions`, for a member with one handler: while none of a partition's messages has failed, it gets them by offset. All but the first then have `follows`, whatever their keys. */
+                    readonly inOrder?: boolean | null;
                 };
                 readonly reply: {
                     readonly messages: readonly {

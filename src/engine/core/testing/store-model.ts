@@ -12,6 +12,7 @@ import type {
   ResultWrite,
   StoredSeek,
 } from '../checkpoint.js';
+import { isPassedBy, runsAgainFrom } from '../move.js';
 import { HashCounts } from '../delays/hash-counts.js';
 import { postpone } from '../retry-schedule.js';
 import { coveredRow } from '../sleeping-lane.js';
@@ -45,7 +46,7 @@ export class StoreModel {
   lane: LaneRow | undefined;
   partition: AcquiredPartition['stored'];
   /** The requested seek. */
-  wanted: Pick<StoredSeek, 'topicId' | 'offset' | 'number' | 'keptUntil'> | undefined;
+  wanted: Pick<StoredSeek, 'topicId' | 'offset' | 'number' | 'keptUntil' | 'handled'> | undefined;
   private ownerEpoch = 0;
   sequence = 0;
 
@@ -216,14 +217,14 @@ export class StoreModel {
 
   /** Carries out the requested move. */
   move(lane: LaneRow): { row: LaneRow; pending: readonly PendingRecord[] } {
-    const { offset } = this.wanted!;
+    const move = this.wanted!;
     this.wanted = undefined;
     this.lane = lane;
-    const until = lane.settled?.until ?? lane.fromOffset!;
+    const until = runsAgainFrom(move, lane);
     const ends = (row: ModelRow): boolean =>
       row.state === 'done'
         ? row.offset >= until && this.earlyEnds.get(row.offset) !== 'cancelled'
-        : row.state !== 'dead' && row.operationId === null && row.offset < offset;
+        : row.state !== 'dead' && row.operationId === null && isPassedBy(move, row.offset);
     const ended = [...this.rows.values()].filter(ends);
     for (const row of ended) {
       this.delete(row);

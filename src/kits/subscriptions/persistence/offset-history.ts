@@ -95,6 +95,18 @@ export async function recordSeek(
   await change(manager, target, changes, [...values, ...unknown]);
 }
 
+/** Records successes that no position has shown: those from an offset up to `target`, except some. */
+export async function recordSuccesses(
+  manager: EntityManager,
+  target: SubscriptionOffset,
+  from: number,
+  except: readonly number[],
+): Promise<void> {
+  const added = `${below('$4')} - ${below('$5')} - $6::int8multirange - removed`;
+  const values = [target.offset, from, setOf(except)];
+  await change(manager, target, `succeeded = succeeded + (${added})`, values);
+}
+
 /**
  * Moves the newest pages of exceptions back into their row, and applies a seek to the others.
  * @returns the offset below which the row still lacks exceptions since the former seek; 0: none

@@ -66,8 +66,9 @@ function rangesOf({ numbers, names }: OpenGroup): readonly AttemptRange[] {
 class SubscriptionTally {
   /** By the name of a queue's worker, and then by partition, with holes. */
   private readonly open = new Map<string | undefined, OpenGroup[][]>();
-  /** Deliveries without attempts. */
+  /** Deliveries and failures without an entry in the attempt log. */
   streamed = 0;
+  failed = 0;
 
   constructor(readonly subscription: ReportedSubscription) {}
 
@@ -85,7 +86,7 @@ class SubscriptionTally {
   get counts(): SubscriptionCounts {
     const events: Record<AttemptStatus, number> = {
       delivered: this.streamed,
-      failed: 0,
+      failed: this.failed,
       'dead-lettered': 0,
       released: 0,
     };
@@ -148,9 +149,11 @@ export class AttemptTally implements AttemptRecorder, ReportSource {
     this.length += lengthOfNames(range.names);
   }
 
-  /** Counts deliveries that have no attempts. */
-  count(subscription: ReportedSubscription, events: number): void {
-    this.tallyOf(subscription).streamed += events;
+  /** Counts deliveries that have no entry in the attempt log. */
+  count(subscription: ReportedSubscription, events: number, failedAttempts = 0): void {
+    const tally = this.tallyOf(subscription);
+    tally.streamed += events;
+    tally.failed += failedAttempts;
   }
 
   take(): { attempts: Iterable<AttemptGroup>; subscriptions: Iterable<SubscriptionCounts> } {

@@ -103,10 +103,10 @@ export class Reporter implements AttemptRecorder {
     if (this.heartbeatAt === undefined && !this.closed) this.sendHeartbeat(true);
   }
 
-  /** Counts deliveries that have no attempts, such as those of a stream. */
-  countDelivered(subscription: ReportedSubscription, events: number): void {
+  /** Counts deliveries that have no entry in the attempt log, such as those of a stream. */
+  countDelivered(subscription: ReportedSubscription, events: number, failedAttempts = 0): void {
     if (!this.enabled) return;
-    this.successes.count(subscription, events);
+    this.successes.count(subscription, events, failedAttempts);
     this.expect(this.successes);
   }
 

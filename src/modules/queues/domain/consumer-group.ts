@@ -1,4 +1,5 @@
 /** The rules for a queue with a `consumerGroup` (docs/design/group-members.md). Pure. */
+import type { Heartbeat } from '#model/deliveries/member-shapes.js';
 import { DEFAULT_CONCURRENCY } from '#model/subscriptions/queue-settings.js';
 import {
   consumerGroupOf,
@@ -10,12 +11,7 @@ import { GroupMismatch } from './queues.errors.js';
  * Why the members must wait for Millrace instead of reading Kafka, where nothing would obey these
  * settings. Null: they may read Kafka.
  */
-export function reasonToWait({
-  kind,
-  settings,
-  status,
-  filters,
-}: SubscriptionState): string | null {
+function reasonToWait({ kind, settings, status, filters }: SubscriptionState): string | null {
   if (kind !== 'queue') return null;
   const limits = {
     'is paused': status !== 'active',
@@ -28,6 +24,21 @@ export function reasonToWait({
     'has debounce': settings.debounce,
   };
   return Object.entries(limits).find(([, isSet]) => isSet)?.[0] ?? null;
+}
+
+/** What a queue's settings mean for its members. */
+export function termsOf(
+  queue: SubscriptionState & { readonly kind: 'queue' },
+): Pick<Heartbeat, 'reasonToWait' | 'mayReadKafka' | 'rules'> {
+  const { ordering, retry, outcomeTopic, resultSeconds, priorities } = queue.settings;
+  const reason = reasonToWait(queue);
+  const firstBackoffSeconds = retry.backoffSeconds[0] ?? 0;
+  return {
+    reasonToWait: reason,
+    // Kafka would not serve these either, but they are not worth stopping for in an outage.
+    mayReadKafka: !(reason || outcomeTopic || resultSeconds || priorities),
+    rules: { ordering, maxAttempts: retry.maxAttempts, firstBackoffSeconds },
+  };
 }
 
 /**

@@ -200,6 +200,9 @@ export class QueuesController {
     response: {
       uid: sample.uid,
       reasonToWait: null,
+      mayReadKafka: true,
+      rules: { ordering: 'key-or-partition', maxAttempts: 6, firstBackoffSeconds: 1 },
+      ignoresHeaders: false,
       isFailing: false,
       partitions: [
         {
@@ -210,6 +213,8 @@ export class QueuesController {
           until: 57,
           unfinished: [[41, 8_350_247]],
           startOffset: 0,
+          topicId: '7f3a9c52-1d4e-4b8a-9e61-2c5d8f0b7a13',
+          isTroubled: true,
           leased: 0,
         },
       ],

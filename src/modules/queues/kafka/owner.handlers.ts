@@ -60,7 +60,7 @@ export class OwnerHandlers {
       case 'watch':
         return call.partitions ? owner.watch(call.partitions) : owner.offer();
       case 'serves':
-        return owner.serves(call.partitions);
+        return owner.serves(call.partitions, call.work);
       case 'forward': {
         const jobs = await owner.forward(call.demand);
         void context.replied.then((isSent) =>

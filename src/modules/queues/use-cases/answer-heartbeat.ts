@@ -2,6 +2,9 @@ import { Inject, Injectable } from '@nestjs/common';
 
 import { MemberStore, type Presence, type WantedMove } from '#engine/persistence/member.store.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
+import { topicsState } from '#kafka/contracts/catalog.contracts.js';
+import type { StateTable } from '#kafka/transport/state/state-table.js';
+import { InjectStateTable } from '#kafka/transport/tokens.js';
 import type { Principal } from '#kits/auth/principal.js';
 import { OwnerUnavailable } from '#kits/queue-owners/owner.js';
 import { startOffsetOf } from '#kits/subscriptions/domain/delivery-status.js';
@@ -15,12 +18,14 @@ import type {
 } from '#model/deliveries/member-shapes.js';
 import { PositionInvalid } from '#model/events/topic.errors.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
-import { reasonToWait, requireMembership } from '../domain/consumer-group.js';
+import { ignoresHeaders, type TopicState } from '#model/topics/topic-state.js';
+import { requireMembership, termsOf } from '../domain/consumer-group.js';
 import { memberProgressOf } from '../leasing/core/member-progress.js';
 import { GroupMismatch } from '../domain/queues.errors.js';
 import { QueueAccess } from '../leasing/owners/queue-access.js';
 import { QueueOwners } from '../leasing/owners/queue-owners.js';
 import { PullDelivery } from '../leasing/runtime/pull-delivery.js';
+import { CountKafkaWork } from './count-kafka-work.js';
 
 interface Found extends Presence {
   readonly progress: MemberProgress;
@@ -28,7 +33,7 @@ interface Found extends Presence {
 
 /**
  * Answers a member of a queue's consumer group: notes which partitions it takes from the queue,
- * starts the moves that it asks for, and returns each partition's progress. It never writes to the
+ * and what it has handled on Kafka, starts the moves that it asks for, and returns each partition's progress. It never writes to the
  * group (docs/design/group-members.md).
  */
 @Injectable()
@@ -39,6 +44,8 @@ export class AnswerHeartbeat {
     private readonly owners: QueueOwners,
     private readonly delivery: PullDelivery,
     private readonly store: MemberStore,
+    private readonly counting: CountKafkaWork,
+    @InjectStateTable(topicsState) private readonly topics: StateTable<TopicState>,
   ) {}
 
   /**
@@ -53,7 +60,7 @@ export class AnswerHeartbeat {
     if (reports.size < request.partitions.length)
       throw new RequestInvalid('`partitions` names a partition twice.');
     const numbers = [...reports.keys()];
-    await this.owners.requireServed(queue.uid, numbers);
+    await this.owners.requireServed(queue.uid, request.partitions);
     let found = await this.read(queue, numbers);
     const reportOf = ({ progress }: Found) => reports.get(progress.partition)!;
     const news = found.filter((each) => isNews(reportOf(each), each));
@@ -63,9 +70,18 @@ export class AnswerHeartbeat {
     if (moves.length > 0 || news.some(({ progress }) => progress.state !== 'known'))
       found = await this.read(queue, numbers);
     const partitions = found.map(({ progress }) => progress);
-    const present = this.access.present(queue);
+    const present = this.access.present(queue) as SubscriptionState & { kind: 'queue' };
     const isFailing = this.isFailing(queue, numbers);
-    return { uid: queue.uid, reasonToWait: reasonToWait(present), isFailing, partitions, moved };
+    // Last, because a member sends its counts again after a failure.
+    this.counting.execute(queue, request.partitions);
+    return {
+      uid: queue.uid,
+      ...termsOf(present),
+      ignoresHeaders: ignoresHeaders(this.topics.get(queue.topicUid) ?? {}),
+      isFailing,
+      partitions,
+      moved,
+    };
   }
 
   /** Looks only at the owners that have just replied, because the status of others may be outdated. */
@@ -88,9 +104,14 @@ export class AnswerHeartbeat {
   private async read(queue: SubscriptionState, partitions: number[]): Promise<Found[]> {
     const ordering = queue.kind === 'queue' ? queue.settings.ordering : 'none';
     return (await this.store.progress(queue, partitions)).map((stored) => {
-      const { partition, topicId, isSeen, hasMember } = stored;
-      const start = startOffsetOf(queue, { partition, topicId: topicId ?? queue.kafkaTopicId });
-      return { progress: memberProgressOf(stored, start, ordering), isSeen, hasMember };
+      const { partition, isSeen, hasMember } = stored;
+      const topicId = stored.topicId ?? queue.kafkaTopicId;
+      const start = startOffsetOf(queue, { partition, topicId });
+      return {
+        progress: { ...memberProgressOf(stored, start, ordering), topicId },
+        isSeen,
+        hasMember,
+      };
     });
   }
 
@@ -98,9 +119,11 @@ export class AnswerHeartbeat {
     const topic = await this.log.admin.describeTopic(queue.topic);
     if (topic === undefined) throw new OwnerUnavailable();
     const ends = await this.log.admin.offsets(queue.topic, 'highWatermark');
-    for (const { partition, offset } of moves)
-      if (offset > (ends.get(partition) ?? 0))
-        throw new PositionInvalid(`Partition ${partition} ends before the offset ${offset}.`);
+    for (const { partition, offset, handled } of moves) {
+      const last = Math.max(offset, handled?.until ?? 0);
+      if (last > (ends.get(partition) ?? 0))
+        throw new PositionInvalid(`Partition ${partition} ends before the offset ${last}.`);
+    }
     const filterRevision = newestRevision(queue);
     const moved = await this.store.askToMove(
       { ...queue, topicId: topic.id, filterRevision },
@@ -112,10 +135,11 @@ export class AnswerHeartbeat {
 }
 
 /** Whether a report must be stored. Most only repeat the last one. */
-const isNews = (
-  { epoch }: MemberReport,
-  { isSeen, hasMember, progress: { state } }: Found,
-): boolean => (epoch === undefined ? hasMember : !isSeen || state === 'new' || state === 'sought');
+function isNews({ epoch, follows }: MemberReport, { isSeen, hasMember, progress }: Found): boolean {
+  const { state } = progress;
+  if (epoch !== undefined) return !isSeen || state === 'new' || state === 'sought';
+  return follows ? !isSeen && state !== 'new' : hasMember;
+}
 
 /**
  * `consume` must not open the topic's whole history, so a move stays within the queue's start.

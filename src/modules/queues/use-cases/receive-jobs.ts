@@ -250,6 +250,7 @@ export class ReceiveJobs {
         isShortPoll,
         worker,
         partitions: request.partitions ?? undefined,
+        inOrder: (request.partitions && request.inOrder) || undefined,
       };
       const jobs = await this.owners.receive(queue.uid, demand, gone, () =>
         this.access.requireStill(principal, queue),

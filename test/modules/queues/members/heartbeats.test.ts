@@ -67,6 +67,56 @@ describe("the heartbeats of a consumer group's members", () => {
     },
   );
 
+  /** The public states of the first jobs. */
+  async function statesOf(queue: Queue): Promise<string> {
+    const path = `/v1/queues/${queue.id}/jobs`;
+    const { data } = await app.client.must<{ data: { offset: number; state: string }[] }>(
+      'GET',
+      path,
+    );
+    return data
+      .toSorted((one, other) => one.offset - other.offset)
+      .map(({ state }) => state)
+      .join();
+  }
+
+  it('pass what a member has handled on Kafka, only forward and in its epoch', async () => {
+    const queue = await create();
+    await app.publish(queue, 'abcd');
+    const { topicId } = (await send(queue, { epoch: 0 })).body.partitions[0]!;
+    const report = (until: number, except: number[], epoch = 0) =>
+      send(queue, { follows: true, handled: { epoch, topicId, until, except } });
+    await untilMatches(() => report(3, [1]).then(() => progress(queue)), {
+      epoch: 0,
+      offset: 1,
+      until: 3,
+      isTroubled: false,
+    });
+    await report(1, []);
+    await report(4, [], 7);
+    expect(await statesOf(queue)).toBe('completed,waiting,completed,waiting');
+    expect(idsOf(await receive(queue, 1))).toEqual(['b']);
+  });
+
+  it('move with what members have handled in an outage, which then counts as completed', async () => {
+    const queue = await create({ retry: { backoffSeconds: [3_600] } });
+    for (const key of 'abcde') await app.publish(queue, key, { partitionkey: key });
+    const jobs = await receive(queue, 5);
+    await app.settle(queue, 'nack', [jobs[0]!, jobs[3]!]);
+    await app.settle(queue, 'release', [jobs[1]!, jobs[2]!, jobs[4]!]);
+    await untilMatches(() => progress(queue), { isTroubled: true });
+    await send(queue, {
+      move: { epoch: 0, offset: 2, until: 2, handled: { from: 0, until: 5, except: [2] } },
+    });
+    await untilMatches(() => progress(queue), {
+      state: 'known',
+      offset: 2,
+      until: 5,
+      isTroubled: false,
+    });
+    expect(await statesOf(queue)).toBe('completed,completed,waiting,completed,completed');
+  });
+
   it('move back, but not before the start, and not twice for one request', async () => {
     const before = await create();
     await app.publish(before, 'a');

@@ -1,17 +1,21 @@
 import { jest } from '@jest/globals';
 
-import type { Mark } from '../../../../packages/client/src/kafka/mark.js';
+import { Calm } from '../../../../packages/client/src/kafka/calm.js';
+import { FetchedRecords } from '../../../../packages/client/src/kafka/fetched-records.js';
+import type { Handover } from '../../../../packages/client/src/kafka/handover.js';
+import { KafkaReader } from '../../../../packages/client/src/kafka/kafka-reader.js';
+import { LocalFailures } from '../../../../packages/client/src/kafka/local-failures.js';
 import { Partition } from '../../../../packages/client/src/kafka/partition.js';
 import { cases, SEED } from '../../../support/property-cases.js';
-import { GroupRun, type Conditions } from './group-run.js';
+import { GroupRun, type Conditions, type Tally } from './group-run.js';
 import { SimulatedQueue } from './simulated-queue.js';
 
-const STEPS = 700;
+const STEPS = 1_200;
 const hasFaults = true;
 
-/** @returns how many records ran again */
-async function runSeeds(count: number, conditions: Conditions): Promise<number> {
-  let repeats = 0;
+/** @returns the sum of all runs */
+async function runSeeds(count: number, conditions: Conditions): Promise<Tally> {
+  const sum = { repeats: 0, fromKafka: 0, fromQueue: 0, switches: 0 };
   for (let number = 0; number < count; number += 1) {
     const seed = SEED * 100_000 + number;
     const run = new GroupRun(seed, conditions);
@@ -19,26 +23,50 @@ async function runSeeds(count: number, conditions: Conditions): Promise<number> 
       error.message = `Seed ${seed}: ${error.message}`;
       throw error;
     });
-    repeats += run.repeats;
+    for (const name of Object.keys(sum) as (keyof Tally)[]) sum[name] += run.tally[name];
   }
-  return repeats;
+  return sum;
 }
 
 describe('the members of a consumer group, with their queue', () => {
   afterEach(() => jest.restoreAllMocks());
 
-  it('repeat nothing in deployments', async () => {
-    expect(await runSeeds(cases(20), {})).toBe(0);
+  it('take nothing from the queue while they are healthy', async () => {
+    expect(await runSeeds(cases(5), { isHealthy: true })).toMatchObject({
+      fromQueue: 0,
+      repeats: 0,
+    });
+  });
+
+  it('repeat nothing in deployments and switches', async () => {
+    const { repeats, switches } = await runSeeds(cases(25), {});
+    expect([repeats, switches > 0]).toEqual([0, true]);
+  });
+
+  it('repeat nothing in deployments if they stay on the queue', async () => {
+    const tally = await runSeeds(cases(5), { staysOnQueue: true });
+    expect(tally).toMatchObject({ fromKafka: 0, repeats: 0 });
+  });
+
+  it('get rising offsets from the queue, with one handler and no failure', async () => {
+    const tally = await runSeeds(cases(15), { isHealthy: true, staysOnQueue: true });
+    expect(tally).toMatchObject({ fromKafka: 0, repeats: 0 });
+  });
+
+  it('make a dead letter of a record that kills its process', async () => {
+    expect((await runSeeds(cases(10), { hasKillers: true })).switches).toBeGreaterThan(0);
   });
 
   it.each<[string, Conditions]>([
     ['by themselves', { hasFaults }],
     ['beside the old version, and in pauses', { hasFaults, hasOldVersion: true }],
+    ['beside the former release', { hasFaults, hasFormerRelease: true }],
+    ['if they stay on the queue', { hasFaults, staysOnQueue: true }],
     ['in resets and replays', { hasFaults, hasReplays: true }],
     ['if the service buffers', { hasFaults, buffers: true }],
     ['if the commits expire', { hasFaults, losesCommits: true }],
   ])('keep their promises through faults %s', async (_, conditions) => {
-    await expect(runSeeds(cases(40), conditions)).resolves.toBeGreaterThan(0);
+    expect((await runSeeds(cases(20), conditions)).switches).toBeGreaterThan(0);
   });
 });
 
@@ -47,7 +75,7 @@ describe('the simulation of members', () => {
 
   const { commit } = Partition.prototype;
   const { heartbeat, want } = SimulatedQueue.prototype;
-  const committing = (change: (mark: Mark) => Partial<Mark>) => () =>
+  const committing = (change: (mark: Handover) => Partial<Handover>) => () =>
     jest.spyOn(Partition.prototype, 'commit').mockImplementation(function (this: Partition, now) {
       const made = commit.call(this, now);
       return { ...made, mark: { ...made.mark!, ...change(made.mark!) } };
@@ -90,6 +118,50 @@ describe('the simulation of members', () => {
       { hasFaults },
       /: (overlap|order|skip)/,
       () => jest.spyOn(Partition.prototype, 'isRunning', 'get').mockReturnValue(false),
+    ],
+    [
+      'a job that does not wait for the record of its key from Kafka',
+      {},
+      /: (overlap|order|repeat|attempts)/,
+      () => jest.spyOn(KafkaReader.prototype, 'takeOver').mockReturnValue(undefined),
+    ],
+    [
+      'a failure on Kafka that the queue never hears of',
+      {},
+      /: attempts/,
+      () => jest.spyOn(LocalFailures.prototype, 'take').mockReturnValue(undefined),
+    ],
+    [
+      'a move that passes unfinished records',
+      {},
+      /: (skip|order|lost)/,
+      () =>
+        jest.spyOn(FetchedRecords.prototype, 'finished').mockImplementation(function (
+          this: FetchedRecords,
+        ) {
+          return { until: this.admittedUntil, except: [this.offset] };
+        }),
+    ],
+    [
+      'a last mark without the successes that came too late for the move',
+      {},
+      /: repeat/,
+      committing(() => ({ alsoFinished: [] })),
+    ],
+    [
+      'a crash that looks like a clean end',
+      { hasKillers: true },
+      /: crashes/,
+      committing(() => ({ isClean: true })),
+    ],
+    [
+      'a partition that never returns to Kafka',
+      {},
+      /: stuck/,
+      () =>
+        jest.spyOn(Calm.prototype, 'mayLeaveSoon', 'get').mockImplementation(function (this: Calm) {
+          return !(this.hasTrouble = true);
+        }),
     ],
     [
       'a late move that is still carried out',

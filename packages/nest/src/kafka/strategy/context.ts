@@ -3,8 +3,8 @@ import type { QueuedRecord } from '@millrace/client/kafka';
 import { KafkaContext } from '@nestjs/microservices';
 
 /**
- * The `KafkaContext` of a record that comes from a queue. It also offers the job. While Millrace is
- * away, records come from Kafka with a plain `KafkaContext`, so check with `instanceof`.
+ * The `KafkaContext` of a record whose topic has a queue. It also offers the job, whether the record
+ * comes from Kafka or from that queue.
  */
 export class MillraceContext extends KafkaContext {
   // A private name, so that a logger which prints the context leaves out the lease's receipt.

@@ -44,8 +44,7 @@ export class MillraceServer extends ServerKafka {
    * @throws MillraceError CLIENT.ARGUMENT_INVALID
    */
   constructor(options: NestKafkaOptions = {}, millraceOptions: MillraceServerOptions = {}) {
-    // Newer versions of Nest wait 10 s more for a handler that has outlasted `graceSeconds`.
-    super({ gracePeriod: 2_000, ...options });
+    super(options);
     requireThat(!('transport' in options), 'Pass MillraceServer only the inner "options".');
     requireThat(
       !('forTopic' in millraceOptions),

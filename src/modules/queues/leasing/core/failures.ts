@@ -38,7 +38,7 @@ export const NO_HANDLER: AttemptFault = {
  * `reason`, if it gave one.
  * @remedy Fix the cause, then retry it.
  */
-const RETURNED: AttemptFault = {
+export const RETURNED: AttemptFault = {
   code: 'QUEUES.RETURNED',
   message: 'The worker returned the message.',
 };

@@ -580,6 +580,7 @@ export class LeasingLane extends Lane {
   }
 
   override canRejoin(liveOffset: number, readBefore: number): boolean {
+    if (this.position.reason === 'member' && !this.isAsked()) return false;
     if (this.position.isSearching || this.rows.full) return false;
     return super.canRejoin(liveOffset, readBefore);
   }

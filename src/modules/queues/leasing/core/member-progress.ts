@@ -35,8 +35,8 @@ export function memberProgressOf(
   stored: StoredProgress,
   start: number,
   ordering: string,
-): MemberProgress {
-  const { partition, epoch, settled, rows, leased } = stored;
+): Omit<MemberProgress, 'topicId'> {
+  const { partition, epoch, settled, rows, leased, isTroubled } = stored;
   // A new lane may follow its partition's floor, which other queues hold before this one's start.
   const position = Math.max(stored.position ?? 0, epoch === 0 ? start : 0);
   const byKey = new Map<number, number>();
@@ -58,5 +58,5 @@ export function memberProgressOf(
   const offset = unfinished[0]?.[0] ?? until;
   const state = stateOf(stored);
   const startOffset = Math.min(start, offset);
-  return { partition, epoch, state, offset, until, unfinished, startOffset, leased };
+  return { partition, epoch, state, offset, until, unfinished, startOffset, isTroubled, leased };
 }

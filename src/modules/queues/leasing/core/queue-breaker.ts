@@ -89,6 +89,12 @@ export class QueueBreaker {
     this.follow(mono);
   }
 
+  /** Notes a success of a member on Kafka. It says nothing about failures after its start. */
+  workedAt(at: number, mono: number): void {
+    this.streak.merge({ succeededAt: at, workedAt: at, jobs: [], outage: null, lastFailure: null });
+    this.follow(mono);
+  }
+
   /** Whether it should be compared with the stored streak. Otherwise that would change nothing. */
   needsSharing(now: number): boolean {
     const { error, succeededAt } = this.streak;

@@ -21,6 +21,7 @@ import type {
   Settlement,
   SettleResult,
 } from '#model/deliveries/lease-shapes.js';
+import type { KafkaWork } from '#model/deliveries/member-shapes.js';
 import { TransformFailed } from '#model/events/transform/transform.errors.js';
 import { transformFailureOf } from '#model/events/transform/transform.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
@@ -167,9 +168,11 @@ export class LocalOwner implements Owner {
     return (!partitions && !this.subscriber.saves) || this.subscriber.whenReady(waitMs, partitions);
   }
 
-  /** See `PullSubscriber.serves`. */
-  serves(partitions: readonly number[]): boolean {
-    return partitions.every((partition) => this.subscriber.serves(partition));
+  /** See `PullSubscriber.serves`. If it does, it also takes what members have done on Kafka. */
+  serves(partitions: readonly number[], work: readonly KafkaWork[] = []): boolean {
+    if (!partitions.every((partition) => this.subscriber.serves(partition))) return false;
+    for (const each of work) this.subscriber.followMember(each);
+    return true;
   }
 
   /**

@@ -22,6 +22,7 @@ import type {
   SettleResult,
   QueueCounts,
 } from '#model/deliveries/lease-shapes.js';
+import type { KafkaWork } from '#model/deliveries/member-shapes.js';
 import { leasedJobs, noJobs, type LeasedJobs } from '../../domain/leased-jobs.js';
 import { Receipts } from '../../domain/receipt.js';
 import { UNREAD_FOR_MS, UnreadRecords } from '../../domain/unread-records.js';
@@ -192,17 +193,23 @@ export class QueueOwners implements OnModuleDestroy {
   }
 
   /**
-   * Checks that each of these partitions has an owner that reads it and can save checkpoints.
+   * Checks that each of these partitions has an owner that reads it and can save checkpoints, and
+   * tells that owner what the partition's member has done on Kafka.
    * @throws OwnerUnavailable
    */
-  async requireServed(queueUid: string, partitions: readonly number[]): Promise<void> {
-    let open = partitions.length;
+  async requireServed(queueUid: string, reports: readonly KafkaWork[]): Promise<void> {
+    let open = reports.length;
     await this.of(queueUid).divide(
-      partitions,
-      (partition) => partition,
+      reports,
+      ({ partition }) => partition,
       async (owner, part) => {
-        const call = { name: 'serves', partitions: part } as const;
-        if (!(await ('send' in owner ? owner.send(call) : owner.serves(part)))) return part;
+        const partitions = part.map(({ partition }) => partition);
+        const work = part.flatMap(({ partition, handled, counts }) =>
+          handled || counts ? { partition, handled, counts } : [],
+        );
+        const call = { name: 'serves', partitions, work } as const;
+        if (!(await ('send' in owner ? owner.send(call) : owner.serves(partitions, work))))
+          return part;
         open -= part.length;
         return [];
       },

@@ -9,6 +9,7 @@ import { byPriority } from './by-priority.js';
 import type { LaneLeases } from './lane-leases.js';
 import type { LeaseCap } from './lease-cap.js';
 import type { LeasingQueue } from './lease-conditions.js';
+import { takeInOrder } from './take-in-order.js';
 import { withFollowers, type Taken } from './taken.js';
 
 /**
@@ -66,12 +67,10 @@ export class JobChooser {
    * subtract it from `taken`, here and in its lane.
    * @returns undefined if the request can have none now
    */
-  take(
-    { maxEvents, maxBytes, prefetch = 0, followers = 0, partitions }: Demand,
-    now: number,
-    mono: number,
-  ): Taken[] | undefined {
+  take(demand: Demand, now: number, mono: number): Taken[] | undefined {
     const { queue } = this;
+    const { maxEvents, maxBytes, partitions } = demand;
+    let { prefetch = 0, followers = 0 } = demand;
     if (!queue.gate.allows(mono, now)) return undefined;
     const taken: Taken[] = [];
     let bytes = 0;
@@ -79,6 +78,7 @@ export class JobChooser {
     const isProbe = queue.breaker.isOpen;
     const slots = Math.min(maxEvents, policy.concurrency - busy, isProbe ? 1 : Infinity);
     if (isProbe) prefetch = followers = 0;
+    const isInOrder = demand.inOrder && slots > 0 && !isProbe && !queue.hasPriorities;
     // Jobs that the worker cannot start yet (prefetching) may fill only half of this process's
     // share of `concurrency`. The rest is kept for workers that can start a job at once.
     let most = Math.max(slots, Math.min(slots + prefetch, Math.floor(queue.ownPart / 2) - busy));
@@ -89,6 +89,12 @@ export class JobChooser {
     for (const [partition, leases] of turns) {
       if (count >= most) break;
       if (!leases.owned.mayDeliver || !isAmong(leases, partitions)) continue;
+      if (isInOrder && count > 0) break;
+      const room = Math.min(followers, queue.cap?.value ?? followers);
+      const mayTake = isInOrder && queue.hasRoomIn(leases);
+      const run = mayTake ? takeInOrder(leases, { ...demand, followers: room }, now) : undefined;
+      if (run?.length === 0) continue;
+      if (run) return [this.startRun(partition, leases, run, mono)];
       const deliveries: QueueDelivery[] = [];
       while (
         count < most &&
@@ -129,6 +135,18 @@ export class JobChooser {
     const room = Math.min(followers, fitting, Math.floor(queue.ownPart / 2) - busy - count);
     const mayAdd = room > 0 && count < most;
     return mayAdd ? this.addFollowers(taken, room, now, mono) : taken;
+  }
+
+  private startRun(
+    partition: number,
+    leases: LaneLeases,
+    run: QueueDelivery[],
+    mono: number,
+  ): Taken {
+    for (const job of run) this.start(leases, job, mono);
+    this.awake.delete(partition);
+    this.awake.set(partition, leases);
+    return { leases, deliveries: run, followers: new Set(run.slice(1)) };
   }
 
   private addFollowers(taken: readonly Taken[], most: number, now: number, mono: number): Taken[] {

@@ -24,6 +24,7 @@ import type {
   Settlement,
   SettleResult,
 } from '#model/deliveries/lease-shapes.js';
+import type { KafkaWork } from '#model/deliveries/member-shapes.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import type { PullPolicy } from '../../domain/queue-policy.js';
 import type { StoredStreak } from '../core/failure-streak.js';
@@ -38,6 +39,7 @@ import { UnhandledBackoffs } from '../core/unhandled-backoffs.js';
 import { Cancellations } from './cancellations.js';
 import { DeferredDuplicates } from './deferred-duplicates.js';
 import { describeEnds } from './describe-ends.js';
+import { passHandled } from './follow-member.js';
 import { isAmong, JobChooser } from './job-chooser.js';
 import { LaneLeases, type LeasedRun } from './lane-leases.js';
 import { LeaseCap, type LeaseCapServices } from './lease-cap.js';
@@ -245,6 +247,16 @@ export class PullSubscriber extends Subscriber {
   serves(partition: number): boolean {
     const owner = this.services.ownedOf(this.state.topic).get(partition);
     return this.saves && owner?.mayDeliver === true && owner.unservedReason === undefined;
+  }
+
+  /** Takes what a member of the queue's consumer group has done on Kafka. */
+  followMember({ partition, handled, counts }: KafkaWork): void {
+    const { now, mono } = momentOf(this.services.clock);
+    if (counts) this.breaker.workedAt(now - counts.succeededMsAgo, mono);
+    const leases = handled && this.all.wake(partition);
+    if (!leases || !passHandled(leases, handled)) return;
+    this.reading.unask(partition);
+    this.services.ownedOf(this.state.topic).get(partition)!.leaveToMembers(this.state.uid);
   }
 
   /**

@@ -65,7 +65,8 @@ export async function countsOf(
     const free = limits.isOn ? 0 : overflowing - overflow.stopped;
     counts.waitingInOrder += overflowing - limitedRanges - free;
     if (!isFull) counts.available += free;
-    const moves = ofLane.available + ofLane.running > 0 || position.followsLive;
+    const goesOn = position.followsLive || position.reason === 'member';
+    const moves = ofLane.available + ofLane.running > 0 || goesOn;
     // Unread jobs that come after limited ones mostly wait for the same limits.
     if (
       isFull ||

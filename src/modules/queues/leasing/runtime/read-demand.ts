@@ -88,6 +88,11 @@ export class ReadDemand {
       if (partition in partitions) this.askedUntil.set(partition, until);
   }
 
+  /** Notes that a partition's member reads Kafka. */
+  unask(partition: number): void {
+    this.askedUntil.delete(partition);
+  }
+
   /** Whether a member has lately asked for a partition. If not, its jobs would only fill memory. */
   isAsked(partition: number): boolean {
     return this.services.clock.monotonicMs() < (this.askedUntil.get(partition) ?? 0);

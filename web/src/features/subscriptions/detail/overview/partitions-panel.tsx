@@ -10,6 +10,7 @@ const SHOWN_AT_FIRST = 12;
 const BEHIND = {
   start: 'Catching up from its start position',
   full: 'Too many events were waiting',
+  member: 'Healthy, so its member reads Kafka itself',
   halted: 'Behind since it was paused or disabled',
   breaker: 'Behind since its circuit breaker opened',
   filter: 'Rereading after a filter change',

@@ -1,0 +1,160 @@
+/** The records that Kafka has fetched for one partition, and the order in which they may run. Pure. */
+import { hashOf, type Position } from './mark.js';
+import type { KafkaMessage } from './session.js';
+
+/** A queue's setting `ordering`. */
+export type Ordering = 'none' | 'key' | 'key-or-partition' | 'partition';
+
+/** The unfinished records that must run in turn, such as those of one key. Only the first may run. */
+export interface Line {
+  readonly name: string | number;
+  readonly records: KafkaMessage[];
+  /** That of the first record. */
+  offset: number;
+}
+
+/** No more records are looked at while so many are in lines. A move can name them all. */
+export const MOST_IN_LINES = 5_000;
+/** About what a record takes in memory besides its key and its value. */
+const RECORD_BYTES = 400;
+
+const sizeOf = ({ key, value }: KafkaMessage): number =>
+  RECORD_BYTES + (key?.length ?? 0) + (value?.length ?? 0);
+
+/** Records with the same name run in turn. One that needs no order has its offset as its name. */
+export function lineNameOf(ordering: Ordering, offset: number, key: Buffer | null): Line['name'] {
+  if (ordering === 'partition') return '';
+  if (ordering === 'none' || (ordering === 'key' && key === null)) return offset;
+  return key?.toString('latin1') ?? '';
+}
+
+/**
+ * A record is admitted, which puts it in its line, only when a slot is free. So with one slot and no
+ * failure, offsets rise. Records that the starting position has a say about are admitted at once,
+ * because only then is it known which of them are finished.
+ */
+export class FetchedRecords {
+  /** The offset at which the next fetch begins. */
+  fetchedUntil: number;
+  /** Each record before it is finished, or in a line. */
+  admittedUntil: number;
+  /** The memory that the unfinished records take. */
+  bytes = 0;
+  readonly #batches: { readonly records: (KafkaMessage | undefined)[]; at: number }[] = [];
+  readonly #lines = new Map<Line['name'], Line>();
+  /** The lines whose first record may start, by offset. */
+  readonly #ready: Line[] = [];
+  #inLines = 0;
+
+  /** @param isFinished is asked once for each record, in the order of the offsets */
+  constructor(
+    private readonly start: Position,
+    readonly ordering: Ordering,
+    private readonly isFinished: (offset: number, key: Buffer | null) => boolean,
+  ) {
+    this.fetchedUntil = this.admittedUntil = start.offset;
+  }
+
+  /** The lowest unfinished offset. */
+  get offset(): number {
+    let lowest = this.admittedUntil;
+    for (const { offset } of this.#lines.values()) lowest = Math.min(lowest, offset);
+    return lowest;
+  }
+
+  /** Whether `next` may return a line. */
+  hasNext(mayAdmit: boolean): boolean {
+    return this.#ready.length > 0 || (mayAdmit && this.#canAdmit);
+  }
+
+  /**
+   * Adds fetched records. It ignores those that it has had before.
+   * @param until the offset after the fetched range, which may end with a transaction's marker
+   * @param mostBytes it takes no further record once it has so many
+   * @returns whether it has taken all
+   */
+  add(fetched: readonly KafkaMessage[], until: number, mostBytes: number): boolean {
+    const records: KafkaMessage[] = [];
+    let isWhole = true;
+    for (const record of fetched) {
+      const offset = Number(record.offset);
+      if (offset < this.fetchedUntil) continue;
+      if (!(isWhole = this.bytes < mostBytes)) break;
+      records.push(record);
+      this.bytes += sizeOf(record);
+      this.fetchedUntil = offset + 1;
+    }
+    if (isWhole) this.fetchedUntil = Math.max(this.fetchedUntil, until);
+    if (records.length > 0) this.#batches.push({ records, at: 0 });
+    if (this.#batches.length === 0) this.admittedUntil = this.fetchedUntil;
+    while (this.admittedUntil < this.start.until && this.#canAdmit) {
+      const line = this.#admit();
+      if (line) this.#ready.push(line);
+    }
+    return isWhole;
+  }
+
+  /** Takes the line with the lowest record that may start. Give it back with `succeeded` or `again`. */
+  next(mayAdmit: boolean): Line | undefined {
+    let line = this.#ready.shift();
+    if (mayAdmit) while (line === undefined && this.#canAdmit) line = this.#admit();
+    return line;
+  }
+
+  /** Finishes a line's first record. */
+  succeeded(line: Line): void {
+    const { name, records } = line;
+    this.bytes -= sizeOf(records.shift()!);
+    this.#inLines -= 1;
+    if (records.length === 0) return void this.#lines.delete(name);
+    line.offset = Number(records[0]!.offset);
+    this.again(line);
+  }
+
+  /** Lets a line's first record start. */
+  again(line: Line): void {
+    const before = this.#ready.findLastIndex(({ offset }) => offset < line.offset);
+    this.#ready.splice(before + 1, 0, line);
+  }
+
+  /** What is finished, in the short form of a mark. */
+  position(): Position {
+    const { offset, admittedUntil: until, start } = this;
+    if (until < start.until) return { offset, until: start.until, unfinished: start.unfinished };
+    if (this.ordering === 'partition') return { offset, until: offset, unfinished: [] };
+    const unfinished = Array.from(this.#lines.values(), (line) =>
+      typeof line.name === 'number' ? [line.offset] : [line.offset, hashOf(line.records[0]!.key)],
+    );
+    return { offset, until, unfinished: unfinished.sort((one, other) => one[0]! - other[0]!) };
+  }
+
+  /** What is finished, with at most so many of the unfinished offsets. */
+  finished(most = MOST_IN_LINES): { until: number; except: number[] } {
+    const all = [...this.#lines.values()]
+      .flatMap(({ records }) => records.map(({ offset }) => Number(offset)))
+      .sort((one, other) => one - other);
+    return { until: all[most] ?? this.admittedUntil, except: all.slice(0, most) };
+  }
+
+  get #canAdmit(): boolean {
+    return this.#batches.length > 0 && this.#inLines < MOST_IN_LINES;
+  }
+
+  /** Admits the next record. @returns its line if that is a new one */
+  #admit(): Line | undefined {
+    const batch = this.#batches[0]!;
+    const record = batch.records[batch.at]!;
+    batch.records[batch.at++] = undefined;
+    if (batch.at === batch.records.length) this.#batches.shift();
+    const offset = Number(record.offset);
+    this.admittedUntil = this.#batches.length > 0 ? offset + 1 : this.fetchedUntil;
+    if (this.isFinished(offset, record.key)) return void (this.bytes -= sizeOf(record));
+    this.#inLines += 1;
+    const name = lineNameOf(this.ordering, offset, record.key);
+    const known = this.#lines.get(name);
+    if (known) return void known.records.push(record);
+    const line = { name, records: [record], offset };
+    this.#lines.set(name, line);
+    return line;
+  }
+}
