@@ -169,13 +169,13 @@ async function compare(sides, rounds, name, load) {
   for (const [side, own] of results) {
     const ratios = own.map((each, round) => each[figure] / ofBase[round][figure]);
     const figures = showSpread(own.map((each) => each[figure]));
-    const [aim, of] = load.aim ?? [];
+    const [aim, aimsAt] = load.aim ?? [];
     const other =
-      side === 'millrace' && results.get(of === 'former' ? values.against && title : of);
+      side === 'millrace' && results.get(aimsAt === 'former' ? values.against && title : aimsAt);
     const ratio = other && median(own.map((each, round) => each[figure] / other[round][figure]));
     const isMet = load.perSecond ? ratio <= aim : ratio >= aim;
     const verdict = other
-      ? `; ${ratio.toFixed(2)} of ${of}, aim ${aim}: ${isMet ? 'met' : 'MISSED'}`
+      ? `; ${ratio.toFixed(2)} of ${aimsAt}, aim ${aim}: ${isMet ? 'met' : 'MISSED'}`
       : '';
     const middle = (of) => Math.round(median(own.map(of)));
     const parts = Object.keys(own[0].parts).map(

@@ -54,7 +54,7 @@ const header = fc.oneof(
 it("gives a record from Kafka Millrace's message id, type, key, tenant and chain", () => {
   const key = fc.constantFrom(null, Buffer.from('k'), Buffer.from([0, 255]));
   const name = { topic: 'orders', partition: 2 };
-  fc.assert(
+  return fc.assert(
     fc.property(key, value, fc.array(header, { maxLength: 3 }), (keyBytes, bytes, pairs) => {
       const headers = pairs.map(([own, content]) => ({ name: own, value: Buffer.from(content) }));
       const record = { key: keyBytes, value: bytes };

@@ -407,7 +407,7 @@ describe('code that worked on kafkajs, under withMillrace', () => {
       await untilCommitted(2);
       isMended = true;
       await library().subscriptions.retry(`${groupId}.${topic}`, { state: 'dead' });
-      await untilSeen('ABB');
+      expect(await untilSeen('ABB')).toBe('ABB');
     });
 
     it.concurrent('takes the queue for a cancelled record that it has not reached yet', async () => {

@@ -84,7 +84,7 @@ async function eachMessage(payload) {
     if (['fails', 'pauses'].includes(does) && !isMended) throw new Error('It is bad.');
     if (does === 'stumbles' && jobOf(payload).job.attempts <= 1 + (offset % 2))
       throw new Error('Not yet.');
-    while (does === 'lasts' && !existsSync(`${file}.mended`)) await sleep(50);
+    if (does === 'lasts') while (!existsSync(`${file}.mended`)) await sleep(50);
     if (does === 'hangs') await new Promise(() => {});
     if (commitEvery && (offset + 1) % commitEvery === 0)
       await consumer.commitOffsets([{ topic, partition, offset: String(offset + 1) }]);

@@ -25,8 +25,9 @@ const GOOD: readonly string[] = ['done', 'dead', 'ended', 'cancelled'];
 /** The routes that a member calls, on a simulated queue. No request waits for jobs. */
 export class FakeRoutes {
   private readonly leased: LeasedEvent[] = [];
+  private readonly told = new Set<string>();
 
-  /** @param onSettled is told each settlement with its result */
+  /** @param onSettled is told each settlement with its result, but not one that is sent again */
   constructor(
     private readonly queue: SimulatedQueue,
     private readonly onSettled: (offset: number, settlement: Settlement, result: string) => void,
@@ -89,7 +90,9 @@ export class FakeRoutes {
     const settling = this.queue.owner.subscriber.settle(runsOf(events), settlement);
     await this.queue.owner.save();
     return (await settling).map((result, at) => {
-      this.onSettled(events[at]!.offset, settlement, result);
+      const name = [receipts[at], settlement.verb, result].join();
+      if (!this.told.has(name)) this.onSettled(events[at]!.offset, settlement, result);
+      this.told.add(name);
       const status = result === 'elsewhere' || result === 'not-saved' ? 503 : 409;
       const isGood = settlement.verb === 'extend' ? result === 'done' : GOOD.includes(result);
       return isGood ? {} : { problem: { status, code: `QUEUES.${result}` } };

@@ -228,7 +228,7 @@ export class GroupRun implements FakeKafka {
     const isSwitching = !this.source && owner?.goneSince === undefined && !owner?.lacksMillrace;
     const happens = (share: number) => this.chance(share * (isSwitching ? IN_A_SWITCH : 1));
     if (this.chance(0.06)) for (let left = 1 + this.below(3); left > 0; left -= 1) this.publish();
-    if (owner && !owner.isLeaving && happens(0.003)) this.deploy(owner);
+    if (owner && !owner.isLeaving && happens(0.003)) void this.deploy(owner);
     if (hasReplays && queue.hasMember && happens(0.0015)) {
       const own = owner?.member.partitionOf(NAME)?.offset ?? 0;
       const offset = this.below(Math.min(this.stored.offset, own) + 1);
@@ -262,12 +262,11 @@ export class GroupRun implements FakeKafka {
     await this.queue.takeOver();
   }
 
-  private deploy(process: Process): void {
+  private async deploy(process: Process): Promise<void> {
     this.note('deployment');
     process.isLeaving = true;
-    void process.member.revoke(Infinity).then(() => {
-      if (process === this.owner && process.goneSince === undefined) this.leave();
-    });
+    await process.member.revoke(Infinity);
+    if (process === this.owner && process.goneSince === undefined) this.leave();
   }
 
   private cutOff(process: Process, isDead: boolean): void {
@@ -360,8 +359,10 @@ export class GroupRun implements FakeKafka {
     const isFormerRelease = hasFormerRelease === true && this.generation % 2 === 1;
     const logger = { log() {}, warn() {}, error() {} };
     const attempt = (call: Call) => this.call(process, call);
-    const backOff = (error: MillraceError, _: number, signal?: AbortSignal) =>
-      error.transient ? sleep(100, signal) : Promise.reject(error);
+    const backOff = async (failure: MillraceError, _: number, signal?: AbortSignal) => {
+      if (!failure.transient) throw failure;
+      await sleep(100, signal);
+    };
     const link = { connection: { attempt, retrying: attempt, backOff, logger }, client: {} };
     const settings = { topic: this.topic, ordering: 'key-or-partition' } as const;
     const { concurrency } = this;

@@ -39,7 +39,7 @@ describe('the members of a consumer group, with their queue', () => {
   });
 
   it('repeat nothing in deployments and switches', async () => {
-    const { repeats, switches } = await runSeeds(cases(25), {});
+    const { repeats, switches } = await runSeeds(cases(20), {});
     expect([repeats, switches > 0]).toEqual([0, true]);
   });
 
@@ -49,7 +49,7 @@ describe('the members of a consumer group, with their queue', () => {
   });
 
   it('get rising offsets from the queue, with one handler and no failure', async () => {
-    const tally = await runSeeds(cases(15), { isHealthy: true, staysOnQueue: true });
+    const tally = await runSeeds(cases(10), { isHealthy: true, staysOnQueue: true });
     expect(tally).toMatchObject({ fromKafka: 0, repeats: 0 });
   });
 

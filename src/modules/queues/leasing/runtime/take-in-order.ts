@@ -48,7 +48,7 @@ export function takeInOrder(
     wanted.add(job);
     if (!mayShare || wanted.size > followers || (bytes += job.bytes) >= maxBytes) break;
   }
-  for (const job of [...drawn].reverse()) lane.putBack(job, job.due ?? now);
+  for (const job of [...drawn].toReversed()) lane.putBack(job, job.due ?? now);
   if (wanted.size === 0 && jobs.length > 0) {
     const { offset } = jobs[0]!;
     if (waits.get(leases)?.offset !== offset) waits.set(leases, { offset, since: now });
