@@ -48,12 +48,12 @@ const IN_SLEEP: Record<string, Partial<Record<'guarded' | 'rebuilt' | 'dropped',
   },
   Lane: {
     guarded: 'outcomes checkpoints limits overflow delays debounce journal order rows contents',
-    rebuilt: 'subscriptionUid position bound rules reading parts',
+    rebuilt: 'subscriptionUid position bound rules reading parts orderChange',
   },
   BatchingLane: { guarded: 'batches closesAt' },
   LeasingLane: {
-    guarded: 'leases young unique acknowledged ending',
-    rebuilt: 'onStored isAsked',
+    guarded: 'leases unique unread states',
+    rebuilt: 'jobs',
     dropped: 'reviewedBefore',
   },
 };
@@ -75,15 +75,15 @@ const WITHOUT_OUTCOME = {
   'LaneContents.remove': 'It is the last step of the other methods.',
   'LaneDelays.endDeferred': 'The message goes on waiting in its row.',
   'LaneOutcomes.delivered': 'Its callers are checked.',
-  'LeasingLane.ack': 'Its callers are checked.',
-  'LeasingLane.endAcknowledged': 'The caller of settleUnread has recorded it.',
-  'LeasingLane.settleUnread': 'Its callers are checked.',
-  'LeasingLane.stored': 'The caller of settleUnread has recorded it.',
+  'JobOutcomes.ack': 'Its callers are checked.',
+  'UnreadEnds.forget': 'The caller of settle has recorded it.',
+  'UnreadEnds.settle': 'Its callers are checked.',
+  'UnreadEnds.stored': 'The caller of settle has recorded it.',
   'PushSubscriber.applyOutcome': 'A webhook has no outcomes.',
 };
 
 const ENDS =
-  /(contents\.(close|forget|leaveToRow)|delivery\.(finish|deadLetter|acknowledge)|outcomes\.delivered|lane\.ack|\.settleUnread)\(/;
+  /(contents\.(close|forget|leaveToRow)|delivery\.(finish|deadLetter|acknowledge)|outcomes\.delivered|jobs\.ack|(this|unread)\.settle)\(/;
 /** A periodic task makes the outcomes of gaps. */
 const RECORDS = /(journal\.(outcome|gap)|\.recordAck)\(/;
 

@@ -30,7 +30,7 @@ const WRITERS = {
   error: ['lane-outcomes'],
   earlyAt: ['lane-outcomes'],
   requestedRetry: ['lane-outcomes'],
-  backoff: ['lane-outcomes', 'leasing-lane'],
+  backoff: ['job-outcomes', 'lane-outcomes'],
   sequence: ['lane-order', 'ready-list'],
   holdsFloor: ['lane-contents'],
   operationId: ['lane-contents'],

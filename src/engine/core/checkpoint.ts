@@ -22,6 +22,7 @@ import type { HashCounts } from './delays/hash-counts.js';
 import type { StoredOverflow } from './overflow/overflow-range.js';
 import type { Backoff } from './retry-schedule.js';
 import type { SettledOffsets } from './settled-offsets.js';
+import type { LaneOrderRule } from './order-key.js';
 
 /** Names a partition. The name stays the same if the topic is deleted and created again. */
 export interface PartitionName {
@@ -272,6 +273,8 @@ export interface LaneRow {
   readonly settled: SettledOffsets | null;
   /** Events that still wait in the log, although the lane's position has passed them. */
   readonly overflow?: StoredOverflow | undefined;
+  /** The order that its pending records keep. Without `keyRule`, they have the present one's keys. */
+  readonly order?: Partial<LaneOrderRule> | undefined;
   /** The number of the newest seek, or 0 if there was none. */
   readonly seek: number;
   /**
@@ -285,7 +288,7 @@ export interface LaneRow {
   readonly batches?: readonly StoredBatch[] | undefined;
   /** Running leases without pending records. Only a queue with limits or debounce lists them. */
   readonly leases?: readonly PackedLeases[] | undefined;
-  /** Whether the subscription has `deferred` rows. Set only during an acquisition. */
+  /** Whether the subscription may have `deferred` rows. Set only for a lane that is not in memory. */
   readonly hasDelayed?: true | undefined;
   /**
    * The number of the lane's `deferred` rows for each key hash. Only set during an acquisition. The

@@ -3,6 +3,7 @@ import * as fc from 'fast-check';
 import { cases } from '../../../test/support/property-cases.js';
 import { LaneSimulation, type SimulationOptions } from './testing/lane-simulation.js';
 import { STEPS } from './testing/lane-steps.js';
+import { checkLane } from './testing/check-lane.js';
 
 /** What happens, and a number with the details. */
 type Step = readonly [string, number];
@@ -25,7 +26,10 @@ const options: fc.Arbitrary<SimulationOptions> = fc.record({
 
 const play = (chosen: SimulationOptions, script: readonly Step[]): void => {
   const simulation = new LaneSimulation(chosen);
-  for (const [name, n] of script) STEPS[name]?.[1](simulation, n);
+  for (const [name, n] of script) {
+    STEPS[name]?.[1](simulation, n);
+    checkLane(simulation.lane);
+  }
   simulation.comeToRest();
 };
 

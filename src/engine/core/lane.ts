@@ -20,6 +20,7 @@ import { LaneRules } from './lane/lane-rules.js';
 import type { LaneLimiter } from './limits/lane-limiter.js';
 import { LaneOverflow } from './overflow/lane-overflow.js';
 import { FormerlySettled } from './settled-offsets.js';
+import { OrderChange } from './order-change.js';
 
 /** The options of a lane and of its rules. */
 export type LaneSetup = DebounceOptions & DelayOptions;
@@ -45,6 +46,7 @@ export class Lane {
   readonly limits: LaneLimiter;
   readonly overflow: LaneOverflow;
   readonly delays: LaneDelays;
+  readonly orderChange: OrderChange;
   protected readonly debounce: LaneDebounce;
   protected readonly bound: FailureBound;
   protected readonly rules = new LaneRules();
@@ -84,12 +86,14 @@ export class Lane {
     this.outcomes = new LaneOutcomes(...basics, this.contents, this.reading, now);
     this.checkpoints = new LaneCheckpoints(options, kind, ...basics, this.contents, this.reading);
 
-    const { position, journal, order, rows, contents, outcomes } = this;
-    this.parts = { kind, position, journal, rules, order, rows, contents, outcomes };
+    const { position, journal, order, rows, contents, reading, outcomes } = this;
+    this.parts = { kind, position, journal, rules, order, rows, contents, reading, outcomes };
+    this.orderChange = new OrderChange(options, this.parts, () => !this.overflow.isEmpty);
     this.overflow = new LaneOverflow(options, this.parts, {
       admit: (offer, readAt) => this.admit(offer, readAt),
+      drains: () => this.orderChange.drains,
       needsEachEvent: () => this.debounce.bursts.isOn,
-      isFull: () => this.debounce.stopsReading,
+      isFull: () => this.debounce.stopsReading || this.orderChange.awaitsRows,
       waitsForDelay: (delivery) => this.delays.holdsUp(delivery),
     });
     this.debounce = new LaneDebounce(options, this.parts, {
@@ -97,14 +101,14 @@ export class Lane {
       feeds: (before) => this.overflow.wantsFeeding(before),
     });
     const { bursts } = this.debounce;
-    this.delays = new LaneDelays(options, this.parts, {
+    this.delays = new LaneDelays(options, this.parts, this.orderChange, {
       take: (delivery) => this.debounce.takeBurst(delivery),
       isFull: () => this.debounce.stopsReading || this.overflow.stopsReading,
       put: (delivery, burst) => bursts.add(delivery, burst),
     });
     this.bound = new FailureBound(options, position);
-    rules.all.push(this.overflow, this.debounce, this.delays, this.bound);
-    budget.exempt = () => order.held.withRow.size + bursts.rows + this.delays.recalled.size;
+    rules.all.push(this.overflow, this.debounce, this.delays, this.bound, this.orderChange);
+    budget.exempt = () => order.lines.held.size + bursts.rows + this.delays.recalled.size;
     if (row === undefined) journal.rowMoved();
   }
 
@@ -140,7 +144,7 @@ export class Lane {
   }
 
   /** Adds a pending record from Postgres: one that was stored earlier, or a user's manual retry. */
-  restore(stored: PendingRecord, readAt: number): void {
+  restore(stored: PendingRecord, readAt: number, liveOffset = this.options.liveOffset): void {
     const { deliveries } = this.contents;
     const present = deliveries.find(stored);
     if (present?.state === 'deferring') this.delays.reenter(present);
@@ -149,16 +153,18 @@ export class Lane {
     this.bound.note(stored);
     const delivery = deliveries.find(stored);
     if (delivery !== undefined && stored.lease === undefined) this.delays.admit(delivery);
+    if (delivery?.isActive && delivery.operationId !== null)
+      this.reading.holdIfEarly(delivery, liveOffset);
   }
 
   /**
    * Adds the row of a manual retry or a resend. If its key has `deferred` rows, the delivery may
    * have to leave memory again and wait behind them.
    */
-  addManualRetry(stored: PendingRecord, readAt: number): void {
+  addManualRetry(stored: PendingRecord, readAt: number, liveOffset: number): void {
     const present = this.contents.deliveries.find(stored);
     const isNew = present === undefined || present.state === 'deferring';
-    this.restore(stored, readAt);
+    this.restore(stored, readAt, liveOffset);
     const delivery = this.contents.deliveries.find(stored);
     if (isNew && delivery?.isWaiting) this.delays.follow(delivery);
   }
@@ -175,12 +181,14 @@ export class Lane {
   }
 
   /**
-   * If the former owner was reading again for a changed filter, blocks the later ordered deliveries
-   * again, because the lane may still find earlier events of their keys. Call this after the last
-   * `restore`.
+   * If the former owner has held deliveries, holds them again, because the lane may still find
+   * earlier events of their keys. Call this after the last `restore`.
    */
   restored(liveOffset: number): void {
     const { row } = this.options;
+    // Only now is it known which of them have later events of their keys in memory.
+    for (const each of [...this.deliveries])
+      if (each.operationId !== null && each.isWaiting) this.delays.follow(each);
     if (row?.reason === 'filter' && row.fromOffset !== null)
       this.reading.holdAfter(row.fromOffset, liveOffset);
   }
@@ -304,6 +312,8 @@ export class Lane {
    */
   review(readBefore: number, liveOffset: number): void {
     const before = readBefore - this.debounce.rowDelayMs;
+    this.orderChange.review();
+    this.order.releaseHeld(true);
     this.debounce.review(before);
     this.delays.reviewRetries();
     this.overflow.review(before);
@@ -345,6 +355,7 @@ export class Lane {
 
   /** Applies the subscription's present settings to the deliveries that the lane has already. */
   applySettings(liveOffset: number): void {
+    this.orderChange.apply(liveOffset);
     if (this.debounce.switchOn()) this.goBehind(this.position.reason ?? 'full', liveOffset);
     this.outcomes.reschedule();
     this.debounce.reschedule();

@@ -84,9 +84,6 @@ export function keyOf(orderKey: string): string {
   return isUnique(key) ? key.slice(0, key.indexOf(END)) : key;
 }
 
-const HASHES = 65_536;
-const HASHES_OF_A_TENANT = 2_048;
-
 /** FNV-1a with 32 bits. */
 function hashOf(text: string): number {
   let hash = 0x811c9dc5;
@@ -101,17 +98,15 @@ function hashOf(text: string): number {
  */
 export const keyHashOf = (orderKey: string): number => hashOf(orderKey) | (1 << 31);
 
-const folded = (hash: number): number => (hash ^ (hash >>> 16)) & (HASHES - 1);
-
-/**
- * The key hash in rows that version 0.1.0 wrote. It has only 65,536 values, so a million keys would
- * use them all.
- */
-export function formerKeyHashOf(orderKey: string): number {
-  const hash = folded(hashOf(orderKey));
-  if (!orderKey.startsWith(MARK)) return hash;
-  return folded(hashOf(`${hash % HASHES_OF_A_TENANT}${orderKey.slice(0, orderKey.indexOf(END))}`));
+/** Whether a lane's events wait for each other, and how they get their order keys. */
+export interface LaneOrderRule {
+  readonly isOn: boolean;
+  /** See `keyRuleOf`. */
+  readonly keyRule: string;
 }
+
+/** The order of a subscription with the default settings. */
+export const UNORDERED: LaneOrderRule = { isOn: false, keyRule: 'key' };
 
 /** An event with the tenant, the key and the priority that decide its overflow range. */
 export interface GroupedEvent {

@@ -58,6 +58,8 @@ export function maySleep(row: LaneRow, floor: number, mayStopReading = false): b
 /**
  * Whether a lane that is evicted from memory must keep its row in Postgres, instead of only a
  * `CoveredLane` marker. It must if it reads from its own position, or has had a seek: receipts and
- * the stored ends of cancelled or superseded events refer to the number of that seek.
+ * the stored ends of cancelled or superseded events refer to the number of that seek. It also must
+ * while it may have `deferred` rows, because its row says which order these keep.
  */
-export const needsRow = ({ fromOffset, seek }: LaneRow): boolean => fromOffset !== null || seek > 0;
+export const needsRow = ({ fromOffset, seek, hasDelayed }: LaneRow): boolean =>
+  fromOffset !== null || seek > 0 || hasDelayed === true;

@@ -18,7 +18,8 @@ import {
   type PendingRecord,
   nameOf,
 } from '../core/checkpoint.js';
-import { storedOrderKey } from '../core/order-key.js';
+import type { HashCounts } from '../core/delays/hash-counts.js';
+import { keyHashOf, storedOrderKey } from '../core/order-key.js';
 import { postpone } from '../core/retry-schedule.js';
 import { STATE_SETS } from '../core/stored-states.js';
 import type {
@@ -32,6 +33,7 @@ import type {
 } from '../runtime/ports.js';
 import { EARLY_ENDS_OF_FLOOR, expireEarlyEnds, removeEarlyEnds } from './early-ends.js';
 import { lockFloor } from './floors.js';
+import { countKeyHashes } from './lanes.js';
 import {
   COLUMNS,
   firstRowsOfKey,
@@ -318,6 +320,24 @@ export class DelayedStore implements DelayedRows {
     );
   }
 
+  async lineUp(
+    subscriptionUid: string,
+    name: PartitionName,
+    ownerEpoch: number,
+  ): Promise<HashCounts | undefined> {
+    for (let after: number | undefined = -1; after !== undefined;) {
+      const from: number = after;
+      const part = await this.dataSource.transaction(async (manager) => {
+        await keepSubscriptions(manager);
+        if ((await lockFloor(manager, name)) !== ownerEpoch) return undefined;
+        return { last: await lineUpPart(manager, subscriptionUid, name, from) };
+      });
+      if (part === undefined) return undefined;
+      after = part.last;
+    }
+    return countKeyHashes(this.dataSource.manager, subscriptionUid, name);
+  }
+
   async offsetsFrom(
     subscriptionUid: string,
     { topicId, partition, offset }: EventPosition,
@@ -472,4 +492,38 @@ async function expirePart(
   await recordGaps(manager, [{ topic, partition, gaps: gapsOf(expired, topicId) }]);
   await stepOperations(manager, await failRequestedRetries(manager, partition, expired));
   return expired.length === REMOVED_AT_ONCE;
+}
+
+/**
+ * Gives the unordered ones among a lane's next `deferred` rows the hashes of their keys, and blocks
+ * all but the first row of each key.
+ * @returns the last offset that it has looked at, or undefined if no rows are left
+ */
+async function lineUpPart(
+  manager: EntityManager,
+  subscriptionUid: string,
+  { topic, partition }: PartitionName,
+  after: number,
+): Promise<number | undefined> {
+  await manager.query(FOLLOW_INDEXES);
+  const rows = await manager.query<{ id: string; offset: number; orderKey: Buffer | null }[]>(
+    `SELECT id, "offset"::float8, CASE WHEN key_slot IS NULL THEN order_key END AS "orderKey"
+     FROM pending_records e
+     WHERE subscription_uid = $1 AND state = 'deferred' AND partition = $2 AND e."offset" > $4
+       AND ${filter('topic = $3')} ORDER BY e."offset" FETCH FIRST ${REMOVED_AT_ONCE} ROWS WITH TIES`,
+    [subscriptionUid, partition, topic, after],
+  );
+  const keyed = rows.flatMap(({ id, orderKey }) =>
+    orderKey ? { id, subscriptionUid, orderKey } : [],
+  );
+  await manager.query(
+    `UPDATE pending_records e SET blocked = true, key_slot = given.hash
+     FROM unnest($1::bigint[], $2::int[]) AS given (id, hash) WHERE e.id = given.id`,
+    [
+      keyed.map(({ id }) => id),
+      keyed.map(({ orderKey }) => keyHashOf(orderKey.toString('latin1'))),
+    ],
+  );
+  await unblockFirstRows(manager, [{ topic, partition, writes: [], freedKeys: keyed }]);
+  return rows.length < REMOVED_AT_ONCE ? undefined : rows.at(-1)!.offset;
 }

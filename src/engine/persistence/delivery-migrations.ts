@@ -3,6 +3,7 @@ import { CreateDelivery1798588800002 } from './migrations/1798588800002-create-d
 import { FollowConsumerGroups1798588800200 } from './migrations/1798588800200-follow-consumer-groups.js';
 import { RenameRowStates1798588800222 } from './migrations/1798588800222-rename-row-states.js';
 import { KeepOneLetter1798588800232 } from './migrations/1798588800232-keep-one-letter.js';
+import { StoreLaneOrder1798588800250 } from './migrations/1798588800250-store-lane-order.js';
 
 /** The migrations of the engine's tables. */
 export const deliveryMigrations = [
@@ -11,4 +12,5 @@ export const deliveryMigrations = [
   FollowConsumerGroups1798588800200,
   RenameRowStates1798588800222,
   KeepOneLetter1798588800232,
+  StoreLaneOrder1798588800250,
 ];

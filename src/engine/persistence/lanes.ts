@@ -36,8 +36,15 @@ const COLUMNS = {
   batches: 'json',
   put_epoch: 'int',
   leases: 'text',
+  is_ordered: 'boolean',
+  key_rule: 'text',
 };
-const LANE_ROWS = `${rowsOfArrays(Object.values(COLUMNS))} AS w (${Object.keys(COLUMNS).join()})`;
+const NAMES = Object.keys(COLUMNS);
+const LANE_ROWS = `${rowsOfArrays(Object.values(COLUMNS))} AS w (${NAMES.join()})`;
+/** The first three columns name the lane. */
+const CHANGES = NAMES.slice(3)
+  .map((name) => `${name} = excluded.${name}`)
+  .join();
 
 const packOverflow = ({ all, except, urgent }: StoredOverflow): string =>
   JSON.stringify({ all, except: packOffsets(except), urgent });
@@ -88,20 +95,11 @@ function upsertOf(
     ({ subscriptionUid, topic, partition }) => `${subscriptionUid}/${topic}/${partition}`,
   );
   return {
-    sql: `INSERT INTO lanes
-       (subscription_uid, topic, partition, from_offset, reason, halted_at, filter_revision,
-         settled_until, unsettled, seek, put_at, batches, put_epoch, leases, overflow, overflow_from)
-     SELECT subscription_uid, topic, partition, from_offset, reason, halted_at, filter_revision,
-       settled_until, unsettled::bigint[], seek, put_at, batches, put_epoch, leases, overflow, overflow_from
-     FROM ${LANE_ROWS}
+    sql: `INSERT INTO lanes (${NAMES.join()})
+     SELECT ${NAMES.join().replace('unsettled', 'unsettled::bigint[]')} FROM ${LANE_ROWS}
      WHERE ${condition} AND ${OF_KNOWN_SUBSCRIPTION}
      ON CONFLICT (subscription_uid, partition, topic) DO UPDATE
-     SET from_offset = excluded.from_offset, reason = excluded.reason,
-       halted_at = excluded.halted_at, filter_revision = excluded.filter_revision,
-       settled_until = excluded.settled_until, unsettled = excluded.unsettled,
-       overflow = excluded.overflow, overflow_from = excluded.overflow_from,
-       seek = excluded.seek, put_at = excluded.put_at, put_epoch = excluded.put_epoch,
-       batches = excluded.batches, leases = excluded.leases, updated_at = clock_timestamp()`,
+     SET ${CHANGES}, updated_at = clock_timestamp()`,
     parameters: [
       ...columnsOf(lanes, 'topic', 'partition', 'subscriptionUid', 'fromOffset', 'reason'),
       lanes.map(({ haltedAt }) => (haltedAt === null ? null : new Date(haltedAt))),
@@ -116,6 +114,8 @@ function upsertOf(
       lanes.map(({ batches = [] }) => (batches.length === 0 ? null : JSON.stringify(batches))),
       lanes.map(({ putEpoch }) => putEpoch ?? null),
       lanes.map(({ leases = [] }) => (leases.length === 0 ? null : JSON.stringify(leases))),
+      lanes.map(({ order }) => order?.isOn ?? null),
+      lanes.map(({ order }) => order?.keyRule ?? null),
     ],
   };
 }
@@ -146,6 +146,7 @@ export async function lanesOf(
        'fromOffset', from_offset, 'reason', reason, 'filterRevision', filter_revision,
        'seek', seek, 'putAt', put_at, 'haltedAt', round(extract(epoch FROM halted_at) * 1000),
        'leases', leases::json,
+       'order', json_strip_nulls(json_build_object('isOn', is_ordered, 'keyRule', key_rule)),
        'settled', CASE WHEN settled_until IS NOT NULL
          THEN json_build_object('until', settled_until, 'except', unsettled) END) AS lane
      FROM ${RANGES}, LATERAL (${LANES_IN_RANGE}) AS lanes`,
@@ -159,7 +160,9 @@ export async function lanesOf(
         ...lane,
         settled: lane.settled && { ...lane.settled, except: unpackOffsets(lane.settled.except) },
         overflow: overflow === null ? undefined : unpackOverflow(overflow),
-        keyHashes: hasKeyHashes ? await countKeyHashes(manager, { ...name, lane }) : undefined,
+        keyHashes: hasKeyHashes
+          ? await countKeyHashes(manager, lane.subscriptionUid, name)
+          : undefined,
         hasDelayed: hasDelayed ?? undefined,
         leases: lane.leases ?? undefined,
         batches: batches ?? undefined,
@@ -193,10 +196,11 @@ export const HASHES_AT_ONCE = 20_000;
  * without a query whether a new event may have to wait for earlier ones of its key in Postgres. The
  * IS TRUE keeps Postgres from choosing an index with which it would have to read the table too.
  */
-async function countKeyHashes(
+export async function countKeyHashes(
   manager: EntityManager,
-  { topic, partition, lane }: StoredLane,
-): Promise<LaneRow['keyHashes']> {
+  subscriptionUid: string,
+  { topic, partition }: PartitionName,
+): Promise<HashCounts> {
   const counts = new HashCounts();
   for (let after = -1; ;) {
     const [{ hashes, last }] = await manager.query<[{ hashes: number[]; last: number }]>(
@@ -205,7 +209,7 @@ async function countKeyHashes(
          WHERE subscription_uid = $1 AND state = 'deferred' AND partition = $2 AND "offset" > $4
            AND (topic = $3 AND key_slot IS NOT NULL) IS TRUE
          ORDER BY "offset" FETCH FIRST ${HASHES_AT_ONCE} ROWS WITH TIES) AS page`,
-      [lane.subscriptionUid, partition, topic, after],
+      [subscriptionUid, partition, topic, after],
     );
     for (const hash of hashes) counts.add(hash, 1);
     if (hashes.length < HASHES_AT_ONCE) return counts;

@@ -41,7 +41,7 @@ const merges = ({ orderKey, burst, operationId }: PendingRecord): boolean =>
 /** A lane that takes the rows which are loaded back into memory. */
 interface RecallingLane {
   readonly lane: Lane;
-  readonly owner: Pick<LaneOwner, 'name' | 'topicId' | 'liveOffset'>;
+  readonly owner: Pick<LaneOwner, 'name' | 'topicId' | 'liveOffset' | 'ownerEpoch'>;
   progressed(): void;
 }
 
@@ -304,6 +304,7 @@ export class DelayedEvents implements DelayKeeper {
       // First store that the rows of the last search are in memory now. Otherwise this search could
       // load them again, even after their events have finished.
       await this.save();
+      await this.lineUpRows();
       await this.learnOffsets();
       await this.takeRows(search);
       await this.save();
@@ -318,6 +319,24 @@ export class DelayedEvents implements DelayKeeper {
           },
         );
       this.plan.failed();
+    }
+  }
+
+  /** Puts the `deferred` rows of lanes whose order was just turned on into the lines of their keys. */
+  private async lineUpRows(): Promise<void> {
+    for (const owned of Array.from(this.lanes)) {
+      const { lane, owner } = owned;
+      if (!lane.orderChange.awaitsRows) continue;
+      // The count must include the rows that are on their way out of memory.
+      this.isUnsaved = true;
+      await this.save();
+      const { delayedRows } = this.services;
+      const hashes = await delayedRows.lineUp(lane.subscriptionUid, owner.name, owner.ownerEpoch);
+      if (hashes === undefined) throw new Error('The partition has a newer owner.');
+      lane.delays.keys.hashes = hashes;
+      lane.orderChange.awaitsRows = false;
+      lane.orderChange.review();
+      owned.progressed();
     }
   }
 
@@ -348,7 +367,7 @@ export class DelayedEvents implements DelayKeeper {
     this.isOutdated = false;
     for (const { lane } of this.lanes) {
       lane.delays.beginSearch();
-      if (lane.delays.unknownFrom !== undefined) this.lookAgain();
+      if (lane.delays.unknownFrom !== undefined || lane.orderChange.awaitsRows) this.lookAgain();
     }
     const skipped = { ...crowded, tenants: [...crowded.tenants, ...withoutTenants] };
     const only = { skipped, onlyUntried: kind === 'untried', priority };

@@ -122,8 +122,10 @@ export class OverflowReader implements LoopOwner {
    * only on demand, because the lane often has capacity for only a few of them.
    */
   private *offersOf(events: readonly ReadEvent[]): Iterable<Offer> {
+    const { lane } = this.owned;
     for (const read of events) {
-      const offer = this.owned.lane.overflow.has(read.grouped) && this.owned.offerOf(read);
+      const recordKey = read.orderKeyUnder(lane.orderChange.rules);
+      const offer = lane.overflow.has({ ...read.grouped, recordKey }) && this.owned.offerOf(read);
       if (offer) yield offer;
     }
   }

@@ -6,7 +6,7 @@ import { priorityOf } from '#model/events/priority.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { nameOf, type LaneRow, type StoredSeek } from '../core/checkpoint.js';
 import type { Delivery } from '../core/delivery.js';
-import type { Lane } from '../core/lane.js';
+import type { Lane, LaneSetup } from '../core/lane.js';
 import type { Offer } from '../core/lane/lane-options.js';
 import type { PendingShare } from '../core/lane/pending-budget.js';
 import { rangeOf } from '../core/overflow/overflow-range.js';
@@ -20,6 +20,7 @@ import { ReadEvent } from './read-event.js';
 import { hasStaleRecord } from './record-loader.js';
 import type { SubscriberTopic } from './subscriber-topic.js';
 import type { Subscriber, SubscriberLane } from './subscriber.js';
+import { keyRuleOf } from '#model/subscriptions/flow-settings.js';
 
 /** A partition, with the reader that its lanes share while they are in catch-up reading. */
 export type ReadingOwner = LaneOwner & { readonly behind: CatchUpReader };
@@ -64,10 +65,11 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
     this.topic = subscriber.topics.get(owner.name.topic)!;
     const { state } = this;
     this.budget = subscriber.budget.share();
-    this.lane = subscriber.createLane({
+    const setup: LaneSetup = {
       subscriptionUid: state.uid,
       topicId: owner.topicId,
       ordered: () => subscriber.ordered,
+      keyRule: () => keyRuleOf(subscriber.orderRules),
       takesTurns: () => subscriber.takesTurns,
       hasPriorities: () => subscriber.hasPriorities,
       mayLookAhead: () => this.mayLookAhead,
@@ -92,7 +94,8 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
       ...startIn(state, owner),
       liveOffset: owner.liveOffset,
       filterRevision: newestRevision(state),
-    });
+    };
+    this.lane = subscriber.createLane(setup, owner.name.partition);
     this.catchUp = new CatchUp(this, owner.behind);
     subscriber.attach(this);
   }
@@ -268,7 +271,7 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
     if (!this.topic.matcher.matches(this.owner.topicId, read)) return undefined;
     const { offset } = read;
     const { orderRules, hasFlowControl, limitWatch } = this.subscriber;
-    const recordKey = read.orderKeyUnder(orderRules);
+    const recordKey = read.orderKeyUnder(this.lane.orderChange.rules);
     // A tenant's overflow range must still find its events after a webhook has switched to batches,
     // which do not serve tenants round-robin.
     const needsTenant = this.subscriber.takesTurns || this.lane.overflow.hasTenants;

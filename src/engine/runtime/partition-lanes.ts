@@ -290,8 +290,7 @@ export class PartitionLanes {
     const inOrder = pending.toSorted(
       (one, other) => rank(one) - rank(other) || one.offset - other.offset,
     );
-    for (const one of inOrder)
-      owned.lane[one.state === 'requested' ? 'addManualRetry' : 'restore'](one, now);
+    for (const one of inOrder) owned.lane.restore(one, now);
     // An unsaved entry for `covered_lanes` says that the lane is at the partition's floor, so it
     // must not be stored after a newer row of the lane. Drop the entry, and let the lane store its
     // position in a row.
@@ -328,7 +327,9 @@ export class PartitionLanes {
       const { state } = this.subscribers.get(uid)!;
       if (!obeys(row, definitionIn(state, this.owner.name.topic))) continue;
       this.close(uid);
-      this.putToSleep(state, row, !owned.lane.checkpoints.hasRow);
+      const { hasRow } = owned.lane.checkpoints;
+      const hasDelayed = (hasRow && owned.subscriber.delayed.hasRows) || undefined;
+      this.putToSleep(state, { ...row, hasDelayed }, !hasRow);
     }
   }
 

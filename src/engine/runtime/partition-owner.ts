@@ -248,7 +248,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     const now = this.services.clock.monotonicMs();
     for (const one of stored) {
       const owned = this.lanes.wake(one.subscriptionUid);
-      if (owned !== undefined) owned.lane.addManualRetry(one, now);
+      if (owned !== undefined) owned.lane.addManualRetry(one, now, this.liveOffset);
       else this.lanes.keepUnattached(one);
       this.laneChanged(one.subscriptionUid);
     }
@@ -293,6 +293,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
       haltedAt: null,
       filterRevision: newestRevision(owned.subscriber.state),
       settled: null,
+      order: owned.lane.position.order,
       seek: seek.number,
       putAt: offset,
       putEpoch: seek.leaderEpoch ?? undefined,
@@ -460,7 +461,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     this.roomMade.wake();
     for (const [lane, changes] of parts) {
       lane.lane.checkpoints.stored(changes);
-      if (changes.written.length + changes.ended.length > 0 || changes.freedKeys)
+      if (changes.written.length + changes.ended.length + changes.freedKeys.length > 0)
         lane.subscriber.pump();
     }
   }
@@ -557,7 +558,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
       writes: changes.flatMap(({ writes }) => writes),
       ends: changes.flatMap(({ ends }) => ends),
       earlyEnds: changes.flatMap(({ earlyEnds }) => earlyEnds),
-      freedKeys: changes.flatMap(({ freedKeys }) => freedKeys ?? []),
+      freedKeys: changes.flatMap(({ freedKeys }) => freedKeys),
       results: changes.flatMap(({ results }) => results),
       outcomes: changes.flatMap(({ outcomes }) => outcomes),
       shifts: parts.flatMap(([{ lane }, { shifts }]) =>

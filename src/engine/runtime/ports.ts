@@ -6,24 +6,18 @@ import type { AttemptFault } from '#model/deliveries/delivery-shapes.js';
 import type { CloudEvent } from '#model/events/cloud-event.js';
 import type { Priority } from '#model/events/priority.js';
 import type { RecordHeader } from '#model/log/log-record.js';
-import type { Ordering } from '#model/subscriptions/flow-settings.js';
+import type { OrderRules } from '#model/subscriptions/flow-settings.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import type { PartitionName, PendingRecord } from '../core/checkpoint.js';
 import type { FailureShare } from '../core/failure-shares.js';
 import type { ConcurrencySettings } from '../core/one-owner.js';
 import type { RetrySchedule } from '../core/retry-schedule.js';
+import type { HashCounts } from '../core/delays/hash-counts.js';
 
 /** The settings that decide when, and in which order, a subscription's events are delivered. */
-export interface DeliveryPolicy extends ConcurrencySettings {
+export interface DeliveryPolicy extends ConcurrencySettings, OrderRules {
   /** Whether events of one key are delivered one after the other. */
   readonly ordered: boolean;
-  /**
-   * Whether a whole partition is ordered like one key, either for all events or only for those
-   * without a key. By default it is not.
-   */
-  readonly ordering?: Ordering;
-  /** Whether only the record's Kafka key orders it, whatever tenant or unique key its headers name. */
-  readonly ordersByKafkaKey?: boolean;
   /** How many attempts may start per second, over all processes. Null means no limit. */
   readonly maxPerSecond: number | null;
   readonly schedule: RetrySchedule;
@@ -37,9 +31,6 @@ export interface DeliveryPolicy extends ConcurrencySettings {
   /** Whether the subscription has an `outcomeTopic`. */
   readonly hasOutcomes?: boolean;
 }
-
-/** The settings that decide which events wait for each other. */
-export type OrderRules = Pick<DeliveryPolicy, 'ordering' | 'ordersByKafkaKey'>;
 
 /** Provides the delivery policy of each subscription. */
 export interface DeliveryPolicies<Policy extends DeliveryPolicy = DeliveryPolicy> {
@@ -154,6 +145,15 @@ export interface DelayedRows {
     keys: readonly KeyLine[],
     limit: number,
   ): Promise<readonly (readonly DelayedRow[])[]>;
+  /**
+   * Makes a lane's `deferred` rows keep the order of their keys.
+   * @returns all such rows by the hash of their key, or undefined if the partition has a newer owner
+   */
+  lineUp(
+    subscriptionUid: string,
+    partition: PartitionName,
+    ownerEpoch: number,
+  ): Promise<HashCounts | undefined>;
   /** The offsets of a lane's `deferred` rows, from a position on. */
   offsetsFrom(subscriptionUid: string, position: EventPosition): Promise<readonly number[]>;
   count(

@@ -5,6 +5,7 @@ import { fromRecord, type ReadRecord } from '#model/events/codec/kafka-binding.j
 import { hasUniqueKey, joinsDuplicate, keyFieldsOf } from '#model/events/event-key.js';
 import { messageId } from '#model/events/message-id.js';
 import { priorityOf } from '#model/events/priority.js';
+import type { OrderRules } from '#model/subscriptions/flow-settings.js';
 import type { LogRecord, RecordHeader } from '#model/log/log-record.js';
 import type { KeptRecord } from '../core/checkpoint.js';
 import {
@@ -14,7 +15,7 @@ import {
   partitionOrderKey,
   uniqueOrderKey,
 } from '../core/order-key.js';
-import type { Decoder, DeliverableEvent, OrderRules } from './ports.js';
+import type { Decoder, DeliverableEvent } from './ports.js';
 
 type PositionedRecord = Omit<LogRecord, 'detach'> & Partial<Pick<LogRecord, 'detach'>> & ReadRecord;
 

@@ -19,7 +19,7 @@ import { ReadEvent } from './read-event.js';
 export class RecordMissing extends Error {
   override readonly name = 'RecordMissing';
 
-  constructor(readonly reason: GapReason) {
+  constructor(readonly reason: GapReason | 'compacted') {
     super(`The event is no longer available: ${reason}.`);
   }
 }
@@ -126,7 +126,8 @@ export class RecordLoader {
     try {
       const position = { ...owner.name, topicId, offset };
       const record = await readRecord(this.log, position, READ_TIMEOUT_MS);
-      if (record === undefined) throw new RecordMissing('expired');
+      // Retention and truncation move the log's bounds. Only compaction leaves a hole within them.
+      if (record === undefined) throw new RecordMissing('compacted');
       // A newer leader epoch means that the log was truncated, and that this offset now has another
       // event, perhaps another tenant's. The live reader will detect the truncation.
       const newest = owner.leaderEpochOf(offset);

@@ -1,5 +1,6 @@
 import type { AttemptRecorder } from '#kits/telemetry/attempt-log/ports.js';
 import type { AttemptFault, BehindReason } from '#model/deliveries/delivery-shapes.js';
+import type { OrderRules } from '#model/subscriptions/flow-settings.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { inTopic, topicViews } from '#model/subscriptions/subscription-topics.js';
 import type { PartitionName } from '../core/checkpoint.js';
@@ -18,13 +19,7 @@ import type { DecodingServices } from './decoding.js';
 import { DelayedEvents, type RecallServices } from './delayed-events.js';
 import type { LaneOwner } from './lane-owner.js';
 import { LimitWatch } from './limit-watch.js';
-import type {
-  AttemptCounter,
-  DeliverableEvent,
-  LoggedEvent,
-  DeliveryPolicy,
-  OrderRules,
-} from './ports.js';
+import type { AttemptCounter, DeliverableEvent, LoggedEvent, DeliveryPolicy } from './ports.js';
 import type { LoadingLane, RecordLoader } from './record-loader.js';
 import { SharedRate, type RateBuckets } from './shared-rate.js';
 import { SubscriberTopic } from './subscriber-topic.js';
@@ -390,7 +385,7 @@ export abstract class Subscriber {
     if (this.services.countsOf) this.services.countsOf(topic).superseded += 1;
   }
 
-  createLane(options: LaneSetup): Lane {
+  createLane(options: LaneSetup, _partition: number): Lane {
     return new Lane(options);
   }
 

@@ -79,3 +79,35 @@ export type FlowInput = s.ObjectOf<typeof flowInputFields>;
 
 /** Only the flow control among the settings of a queue or a webhook. */
 export const flowOf = (settings: FlowSettings) => s.pick({ properties: flowFields }, settings);
+
+/** The settings that decide which events wait for each other. */
+export interface OrderRules {
+  /**
+   * Whether a whole partition is ordered like one key, either for all events or only for those
+   * without a key. By default it is not.
+   */
+  readonly ordering?: Ordering;
+  /** Whether only the record's Kafka key orders it, whatever tenant or unique key its headers name. */
+  readonly ordersByKafkaKey?: boolean;
+}
+
+/** The order rules of a queue or a webhook. */
+export const orderRulesOf = (
+  settings: FlowSettings & { readonly ordering: Ordering; readonly consumerGroup?: string | null },
+): Required<OrderRules> => ({
+  ordering: settings.ordering,
+  // These three treat tenants apart, so under them a key belongs to its tenant.
+  ordersByKafkaKey:
+    Boolean(settings.consumerGroup) &&
+    !(settings.perKey ?? settings.perTenant ?? settings.debounce),
+});
+
+/** Names the way in which events get their order keys. Lanes store it. */
+export const keyRuleOf = ({ ordering = 'none', ordersByKafkaKey }: OrderRules): string =>
+  (ordersByKafkaKey ? 'kafka-' : '') + (ordering === 'none' ? 'key' : ordering);
+
+/** Undoes `keyRuleOf`. */
+export const orderRulesNamed = (keyRule: string): OrderRules => ({
+  ordering: keyRule.replace('kafka-', '') as Ordering,
+  ordersByKafkaKey: keyRule.startsWith('kafka-'),
+});

@@ -53,8 +53,8 @@ export const webhookBugs: readonly Bug[] = [
     name: 'blocked events that do not wait for their key after a restart',
     plant: {
       file: 'engine/core/lane/lane-contents.js',
-      text: '&& wantsOrder;',
-      becomes: '&& false;',
+      text: 'this.isOrdered(recordKey) || (isManualRetry &&',
+      becomes: '(isManualRetry &&',
     },
     fault: /^stuck-.*: order/m,
     sharesRun: true,

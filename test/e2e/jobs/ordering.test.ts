@@ -123,8 +123,60 @@ describe('ordering', () => {
   });
 
   it.concurrent.each([
-    ['key', { ordering: 'partition' }],
-    ['partition', { ordering: 'key-or-partition' }],
+    [{ ordering: 'key' }, { ordering: 'partition' }],
+    [{ ordering: 'none' }, { ordering: 'key-or-partition' }],
+    [{ ordering: 'partition' }, { ordering: 'key' }],
+  ])('changes from %j to %j only while no job is retrying', async (before, queue) => {
+    const topic = await millrace().createTopic({ partitions: 1 });
+    const id = await millrace().createQueue(topic, { queue: before });
+    await millrace().publish(topic, {}, { key: 'a' });
+    const call = (verb: string, json: object) =>
+      millrace().must<{ messages: { receipt: string }[] }>('POST', `/v1/queues/${id}/${verb}`, {
+        json,
+      });
+    const receipts = (await call('receive', { waitSeconds: 20 })).messages.map(
+      ({ receipt }) => receipt,
+    );
+    await call('nack', { receipts, delaySeconds: 600 });
+    const change = () => millrace().call('PATCH', `/v1/subscriptions/${id}`, { json: { queue } });
+    expect((await change()).body).toMatchObject({
+      code: 'SUBSCRIPTIONS.ORDER_IN_USE',
+      field: 'ordering',
+    });
+    await call('ack', { receipts });
+    expect((await change()).body).toMatchObject({ queue });
+  });
+
+  it('lets new jobs wait for the retries from before it was turned on', async () => {
+    const topic = await millrace().createTopic({ partitions: 1 });
+    const id = await millrace().createQueue(topic);
+    const call = (verb: string, json: object) =>
+      millrace().must<{ messages: { receipt: string; offset: number }[] }>(
+        'POST',
+        `/v1/queues/${id}/${verb}`,
+        { json },
+      );
+    // More than stay in memory.
+    const keys = Array.from({ length: 40 }, (_, index) => `key ${index}`);
+    for (const key of keys) await millrace().publish(topic, {}, { key });
+    const receipts: string[] = [];
+    while (receipts.length < keys.length)
+      receipts.push(
+        ...(await call('receive', { max: 40, waitSeconds: 20 })).messages.map(
+          ({ receipt }) => receipt,
+        ),
+      );
+    await call('nack', { receipts, delaySeconds: 600 });
+    await millrace().must('PATCH', `/v1/subscriptions/${id}`, {
+      json: { queue: { ordering: 'key' } },
+    });
+    for (const key of [...keys, 'another']) await millrace().publish(topic, {}, { key });
+    expect((await call('receive', { max: 50, waitSeconds: 20 })).messages).toMatchObject([
+      { offset: 80 },
+    ]);
+  });
+
+  it.concurrent.each([
     ['partition', { perKey: { maxPerSecond: 1 } }],
     ['key-or-partition', { debounce: { seconds: 1 } }],
   ])('%s refuses the change %j', async (ordering, queue) => {

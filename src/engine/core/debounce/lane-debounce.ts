@@ -56,7 +56,7 @@ export class LaneDebounce implements LaneRule {
     private readonly parts: LaneParts,
     private readonly readers: Readers,
   ) {
-    this.bursts = new Bursts(parts.order.held.withRow, options);
+    this.bursts = new Bursts(parts.order.lines.held, options);
   }
 
   /**
@@ -157,14 +157,18 @@ export class LaneDebounce implements LaneRule {
     if (this.bursts.all.size === 0 || recordKey === null) return;
     const { contents, order, rows, kind } = this.parts;
     const delivery = contents.deliveries.at(offset);
-    if (delivery && order.before(delivery)?.state === 'ready') this.behindReady.push(delivery);
+    if (delivery && order.lines.before(delivery)?.state === 'ready')
+      this.behindReady.push(delivery);
     const wasSent = delivery
       ? !this.isUntried(delivery) && delivery.keepsOrder && rows.has(delivery)
       : contents.skips(offset);
     if (!wasSent || kind.mayCancel || !this.bursts.isOn) return;
     // The lane has sent this event before, and now reads it again, for example for a new filter.
     // Older events of the key are superseded, or they would arrive after the newer one.
-    const older = [...order.lastFirst(recordKey)].filter((each) => each.offset < offset);
+    const older = order.lines
+      .membersOf(recordKey)
+      .filter((each) => each.offset < offset)
+      .reverse();
     for (const each of older.filter((one) => this.isUntried(one))) this.end(each, offset);
   }
 
@@ -183,7 +187,7 @@ export class LaneDebounce implements LaneRule {
     this.readTo = undefined;
     this.checksAgainAt = 0;
     for (let first; (first = waiting.take(now));) {
-      if (this.parts.order.followers(first).length > 0) this.collapse([first]);
+      if (this.parts.order.lines.around(first).length > 1) this.collapse([first]);
       if (first.state === 'scheduled') this.parts.order.makeReady(first);
     }
   }
@@ -220,13 +224,12 @@ export class LaneDebounce implements LaneRule {
   }
 
   /**
-   * Orders the existing deliveries by key, if debounce was just switched on.
-   * @returns true in that case. The lane must then read its waiting events again to debounce them.
+   * Whether debounce was switched on since the last call. The lane must then read its waiting events
+   * again to debounce them.
    */
   switchOn(): boolean {
     const isNew = this.bursts.isOn && !this.wasOn;
     this.wasOn = this.bursts.isOn;
-    if (isNew) this.parts.order.lineUp(this.parts.contents.deliveries);
     return isNew;
   }
 
@@ -340,7 +343,7 @@ export class LaneDebounce implements LaneRule {
   private store(delivery: Delivery): void {
     const { order, rows, journal } = this.parts;
     this.bursts.fresh.delete(delivery);
-    if (order.held.has(delivery)) return;
+    if (order.lines.isHeld(delivery)) return;
     delivery.delayUntil(this.dueOf(delivery)!);
     rows.keep(delivery);
     for (const each of this.lineOf(delivery.orderKey)) {
@@ -361,6 +364,9 @@ export class LaneDebounce implements LaneRule {
     // an order key, but are not duplicates.
     return orderKey === null || isPartition(orderKey)
       ? []
-      : [...order.lastFirst(orderKey)].filter((each) => !order.held.has(each));
+      : order.lines
+          .membersOf(orderKey)
+          .filter((each) => !order.lines.isHeld(each))
+          .reverse();
   }
 }

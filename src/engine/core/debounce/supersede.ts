@@ -14,7 +14,7 @@ export function supersede(
   successorOffset: number,
   heir?: Delivery,
 ): void {
-  const isNext = heir && order.before(heir) === delivery && turnOf(heir) === turnOf(delivery);
+  const isNext = heir && order.lines.before(heir) === delivery && turnOf(heir) === turnOf(delivery);
   if (delivery.state === 'ready' && isNext) order.replace(delivery, heir);
   else order.withdraw(delivery);
   outcomes.endEarly(delivery, successorOffset);

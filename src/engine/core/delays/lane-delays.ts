@@ -95,9 +95,10 @@ export class LaneDelays implements LaneRule {
   constructor(
     private readonly options: DelayOptions,
     private readonly parts: LaneParts,
+    private readonly orderChange: { readonly isUnderWay: boolean },
     private readonly bursts: BurstStore,
   ) {
-    this.keys = new DeferredKeys(parts, options);
+    this.keys = new DeferredKeys(parts, () => this.keeper.isRecalling, options.row?.keyHashes);
     if (options.row?.hasDelayed) options.keeper?.deferred(-Infinity);
   }
 
@@ -111,6 +112,11 @@ export class LaneDelays implements LaneRule {
     return count > this.options.limits.maxWaiting && this.keeper.isDown && this.keeper.now < until;
   }
 
+  /** Whether a delivery has come from its `deferred` row, and no checkpoint has stored that yet. */
+  get isRecalling(): boolean {
+    return this.moving.keys().some(({ state }) => state === 'recalling');
+  }
+
   get stopsReading(): boolean {
     return this.unknownFrom !== undefined || this.overflows;
   }
@@ -121,7 +127,7 @@ export class LaneDelays implements LaneRule {
    * leave it out.
    */
   holdsUp(delivery: Delivery): boolean {
-    const first = this.parts.order.firstOf(delivery);
+    const first = this.parts.order.lines.around(delivery)[0]!;
     return first.isRetry || this.distant.has(delivery) || this.distant.has(first);
   }
 
@@ -148,7 +154,7 @@ export class LaneDelays implements LaneRule {
    * @returns whether the delivery was deferred
    */
   follow(delivery: Delivery): boolean {
-    if (!this.keys.takeFollower(delivery)) return false;
+    if (this.orderChange.isUnderWay || !this.keys.takeFollower(delivery)) return false;
     const { now, isDown } = this.keeper;
     if (now >= this.whileDown.until) this.whileDown = { count: 0, until: now + READ_ON_MS };
     if (isDown) this.whileDown.count += 1;
@@ -196,13 +202,13 @@ export class LaneDelays implements LaneRule {
       const inMs = delivery.startsAt - now;
       if (inMs > NEAR_MS) this.recalled.delete(delivery);
       if (!isCrowded && (inMs <= NEAR_MS || (capacity -= 1) >= 0)) continue;
-      const followers = order.followers(delivery);
+      const line = order.lines.around(delivery);
       // One short backoff must not turn the whole backlog of a busy key into rows.
       const isBrief = delivery.attempts <= 1 && inMs <= 2 * NEAR_MS;
-      if (isBrief && followers.length > limits.maxWaiting) continue;
+      if (isBrief && line.length - 1 > limits.maxWaiting) continue;
       const isNeeded = keeper.keeps(delivery) || (delivery.isEarly(now) && inMs <= NEAR_MS);
       if (!this.recalled.has(delivery) && (!isNeeded || rows.full)) this.deferLine(delivery);
-      else if (isCrowded && !isDown && followers[0]) this.deferLine(followers[0]);
+      else if (isCrowded && !isDown && line[1]) this.deferLine(line[1]);
     }
   }
 
@@ -258,6 +264,7 @@ export class LaneDelays implements LaneRule {
    * `DeferredKeys.takeTail` refuses, for example because that could break the key's order.
    */
   deferLine(first: Delivery): void {
+    if (this.orderChange.isUnderWay) return;
     if (first.orderKey === null) this.parts.order.withdraw(first);
     const line = first.orderKey === null ? [first] : this.keys.takeTail(first);
     for (const delivery of line) this.defer(delivery);
@@ -283,7 +290,7 @@ export class LaneDelays implements LaneRule {
    * of the returned rows were outdated meanwhile.
    */
   beginSearch(): void {
-    this.keys.beginSearch();
+    this.keys.beginSearch(this.moving.keys());
     this.missesShift = this.unsavedShifts > 0;
   }
 
@@ -293,11 +300,14 @@ export class LaneDelays implements LaneRule {
    * yet find an earlier event of its key.
    */
   mayRecall(stored: PendingRecord, liveOffset: number): boolean {
-    const { position } = this.parts;
+    const { position, rules } = this.parts;
     if (stored.backoff !== null && this.missesShift) return false;
     if (stored.keyHash === undefined) return true;
     if (position.isSearching || (stored.burst && (this.stopsReading || this.bursts.isFull())))
       return false;
+    const recordKey = stored.orderKey!.toString('latin1');
+    const isResend = stored.operationId !== null && !this.orderChange.isUnderWay;
+    if (isResend && rules.precedes({ ...stored, recordKey })) return false;
     const isRead =
       stored.offset <= position.unreadFrom(liveOffset) || stored.topicId !== this.options.topicId;
     return isRead && this.keys.hasSeenAllBefore(stored);
@@ -310,14 +320,15 @@ export class LaneDelays implements LaneRule {
    * @returns undefined if the event is still in memory
    */
   recall(stored: PendingRecord, readAt: number): Delivery | undefined {
-    const { contents, journal } = this.parts;
+    const { contents, journal, order } = this.parts;
     if (contents.deliveries.find(stored) !== undefined) return undefined;
     const delivery = contents.addStored(stored, readAt);
     delivery.restartIfAhead(this.keeper.now);
     delivery.recall();
     this.moving.set(delivery, { burst: stored.burst });
     this.recalled.add(delivery);
-    if (stored.keyHash !== undefined) this.keys.recall(delivery, stored.keyHash);
+    order.lines.add(delivery);
+    if (stored.keyHash !== undefined) this.keys.hashes.add(stored.keyHash, -1);
     journal.write(delivery);
     return delivery;
   }
@@ -330,8 +341,7 @@ export class LaneDelays implements LaneRule {
     const { order, position, rows, journal } = this.parts;
     const { burst, isHeld = position.isSearching } = this.moving.get(delivery)!;
     const { isRetry, orderKey, due } = delivery;
-    this.moving.delete(delivery);
-    this.keys.returned(delivery);
+    this.stopMoving(delivery);
     rows.count(delivery);
     // An ordered delivery that has waited only for its key loses its due time. It then counts as a
     // new event, and need not wait for all older retries. A unique job keeps its due time, and so
@@ -347,6 +357,11 @@ export class LaneDelays implements LaneRule {
     }
     if (burst || delivery.state === 'blocked') this.recalled.delete(delivery);
     if (isRetry || isUnique(orderKey)) this.admit(delivery);
+  }
+
+  /** Calls off the move of a delivery to or from its `deferred` row. */
+  stopMoving(delivery: Delivery): void {
+    if (this.moving.delete(delivery)) this.keys.stays(delivery);
   }
 
   /**
@@ -400,8 +415,8 @@ export class LaneDelays implements LaneRule {
   left(delivery: Delivery): void {
     this.dismiss(delivery);
     if (this.retries.size > 0 && this.retries.delete(delivery)) this.newFailures.delete(delivery);
-    if (this.moving.size > 0) this.moving.delete(delivery);
-    this.keys.forget(delivery);
+    const isDeferred = this.moving.size > 0 && this.moving.delete(delivery);
+    if (!isDeferred) this.keys.ended(delivery);
   }
 
   /**
@@ -413,12 +428,17 @@ export class LaneDelays implements LaneRule {
     for (const each of this.recalled) if (each.state === 'blocked') this.recalled.delete(each);
   }
 
+  beforeCollect(): void {
+    for (const each of this.keys.isEmpty ? [] : this.parts.journal.writes)
+      if (each.state === 'dead-lettering') this.keys.ended(each);
+  }
+
   collect(changes: LaneChanges): LaneChanges {
     for (const [index, delivery] of changes.written.entries()) {
       const burst = this.moving.get(delivery)?.burst;
       if (burst) Object.assign(changes.writes[index]!, { burst });
     }
-    return this.keys.collect(changes);
+    return changes;
   }
 
   /**
@@ -428,7 +448,7 @@ export class LaneDelays implements LaneRule {
   stored(changes: LaneChanges): void {
     this.unsavedShifts -= changes.shifts.length;
     // The next row of a freed key may be due already, so request a search now.
-    if (this.keys.stored(changes)) this.keeper.deferred(0);
+    if (changes.freedKeys.length > 0) this.keeper.deferred(0);
     for (const [index, delivery] of changes.written.entries()) {
       if (delivery.state === 'recalling') this.reenter(delivery);
       if (delivery.state === 'deferring' && changes.writes[index]?.state === 'deferred')

@@ -56,7 +56,7 @@ export class LaneCheckpoints {
    * checkpoints may skip it while it only waits.
    */
   get isReviewed(): boolean {
-    if (this.hasChanges || this.journal.hasDone || !this.order.held.isEmpty) return false;
+    if (this.hasChanges || this.journal.hasDone || this.order.lines.held.size > 0) return false;
     for (const { readAt } of this.contents.withoutRow)
       if (readAt > this.detachedBefore) return false;
     return true;
@@ -127,7 +127,7 @@ export class LaneCheckpoints {
     const settled = this.position.settledOffsets();
     // The reason `filter` makes the next owner block the same deliveries again until it has read
     // the earlier events of their keys. See `Lane.restored`.
-    const reason = this.order.held.isEmpty ? this.position.reason : 'filter';
+    const reason = this.order.lines.held.size === 0 ? this.position.reason : 'filter';
     return {
       subscriptionUid: this.options.subscriptionUid,
       fromOffset,
@@ -135,6 +135,7 @@ export class LaneCheckpoints {
       haltedAt: this.reading.haltedAt,
       filterRevision: this.position.filterRevision,
       settled: settled.until > coveredBelow ? settled : null,
+      order: this.position.order,
       seek: this.position.seek,
       putAt: this.position.putAt,
       putEpoch: this.position.putEpoch,

@@ -120,9 +120,8 @@ export class LaneContents {
     const { topicId, offset, operationId, orderKey, priority } = stored;
     const isManualRetry = stored.state === 'requested' || operationId !== null;
     const recordKey = orderKey?.toString('latin1') ?? null;
-    const wantsOrder =
+    const ordered =
       this.isOrdered(recordKey) || (isManualRetry && !this.kind.manualRetriesFollowPolicy);
-    const ordered = (stored.state !== 'deferred' || stored.keyHash !== undefined) && wantsOrder;
     const ofFormerTopic = topicId !== this.options.topicId;
     const tenant = this.options.takesTurns?.() ? (stored.tenant ?? tenantOf(recordKey)) : undefined;
     const origin = { topicId, offset, recordKey, tenant, priority, ordered, readAt, ofFormerTopic };
@@ -199,7 +198,8 @@ export class LaneContents {
     this.forget(delivery);
     if (!this.kind.keysWaitForCheckpoint) return this.leave(delivery);
     if (delivery.orderKey === null) return;
-    this.order.blockKeyUntilLeave(delivery);
+    // It may have waited outside memory, and so outside its line.
+    this.order.lines.include(delivery);
     this.journal.keyWaits(delivery);
   }
 
@@ -308,7 +308,6 @@ export class LaneContents {
     delivery.operationId ??= operationId;
     if (delivery.rowState !== 'none') return;
     this.rows.adopt(delivery);
-    if (this.order.held.has(delivery)) this.order.held.add(delivery, true);
     this.withoutRow.delete(delivery);
     this.release(delivery);
     delivery.record?.detach?.();

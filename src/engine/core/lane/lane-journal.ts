@@ -26,7 +26,7 @@ export interface LaneChanges {
   readonly writes: readonly PendingWrite[];
   readonly ends: readonly PendingEnd[];
   readonly earlyEnds: readonly EarlyEnd[];
-  readonly freedKeys?: readonly FreedKey[];
+  readonly freedKeys: readonly FreedKey[];
   readonly results: readonly ResultWrite[];
   readonly outcomes: readonly OutcomeWrite[];
   readonly shifts: readonly (RetryShift & CountedOnce)[];
@@ -123,6 +123,7 @@ export class LaneJournal {
    * until the stored floor has passed them.
    */
   private readonly done = new Map<string, Position>();
+  private freedKeys: FreedKey[] = [];
   private results: ResultWrite[] = [];
   private outcomes: OutcomeWrite[] = [];
   private shifts: (RetryShift & Partial<CountedOnce>)[] = [];
@@ -160,6 +161,11 @@ export class LaneJournal {
 
   get doneCount(): number {
     return this.done.size;
+  }
+
+  /** The deliveries whose rows the next checkpoint writes. */
+  get writes(): ReadonlySet<Delivery> {
+    return this.dirty;
   }
 
   /**
@@ -211,6 +217,12 @@ export class LaneJournal {
   /** Keeps the key of an ended delivery blocked until a checkpoint has stored the end. */
   keyWaits(delivery: Delivery): void {
     this.waitingKeys.push(delivery);
+  }
+
+  /** Lets the key's next `deferred` row be loaded once the checkpoint is stored. See `FreedKey`. */
+  keyFreed(orderKey: string): void {
+    const { subscriptionUid } = this.options;
+    this.freedKeys.push({ subscriptionUid, orderKey: storedOrderKey(orderKey)! });
   }
 
   /**
@@ -280,6 +292,7 @@ export class LaneJournal {
       writes: written.map((delivery) => this.writeOf(delivery, runningDue)),
       ends: this.takeEnds(coveredBelow, topicId),
       earlyEnds: this.earlyEnds.splice(0),
+      freedKeys: this.freedKeys.splice(0),
       results: this.results.splice(0),
       outcomes: this.outcomes.splice(0),
       shifts: this.shifts.splice(0).map((shift) => ({ since, ...shift })),
@@ -302,6 +315,7 @@ export class LaneJournal {
     this.waitingKeys = [...changes.ended, ...this.waitingKeys];
     this.ended = [...changes.ends, ...this.ended];
     this.earlyEnds = [...changes.earlyEnds, ...this.earlyEnds];
+    this.freedKeys = [...changes.freedKeys, ...this.freedKeys];
     this.results = [...changes.results, ...this.results];
     this.outcomes = [...changes.outcomes, ...this.outcomes];
     this.shifts = [...changes.shifts, ...this.shifts];

@@ -73,6 +73,8 @@ export interface LaneOptions {
   readonly topicId: string;
   /** Whether events of one key are delivered one after the other. */
   readonly ordered: () => boolean;
+  /** How events get their order keys (see `keyRuleOf`). Default: from their tenant and key. */
+  readonly keyRule?: () => string;
   /**
    * Whether the lane may get events of several tenants, and serves them round-robin. Default: no.
    */

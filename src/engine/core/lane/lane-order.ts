@@ -3,8 +3,8 @@ import type { Delivery } from '../delivery.js';
 import { DueHeap } from '../due-heap.js';
 import type { GroupLimits } from '../limits/group-limits.js';
 import { LaneLimiter } from '../limits/lane-limiter.js';
-import { HeldKeys } from './held-keys.js';
-import { KeyTable } from './key-table.js';
+import type { KeyLine } from './key-line.js';
+import { KeyLines } from './key-lines.js';
 import type { LanePosition } from './lane-position.js';
 import type { LaneRules } from './lane-rules.js';
 import { RetryTurns } from './retry-turns.js';
@@ -21,9 +21,8 @@ const hasRow = ({ rowState }: Delivery): boolean => rowState !== 'none';
  * webhook request, probe, batch and lease takes its deliveries from here, so the rules for keys and
  * tenants exist only once. Pure.
  *
- * An ordered key has one delivery at a time, in the order of offsets, whether the event came from
- * the shared reader, from catch-up reading or from a manual retry. The key's other deliveries are
- * `blocked`. The first one waits for its due time, if it has one. Under `perKey` and `perTenant` it
+ * A delivery is `blocked` unless the rule of its key's line lets it start (`KeyLine.mayStart`).
+ * Otherwise it waits for its due time, if it has one. Under `perKey` and `perTenant` it
  * then needs a slot of each limit, and waits for these in `limits`, outside the ready list. That
  * way, taking the next delivery does not have to search past limited ones. Tenants take turns
  * (round robin), and `RetryTurns` divides the attempts between due retries and new events.
@@ -32,10 +31,7 @@ const hasRow = ({ rowState }: Delivery): boolean => rowState !== 'none';
  * budget of rows, a ready delivery starts only if it has a row, because a failure would need one.
  */
 export class LaneOrder {
-  /**
-   * These deliveries wait because a changed filter may still match earlier events of their keys.
-   */
-  readonly held = new HeldKeys();
+  readonly lines = new KeyLines();
   readonly limits: LaneLimiter;
   /**
    * Deliveries that are first in their keys, but wait for the time that a rule such as debounce has
@@ -44,17 +40,8 @@ export class LaneOrder {
   readonly keptBack = new DueHeap<Delivery>();
   readonly retryTurns = new RetryTurns();
   private readonly ready = new TenantTurns();
-  private readonly keys = new KeyTable<Delivery>();
-  /**
-   * Running deliveries that are not first in the line of their key. See `resume` and `lineUp`. The
-   * first one stays `blocked` until they have ended, even if it has arrived after they began.
-   */
-  private readonly outOfTurn = new Set<Delivery>();
-  /**
-   * For each key, the last delivery that has ended behind its head. See `blockKeyUntilLeave`. Earlier
-   * ones need no entry, because checkpoints store the ends in order.
-   */
-  private readonly endedBehind = new Map<string | null, Delivery>();
+  /** The position at which held deliveries were last checked. */
+  private releasedAt: number | undefined;
   private blockedBytes = 0;
   private lastSequence = 0;
 
@@ -127,54 +114,48 @@ export class LaneOrder {
 
   /** Adds a delivery. It becomes ready, waits for its due time, or is `blocked` behind its key. */
   enter(delivery: Delivery): void {
-    if (this.held.precedes(delivery)) this.held.add(delivery, delivery.rowState !== 'none');
-    else if (this.keys.enter(delivery)) return this.unblock(delivery);
-    this.block(delivery);
+    // A recalled delivery has had its place since `Lane.recall`.
+    if (delivery.state !== 'recalling') this.lines.add(delivery);
+    if (this.lines.mayStart(delivery)) this.unblock(delivery);
+    else this.block(delivery);
   }
 
   /**
-   * Blocks deliveries until `releaseHeld`, because a changed filter may still match earlier events
-   * of their keys, which must go first. Each delivery must have a pending record. A running attempt
-   * is not interrupted, and its key stays busy until it ends.
+   * Blocks deliveries until `releaseHeld`, because the lane may still find earlier events of their
+   * keys. Each delivery must be ordered, and have a pending record. A running attempt goes on.
    */
   hold(deliveries: readonly Delivery[]): void {
-    const waiting = new Set(deliveries.filter(({ isWaiting }) => isWaiting));
-    this.drop(waiting);
-    for (const delivery of waiting) this.block(delivery);
-    for (const delivery of deliveries) this.held.add(delivery, true);
+    const firsts = deliveries.map((each) => this.lines.around(each)[0]!);
+    const lines = new Set(deliveries.map((each) => this.lines.hold(each)));
+    this.blockAll(firsts);
+    for (const line of lines) this.advance(line);
+    this.releasedAt = undefined;
   }
 
   /**
-   * Unblocks the deliveries that `hold` has blocked for a changed filter, once every event before
-   * them is settled or has a pending record.
+   * Lets held deliveries go on once every event before them is settled or has a pending record.
+   * @param always whether to check them although the lane's position has not moved
    */
-  releaseHeld(): void {
+  releaseHeld(always = false): void {
     // A queue may still be searching for earlier events that only its new filter matches.
-    if (this.held.isEmpty || this.position.isSearching) return;
-    for (const delivery of this.held.release(this.position.fromOffset ?? Infinity)) {
-      if (this.keys.enter(delivery)) this.unblock(delivery);
-    }
+    if (this.lines.held.size === 0 || this.position.isSearching) return;
+    const knownBelow = this.position.fromOffset ?? Infinity;
+    if (knownBelow === this.releasedAt && !always) return;
+    this.releasedAt = knownBelow;
+    const goes = (each: Delivery): boolean =>
+      each.offset <= knownBelow && (each.keepsOrder || !this.rules.precedes(each));
+    for (const line of this.lines.release(goes)) this.advance(line);
   }
 
-  /**
-   * Makes deliveries that were unordered so far keep the order of their keys, as when debounce is
-   * switched on. Running attempts continue.
-   */
+  /** Puts unordered deliveries into the lines of their keys. Running attempts continue. */
   lineUp(deliveries: Iterable<Delivery>): void {
-    const blocked: Delivery[] = [];
-    for (const each of [...deliveries].sort((one, other) => one.offset - other.offset)) {
-      if (each.orderKey !== null || !each.isActive) continue;
+    const all = [...deliveries].sort((one, other) => one.offset - other.offset);
+    for (const each of all) {
+      if (each.orderKey !== null || !(each.isActive || each.state === 'recalling')) continue;
       each.orderKey = each.recordKey;
-      if (this.keys.enter(each)) continue;
-      if (each.state === 'running') this.beginOutOfTurn(each);
-      else blocked.push(each);
+      this.lines.add(each);
     }
-    this.limits.releaseAll(blocked);
-    for (const each of blocked) {
-      this.retryTurns.delete(each);
-      this.block(each);
-    }
-    this.ready.prune(({ state }) => state === 'ready');
+    this.blockAll(all);
   }
 
   /** Counts the lane's deliveries against limits that were just switched on. */
@@ -254,11 +235,7 @@ export class LaneOrder {
    * keep the order in which they were first taken.
    */
   putFirst(delivery: Delivery): void {
-    if (this.held.has(delivery)) return this.giveWay(delivery);
-    if (this.endOutOfTurn(delivery)) {
-      this.limits.release(delivery);
-      return this.returnToLine(delivery);
-    }
+    if (!this.lines.mayStart(delivery)) return this.returnToLine(delivery);
     delivery.makeReady();
     this.giveSequence(delivery);
     this.limits.stop(delivery);
@@ -272,8 +249,7 @@ export class LaneOrder {
   wait(delivery: Delivery, due: number): void {
     this.limits.release(delivery);
     delivery.reschedule(due);
-    if (this.held.has(delivery)) return this.giveWay(delivery);
-    if (this.endOutOfTurn(delivery)) return this.returnToLine(delivery);
+    if (!this.lines.mayStart(delivery)) return this.returnToLine(delivery);
     delivery.waitUntil(due);
     this.keptBack.delete(delivery);
     this.retryTurns.set(delivery, delivery.startsAt);
@@ -281,8 +257,8 @@ export class LaneOrder {
 
   /**
    * Takes a delivery out of its list, so that the caller can end it or move it from memory to a
-   * `deferred` row. If it is the first of its key, the later ones still wait for it. A running
-   * delivery is in no list, and stays `running`.
+   * `deferred` row. The later ones of its key still wait for it. A running delivery is in no list,
+   * and stays `running`.
    */
   withdraw(delivery: Delivery): void {
     if (delivery.state === 'running') return;
@@ -295,8 +271,10 @@ export class LaneOrder {
    * Unlike with `withdraw`, they also stop blocking the later deliveries of their keys.
    */
   withdrawAll(deliveries: ReadonlySet<Delivery>): void {
-    this.drop(deliveries);
-    for (const delivery of deliveries) delivery.withdraw();
+    this.unlistAll(deliveries, (each) => each.withdraw());
+    // Backwards, so that a long line need not be searched or shifted.
+    const lines = new Set([...deliveries].toReversed().map((each) => this.lines.remove(each)));
+    for (const line of lines) this.advance(line);
   }
 
   /**
@@ -305,12 +283,14 @@ export class LaneOrder {
    * together. The delivery keeps its position in the key's line.
    */
   resume(delivery: Delivery): void {
-    if (delivery.state === 'blocked') {
-      this.blockedBytes -= delivery.bytes;
-      this.beginOutOfTurn(delivery);
-    } else this.unlist(delivery);
+    this.unlist(delivery);
     delivery.start();
     this.giveSequence(delivery);
+    const line = this.lines.of(delivery.orderKey);
+    if (line === undefined || line.members[0] === delivery) return;
+    line.mayRunBehind = true;
+    // The first may be waiting already, as when a new owner loads a follower's lease.
+    if (line.members[0]!.isWaiting) this.blockAll([line.members[0]!]);
   }
 
   /** Makes the first delivery of a key ready. It may still wait for `perKey` or `perTenant`. */
@@ -324,7 +304,7 @@ export class LaneOrder {
    * slots under `perKey` and `perTenant`, and its position among the waiting deliveries.
    */
   replace(delivery: Delivery, next: Delivery): void {
-    this.keys.leave(delivery);
+    this.lines.remove(delivery);
     this.blockedBytes -= next.bytes;
     if (!this.limits.waitsFor(delivery)) this.ready.replace(delivery, next);
     this.limits.passOn(delivery, next);
@@ -347,73 +327,13 @@ export class LaneOrder {
   }
 
   /**
-   * The delivery directly ahead of `delivery` among those of its key. Returns undefined if there is
-   * none.
+   * Frees a delivery's place in its line, and its limits.
+   * @returns the next delivery of the key, if that may start now
    */
-  before(delivery: Delivery): Delivery | undefined {
-    return this.keys.before(delivery);
-  }
-
-  /**
-   * Whether a delivery is running although it is not the first of its key. That can happen after
-   * `resume` or `lineUp`. If such a delivery gets a pending record, the earlier ones of its key
-   * need one too.
-   */
-  runsOutOfTurn(delivery: Delivery): boolean {
-    return this.outOfTurn.size > 0 && this.outOfTurn.has(delivery);
-  }
-
-  /**
-   * The delivery at the head of this delivery's key, for which the key's other deliveries wait. An
-   * unordered delivery is its own head.
-   */
-  firstOf(delivery: Delivery): Delivery {
-    return this.keys.firstOf(delivery) ?? delivery;
-  }
-
-  /**
-   * The deliveries of a key, from the last in line to the first. Those in `held` are last in line.
-   */
-  *lastFirst(orderKey: string): IterableIterator<Delivery> {
-    yield* this.held.of(orderKey).toReversed();
-    yield* this.keys.lastFirst(orderKey);
-  }
-
-  followers(delivery: Delivery): readonly Delivery[] {
-    return this.keys.followers(delivery);
-  }
-
-  /**
-   * Keeps the later deliveries of a key waiting until `leave` is called for this ended one. The head
-   * of a key does that anyway. But a delivery can also be cancelled or get a late ack while it waits
-   * behind the head, or outside memory. It then becomes the head as soon as that place is free.
-   */
-  blockKeyUntilLeave(ended: Delivery): void {
-    const first = this.keys.firstOf(ended);
-    if (first === undefined) this.keys.enter(ended);
-    else if (first !== ended && !this.runsOutOfTurn(ended))
-      this.endedBehind.set(ended.orderKey, ended);
-  }
-
-  /** Frees a delivery's key and limits. @returns the next delivery of the key, now unblocked */
   leave(delivery: Delivery): Delivery | undefined {
     this.limits.release(delivery);
     this.retryTurns.delete(delivery);
-    this.held.delete(delivery);
-    if (this.endOutOfTurn(delivery)) {
-      this.keys.withdraw(delivery);
-      this.unblockFirst(delivery);
-    }
-    const ended = this.endedBehind.size > 0 ? this.endedBehind.get(delivery.orderKey) : undefined;
-    if (ended === delivery) this.endedBehind.delete(ended.orderKey);
-    else if (ended !== undefined && this.keys.firstOf(delivery) === delivery) {
-      this.endedBehind.delete(ended.orderKey);
-      this.keys.takeOver(ended);
-      return undefined;
-    }
-    const next = this.keys.leave(delivery);
-    if (next !== undefined) this.unblock(next);
-    return next;
+    return this.advance(this.lines.remove(delivery));
   }
 
   /**
@@ -473,28 +393,25 @@ export class LaneOrder {
     return this.ready.takeFirst(chosen) ?? this.ready.takeFirst(mayGo);
   }
 
-  /** Takes waiting deliveries out of all lists and lines. */
-  private drop(dropped: ReadonlySet<Delivery>): void {
-    this.limits.releaseAll(dropped);
-    const promoted = this.keys.drop((delivery) => dropped.has(delivery));
-    this.ready.prune((delivery) => !dropped.has(delivery));
-    for (const delivery of dropped) {
-      if (delivery.state === 'blocked') this.blockedBytes -= delivery.bytes;
-      this.retryTurns.delete(delivery);
-      this.held.delete(delivery);
-    }
-    for (const delivery of promoted) this.unblock(delivery);
-  }
-
   private unlist(delivery: Delivery): void {
     if (delivery.state === 'ready' && !this.limits.waitsFor(delivery))
       this.ready.prune((each) => each !== delivery);
+    if (delivery.state === 'blocked') this.blockedBytes -= delivery.bytes;
     this.limits.release(delivery);
-    if (delivery.state === 'blocked') {
-      this.keys.withdraw(delivery);
-      this.blockedBytes -= delivery.bytes;
-    }
     this.retryTurns.delete(delivery);
+  }
+
+  /** Like `unlist`, with one pass over the ready list. @param move gives each its next state */
+  private unlistAll(deliveries: ReadonlySet<Delivery>, move: (each: Delivery) => void): void {
+    if (deliveries.size === 0) return;
+    this.limits.releaseAll(deliveries);
+    this.ready.prune((each) => !deliveries.has(each));
+    for (const each of deliveries) {
+      if (each.state === 'blocked') this.blockedBytes -= each.bytes;
+      this.retryTurns.delete(each);
+      this.keptBack.delete(each);
+      move(each);
+    }
   }
 
   private keepUntil(delivery: Delivery, due: number): void {
@@ -502,59 +419,36 @@ export class LaneOrder {
     this.keptBack.set(delivery, due);
   }
 
-  /** The first of its key may be waiting already, as when a new owner loads a follower's lease. */
-  private beginOutOfTurn(delivery: Delivery): void {
-    this.outOfTurn.add(delivery);
-    const first = this.firstOf(delivery);
-    if (first.state !== 'ready' && first.state !== 'scheduled') return;
-    this.unlist(first);
-    this.block(first);
-  }
-
-  private endOutOfTurn(delivery: Delivery): boolean {
-    return this.outOfTurn.size > 0 && this.outOfTurn.delete(delivery);
-  }
-
-  /** Blocks a delivery whose attempt ran out of turn, and has not succeeded. */
-  private returnToLine(delivery: Delivery): void {
-    this.block(delivery);
-    this.unblockFirst(delivery);
-  }
-
-  /** Lets the first delivery of a key go on, if it has waited only for this one's attempt. */
-  private unblockFirst(ended: Delivery): void {
-    const first = this.keys.firstOf(ended);
-    if (first?.state === 'blocked') this.unblock(first);
-  }
-
   private block(delivery: Delivery): void {
     delivery.block();
     this.blockedBytes += delivery.bytes;
   }
 
-  /**
-   * Handles an unsuccessful attempt of a delivery that was running when the filter changed (see
-   * `hold`). Blocks the delivery and frees its key, so that earlier events which the new filter
-   * matches can go first.
-   */
-  private giveWay(delivery: Delivery): void {
-    this.leave(delivery);
-    this.held.add(delivery, true);
-    this.block(delivery);
+  /** Blocks those of these deliveries that are ready or scheduled, but may no longer start. */
+  private blockAll(deliveries: readonly Delivery[]): void {
+    const losesTurn = (each: Delivery): boolean =>
+      each.isWaiting && each.state !== 'blocked' && !this.lines.mayStart(each);
+    this.unlistAll(new Set(deliveries.filter(losesTurn)), (each) => this.block(each));
   }
 
-  /**
-   * Called when no earlier delivery of its key is left. The delivery becomes ready, or waits until
-   * it is due. It stays `blocked` while a later one of its key runs.
-   */
+  /** Blocks a delivery whose attempt has not succeeded, and whose turn it is not. */
+  private returnToLine(delivery: Delivery): void {
+    this.limits.release(delivery);
+    this.block(delivery);
+    this.advance(this.lines.of(delivery.orderKey));
+  }
+
+  /** Unblocks a line's first member, if the rule lets it start. @returns that member */
+  private advance(line: KeyLine | undefined): Delivery | undefined {
+    const first = line?.members[0];
+    if (first?.state !== 'blocked' || !line!.mayStart(first)) return undefined;
+    this.blockedBytes -= first.bytes;
+    this.unblock(first);
+    return first;
+  }
+
+  /** Makes a delivery whose turn it is ready, or lets it wait until it is due. */
   private unblock(delivery: Delivery): void {
-    if (this.endOutOfTurn(delivery)) return;
-    if (
-      this.outOfTurn.size > 0 &&
-      this.followers(delivery).some((each) => this.outOfTurn.has(each))
-    )
-      return;
-    if (delivery.state === 'blocked') this.blockedBytes -= delivery.bytes;
     const keptUntil = this.rules.dueOf(delivery);
     if (keptUntil !== undefined) this.keepUntil(delivery, keptUntil);
     else if (delivery.due !== null) this.wait(delivery, delivery.due);

@@ -87,12 +87,11 @@ export class LaneOutcomes {
   }
 
   private waitWithKey(delivery: Delivery, due: number): void {
-    const followers = this.order.followers(delivery);
-    if (delivery.requestedRetry?.state === 'running')
-      this.endRequestedRetries([delivery, ...followers]);
+    const line = this.order.lines.around(delivery);
+    if (delivery.requestedRetry?.state === 'running') this.endRequestedRetries(line);
     this.order.wait(delivery, due);
     this.rows.keep(delivery);
-    for (const follower of followers) this.rows.keepBlocked(follower);
+    for (const each of line) this.rows.keepBlocked(each);
   }
 
   /**
@@ -119,9 +118,10 @@ export class LaneOutcomes {
   }
 
   /**
-   * Gives up on an event whose Kafka record is in neither its row nor the log, and records a gap.
+   * Gives up on an event whose Kafka record is in neither its row nor the log. That is a gap, unless
+   * compaction has removed it in favour of a newer record.
    */
-  skipAsGap(delivery: Delivery, reason: GapReason, liveOffset: number): void {
+  skipAsGap(delivery: Delivery, reason: GapReason | 'compacted', liveOffset: number): void {
     if (delivery.state === 'finished') return;
     const isReadAgain = this.contents.withoutRow.has(delivery) && !this.rows.has(delivery);
     if (delivery.unloaded !== null && delivery.leased === 'never' && isReadAgain) {
@@ -131,7 +131,7 @@ export class LaneOutcomes {
       return this.reading.goBehind(this.position.reason ?? 'full', liveOffset);
     }
     const { topicId, offset } = delivery;
-    this.journal.gap({ reason, topicId, from: offset, to: offset + 1 });
+    if (reason !== 'compacted') this.journal.gap({ reason, topicId, from: offset, to: offset + 1 });
     this.endRequestedRetries([delivery]);
     this.countFailure(delivery);
     this.contents.close(delivery);
@@ -179,7 +179,7 @@ export class LaneOutcomes {
     }
     const wasEarly = typeof delivery.earlyAt === 'number' && !delivery.isRequestedAttempt;
     delivery.earlyAt = wasEarly ? 'used' : null;
-    if (!wasEarly) this.endRequestedRetries([delivery, ...this.order.followers(delivery)]);
+    if (!wasEarly) this.endRequestedRetries(this.order.lines.around(delivery));
     this.order.wait(delivery, Math.max(due ?? 0, notBefore ?? 0));
     this.rows.keep(delivery);
   }

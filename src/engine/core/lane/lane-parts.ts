@@ -6,6 +6,7 @@ import type { LaneOutcomes } from './lane-outcomes.js';
 import type { LanePosition } from './lane-position.js';
 import type { LaneRows } from './lane-rows.js';
 import type { LaneRules } from './lane-rules.js';
+import type { LaneReading } from './lane-reading.js';
 
 /** The internal parts of a lane. `Lane` shares them only with its rules and subclasses. */
 export interface LaneParts {
@@ -16,5 +17,6 @@ export interface LaneParts {
   readonly order: LaneOrder;
   readonly rows: LaneRows;
   readonly contents: LaneContents;
+  readonly reading: LaneReading;
   readonly outcomes: LaneOutcomes;
 }

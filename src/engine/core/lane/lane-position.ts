@@ -1,6 +1,7 @@
 import type { BehindReason } from '#model/deliveries/delivery-shapes.js';
 import { Floor } from '../floor.js';
 import type { FormerlySettled, SettledOffsets } from '../settled-offsets.js';
+import { UNORDERED, type LaneOrderRule } from '../order-key.js';
 
 /**
  * Where a lane (one subscription in one partition) is in the log, and which offsets it has settled.
@@ -18,6 +19,8 @@ export class LanePosition {
   formerlySettled: FormerlySettled | undefined;
   /** The number of the newest filter that the lane has applied. */
   filterRevision = 0;
+  /** The order that all its pending records keep. See `OrderChange`. */
+  order: LaneOrderRule = UNORDERED;
   /**
    * Queues only: whether the log is being searched for events that the lane skipped under an older
    * filter, but that a newer filter matches.

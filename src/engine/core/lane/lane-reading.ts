@@ -142,7 +142,9 @@ export class LaneReading {
 
   hasCaughtUp(liveOffset: number): boolean {
     const { followsLive, nextOffset } = this.position;
-    return !followsLive && !this.halted && nextOffset === liveOffset && this.order.held.isEmpty;
+    return (
+      !followsLive && !this.halted && nextOffset === liveOffset && this.order.lines.held.size === 0
+    );
   }
 
   /**
@@ -159,21 +161,37 @@ export class LaneReading {
   }
 
   /**
-   * Keeps the order of keys after a filter change. From `offset` on, the new filter may match
-   * events that the old one skipped. Later deliveries that have rows or are running are not read
-   * again, so they could overtake those events. They are therefore put into `HeldKeys`, where they
-   * wait until the lane knows all events before them.
+   * Keeps the order of keys although the lane may yet find events from `offset` on, as for a changed
+   * filter. Later deliveries that have rows or are running are not read again, so they are held.
    */
   holdAfter(offset: number, liveOffset: number): void {
     const held = [...this.contents.deliveries].filter(
       (each) =>
         each.offset > offset &&
-        each.keepsOrder &&
+        this.followsLog(each) &&
         (each.state === 'running' || (each.isWaiting && this.rows.has(each))),
     );
-    if (held.length === 0) return;
-    for (const delivery of held) if (!this.rows.has(delivery)) this.rows.keep(delivery);
-    this.order.hold(held);
+    this.hold(held, liveOffset);
+  }
+
+  /** Holds a resent event that was still to be read, so that it keeps its place in its key's order. */
+  holdIfEarly(delivery: Delivery, liveOffset: number): void {
+    if (!this.followsLog(delivery) || this.order.lines.isHeld(delivery)) return;
+    const { offset } = delivery;
+    const knownBelow = this.position.lowestUnsettled ?? liveOffset;
+    const isUnread = offset > knownBelow && !this.contents.isSettled(offset, liveOffset);
+    if (isUnread || this.rules.precedes(delivery)) this.hold([delivery], liveOffset);
+  }
+
+  /** Whether a delivery must not pass an earlier event of its key that is still in the log. */
+  private followsLog({ keepsOrder, orderKey, ofFormerTopic }: Delivery): boolean {
+    return keepsOrder || (orderKey !== null && !ofFormerTopic && this.options.ordered());
+  }
+
+  private hold(deliveries: readonly Delivery[], liveOffset: number): void {
+    if (deliveries.length === 0) return;
+    this.order.hold(deliveries);
+    for (const delivery of deliveries) if (!this.rows.has(delivery)) this.rows.keep(delivery);
     this.goBehind('filter', liveOffset);
   }
 

@@ -16,11 +16,11 @@ export class LaneRows {
   ) {}
 
   /**
-   * The number of pinned rows (see `pin`), minus the rows in `HeldKeys`. Those deliveries wait
+   * The number of pinned rows (see `pin`), minus the held ones. Those deliveries wait
    * until the lane has read further, so they must not count towards a limit that stops reading.
    */
   get pinned(): number {
-    return this.budget.pinned.size - this.order.held.withRow.size;
+    return this.budget.pinned.size - this.order.lines.held.size;
   }
 
   /**
@@ -35,9 +35,12 @@ export class LaneRows {
     return delivery.rowState !== 'none' || this.journal.willWrite(delivery);
   }
 
-  /** Stores the delivery with the next checkpoint, in its state at that time. */
+  /**
+   * Stores the delivery with the next checkpoint, in its state at that time. The earlier deliveries
+   * of its key get rows too.
+   */
   keep(delivery: Delivery): void {
-    if (this.order.runsOutOfTurn(delivery)) this.keepEarlier(delivery);
+    if (!this.has(delivery)) this.keepEarlier(delivery);
     this.count(delivery);
     if (delivery.error !== null || delivery.isRetry) this.unpin(delivery);
     this.journal.write(delivery);
@@ -49,7 +52,6 @@ export class LaneRows {
    */
   ensure(delivery: Delivery): void {
     if (delivery.rowState === 'none') this.renew(delivery);
-    if (this.order.held.has(delivery)) this.order.held.add(delivery, true);
   }
 
   /**
@@ -76,8 +78,8 @@ export class LaneRows {
    * have rows and the budget allows it.
    */
   keepBlocked(delivery: Delivery): void {
-    if (this.has(delivery) || !this.budget.allowsBlocked) return;
-    if (this.hasAllBefore(delivery)) this.keep(delivery);
+    if (delivery.state !== 'blocked' || this.has(delivery) || !this.budget.allowsBlocked) return;
+    if (this.hasAllBefore(delivery) && !this.order.lines.isHeld(delivery)) this.keep(delivery);
   }
 
   /**
@@ -103,6 +105,7 @@ export class LaneRows {
    * Kafka record.
    */
   adopt(delivery: Delivery): void {
+    this.keepEarlier(delivery);
     this.count(delivery);
     this.stored(delivery, true);
   }
@@ -131,45 +134,53 @@ export class LaneRows {
   }
 
   /**
-   * Called when a delivery becomes the first of its key. Cancels the write of its row if that has
-   * not begun, and likewise for the later deliveries of the key. Otherwise, if the lane dropped
-   * this delivery, their rows would remain and they would be sent before it.
+   * Called when a delivery becomes the first of its key. Cancels the writes that it and the later
+   * ones needed only because they were blocked, as far as those have not begun.
    */
   dropBlocked(next: Delivery): void {
     if (next.rowState !== 'none' || next.isRetry || !this.has(next)) return;
-    for (const delivery of [next, ...this.order.followers(next)]) {
-      if (delivery.rowState !== 'none' || !this.has(delivery)) continue;
-      this.journal.dropWrite(delivery);
-      this.uncount(delivery);
+    for (const each of this.order.lines.around(next).toReversed()) {
+      if (!this.has(each)) continue;
+      // A row that stays needs those before it.
+      if (each.rowState !== 'none' || each.leased !== 'never' || each.isRetry) return;
+      if (!each.isWaiting || this.order.lines.isHeld(each)) return;
+      this.journal.dropWrite(each);
+      this.uncount(each);
     }
   }
 
   /**
-   * Gives rows to the earlier deliveries of the same key. A new owner loads the rows before it
-   * reads the log, so an earlier delivery without a row would be sent after this one. The row
-   * of a manual retry says nothing about those before it, because it has entered the line late.
+   * Keeps a delivery's first row from overtaking the earlier deliveries of its key. A new owner loads
+   * the rows before it reads the log, so those need rows too. A held delivery waits for them anyway.
    */
   private keepEarlier(delivery: Delivery): void {
-    const earlier: Delivery[] = [];
-    for (
-      let each = this.order.before(delivery);
-      each && (!this.has(each) || each.operationId !== null);
-      each = this.order.before(each)
-    )
-      if (each.isActive && !this.has(each)) earlier.push(each);
-    for (const each of earlier.toReversed()) this.keep(each);
+    const { lines } = this.order;
+    if (lines.isHeld(delivery)) return void lines.hold(delivery);
+    for (const each of this.withoutRowBefore(delivery).toArray().reverse()) {
+      this.count(each);
+      this.journal.write(each);
+    }
+  }
+
+  /** Whether a row for this delivery would need no others. */
+  private hasAllBefore(delivery: Delivery): boolean {
+    const before = this.order.lines.before(delivery);
+    // A first member that has ended will soon let the next one go, which then needs no row.
+    if (before === undefined || (before.state === 'finished' && !this.has(before))) return false;
+    return this.withoutRowBefore(delivery).next().done === true;
   }
 
   /**
-   * Whether all earlier deliveries of the same key have rows. Otherwise one of them could be
-   * dropped while this row remains, and this delivery would be sent first. Blocked manual retries
-   * and resends are ignored, because they are outside the order of the log.
+   * The earlier deliveries of a key that lack rows, from the nearest on. Any row proves those before
+   * it, except that of a manual retry, which has entered the line late.
    */
-  private hasAllBefore(delivery: Delivery): boolean {
-    let before = this.order.before(delivery);
-    while (before?.state === 'blocked' && before.operationId !== null) {
-      before = this.order.before(before);
+  private *withoutRowBefore(delivery: Delivery): Generator<Delivery> {
+    const line = this.order.lines.of(delivery.orderKey);
+    for (let at = (line?.indexOf(delivery) ?? 0) - 1; at >= 0; at -= 1) {
+      const each = line!.members[at]!;
+      if (!each.isActive) continue;
+      if (!this.has(each)) yield each;
+      else if (each.operationId === null) return;
     }
-    return before !== undefined && this.has(before);
   }
 }

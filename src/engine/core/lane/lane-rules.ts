@@ -2,6 +2,7 @@ import type { PendingRecord } from '../checkpoint.js';
 import type { Delivery } from '../delivery.js';
 import type { LaneChanges } from './lane-journal.js';
 import type { Offer } from './lane-options.js';
+import type { GroupedEvent } from '../order-key.js';
 
 /**
  * An optional rule of a lane, such as debounce. The lane's parts know no rule by name. They ask
@@ -27,6 +28,8 @@ export interface LaneRule {
    * holds too much?
    */
   readonly overflows?: boolean;
+  /** Does it keep events in the log that may come before this one in its key? */
+  precedes?(event: GroupedEvent): boolean;
   /** How many deliveries does it keep in memory that neither hold the floor nor have rows? */
   readonly fedWithoutRows?: number;
 
@@ -66,6 +69,10 @@ export class LaneRules {
    */
   schedules(delivery: Delivery): boolean {
     return this.dueOf(delivery) !== undefined;
+  }
+
+  precedes(event: GroupedEvent): boolean {
+    return this.all.some((rule) => rule.precedes?.(event));
   }
 
   get readsAhead(): LaneRule['readsAhead'] {

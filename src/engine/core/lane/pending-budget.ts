@@ -89,7 +89,7 @@ export class PendingShare {
   readonly pinned = new Set<Delivery>();
   /**
    * How many rows do not count because other limits apply to them. For example, debounced
-   * deliveries and those in `HeldKeys` wait until the lane has read further, and a full budget
+   * and held deliveries wait until the lane has read further, and a full budget
    * would stop that reading.
    */
   exempt = (): number => 0;

@@ -8,7 +8,7 @@ import type { LaneParts } from '../lane/lane-parts.js';
 import { MOST_WINDOWS } from '../lane/lane-reading.js';
 import type { LaneRule } from '../lane/lane-rules.js';
 import type { Scope } from '../limits/limit-group.js';
-import { tenantOf, type GroupedEvent } from '../order-key.js';
+import { isPartition, tenantOf, type GroupedEvent } from '../order-key.js';
 import { FedDeliveries } from './fed-deliveries.js';
 import { GroupSizes } from './group-sizes.js';
 import {
@@ -66,6 +66,8 @@ interface OverflowingLane {
   admit(offer: Offer, readAt: number): void;
   /** Whether another rule (debounce) must see each event, so that no overflow range may start. */
   needsEachEvent(): boolean;
+  /** Whether the lane reads on only when its ranges are empty. See `OrderChange`. */
+  drains(): boolean;
   /** Whether another rule has no capacity for further events. */
   isFull(): boolean;
   /** Whether a delivery waits for a retry or a long delay, or behind one that does. */
@@ -201,7 +203,7 @@ export class LaneOverflow implements LaneRule {
   failed(delivery: Delivery): void {
     if (!this.isOn) return;
     this.left(delivery);
-    for (const each of this.parts.order.followers(delivery)) this.sizes.perTenant.delete(each);
+    for (const each of this.parts.order.lines.around(delivery)) this.sizes.perTenant.delete(each);
   }
 
   /** With priorities, a tenant's window has only waiting jobs, or it would limit its workers. */
@@ -258,7 +260,8 @@ export class LaneOverflow implements LaneRule {
     const { position, rows } = this.parts;
     if (position.isSearching || rows.full || !this.mayPin('feeding') || this.lane.isFull())
       return 0;
-    return Math.min(liveOffset, position.followsLive ? Infinity : position.nextOffset);
+    const hasRead = position.followsLive || this.lane.drains();
+    return Math.min(liveOffset, hasRead ? Infinity : position.nextOffset);
   }
 
   /**
@@ -278,6 +281,12 @@ export class LaneOverflow implements LaneRule {
     return (
       !!range?.level && range.from < this.feedsUntil(liveOffset) && this.filled(range) <= 1 / 2
     );
+  }
+
+  precedes({ offset, recordKey, tenant = tenantOf(recordKey) }: GroupedEvent): boolean {
+    const beginsBefore = (scope: Scope): boolean =>
+      (this.of(scope, { offset, recordKey, tenant })?.from ?? Infinity) < offset;
+    return !this.isEmpty && (beginsBefore('perTenant') || beginsBefore('perKey'));
   }
 
   /** Whether an event waits in a range. The lane's position shows such an event as settled. */
@@ -467,6 +476,8 @@ export class LaneOverflow implements LaneRule {
    */
   private track(delivery: Delivery | undefined, fedFrom?: OverflowRange): void {
     if (delivery === undefined) return;
+    // A resend that waits for a range must not fill its window.
+    if (delivery.operationId !== null && this.parts.order.lines.isHeld(delivery)) return;
     const { perTenant, perKey } = this.sizes;
     if (!delivery.isRetry) perKey.add(delivery);
     // Deliveries that wait for a retry or a long delay do not count towards a tenant's window, or
@@ -560,6 +571,9 @@ export class LaneOverflow implements LaneRule {
   }
 
   private startIfFull(scope: Scope, event: GroupedEvent): OverflowRange | undefined {
+    // A record does not show that it is in its partition's line, so a status could not find it in a
+    // range of that line. The range of its tenant keeps its order just as well.
+    if (scope === 'perKey' && isPartition(event.recordKey ?? '')) return undefined;
     const group = this.isLimited(scope) ? this.groupOf(scope, event) : undefined;
     if (group === undefined || this.overflow.size >= MOST_RANGES || this.filled(group) < 1)
       return undefined;

@@ -379,7 +379,7 @@ export class LaneSimulation {
   /** Not during a checkpoint, which may end a row that is being revived. */
   takeManualRetries(): void {
     if (this.unanswered !== undefined) return;
-    for (const one of this.store.takeManualRetries()) this.lane.restore(one, this.now);
+    for (const one of this.store.takeManualRetries()) this.lane.restore(one, this.now, this.reads);
   }
 
   // Checkpoints

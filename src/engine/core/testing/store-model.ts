@@ -16,6 +16,7 @@ import { HashCounts } from '../delays/hash-counts.js';
 import { postpone } from '../retry-schedule.js';
 import { coveredRow } from '../sleeping-lane.js';
 import { isIn } from '../stored-states.js';
+import { keyHashOf } from '../order-key.js';
 
 /** A stored pending record with all its fields. */
 export type ModelRow = Omit<PendingWrite, 'state'> & {
@@ -80,6 +81,23 @@ export class StoreModel {
           requestedBy: this.asked.get(nameOf(row)),
         }),
       );
+  }
+
+  get keyHashes(): HashCounts {
+    const hashes = new HashCounts();
+    for (const { keyHash } of this.rows.values()) if (keyHash !== undefined) hashes.add(keyHash, 1);
+    return hashes;
+  }
+
+  /** See `DelayedRows.lineUp`. */
+  lineUp(): HashCounts {
+    const unordered = [...this.rows.values()].filter(
+      ({ state, orderKey, keyHash }) => state === 'deferred' && orderKey && keyHash === undefined,
+    );
+    for (const row of unordered)
+      this.rows.set(nameOf(row), { ...row, keyHash: keyHashOf(lineOf(row)), blocked: true });
+    this.unblockFirst(unordered, true);
+    return this.keyHashes;
   }
 
   /** @returns a function that makes the store forget all that it stores from now on */
@@ -151,8 +169,7 @@ export class StoreModel {
       topicId === (this.partition?.topicId ?? topicId) && offset >= readsFrom;
     this.take((row) => row.due === null);
     const rows = [...this.rows.values()];
-    const hashes = new HashCounts();
-    for (const { keyHash } of rows) if (keyHash !== undefined) hashes.add(keyHash, 1);
+    const hashes = this.keyHashes;
     return {
       ...PARTITION,
       ownerEpoch: this.ownerEpoch,

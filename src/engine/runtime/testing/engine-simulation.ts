@@ -21,14 +21,20 @@ import { MemoryBucket } from './memory-bucket.js';
 import { MemoryStore, UID } from './memory-store.js';
 import { DECODED, SimulatedRegistry } from './simulated-registry.js';
 import '../../core/testing/check-transitions.js';
+import { checkDeferredKeys, checkLane } from '../../core/testing/check-lane.js';
 
 export const TOPIC_ID = 'i';
 const SLICE_RECORDS = 3;
 const ignore = (): void => undefined;
 const offsetsAt = (offset: number) => ({ topicId: TOPIC_ID, offsets: new Map([[0, offset]]) });
 
-/** @throws if checkpoints skip a lane that has something to store, or that must hold the floor */
-function checkIdleLanes(engine: DeliveryEngine): void {
+/**
+ * @throws if a lane's tables differ from its deliveries, or if checkpoints skip a lane that has
+ * something to store or must hold the floor
+ */
+function checkLanes(engine: DeliveryEngine): void {
+  for (const { allLanes } of engine['owners'].values())
+    for (const owned of allLanes) if (!owned['closed']) checkLane(owned.lane);
   for (const { allLanes, lanes } of engine['owners'].values())
     for (const { lane } of allLanes.filter((each) => !lanes.active.has(each)))
       if (lane.checkpoints.hasChanges || lane.position.liveBound !== undefined)
@@ -197,9 +203,17 @@ export abstract class EngineSimulation<Kind extends Subscriber> {
   /** Lets the lane and the subscriber sleep if they may, however briefly they have been idle. */
   sleep(): void {
     const { engine } = this.owner;
-    checkIdleLanes(engine);
+    checkLanes(engine);
     for (const { lanes } of engine['owners'].values()) lanes.sleep(Infinity);
     for (let round = 0; round < 2; round += 1) engine['known'].sleep();
+  }
+
+  /** Like the check before each checkpoint, and also against the store. No write may be under way. */
+  check(): void {
+    checkLanes(this.owner.engine);
+    for (const { allLanes } of this.owner.engine['owners'].values())
+      for (const { lane, subscriber } of allLanes)
+        if (!subscriber.delayed.isRecalling) checkDeferredKeys(lane, this.store.model);
   }
 
   get awake(): { lanes: number; subscribers: number } {
@@ -272,7 +286,7 @@ export abstract class EngineSimulation<Kind extends Subscriber> {
         return engine.subscriber(UID) as Kind;
       },
       save: () => {
-        checkIdleLanes(engine);
+        checkLanes(engine);
         return engine['services'].save([PARTITION]);
       },
     };

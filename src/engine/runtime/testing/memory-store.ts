@@ -156,6 +156,9 @@ export class MemoryStore implements CheckpointStore, DelayedRows {
     return keys.map(({ orderKey }) => lines.get(orderKey)?.slice(0, limit) ?? []);
   };
 
+  lineUp: DelayedRows['lineUp'] = async (_, __, ownerEpoch) =>
+    ownerEpoch === this.ownerEpoch ? this.model.lineUp() : undefined;
+
   offsetsFrom: DelayedRows['offsetsFrom'] = async (_, from) =>
     this.model.allDelayed.map(({ offset }) => offset).filter((offset) => offset >= from.offset);
 

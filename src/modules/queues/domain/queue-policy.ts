@@ -6,7 +6,7 @@ import type { Settlement } from '#model/deliveries/lease-shapes.js';
 import type { SettleRequest } from '#model/deliveries/queue-shapes.js';
 import type { CloudEvent } from '#model/events/cloud-event.js';
 import { delayProblem, longestDelayWithin, ownDelayOf } from '#model/events/delay.js';
-import { flowOf } from '#model/subscriptions/flow-settings.js';
+import { flowOf, orderRulesOf } from '#model/subscriptions/flow-settings.js';
 import { queueLimits, type QueueSettings } from '#model/subscriptions/queue-settings.js';
 import type { RedeliveryRules } from '../leasing/core/redelivery.js';
 import { progressOf } from './results.js';
@@ -64,9 +64,7 @@ export function queuePolicy(
   const hasGroup = Boolean(settings.consumerGroup);
   return {
     ordered: settings.ordering !== 'none',
-    ordering: settings.ordering,
-    // These three treat tenants apart, so under them a key belongs to its tenant.
-    ordersByKafkaKey: hasGroup && !(settings.perKey ?? settings.perTenant ?? settings.debounce),
+    ...orderRulesOf(settings),
     hasGroup,
     breakerThreshold:
       settings.breakerThreshold ??

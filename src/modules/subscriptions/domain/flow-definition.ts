@@ -6,7 +6,8 @@ import {
   type FlowInput,
   type FlowSettings,
   type GroupLimit,
-  type Ordering,
+  keyRuleOf,
+  orderRulesOf,
 } from '#model/subscriptions/flow-settings.js';
 import { FlowControlInvalid } from './subscription.errors.js';
 
@@ -65,16 +66,22 @@ export function designFlow(
   return { perTenant, perKey, debounce };
 }
 
+type OrderSettings = Parameters<typeof orderRulesOf>[0];
+
 /**
- * Waiting events stay in the line in which they have begun to wait. After a change between one line
- * for the partition and one for each key, a new event would overtake them.
- * @throws FlowControlInvalid
+ * Names the setting by which a change puts events into other lines, if it does. New events could not
+ * tell which of the waiting ones to wait for.
  */
-export function requireSameLines(present: Ordering, wanted: Ordering): void {
-  if (present === 'none' || wanted === 'none') return;
-  if ((present === 'partition') === (wanted === 'partition')) return;
-  throw new FlowControlInvalid(
-    'ordering',
-    `cannot change from ${present} to ${wanted}, because new events would overtake those that wait. When nothing waits, set it to none first.`,
-  );
+export function settingThatRegroups(
+  present: OrderSettings,
+  wanted: OrderSettings,
+): string | undefined {
+  const [before, after] = [orderRulesOf(present), orderRulesOf(wanted)];
+  if (before.ordersByKafkaKey !== after.ordersByKafkaKey)
+    return (['perTenant', 'perKey', 'debounce'] as const).find(
+      (name) => present[name] ?? wanted[name],
+    );
+  // Giving up the order must stay possible, because it frees a partition that is stuck.
+  const isOff = wanted.ordering === 'none' && !wanted.debounce;
+  return isOff || keyRuleOf(before) === keyRuleOf(after) ? undefined : 'ordering';
 }

@@ -180,6 +180,20 @@ export class FlowControlInvalid extends errorClass(
 }
 
 /**
+ * The change would alter which events wait for each other, while some are retrying, delayed, blocked
+ * or running for long. New events would overtake those.
+ * @remedy Let them finish, or cancel them, and repeat the change. A backlog that has not begun does not matter.
+ */
+export class OrderInUse extends errorClass('SUBSCRIPTIONS.ORDER_IN_USE', 'conflict') {
+  constructor(field: string) {
+    super(
+      `This change of \`${field}\` would let new events overtake those that are retrying, delayed or running. Repeat it when they have finished.`,
+      { field },
+    );
+  }
+}
+
+/**
  * `queue.deadLetterTopic` is the queue's own topic, or has `deduplicationSeconds`, which would drop
  * an event that fails a second time.
  * @remedy Choose another topic.

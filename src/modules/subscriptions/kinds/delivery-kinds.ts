@@ -24,7 +24,7 @@ export type SubscriptionStats = Counted<StreamStats | QueueStats | DeliveryStats
 /** The requests that modules handle about their subscriptions. */
 interface AllRequests
   extends
-    Omit<DeliveryRequests, 'waiting'>,
+    DeliveryRequests,
     Omit<
       KindRequests<SubscriptionStats>,
       'deliveryStatuses' | 'statusList' | 'awaitStatuses' | 'backlogs' | 'forget'
@@ -64,6 +64,7 @@ const subjects: Readonly<Record<KindRequest, string>> = {
   confirmRetryDead: 'dead letters',
   resend: 'deliveries to resend',
   retry: 'waiting events',
+  waiting: 'waiting events',
   test: 'deliveries to test',
   operation: 'operations',
   files: 'files',

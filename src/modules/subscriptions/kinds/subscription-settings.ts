@@ -10,12 +10,13 @@ import {
   type SubscriptionKind,
 } from '#model/subscriptions/subscription-state.js';
 import { designBatch } from '../domain/batch-definition.js';
-import { requireSameLines } from '../domain/flow-definition.js';
+import { settingThatRegroups } from '../domain/flow-definition.js';
 import { designQueue } from '../domain/queue-definition.js';
-import { SettingsUnexpected } from '../domain/subscription.errors.js';
+import { OrderInUse, SettingsUnexpected } from '../domain/subscription.errors.js';
 import type { Subscription } from '../domain/subscription.js';
 import { OlderProcesses } from './older-processes.js';
 import { WebhookDefinitions } from './webhook-definitions.js';
+import { DeliveryKinds } from './delivery-kinds.js';
 
 /** A subscription that gets settings. A new one has none yet. */
 type Target = Pick<Subscription, 'uid' | 'tenant'> &
@@ -28,6 +29,7 @@ export class SubscriptionSettings {
     private readonly webhooks: WebhookDefinitions,
     private readonly files: FilesDefinitions,
     private readonly olderProcesses: OlderProcesses,
+    private readonly kinds: DeliveryKinds,
   ) {}
 
   /**
@@ -44,16 +46,12 @@ export class SubscriptionSettings {
     switch (kind) {
       case 'stream':
         return { kind, settings: null };
-      case 'queue': {
-        const settings = designQueue(input.queue, present);
-        if (present) requireSameLines(present.ordering, settings.ordering);
-        return { kind, settings };
-      }
+      case 'queue':
+        return { kind, settings: designQueue(input.queue, present) };
       case 'webhook': {
         const settings = present
           ? this.webhooks.revise(uid, present, input.webhook ?? null, caller)
           : this.webhooks.create(uid, input.webhook ?? null, caller);
-        if (present) requireSameLines(present.ordering, settings.ordering);
         return { kind, settings };
       }
       case 'batch': {
@@ -66,8 +64,9 @@ export class SubscriptionSettings {
 
   /**
    * Checks the address of the wanted destination in DNS, unless the subscription already has it,
-   * and that all running processes know the settings that it adds.
-   * @throws WebhookAddressForbidden, FilesAddressForbidden, UpgradeUnfinished, TransportUnavailable
+   * that all running processes know the settings that it adds, and that they keep the order.
+   * @throws WebhookAddressForbidden, FilesAddressForbidden, UpgradeUnfinished, OrderInUse,
+   *   TransportUnavailable, RequestTimedOut
    */
   async requirePermitted(target: Target, wanted: KindAndSettings): Promise<void> {
     for (const setting of laterSettings[wanted.kind])
@@ -77,5 +76,18 @@ export class SubscriptionSettings {
       await this.webhooks.requirePermitted(target.tenant, wanted.settings, target.settings);
     if (wanted.kind === 'batch' && target.kind === 'batch')
       await this.files.requirePermitted(wanted.settings.files, target.settings?.files ?? null);
+    await this.requireOrderKept(target, wanted);
+  }
+
+  private async requireOrderKept(
+    { uid, settings: present }: Target,
+    { kind, settings }: KindAndSettings,
+  ): Promise<void> {
+    if (!present || !('ordering' in present) || (kind !== 'queue' && kind !== 'webhook')) return;
+    const setting = settingThatRegroups(present, settings);
+    if (setting === undefined) return;
+    const page = { subscriptionUid: uid, limit: 1, after: null };
+    if ((await this.kinds.ask(kind, 'waiting', page)).waiting.length > 0)
+      throw new OrderInUse(setting);
   }
 }

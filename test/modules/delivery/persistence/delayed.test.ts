@@ -1,10 +1,11 @@
 import { randomBytes, randomUUID } from 'node:crypto';
 
 import type { PendingWrite } from '#engine/core/checkpoint.js';
-import { storedOrderKey, uniqueOrderKey } from '#engine/core/order-key.js';
+import { keyHashOf, storedOrderKey, uniqueOrderKey } from '#engine/core/order-key.js';
 import { PostgresCheckpointStore } from '#engine/persistence/checkpoint.store.js';
 import { DelayedStore } from '#engine/persistence/delayed.store.js';
 import { laneTables } from '#engine/persistence/lane-tables.js';
+import { StoreLaneOrder1798588800250 } from '#engine/persistence/migrations/1798588800250-store-lane-order.js';
 import { RequestedRetryStore } from '#engine/persistence/requested-retries.js';
 import { SeekStore } from '#engine/persistence/seeks.js';
 import { forget } from '#kits/subscriptions/persistence/deleted-subscriptions.js';
@@ -219,6 +220,48 @@ describe('delayed rows', () => {
       });
       expect(records.map(({ offset }) => offset)).toEqual([1, 0, 2]);
     });
+  });
+
+  /** A lane with a `deferred` row for each key, all of them due. */
+  async function laneOfKeys(keys: readonly (string | null)[], keyHash?: number) {
+    const { uid, partition, ownerEpoch } = await laneWith(0, keys.length);
+    const writes = keys.map((key, offset) =>
+      retry(uid, offset, {
+        state: 'deferred',
+        record: null,
+        orderKey: storedOrderKey(key),
+        keyHash,
+        due: DUE,
+      }),
+    );
+    await store.write([checkpoint(partition, ownerEpoch, { floor: keys.length, writes })]);
+    return { uid, partition, ownerEpoch };
+  }
+
+  it('join the lines of their keys, but only for the owner', async () => {
+    const keys = ['a', null, 'b', ...Array<string>(5_000).fill('a'), 'c'];
+    const { uid, partition, ownerEpoch } = await laneOfKeys(keys);
+    expect(await delayed.lineUp(uid, partition, ownerEpoch - 1)).toBeUndefined();
+    for (const _ of ['at first', 'if it is repeated']) {
+      const hashes = await delayed.lineUp(uid, partition, ownerEpoch);
+      expect(['a', 'b', 'c'].map((key) => hashes!.get(keyHashOf(key)))).toEqual([5_001, 1, 1]);
+      const search = { partitions: [partition], until: DUE, limit: 9 };
+      const { records } = await delayed.dueUntil(uid, search);
+      expect(records.map(({ offset }) => offset)).toEqual([0, 1, 2, 5_003]);
+    }
+  });
+
+  it("get today's key hashes from a migration, and keep their lane's order", async () => {
+    const { uid, partition, ownerEpoch } = await laneOfKeys(['k', 'k'], 55_014);
+    await schema.dataSource.transaction(async ({ queryRunner }) => {
+      await queryRunner!.query('ALTER TABLE lanes DROP is_ordered, DROP key_rule');
+      await new StoreLaneOrder1798588800250().up(queryRunner!);
+    });
+    const order = { isOn: true, keyRule: 'partition' };
+    const lanes = [{ ...lane(uid, 0), order }];
+    await store.write([checkpoint(partition, ownerEpoch, { floor: 2, lanes })]);
+    const [row] = (await acquireOne(store, partition)).lanes;
+    expect([row!.keyHashes!.get(keyHashOf('k')), row!.order]).toEqual([2, order]);
   });
 
   it('of one key are found one at a time, by offset, once the key is freed', async () => {

@@ -35,7 +35,12 @@ class Queue implements DelayKeeper {
       filterRevision: 1,
       keeper: this,
     };
-    this.lane = new LeasingLane(options, ignore, () => ({ count: 0, bytes: Infinity }), ignore);
+    this.lane = new LeasingLane(options, {
+      isAsked: () => true,
+      wantedReady: () => ({ count: 0, bytes: Infinity }),
+      refused: ignore,
+      stored: ignore,
+    });
   }
 
   publish(count: number, timestamp = 0, more: Pick<Offer, 'tenant' | 'due'> = {}): void {
@@ -47,14 +52,14 @@ class Queue implements DelayKeeper {
   receive(): QueueDelivery {
     const delivery = this.lane.take(this.now, false)!;
     delivery.startedAt = this.now;
-    this.lane.lease(delivery, { seek: 0, ownerEpoch: 1, number: 1 }, this.now, 30_000);
+    this.lane.leases.start(delivery, { seek: 0, ownerEpoch: 1, number: 1 }, this.now, 30_000);
     return delivery;
   }
 
   nack(delivery: QueueDelivery, backoffMs = 0): void {
-    this.lane.withdraw(delivery);
+    this.lane.leases.withdraw(delivery);
     delivery.noteEnd('nack');
-    this.lane.retryAfter(delivery, backoffMs, this.now, FAULT);
+    this.lane.jobs.retryAfter(delivery, backoffMs, this.now, FAULT);
   }
 
   /** Publishes messages, and lets each fail once. @returns the rows that this writes */
@@ -70,7 +75,7 @@ class Queue implements DelayKeeper {
     for (let newBefore = 0; ; newBefore += 1) {
       const delivery = this.receive();
       if (delivery.isRetry) return { retry: delivery, newBefore };
-      this.lane.ack(delivery);
+      this.lane.jobs.ack(delivery);
     }
   }
 
@@ -128,8 +133,8 @@ describe('the lease of a retry', () => {
 
   it('is stored at once after an expiry, because the former worker may still run', () => {
     queue.now += 30_000;
-    queue.lane.takeExpired(queue.now)!.noteEnd('expiry');
-    queue.lane.retryAfter(retry, 0, queue.now, FAULT);
+    queue.lane.leases.takeExpired(queue.now)!.noteEnd('expiry');
+    queue.lane.jobs.retryAfter(retry, 0, queue.now, FAULT);
     queue.save();
     queue.receive();
     expect(queue.save()).toEqual(['running']);
@@ -137,8 +142,8 @@ describe('the lease of a retry', () => {
 
   it.each([
     ['after a second', () => void (queue.now += 1_000)],
-    ['when it is extended', () => queue.lane.lease(retry, retry.lease!, queue.now, 60_000)],
-    ['for another owner', () => queue.lane.storeLeases()],
+    ['when it is extended', () => queue.lane.leases.start(retry, retry.lease!, queue.now, 60_000)],
+    ['for another owner', () => queue.lane.leases.storeAll()],
   ])('is stored %s', (_, happen) => {
     happen();
     expect(queue.save()).toEqual(['running']);
@@ -168,7 +173,7 @@ describe('retries that keep failing', () => {
   it('get their turns back when one succeeds', () => {
     const queue = failingQueue(1_000);
     queue.publish(200);
-    queue.lane.ack(queue.nextRetry().retry);
+    queue.lane.jobs.ack(queue.nextRetry().retry);
     expect(queue.nextRetry().newBefore).toBe(3);
   });
 
@@ -188,7 +193,7 @@ describe('retries that keep failing', () => {
       if (isWanted(delivery)) return count;
       queue.now += 1;
       if (delivery.hasFailed) queue.nack(delivery);
-      else queue.lane.ack(delivery);
+      else queue.lane.jobs.ack(delivery);
     }
     return Infinity;
   }

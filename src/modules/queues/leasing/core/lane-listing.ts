@@ -93,7 +93,7 @@ export function listLane(
   const last = after[partition] ?? -1;
   const wanted: QueueDelivery[] = [];
   let others: number[] = [];
-  for (const [delivery, own] of lane.jobStates(now)) {
+  for (const [delivery, own] of lane.states.all(now)) {
     const { offset, rowState } = delivery;
     if (state === 'completed') others.push(offset);
     else if (offset <= last) continue;
@@ -111,9 +111,9 @@ export function listLane(
     others.sort((one, other) => other - one);
     edge = passUnfinished(Math.min(last, until), others, overflow);
     others = others.filter((offset) => offset < edge);
-  } else others = others.concat(lane.staleRows);
+  } else others = others.concat(lane.states.staleRows);
   wanted.sort((one, other) => one.offset - other.offset);
-  const known = wanted.slice(0, count).map((each) => knownOf(each, lane.stateOf(each, now)!));
+  const known = wanted.slice(0, count).map((each) => knownOf(each, lane.states.of(each, now)!));
   return {
     partition,
     known,

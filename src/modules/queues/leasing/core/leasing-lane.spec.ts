@@ -23,7 +23,12 @@ function laneOf(): LeasingLane {
     liveOffset: 9,
     filterRevision: 1,
   };
-  const lane = new LeasingLane(options, ignore, () => ({ count: 0, bytes: Infinity }), ignore);
+  const lane = new LeasingLane(options, {
+    isAsked: () => true,
+    wantedReady: () => ({ count: 0, bytes: Infinity }),
+    refused: ignore,
+    stored: ignore,
+  });
   lane.offer({ offset: 0, recordKey: 'k', record }, 0);
   return lane;
 }
@@ -34,7 +39,7 @@ const collect = ({ checkpoints }: LeasingLane) =>
 describe("a queue's lane", () => {
   it('hands out nothing until the ack of an unread message is stored', () => {
     const lane = laneOf();
-    lane.settleUnread(5);
+    lane.unread.settle(5);
     const changes = collect(lane);
     expect([lane.hasNext(0), lane.take(0, false)]).toEqual([false, undefined]);
     lane.checkpoints.stored(changes);
@@ -44,7 +49,7 @@ describe("a queue's lane", () => {
   it('lists finished messages from the last one, also if it has dropped waiting ones', () => {
     const lane = laneOf();
     for (const offset of [1, 2, 3]) lane.offer({ offset, recordKey: null, record }, 0);
-    lane.ack(lane.take(0, false)!);
+    lane.jobs.ack(lane.take(0, false)!);
     lane.checkpoints.stored(collect(lane));
     lane.goBehind('full', 9);
     const question = { state: 'completed', after: [9], count: 1 } as const;
@@ -57,8 +62,8 @@ describe("a queue's lane", () => {
   ])('refuses a taken message, unless a late ack has ended it: %s', (isAcked, writes) => {
     const lane = laneOf();
     const delivery = lane.take(0, false)!;
-    if (isAcked) lane.ack(delivery);
-    lane.refuse(delivery, record, FAULT);
+    if (isAcked) lane.jobs.ack(delivery);
+    lane.jobs.refuse(delivery, record, FAULT);
     expect(collect(lane).writes).toMatchObject(writes);
   });
 });

@@ -64,7 +64,7 @@ export class QueueDelivery extends Delivery {
   unhandledSince: number | undefined = undefined;
   /** When it first failed, in Unix milliseconds. Its row has only the start of that attempt. */
   firstFailedAt: number | undefined = undefined;
-  /** The end of the backoff that its running attempt has cut short. See `LeasingLane.retryEarly`. */
+  /** The end of the backoff that its running attempt has cut short. See `JobOutcomes.retryEarly`. */
   backoffEnd: number | undefined = undefined;
   /** The lease's entry in `LeaseEnds`. */
   leaseGroup: LeaseGroup | undefined = undefined;

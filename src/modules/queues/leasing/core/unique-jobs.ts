@@ -8,8 +8,9 @@ import type { Offer } from '#engine/core/lane/lane-options.js';
 import type { LaneParts } from '#engine/core/lane/lane-parts.js';
 import type { LaneRule } from '#engine/core/lane/lane-rules.js';
 import { isJoining, isUnique } from '#engine/core/order-key.js';
+import type { Cancellation } from '#model/deliveries/lease-shapes.js';
 import { priorityAbove } from '#model/events/priority.js';
-import { ofQueue } from './queue-delivery.js';
+import { ofQueue, type QueueDelivery } from './queue-delivery.js';
 
 /** A job that was evicted from memory again, so that it returns together with more duplicates. */
 interface Gathering {
@@ -106,7 +107,7 @@ export class UniqueJobs implements LaneRule {
     this.readSinceCollapse = 0;
     const now = this.options.debounce!.now();
     for (let job; (job = this.unchecked.take(now));) {
-      if (this.parts.order.followers(job).length > 0) this.collapseLine(job.orderKey!, now);
+      if (this.parts.order.lines.around(job).length > 1) this.collapseLine(job.orderKey!, now);
       if (!this.isUntried(job)) continue;
       if ((job.due ?? 0) > now) this.unchecked.set(job, job.due!);
       else this.unchecked.delete(job);
@@ -119,10 +120,11 @@ export class UniqueJobs implements LaneRule {
    * this successor. Postgres knows the successor too, but for a busy key its answer is always out
    * of date.
    */
-  successorOf(key: string, offset: number): Delivery | undefined {
-    for (const job of this.parts.order.lastFirst(key))
-      if ((this.standsFrom.get(job) ?? Infinity) <= offset && offset < job.offset) return job;
-    return undefined;
+  successorOf({ topicId, offset, uniqueOrderKey }: Cancellation): QueueDelivery | undefined {
+    const key = topicId === this.options.topicId ? (uniqueOrderKey ?? null) : null;
+    const standsFor = (job: Delivery): boolean =>
+      (this.standsFrom.get(job) ?? Infinity) <= offset && offset < job.offset;
+    return this.parts.order.lines.membersOf(key).map(ofQueue).findLast(standsFor);
   }
 
   /**
@@ -147,7 +149,10 @@ export class UniqueJobs implements LaneRule {
     const { order, rows } = this.parts;
     // Skip the jobs that are held after a change of the filter: the lane may yet find earlier
     // events of their key.
-    const line = [...order.lastFirst(key)].filter((each) => !order.held.has(each));
+    const line = order.lines
+      .membersOf(key)
+      .filter((each) => !order.lines.isHeld(each))
+      .reverse();
     // The first job holds up the others even if it has failed, and so cannot merge with them.
     const first = line.findLast(({ isActive }) => isActive);
     if (first)

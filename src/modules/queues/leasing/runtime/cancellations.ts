@@ -107,7 +107,7 @@ export class Cancellations {
     if (leases) await loadJobs(leases, job);
     if (leases === undefined || !this.owns(leases, job)) return 'elsewhere';
     const ofCopies = setAsideCopiesOf(leases, job).map((copy) => cancelRead(leases, copy, job));
-    const delivery = leases.lane.find(job) ?? leases.lane.successorOf(job);
+    const delivery = leases.lane.find(job) ?? leases.lane.unique.successorOf(job);
     const direct = delivery ? cancelRead(leases, delivery, job) : cancelUnread(leases, job, event);
     leases.owned.deliveryEnded();
     const result = direct === 'absent' ? await this.cancelRow(leases, job) : direct;
@@ -164,7 +164,7 @@ export class Cancellations {
       if (job) leasedJobs.set(delivery, job);
       let result: CancelResult = 'absent';
       if (!delivery.isMoving) result = cancelRead(leases, delivery, message);
-      else if (!hasRunSince(delivery, message)) result = lane.cancel(delivery);
+      else if (!hasRunSince(delivery, message)) result = lane.jobs.cancel(delivery);
       owned.deliveryEnded();
       return result;
     };
@@ -207,7 +207,7 @@ function cancelRead(leases: LaneLeases, delivery: QueueDelivery, job: Cancellati
   // A delivery that is moving between memory and a `deferred` row must end in `cancelRow`. Otherwise
   // a running search for due rows could revive it.
   if (delivery.isMoving || hasEnded(leases, delivery)) return 'absent';
-  return leases.lane.cancel(delivery);
+  return leases.lane.jobs.cancel(delivery);
 }
 
 function cancelUnread(
@@ -215,10 +215,10 @@ function cancelUnread(
   job: Cancellation,
   event?: GroupedEvent,
 ): CancelResult {
-  if (!lane.waitsInLog(job, owned.owner.liveOffset, event)) return 'absent';
+  if (!lane.unread.waitsInLog(job, owned.owner.liveOffset, event)) return 'absent';
   // The lane's filter is outdated, so `MissedEvents` would bring the cancelled job back.
   if (lane.position.filterRevision < job.filterRevision) return 'absent';
-  if (job.seenAttempts !== undefined && lane.endedAhead >= MOST_AHEAD) return 'crowded';
-  lane.cancelUnread(job, event);
+  if (job.seenAttempts !== undefined && lane.unread.count >= MOST_AHEAD) return 'crowded';
+  lane.unread.cancel(job, event);
   return 'cancelled';
 }

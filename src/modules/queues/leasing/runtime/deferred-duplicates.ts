@@ -38,7 +38,7 @@ export class DeferredDuplicates {
    */
   get mergeAt(): number {
     for (const { lane } of this.queue.lanes.awake.values())
-      if (lane.keysToMerge.size > 0) return this.nextRoundAt;
+      if (lane.unique.keysToMerge.size > 0) return this.nextRoundAt;
     return Infinity;
   }
 
@@ -81,9 +81,9 @@ export class DeferredDuplicates {
     if (!this.services.saves()) return;
     const lines = [];
     for (const { lane, owned } of this.queue.lanes.awake.values())
-      for (const orderKey of lane.keysToMerge) {
+      for (const orderKey of lane.unique.keysToMerge) {
         if (lines.length === KEYS_IN_A_ROUND) break;
-        lane.keysToMerge.delete(orderKey);
+        lane.unique.keysToMerge.delete(orderKey);
         lines.push({ ...owned.owner.name, orderKey, lane });
       }
     // Leave a key whose first job is nearly due to the usual search for due rows. Loaded here, the
@@ -92,6 +92,6 @@ export class DeferredDuplicates {
       first!.blocked || (second !== undefined && first!.due! > this.delayed.now + NEAR_MS);
     const rows = Math.min(STRETCH, Math.floor(ROWS_IN_A_ROUND / lines.length));
     const unfinished = (await this.delayed.recallUnique(lines, rows, isWorthIt)) ?? lines;
-    for (const { lane, orderKey } of unfinished) lane.keysToMerge.add(orderKey);
+    for (const { lane, orderKey } of unfinished) lane.unique.keysToMerge.add(orderKey);
   }
 }

@@ -134,7 +134,7 @@ describe('a queue whose worker takes followers', () => {
       const letter = [...model.rows.values()].find(({ state }) => state === 'dead')!;
       model.retryDead(letter, 'op', simulation.now);
       for (const row of model.takeManualRetries())
-        simulation.owner.subscriber.laneIn(PARTITION)!.lane.addManualRetry(row, 0);
+        simulation.owner.subscriber.laneIn(PARTITION)!.lane.addManualRetry(row, 0, 4);
       return line;
     }
 

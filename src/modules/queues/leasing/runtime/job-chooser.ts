@@ -103,7 +103,7 @@ export class JobChooser {
         if (!mayPrefetch(delivery, policy))
           most = comesAlone(delivery, policy) ? Math.min(1, slots) : slots;
         if ((count += 1) > most) {
-          leases.lane.putBack(delivery, delivery.due ?? now);
+          leases.lane.jobs.putBack(delivery, delivery.due ?? now);
           leases.owned.deliveryEnded();
           this.passedOver = leases;
           break;

@@ -98,7 +98,7 @@ describe('a message without a limit of deliveries', () => {
   it('becomes a gap once the log has lost its event', async () => {
     await start();
     await settle(await receive(), NACK);
-    queue.erased.add(0);
+    queue.startOffset = 1;
     await pass(30_000);
     expect(await receive()).toEqual([]);
     await pass(0);

@@ -227,7 +227,7 @@ export class LaneLeases {
     // The clock may have gone back.
     this.ownedSince = Math.min(this.ownedSince, now);
     let lowest: Map<string | null, number> | undefined;
-    for (let ended; (ended = this.lane.takeExpired(now));) {
+    for (let ended; (ended = this.lane.leases.takeExpired(now));) {
       const { orderKey, offset } = ended;
       if (this.lane.hasFollowers(ended))
         (lowest ??= new Map()).set(orderKey, Math.min(offset, lowest.get(orderKey) ?? offset));
@@ -258,7 +258,7 @@ export class LaneLeases {
   ack(delivery: QueueDelivery, moment: Moment, result?: AckResult | null): SettleResult {
     if (delivery.lease?.cancelled) return this.endCancelled(delivery, moment);
     this.recordAck(delivery, moment, result);
-    this.lane.ack(delivery);
+    this.lane.jobs.ack(delivery);
     return 'done';
   }
 
@@ -296,7 +296,7 @@ export class LaneLeases {
     if (!isLogged) this.recordFailure(delivery, failure, moment, isFree);
     delivery.noteFrame(failure);
     const isChosen = delayMs !== null;
-    this.lane.retryAfter(
+    this.lane.jobs.retryAfter(
       delivery,
       delayMs ?? backoffMs,
       moment.now,
@@ -327,7 +327,7 @@ export class LaneLeases {
     this.entryOf(delivery, moment)?.record('released');
     // The job has not run, so its tenant and key get their rate-limit tokens back.
     this.lane.limits.stop(delivery, true);
-    this.lane.retryAfter(delivery, backoffMs, moment.now, failure.error, false);
+    this.lane.jobs.retryAfter(delivery, backoffMs, moment.now, failure.error, false);
     return 'done';
   }
 
@@ -343,7 +343,7 @@ export class LaneLeases {
     delivery.debug = debugInfoOf({ worker: delivery.lastLease?.worker, stack: failure.stack });
     if (isLoaded) delivery.noteFrame(failure);
     if (isLoaded) this.lane.outcomes.deadLetter(delivery, failure.error);
-    else this.lane.putBack(delivery, moment.now);
+    else this.lane.jobs.putBack(delivery, moment.now);
     entry?.record();
     this.services.counts.failedAttempts += 1;
     if (delivery.state === 'dead-lettering') this.services.counts.deadLetters += 1;
@@ -354,14 +354,14 @@ export class LaneLeases {
   /** Ends a cancelled job when its lease ends, whatever its worker has reported. */
   endCancelled(delivery: QueueDelivery, moment: Moment): SettleResult {
     this.entryOf(delivery, moment)?.record('released');
-    this.lane.endCancelled(delivery);
+    this.lane.jobs.endCancelled(delivery);
     return 'done';
   }
 
   /** Ends a lease without using up an attempt. */
   release(delivery: QueueDelivery, moment: Moment): void {
     this.entryOf(delivery, moment)?.record('released');
-    this.lane.putBack(delivery, moment.now);
+    this.lane.jobs.putBack(delivery, moment.now);
   }
 
   /**
@@ -411,7 +411,7 @@ export class LaneLeases {
     const events = deliveries.map((delivery) => this.owned.eventOf(delivery));
     if (attempts === 0) for (const { record } of deliveries) this.owned.decoding.handedOut(record);
     const firstDeliveredAt = deliveries.map((delivery) => delivery.handOut(now));
-    for (const delivery of deliveries) this.lane.lease(delivery, lease, now, leaseMs);
+    for (const delivery of deliveries) this.lane.leases.start(delivery, lease, now, leaseMs);
     const name = { incarnation, topicId, partition: partitionName.partition, ...id };
     const care = {
       isLast: isLastAttempt(first, policy),
@@ -432,10 +432,10 @@ export class LaneLeases {
     const { moment } = this;
     for (const delivery of deliveries) {
       if (isLastAttempt(delivery, this.policy())) {
-        this.lane.lease(delivery, { ...id, failsByExpiry: true }, moment.now, LAST_LEASE_MS);
+        this.lane.leases.start(delivery, { ...id, failsByExpiry: true }, moment.now, LAST_LEASE_MS);
         continue;
       }
-      this.lane.withdraw(delivery);
+      this.lane.leases.withdraw(delivery);
       delivery.noteEnd('receive');
       void this.fail(delivery, { error: NO_LEASE }, 0, moment);
     }
@@ -447,11 +447,11 @@ export class LaneLeases {
    * @param expired for each key, the lowest offset whose lease has expired
    */
   private releaseFollowers(expired: ReadonlyMap<string | null, number>, moment: Moment): void {
-    for (const follower of this.lane.leasedFollowers) {
+    for (const follower of this.lane.leases.followers) {
       if (follower.offset < (expired.get(follower.orderKey) ?? Infinity)) continue;
       if (follower.lease!.cancelled) this.endCancelled(follower, moment);
       else {
-        this.lane.withdraw(follower);
+        this.lane.leases.withdraw(follower);
         this.release(follower, moment);
       }
     }
@@ -486,7 +486,7 @@ export class LaneLeases {
       // it.
       delivery.expiredLeases += 1;
       const backoffMs = backoffOf(delivery, policy, Math.random());
-      return this.lane.retryAfter(delivery, backoffMs, moment.now, failure.error, false);
+      return this.lane.jobs.retryAfter(delivery, backoffMs, moment.now, failure.error, false);
     }
     delivery.expiredLeases += 1;
   }

@@ -6,8 +6,9 @@ import type { SubscriberLane } from '#engine/runtime/subscriber.js';
 import type { AckResult } from '#model/deliveries/lease-shapes.js';
 import type { Job } from '../../domain/outcome.js';
 import type { PullPolicy } from '../../domain/queue-policy.js';
-import { SMALL_BYTES, type LeasingLane } from '../core/leasing-lane.js';
+import type { LeasingLane } from '../core/leasing-lane.js';
 import type { QueueDelivery } from '../core/queue-delivery.js';
+import { SMALL_BYTES } from '../core/running-leases.js';
 import { jobAt, jobIn, leasedJobs } from './describe-ends.js';
 
 const EVENT_GONE = 'The topic had lost the event before its ack, so its result was not kept.';
@@ -18,7 +19,6 @@ export interface ResultListener {
   readonly isAwaited: boolean;
   leased(partition: number, offset: number): void;
   acked(partition: number, messageId: string, write: ResultWrite): void;
-  stored(partition: number, writes: readonly ResultWrite[]): void;
 }
 
 /**
@@ -32,9 +32,7 @@ export class LaneResults {
     private readonly records: RecordLoader,
     private readonly policy: () => PullPolicy,
     private readonly recent: ResultListener,
-  ) {
-    lane.onStored = (results) => recent.stored(owned.owner.name.partition, results);
-  }
+  ) {}
 
   /**
    * Remembers what the queue's `outcomeTopic` needs to know about jobs with large records, because
@@ -103,7 +101,7 @@ export class LaneResults {
    */
   acked(delivery: QueueDelivery, result: AckResult | null | undefined, now: number): void {
     const { resultSeconds: seconds, isDeleted, hasOutcomes } = this.policy();
-    if (hasOutcomes) this.lane.storeSuccess(delivery, result);
+    if (hasOutcomes) this.lane.jobs.storeSuccess(delivery, result);
     if (seconds == null) return;
     // A result without a value holds no data of its event, so an unknown tenant is not worth a
     // read.
@@ -128,7 +126,7 @@ export class LaneResults {
       finishedAt: now,
       seconds,
     };
-    this.lane.storeResult(write);
+    this.lane.jobs.storeResult(write);
     if (!this.recent.isAwaited) return;
     const names = delivery.record ? this.owned.eventOf(delivery) : delivery.summary;
     if (names) this.recent.acked(this.owned.owner.name.partition, names.messageId, write);

@@ -16,7 +16,10 @@ function command<Name extends Step>(
 ): fc.Arbitrary<Command>[] {
   const one = args.map((given): Command => ({
     check: () => true,
-    run: (_, run) => Reflect.apply(run[name], run, given),
+    run: async (_, run) => {
+      await Reflect.apply(run[name], run, given);
+      run.simulation.check();
+    },
     toString: () => `${name}${JSON.stringify(given)}`,
   }));
   return Array.from({ length: weight }, () => one);

@@ -28,7 +28,7 @@ import type { SubscriptionState } from '#model/subscriptions/subscription-state.
 import type { PullPolicy } from '../../domain/queue-policy.js';
 import type { StoredStreak } from '../core/failure-streak.js';
 import type { LaneListing } from '../core/lane-listing.js';
-import { LeasingLane, type WantedReady } from '../core/leasing-lane.js';
+import { LeasingLane } from '../core/leasing-lane.js';
 import { momentOf } from '../core/moment.js';
 import { QueueBreaker } from '../core/queue-breaker.js';
 import { holdOf, type QueueHold } from '../core/queue-hold.js';
@@ -142,7 +142,7 @@ export class PullSubscriber extends Subscriber {
   /** How many jobs are leased, or chosen for a response and about to be leased. */
   get busy(): number {
     let count = this.chooser.taken;
-    for (const { lane } of this.awake.values()) count += lane.leases.size;
+    for (const { lane } of this.awake.values()) count += lane.leases.ends.size;
     return count;
   }
 
@@ -198,7 +198,7 @@ export class PullSubscriber extends Subscriber {
   }
 
   private retryEarly(): void {
-    for (const { lane } of this.awake.values()) lane.retryEarly(this.now);
+    for (const { lane } of this.awake.values()) lane.jobs.retryEarly(this.now);
   }
 
   /** Whether checkpoints can be saved at present. Otherwise workers get no events. */
@@ -267,15 +267,21 @@ export class PullSubscriber extends Subscriber {
     return delayMs > 0 && since() + delayMs > this.now ? since() + delayMs : null;
   }
 
-  override createLane(options: LaneSetup): Lane {
-    // Good jobs may lie behind many bad ones, and a probe can only be one that the lane has read.
-    const wantedReady = (): WantedReady => (this.isDown ? ALL_READY : this.reading.wantedReady);
-    const onFault = (): void => void (this.services.counts.deadLetters += 1);
-    const onDeadLetters = (): void => this.services.onDeadLetters?.(this.state.uid);
-    const onOutcomes = (): void => this.services.onOutcomes?.(this.state.uid);
-    // The checkpoint may have passed a requested retry to the successor of a merged job.
-    const onMerged = this.services.readRetriesAgain;
-    return new LeasingLane(options, onFault, wantedReady, onDeadLetters, onOutcomes, onMerged);
+  override createLane(options: LaneSetup, partition: number): Lane {
+    const { services } = this;
+    return new LeasingLane(options, {
+      isAsked: () => !this.policy.hasGroup || this.reading.isAsked(partition),
+      // Good jobs may lie behind many bad ones, and a probe can only be one that the lane has read.
+      wantedReady: () => (this.isDown ? ALL_READY : this.reading.wantedReady),
+      refused: () => void (services.counts.deadLetters += 1),
+      stored: ({ writes, outcomes, earlyEnds, results }) => {
+        // The checkpoint may have passed a requested retry to the successor of a merged job.
+        if (earlyEnds.some(({ cause }) => cause !== 'cancelled')) services.readRetriesAgain();
+        if (outcomes.length > 0) services.onOutcomes?.(this.state.uid);
+        if (writes.some(({ state }) => state === 'dead')) services.onDeadLetters?.(this.state.uid);
+        this.results.stored(partition, results);
+      },
+    });
   }
 
   override outcomesOf(owned: SubscriberLane): OutcomeOf {
@@ -292,9 +298,7 @@ export class PullSubscriber extends Subscriber {
     const { services, state, breaker, unhandled, results } = this;
     const policy = (): PullPolicy => this.policy;
     const leases = new LaneLeases(owned, services, policy, state, breaker, unhandled, results);
-    const { partition } = owned.owner.name;
-    leases.lane.isAsked = () => !this.policy.hasGroup || this.reading.isAsked(partition);
-    this.awake.set(partition, leases);
+    this.awake.set(owned.owner.name.partition, leases);
   }
 
   override detach(owned: SubscriberLane): void {
@@ -347,17 +351,17 @@ export class PullSubscriber extends Subscriber {
     if (this.busy === 0) return;
     const part = this.isShared ? this.policy.concurrency / this.totalPartitions : Infinity;
     for (const { lane, owned } of this.awake.values()) {
-      if (lane.leases.size <= part && lane.leasedFollowers.length === 0) continue;
-      lane.storeLeases();
+      if (lane.leases.ends.size <= part && lane.leases.followers.length === 0) continue;
+      lane.leases.storeAll();
       owned.progressed();
     }
   }
 
   override update(state: SubscriptionState): void {
-    const { ordered, hasPriorities } = this;
+    const { hasPriorities } = this;
     this.usePolicyOf(state);
-    // If the order has changed, switch to catch-up reading, which reads waiting jobs again.
-    if (ordered !== this.ordered || hasPriorities !== this.hasPriorities)
+    // Catch-up reading reads the waiting jobs again, with their priorities.
+    if (hasPriorities !== this.hasPriorities)
       for (const owned of this.lanes) owned.goBehind('full');
     super.update(state);
     if (this.hasPriorities) this.all.wakeBehind();
@@ -574,7 +578,7 @@ export class PullSubscriber extends Subscriber {
 
   /** Whether a lane is below its partition's share of `concurrency`. */
   hasRoomIn({ lane, taken }: LaneLeases): boolean {
-    return this.cap === undefined || lane.leases.size + taken < this.cap.value;
+    return this.cap === undefined || lane.leases.ends.size + taken < this.cap.value;
   }
 
   /** The share of `concurrency` that belongs to the partitions in this process. */
@@ -622,7 +626,7 @@ export class PullSubscriber extends Subscriber {
       // Each delivery goes to the front of its lane, so going backwards keeps their order.
       for (const delivery of granted.length === deliveries.length ? [] : deliveries.toReversed())
         if (!kept.has(delivery))
-          leases.lane.putBack(delivery, now, failed.has(leases) ? LOAD_AGAIN_MS : 0);
+          leases.lane.jobs.putBack(delivery, now, failed.has(leases) ? LOAD_AGAIN_MS : 0);
       return leases.grant(granted, now, leaseMs ?? this.policy.leaseMs, holder, followers);
     });
     this.chooser.taken -= count;
@@ -684,7 +688,7 @@ export class PullSubscriber extends Subscriber {
     if (isAsked || this.gate.unmet) this.gate.allows(mono, now);
     if (isAsked && this.gate.unmet) consider(this.gate.until - mono);
     for (const { lane, owned } of this.awake.values()) {
-      consider((lane.leases.next ?? Infinity) - now);
+      consider((lane.leases.ends.next ?? Infinity) - now);
       if (isAsked) consider(owned.mayDeliver ? (lane.nextDue ?? Infinity) - now : RECHECK_MS);
     }
     this.wake(mono + inMs, mono);

@@ -43,7 +43,7 @@ it('a purge cancels the rows behind a job before that job, and stops at a failur
   const lane = subscriber.laneIn(PARTITION)!.lane as LeasingLane;
   lane.delays.deferLine(lane.find({ topicId: TOPIC_ID, offset: 2 })!);
   await run.simulation.owner.save();
-  const cancel = jest.spyOn(lane, 'cancel');
+  const cancel = jest.spyOn(lane.jobs, 'cancel');
   const job = { topicId: TOPIC_ID, partition: 0, filterRevision: 1, seenAttempts: 1 };
   const jobs = [3, 2, 1, 0].map((offset) => ({ ...job, offset }));
   await subscriber.cancellations.applyInOrder([

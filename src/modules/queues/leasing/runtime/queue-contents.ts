@@ -48,7 +48,7 @@ export async function countsOf(
     const { limited } = limitWaitsOf(leases.owned.lane);
     allLimited += limited;
     const room = { onlyScheduled: isFull, onlyStored: budget.exhausted, limits };
-    const jobs = [...leases.lane.jobStates(now)];
+    const jobs = [...leases.lane.states.all(now)];
     const ofLane = countJobs(jobs, room);
     for (const state of Object.keys(counts) as (keyof typeof counts)[])
       counts[state] += ofLane[state];
@@ -153,7 +153,7 @@ export async function locate(
   const statuses = jobs.map((job) => {
     const leases = awake.get(job.partition);
     const delivery = leases?.lane.find(job);
-    const state = delivery && leases!.lane.stateOf(delivery, leases!.moment.now);
+    const state = delivery && leases!.lane.states.of(delivery, leases!.moment.now);
     if (!state) return null;
     const status = liveStatusOf(delivery, state);
     const isPaused = status.state === 'delayed' || status.state === 'retrying';
@@ -179,7 +179,7 @@ export async function* readyEventsOf(
   now: number,
 ): AsyncGenerator<ReadEvent> {
   const ready = lanes.flatMap((leases) =>
-    [...leases.lane.jobStates(now)]
+    [...leases.lane.states.all(now)]
       .flatMap(([delivery, state]) =>
         state === 'waiting' && !isBlocked(delivery) ? [delivery] : [],
       )
@@ -226,7 +226,7 @@ export function laneFactsOf(
   now: number,
 ): LaneFacts {
   // Where a consumer group reads Kafka itself, the jobs that are left in a lane hold up nobody.
-  const lanes = [...awake.values()].filter(({ lane }) => lane.isAsked());
+  const lanes = [...awake.values()].filter(({ lane }) => lane.queue.isAsked());
   const sleepsBehind = sleepers.some(({ owner, unreadFrom }) => unreadFrom < owner.liveOffset);
   const unread = lanes.filter(({ owned: { lane, owner } }) =>
     lane.position.isBefore(owner.liveOffset),
@@ -245,7 +245,7 @@ export function laneFactsOf(
     hasLimited: lanes.some(({ lane }) => lane.limits.size > 0),
     waitsForRegistry: lanes.some(({ owned }) => owned.decoding.isWaiting),
     // Jobs that are not due matter only if they keep the queue from reading others.
-    hasBlocked: lanes.some(({ lane }) => lane.hasBlocked(cannotRead ? Infinity : now)),
+    hasBlocked: lanes.some(({ lane }) => lane.states.hasBlocked(cannotRead ? Infinity : now)),
     hasFullRows: budget.exhausted,
   };
 }

@@ -65,7 +65,7 @@ export class ReadDemand {
   get readsWhileBusy(): boolean {
     return (
       this.queue.groups.isOn ||
-      [...this.lanes.awake.values()].some(({ lane }) => lane.hasUniqueJobs)
+      [...this.lanes.awake.values()].some(({ lane }) => lane.unique.readsAhead)
     );
   }
 

@@ -273,7 +273,7 @@ function apply(leases: LaneLeases, receipt: Receipt, moment: Moment): Verdict | 
   if (settlement.verb === 'extend' && !lane.limits.mayResume(delivery)) return 'ended';
   const isLogged =
     delivery.attempts > ended.attempts || delivery.expiredLeases > ended.expiredLeases;
-  lane.undoEnd(delivery, ended);
+  lane.leases.undoEnd(delivery, ended);
   return change(leases, delivery, ended.id, settlement, moment, isLogged);
 }
 
@@ -288,8 +288,8 @@ function change(
 ): Verdict | Promise<Verdict> {
   if (id.cancelled && settlement.verb !== 'extend') return leases.endCancelled(delivery, moment);
   if ('progress' in settlement && settlement.progress !== undefined)
-    leases.lane.setProgress(delivery, settlement.progress);
-  leases.lane.withdraw(delivery);
+    leases.lane.leases.setProgress(delivery, settlement.progress);
+  leases.lane.leases.withdraw(delivery);
   switch (settlement.verb) {
     case 'nack':
       delivery.noteEnd('nack');
@@ -301,7 +301,7 @@ function change(
     case 'extend': {
       const { stopping, leaseMs } = settlement;
       const extended = stopping ? { ...id, stopping } : id;
-      leases.lane.lease(delivery, extended, moment.now, leaseMs ?? leases.policy().leaseMs);
+      leases.lane.leases.start(delivery, extended, moment.now, leaseMs ?? leases.policy().leaseMs);
       return id.cancelled ? 'cancelled' : 'done';
     }
     case 'release':
@@ -355,9 +355,9 @@ function ackLate(
   const { lane, owned, moment } = leases;
   const delivery = lane.find(receipt);
   if (delivery === undefined) {
-    if (!lane.waitsInLog(receipt, owned.owner.liveOffset, event)) return 'not-in-memory';
+    if (!lane.unread.waitsInLog(receipt, owned.owner.liveOffset, event)) return 'not-in-memory';
     if (receipt.lease.follows) return 'ended';
-    leases.recordAck(lane.settleUnread(receipt.offset, event), moment, receipt.result);
+    leases.recordAck(lane.unread.settle(receipt.offset, event), moment, receipt.result);
     return 'done';
   }
   if (delivery.state === 'acknowledged') return 'done';

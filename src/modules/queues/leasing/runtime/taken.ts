@@ -14,7 +14,7 @@ export interface Taken {
 /**
  * Adds followers: the next jobs of each taken job's key, listed directly after that job. Otherwise
  * each job of a key would have to wait until the ack of the previous one is saved
- * (docs/design/engine.md#followers).
+ * (docs/design/engine.md#the-order-of-a-key).
  * @param most how many followers it may add, for all keys together
  */
 export function withFollowers(

@@ -20,7 +20,7 @@ async function queueWith(
 /** One entry for each message in memory. */
 function recordsOf({ simulation }: QueueRun) {
   const [leases] = simulation.owner.subscriber['awake'].values();
-  return [...leases!.lane.jobStates(0)].map(([{ record }]) => record);
+  return [...leases!.lane.states.all(0)].map(([{ record }]) => record);
 }
 
 async function work(run: QueueRun, count: number): Promise<number[]> {

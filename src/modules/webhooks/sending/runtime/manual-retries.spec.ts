@@ -1,4 +1,3 @@
-import { formerKeyHashOf } from '#engine/core/order-key.js';
 import type { PushPolicy } from './ports.js';
 import { BatchSimulation } from './testing/batch-simulation.js';
 
@@ -72,7 +71,7 @@ describe('a manual retry', () => {
     expect(hook.accepted).toEqual([17]);
   });
 
-  it.each(['a seek', 'an upgrade'])(
+  it.each(['a seek', 'a crash'])(
     'passes a failing key, whose order and time outlast %s',
     async (event) => {
       await start({ ordered: true }, 'k');
@@ -82,15 +81,7 @@ describe('a manual retry', () => {
       expect([hook.accepted, model.allDelayed.length]).toEqual([[17], 17]);
       const sent = hook.requests.length;
       if (event === 'a seek') await Promise.all([hook.seek(18), poll()]);
-      else {
-        for (const [name, row] of model.rows)
-          if (row.keyHash)
-            model.rows.set(name, {
-              ...row,
-              keyHash: formerKeyHashOf(row.orderKey!.toString('latin1')),
-            });
-        await hook.crash();
-      }
+      else await hook.crash();
       hook.reply = () => 200;
       await hook.add(1, { key: 'k', tenant: 'a' });
       expect(hook.requests.length).toBe(sent);
