@@ -3,7 +3,7 @@ import { hash } from 'node:crypto';
 
 import { errorClass } from '#lib/errors/millrace-error.js';
 import { contentTypeOf, type CloudEvent } from '#model/events/cloud-event.js';
-import { isContextExtension, isTraceExtension } from '#model/events/correlation.js';
+import { isContextExtension } from '#model/events/correlation.js';
 import { eventErrorClass } from '#model/events/event.errors.js';
 
 /** For how long a key is remembered. */
@@ -46,14 +46,7 @@ export interface Idempotency {
   readonly key: string;
   /** 16 bytes in hex. Equal for requests with the same events and parameters. */
   readonly fingerprint: string;
-  /** Computes the fingerprint of 0.1.0, which included the events' causes. */
-  readonly formerFingerprint?: () => string;
 }
-
-/** Whether a request repeats the one whose fingerprint is stored. */
-export const repeats = (request: Partial<Idempotency>, stored: string | undefined): boolean =>
-  stored === request.fingerprint ||
-  (stored !== undefined && stored === request.formerFingerprint?.());
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -71,17 +64,14 @@ interface Content {
 }
 
 /** Takes extensions, or query parameters. */
-const without = (isIgnored: (name: string) => boolean, fields: Fields): readonly unknown[] =>
+const withoutContext = (fields: Fields): readonly unknown[] =>
   Object.keys(fields)
-    .filter((name) => !isIgnored(name.replace(/^ext\./, '')))
+    .filter((name) => !isContextExtension(name.replace(/^ext\./, '')))
     .sort()
     .map((name) => [name, fields[name]]);
 
 /** Postgres keeps fingerprints across an upgrade, so the hashed bytes must not change. */
-function fingerprintOf(
-  { query, events, generatedIds, isPlain, times }: Content,
-  isIgnored = isContextExtension,
-): string {
+function fingerprintOf({ query, events, generatedIds, isPlain, times }: Content): string {
   const parts: Buffer[] = [];
   events.forEach((event, index) => {
     const { source, type, subject, dataschema, partitionkey, tenant } = event;
@@ -89,10 +79,10 @@ function fingerprintOf(
     const attributes = [
       isPlain ? [] : [generatedIds.has(event.id) ? null : event.id, event.time],
       [source, type, subject, dataschema, partitionkey, tenant, contentTypeOf(event)],
-      without(isIgnored, event.extensions),
+      withoutContext(event.extensions),
     ];
-    if (times?.[index] !== undefined) attributes.push(without(isIgnored, times[index]));
-    const start = index === 0 ? JSON.stringify(without(isIgnored, query)) : '';
+    if (times?.[index] !== undefined) attributes.push(withoutContext(times[index]));
+    const start = index === 0 ? JSON.stringify(withoutContext(query)) : '';
     parts.push(Buffer.from(start + JSON.stringify([attributes, data?.length ?? 0])));
     if (data !== undefined) parts.push(data);
   });
@@ -107,11 +97,5 @@ function fingerprintOf(
 export function idempotencyOf(key: unknown, content: Content): Idempotency {
   if (typeof key !== 'string' || !VALID_KEY.test(key))
     throw new IdempotencyKeyInvalid('An idempotency key must have 1 to 255 ASCII characters.');
-  // Each event of a batch may ask for it.
-  let former: string | undefined;
-  return {
-    key,
-    fingerprint: fingerprintOf(content),
-    formerFingerprint: () => (former ??= fingerprintOf(content, isTraceExtension)),
-  };
+  return { key, fingerprint: fingerprintOf(content) };
 }

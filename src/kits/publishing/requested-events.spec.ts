@@ -50,11 +50,6 @@ describe('the events of a request', () => {
     expect(read([{ ...keyed, delaySeconds: 5 }], { publishAt: 'x' }).keys).toMatchObject([stored]);
   });
 
-  it('know the fingerprint that 0.1.0 stored for an event with a cause', () => {
-    const { idempotency } = read([{ ...event, correlationid: 'c' }], {}, header);
-    expect(idempotency!.formerFingerprint!()).toBe('644a8a97414631fb4bceef4f58191f4b');
-  });
-
   it("change the header's fingerprint with their times", () => {
     const [one, other] = [1, 2].map((delaySeconds) =>
       read([event, { ...event, delaySeconds }], {}, header),

@@ -29,13 +29,9 @@ export const CAUSE_HEADERS: ReadonlyMap<string, string> = new Map(
 /** A longer id names no chain. It would make every later event larger. */
 const MAX_CORRELATION_ID_LENGTH = 256;
 
-/** Whether an extension belongs to the trace. 0.1.0 let a repeat differ only in these. */
-export const isTraceExtension = (name: string): boolean =>
-  name === 'traceparent' || name === 'tracestate';
-
 /** Whether an extension only says where an event was published. A repeat may differ in these. */
 export const isContextExtension = (name: string): boolean =>
-  isTraceExtension(name) || CORRELATION_EXTENSIONS.includes(name);
+  name === 'traceparent' || name === 'tracestate' || CORRELATION_EXTENSIONS.includes(name);
 
 type Extended = Pick<CloudEvent, 'extensions'>;
 

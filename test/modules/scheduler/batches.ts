@@ -4,7 +4,6 @@ import { LogUnavailable } from '#kafka/client/log.errors.js';
 import { ADMIN } from '#kits/auth/principal.js';
 import { newUid } from '#lib/entities/ids.js';
 import { parseJsonEvent } from '#model/events/codec/json-format.js';
-import { isTraceExtension } from '#model/events/correlation.js';
 import { fingerprintOf, MAX_DAILY_BYTES } from '#modules/scheduler/domain/scheduled-event.js';
 import { DueEventStore } from '#modules/scheduler/persistence/due-event.store.js';
 import { insertEvents, rowOf } from '#modules/scheduler/persistence/insert-events.js';
@@ -49,26 +48,6 @@ export function describeBatches(app: () => SchedulerApp): void {
         eventOf('e'),
       ]);
       expect(body).toMatchObject({ code: 'SCHEDULER.TIME_INVALID', index: 1 });
-    });
-
-    it('an event with a cause repeats the one that 0.1.0 has stored', async () => {
-      const add = jest.spyOn(app().app.get(ScheduledEventStore, { strict: false }), 'add');
-      const caused = eventOf('a', { correlationid: 'c' });
-      await send([caused, eventOf('b')]);
-      const { event, timing, topicUid } = add.mock.calls
-        .flatMap(([, events]) => events)
-        .find((each) => each.topic === topic)!;
-      add.mockRestore();
-      const former = fingerprintOf(event, timing, topicUid, isTraceExtension);
-      await app().sql(
-        'UPDATE scheduled_events SET fingerprint = $2 WHERE topic = $1',
-        topic,
-        former,
-      );
-      expect(await verdicts([caused, { ...caused, type: 'other' }])).toEqual([
-        'repeat',
-        'SCHEDULER.ID_TAKEN',
-      ]);
     });
 
     it('an event without an id and a chain is in no index for timelines', async () => {

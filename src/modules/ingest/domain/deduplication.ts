@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto';
 
-import { IdempotencyKeyReused, repeats } from '#kits/publishing/idempotency-key.js';
+import { IdempotencyKeyReused } from '#kits/publishing/idempotency-key.js';
 import type { MillraceError } from '#lib/errors/millrace-error.js';
 import type { CloudEvent } from '#model/events/cloud-event.js';
 
@@ -11,8 +11,6 @@ export interface Deduplication {
   readonly windowSeconds: number;
   /** 16 bytes in hex. If set, a repeat with another fingerprint is refused. */
   readonly fingerprint?: string;
-  /** See `Idempotency`. */
-  readonly formerFingerprint?: () => string;
   /**
    * The key names only an event that was stored with it. So the caller can tell its own repeat from
    * another publisher's event with the same source and id, also after a crash.
@@ -80,9 +78,9 @@ export function identitiesOf(
     // Keys with a fingerprint come from outside. They must not be able to name a module's event.
     const kind = own.fingerprint === undefined ? 'key' : 'request';
     const eventId = id.length <= MAX_KEPT_ID_LENGTH ? id : undefined;
-    const { windowSeconds, fingerprint, formerFingerprint, exclusive } = own;
+    const { windowSeconds, fingerprint, exclusive } = own;
     const key = digestOf(`${scope}${kind}:${own.key}`);
-    identities.push({ key, windowSeconds, fingerprint, formerFingerprint, exclusive, eventId });
+    identities.push({ key, windowSeconds, fingerprint, exclusive, eventId });
   }
   if (topicSeconds > 0) {
     const key = digestOf(`${scope}id:${source.length}:${source}${id}`);
@@ -112,7 +110,7 @@ export function planOf(
     if (heldBack[own] !== undefined) return heldBack[own];
     const match = names.find(({ key }) => known.has(key));
     const earlier = match && known.get(match.key);
-    if (match && !repeats(match, earlier?.fingerprint)) return new IdempotencyKeyReused();
+    if (match && match.fingerprint !== earlier?.fingerprint) return new IdempotencyKeyReused();
     const representative = earlier?.representative ?? own;
     const index = typeof representative === 'number' ? representative : own;
     for (const identity of names) {

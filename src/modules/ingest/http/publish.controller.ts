@@ -18,14 +18,10 @@ import { PublishEvents } from '../use-cases/publish-events.js';
 import { publishOperation } from './publish.dto.js';
 
 /** Each event has a key of its own, so that a repeat completes a batch that was partly stored. */
-const keyOf = (
-  { key, fingerprint, formerFingerprint }: Idempotency,
-  index: number,
-): Deduplication => ({
+const keyOf = ({ key, fingerprint }: Idempotency, index: number): Deduplication => ({
   key: `${index}:${key}`,
   windowSeconds: IDEMPOTENCY_SECONDS,
   fingerprint,
-  formerFingerprint,
 });
 
 /** An event's own key names the same as the header on a request with only that event. */

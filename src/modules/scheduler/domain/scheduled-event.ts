@@ -179,16 +179,11 @@ export function fromKept({ attributes, data }: KeptEvent): CloudEvent {
 }
 
 /** Tells a repeat from another event with the same id. It ignores the trace and the cause. */
-export function fingerprintOf(
-  event: CloudEvent,
-  timing: Timing,
-  topicUid: string,
-  isIgnored = isContextExtension,
-): string {
+export function fingerprintOf(event: CloudEvent, timing: Timing, topicUid: string): string {
   const { data, extensions } = event;
   const known = { ...plainEvent(event), data: undefined, extensions: undefined };
   const others = Object.entries(extensions)
-    .filter(([name]) => !isIgnored(name))
+    .filter(([name]) => !isContextExtension(name))
     .toSorted(([one], [other]) => (one < other ? -1 : 1));
   const text = Buffer.from(JSON.stringify([topicUid, timing, known, others]));
   return hash('sha256', data ? Buffer.concat([text, data.bytes]) : text, 'base64url');

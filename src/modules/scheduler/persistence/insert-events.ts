@@ -6,7 +6,7 @@ import { arrayOf } from '#lib/database/columns-of.js';
 import { prepared } from '#lib/database/session.js';
 import { newUid } from '#lib/entities/ids.js';
 import type { CloudEvent } from '#model/events/cloud-event.js';
-import { correlationIdOf, isTraceExtension } from '#model/events/correlation.js';
+import { correlationIdOf } from '#model/events/correlation.js';
 import { messageId } from '#model/events/message-id.js';
 import {
   asPublished,
@@ -137,8 +137,6 @@ export const rowOf = (given: NewScheduledEvent) => ({
   messageId: messageId(given.topic, given.event),
   uid: newUid(),
   fingerprint: fingerprintOf(given.event, given.timing, given.topicUid),
-  formerFingerprint: () =>
-    fingerprintOf(given.event, given.timing, given.topicUid, isTraceExtension),
 });
 
 /** An event with its identities. */

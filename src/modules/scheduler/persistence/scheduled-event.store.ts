@@ -2,7 +2,6 @@ import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource, type EntityManager } from 'typeorm';
 
-import { repeats } from '#kits/publishing/idempotency-key.js';
 import { expendable } from '#lib/database/failover/writes.js';
 import { prepared } from '#lib/database/session.js';
 import type { ChosenEvent } from '#model/deliveries/delivery-shapes.js';
@@ -174,7 +173,7 @@ function additionsOf(
     const owner = owners.get(row.messageId);
     if (owner !== undefined && !row.given.replaces) {
       const { fingerprint, ...scheduled } = owner;
-      return { outcome: repeats(row, fingerprint) ? 'duplicate' : 'taken', scheduled };
+      return { outcome: row.fingerprint === fingerprint ? 'duplicate' : 'taken', scheduled };
     }
     const { fingerprint: _, ...last } = stored.get(row.messageId)!;
     const scheduled = last.uid === row.uid ? last : replacedAtOnce(row, last);

@@ -5,11 +5,7 @@ import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
 import type { Principal } from '#kits/auth/principal.js';
 import { TenantFence } from '#kits/auth/tenant-fence/tenant-fence.js';
-import {
-  IdempotencyKeyReused,
-  repeats,
-  type Idempotency,
-} from '#kits/publishing/idempotency-key.js';
+import { IdempotencyKeyReused, type Idempotency } from '#kits/publishing/idempotency-key.js';
 import { auditEntry, subjectOf } from '#kits/telemetry/audit/audit-entry.js';
 import { recordAction } from '#kits/telemetry/audit/record-action.js';
 import type { MillraceError } from '#lib/errors/millrace-error.js';
@@ -165,7 +161,7 @@ export class StoreScheduledEvents {
     if (!(await this.store.saveAnswers(manager, toSave))) throw new Rollback();
     for (const entry of entries.filter((each) => !answers.has(each))) {
       const { fingerprint, answer } = firsts.get(entry.idempotency!.key)!;
-      const isRepeat = repeats(entry.idempotency!, fingerprint);
+      const isRepeat = entry.idempotency!.fingerprint === fingerprint;
       answers.set(entry, isRepeat ? answer.map(asDuplicate) : [new IdempotencyKeyReused()]);
     }
     return { answers, remembered, additions };

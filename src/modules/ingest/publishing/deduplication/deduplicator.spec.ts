@@ -341,12 +341,6 @@ describe('a repeat', () => {
     expect(idsIn(world)).toEqual(['a2']);
   });
 
-  it('is recognized by the fingerprint that 0.1.0 has stored', async () => {
-    const [first] = await answer(world, { ids: ['a1'], keys: key('k', 'old') });
-    const keys = [{ ...key('k', 'new')[0]!, formerFingerprint: () => 'old' }];
-    expect(await answer(world, { ids: ['a1'], keys })).toEqual([{ ...first, duplicate: true }]);
-  });
-
   it("is not made by an Idempotency-Key that looks like a module's key", async () => {
     await answer(world, { ids: ['a1'], keys: key('k', 'one') });
     await answer(world, { ids: ['a2'], keys: key('k') });

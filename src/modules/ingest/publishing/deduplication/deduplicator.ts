@@ -1,7 +1,7 @@
 import type { AcceptedEvent } from '#kits/publishing/domain/accept-event.js';
 import { RepeatUndecided } from '#kits/publishing/domain/ingest.errors.js';
 import type { Position, PublishOutcome } from '#kits/publishing/domain/stored-events.js';
-import { IdempotencyKeyReused, repeats } from '#kits/publishing/idempotency-key.js';
+import { IdempotencyKeyReused } from '#kits/publishing/idempotency-key.js';
 import { backOffMs } from '#lib/async/back-off.js';
 import type { Clock } from '#lib/time/clock.js';
 import { planOf, type Identity } from '../../domain/deduplication.js';
@@ -114,7 +114,7 @@ export class Deduplicator {
       const match = own.find(({ key }) => originals.found.has(key));
       if (match === undefined) return undefined;
       const original = originals.found.get(match.key)!;
-      if (repeats(match, original.fingerprint))
+      if (match.fingerprint === original.fingerprint)
         return duplicateOf(original, original.eventId, accepted[index]!);
       if (partial) return undefined;
       throw new IdempotencyKeyReused(accepted.length > 1 ? index : undefined);
