@@ -116,12 +116,7 @@ export const putSchedule = defineChange({
 const locateRequest = s.closed({
   topicUid: s.string(),
   tenant: s.nullable(s.string(), 'Null: any tenant.'),
-  events: s.array(
-    s.object({
-      messageId: s.string(),
-      name: s.string('The message id that it would have without `replace`.'),
-    }),
-  ),
+  messageIds: s.array(s.string()),
 });
 const location = s.object({
   at: s.optional(s.object({ partition: s.integer(), offset: s.integer() })),
@@ -134,7 +129,7 @@ const locateReply = s.object({ events: s.array(location, 'In the order of the re
 
 /** Finds the scheduled events that callers wait for. */
 export const locateScheduledEvents = defineRequest({
-  name: 'scheduler.events.locate.v1',
+  name: 'scheduler.events.locate.v2',
   owner: 'scheduler',
   description: 'Says where scheduled events were published, or when they are due.',
   schema: locateRequest,

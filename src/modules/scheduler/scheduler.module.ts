@@ -16,6 +16,7 @@ import { SchedulerHandlers } from './kafka/scheduler.handlers.js';
 import { DueEventStore } from './persistence/due-event.store.js';
 import { KnownTopics } from './persistence/known-topics.js';
 import { CreateScheduler1798588800017 } from './persistence/migrations/1798588800017-create-scheduler.js';
+import { FillAliases1798588800235 } from './persistence/migrations/1798588800235-fill-aliases.js';
 import { InspectedSchedule, ScheduleEntity } from './persistence/schedule.entity.js';
 import { ScheduleStore } from './persistence/schedule.store.js';
 import { ScheduledEventStore } from './persistence/scheduled-event.store.js';
@@ -44,6 +45,7 @@ import { StoreSteps } from './use-cases/store-steps.js';
       migrations: [
         CreateTransport1798588800001,
         CreateScheduler1798588800017,
+        FillAliases1798588800235,
         CreateTenantFence1798588800004,
       ],
     }),

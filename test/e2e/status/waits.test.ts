@@ -88,9 +88,6 @@ describe('waiting for a result', () => {
     const texts = ['', ',', '\0', '\ud800', '__proto__', 'x'.repeat(5_000)];
     const bodies = [null, true, {}, [], ...numbers, ...texts].flatMap((bad) => [
       ...Object.keys(wait).map((field) => ({ waits: [wait, { ...wait, [field]: bad }] })),
-      ...[bad, { id: bad, source: bad, tenant: bad }].map((scheduledAs) => ({
-        waits: [{ id: 'a', messageId, scheduledAs }],
-      })),
       ...[bad, [bad]].flatMap((each) => [{ waits: each }, { subscriptions: each }]),
     ]);
     const faults = [];

@@ -2,6 +2,10 @@ import { jest } from '@jest/globals';
 
 import { OutgoingMessages } from '#kafka/transport/outbox/outgoing-messages.js';
 import { messageId } from '#model/events/message-id.js';
+import { getDataSourceToken } from '@nestjs/typeorm';
+import type { DataSource } from 'typeorm';
+
+import { FillAliases1798588800235 } from '#modules/scheduler/persistence/migrations/1798588800235-fill-aliases.js';
 import { ScheduledEventStore } from '#modules/scheduler/persistence/scheduled-event.store.js';
 import { eventually } from '../../support/eventually.js';
 import { eventOf, FAR, NOW, type SchedulerApp } from './scheduler-app.js';
@@ -53,6 +57,22 @@ export function describeReplacing(
       const store = app().app.get(ScheduledEventStore, { strict: false });
       expect(await store.locate(uid, null, [body.messageId])).toMatchObject([{ id: 'renew-7' }]);
     });
+
+    it.each(['', '&tenant=acme'])(
+      'is located after an upgrade, if it had no alias%s',
+      async (more) => {
+        const { name: topic, uid } = await app().createTopic();
+        const { body } = await app().schedule(topic, `${FAR}&id=renew-%C3%A9${more}`);
+        const store = app().app.get(ScheduledEventStore, { strict: false });
+        const locate = () => store.locate(uid, null, [body.messageId]);
+        await app().sql('UPDATE scheduled_events SET alias = NULL WHERE topic = $1', topic);
+        expect(await locate()).toEqual([]);
+        await app()
+          .app.get<DataSource>(getDataSourceToken('scheduler'), { strict: false })
+          .transaction(({ queryRunner }) => new FillAliases1798588800235().up(queryRunner!));
+        expect(await locate()).toMatchObject([{ id: 'renew-é' }]);
+      },
+    );
 
     it('keeps its message id for a late repeat with the same key and time', async () => {
       const { name: topic } = await app().createTopic();

@@ -96,7 +96,6 @@ export async function waitFor<Result>(
   { subscriptions, timeoutSeconds = 30, signal }: WaitOptions,
 ): Promise<Finished<Result>> {
   const { topic, partition, offset, messageId } = stored as Published;
-  const { eventId, id, source, tenant } = stored as Scheduled;
   requireThat(
     timeoutSeconds >= 0 && subscriptions?.length !== 0,
     'timeoutSeconds must be 0 or more, and subscriptions must not be empty.',
@@ -107,12 +106,10 @@ export async function waitFor<Result>(
       (messageId === undefined || /^msg_[a-z2-7]{26}$/.test(messageId)),
     'waitFor needs the result of publish or schedule.',
   );
-  const scheduledAs =
-    isScheduled && eventId ? { id, source, tenant: tenant ?? undefined } : undefined;
   const { outcomes } = await awaitEnd<Answer>(
     connection,
     { path: WAITS, params: { topic }, subscriptions, isScheduled },
-    { partition, offset, messageId, scheduledAs },
+    { partition, offset, messageId },
     { timeoutSeconds, signal },
     (last) => timedOut(timeoutSeconds, last),
   );

@@ -118,19 +118,15 @@ export class FindScheduledEvents {
   async locate({
     topicUid,
     tenant,
-    events,
+    messageIds,
   }: RequestOf<typeof locateScheduledEvents>): Promise<ReplyOf<typeof locateScheduledEvents>> {
     const { code, message } = new ScheduledEventNotFound(
       'The scheduled event was cancelled or replaced, or its publication is no longer on record.',
     );
-    const rows = await this.store.locate(
-      topicUid,
-      tenant,
-      events.map(({ name }) => name),
-    );
+    const rows = await this.store.locate(topicUid, tenant, messageIds);
     const found = new Map(rows.map((row) => [deliveredIdOf(row), row]));
     return {
-      events: events.map(({ messageId }) => {
+      events: messageIds.map((messageId) => {
         const { at, dueInMs = null, error } = found.get(messageId) ?? {};
         if (error) return { error: { ...error, kind: 'conflict' } };
         if (dueInMs !== null) return { dueInMs };

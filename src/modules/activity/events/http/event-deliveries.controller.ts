@@ -20,7 +20,7 @@ import { Explain, PathExamples } from '#lib/openapi/explain.decorator.js';
 import { Responds } from '#lib/openapi/responds.decorator.js';
 import { Quotas } from '#lib/quota/quotas.js';
 import { parseTimestamp } from '#lib/time/timestamp.js';
-import { isMessageId, messageId as messageIdOf } from '#model/events/message-id.js';
+import { isMessageId } from '#model/events/message-id.js';
 import * as sample from '#model/samples.js';
 import { attemptExample, chosenEvent } from '../../attempts/http/attempt.dto.js';
 import { AwaitEvents } from '../use-cases/await-events.js';
@@ -151,12 +151,8 @@ export class EventDeliveriesController {
         (offset === undefined && !isMessageId(messageId))
       )
         throw new RequestInvalid('Give `partition` and `offset`, or only a valid `messageId`.');
-    const named = waits.map(({ scheduledAs, ...wait }) => ({
-      name: scheduledAs && messageIdOf(topic, scheduledAs),
-      ...wait,
-    }));
     const subscription = subscriptions?.join();
-    const request = { principal, topic, waits: named, subscription, waitSeconds, gone };
+    const request = { principal, topic, waits, subscription, waitSeconds, gone };
     const answers = await this.awaitEvents.execute(request);
     return {
       data: answers.map(({ error, ...rest }) => ({

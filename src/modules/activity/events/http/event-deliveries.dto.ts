@@ -154,15 +154,6 @@ const wait = s.closed({
         'With it, the scope `publish` is enough. Without a position, it names a scheduled event.',
     }),
   ),
-  scheduledAs: s.optional(
-    s.closed({
-      id: s.string(
-        'Only an event that 0.1.0 has scheduled with `replace` needs these three fields.',
-      ),
-      source: s.string(),
-      tenant: s.optional(s.string()),
-    }),
-  ),
 });
 
 /** The body of `POST /v1/topics/{topic}/waits`. */

@@ -53,11 +53,6 @@ const READS_PER_RESPONSE = 5;
 interface Asked extends Partial<ChosenEvent> {
   readonly id: string;
   readonly messageId?: string;
-  /**
-   * The scheduler knows an event with `replace` under this other message id
-   * (docs/design/publishing.md#scheduled-events).
-   */
-  readonly name?: string | undefined;
 }
 
 /** A caller's waits for events of one topic. */
@@ -231,11 +226,8 @@ export class AwaitEvents {
     const due = all.filter(({ dueAt }) => dueAt <= performance.now());
     if (due.length === 0) return;
     if (!hasScope(principal, 'manage')) requirePublishing(principal, topic);
-    const named = due.map(({ asked: { messageId = '', name = messageId } }) => ({
-      messageId,
-      name,
-    }));
-    const asked = { topicUid, tenant: principal.tenant, events: named };
+    const messageIds = due.map((entry) => entry.asked.messageId!);
+    const asked = { topicUid, tenant: principal.tenant, messageIds };
     const { events } = await this.client.request(locateScheduledEvents, asked);
     const [now, holder] = [performance.now(), holderOf(principal)];
     const periodMs = checkPeriodMs(this.quotas.of('event_waits').usedBy(holder));
