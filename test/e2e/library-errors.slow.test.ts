@@ -36,7 +36,7 @@ describe('the errors of real libraries', () => {
   let project: string;
   let database: TestDatabase;
   let worker: ChildProcess | undefined;
-  let queues: [present: string, former: string];
+  let queue: string;
 
   beforeAll(async () => {
     project = await mkdtemp(join(await npmPackages(...PACKAGES, '--ignore-scripts'), 'project-'));
@@ -59,19 +59,16 @@ describe('the errors of real libraries', () => {
       options,
     );
     const topic = await millrace().createTopic();
-    const createQueue = () =>
-      millrace().createQueue(topic, { queue: { retry: { maxAttempts: 1 } } });
-    queues = [await createQueue(), await createQueue()];
-    worker = spawn(process.execPath, ['worker.mjs', topic, ...queues], {
+    queue = await millrace().createQueue(topic, { queue: { retry: { maxAttempts: 1 } } });
+    worker = spawn(process.execPath, ['worker.mjs', topic, queue], {
       ...options,
       stdio: ['ignore', 'pipe', 'inherit'],
     });
     const [jobs] = await Promise.race([once(worker.stdout!, 'data'), once(worker, 'exit')]);
     if (!Buffer.isBuffer(jobs)) throw new Error('The worker has failed.');
-    for (const queue of queues)
-      await untilMatches(() => millrace().must('GET', `/v1/queues/${queue}/stats`), {
-        dead: Number(jobs),
-      });
+    await untilMatches(() => millrace().must('GET', `/v1/queues/${queue}/stats`), {
+      dead: Number(jobs),
+    });
   }, 600_000);
   afterAll(async () => {
     if (worker?.kill('SIGKILL')) await once(worker, 'exit');
@@ -80,7 +77,7 @@ describe('the errors of real libraries', () => {
   });
 
   /** The groups of each library and cause. */
-  async function causesOf(queue: string) {
+  async function causesOf() {
     const path = `/v1/subscriptions/${queue}/failure-groups?limit=500`;
     const { data } = await millrace().must<Page<FailureGroup>>('GET', path);
     const revealing = /insert into|Ada|Bob|Neil|Sons|Cy|Long/i;
@@ -89,15 +86,8 @@ describe('the errors of real libraries', () => {
   }
 
   it('are one group for each cause', async () => {
-    const causes = await causesOf(queues[0]);
+    const causes = await causesOf();
     expect(causes).toHaveLength(58);
     expect(causes.filter(([, [group]]) => group!.deadLetters !== CUSTOMERS)).toEqual([]);
-  });
-
-  it('are never mixed, if a worker reports them as 0.2.0 did', async () => {
-    const causes = await causesOf(queues[1]);
-    const sizeOf = (groups: readonly FailureGroup[]) =>
-      groups.reduce((sum, { deadLetters }) => sum + deadLetters, 0);
-    expect(causes.filter(([, groups]) => sizeOf(groups) !== CUSTOMERS)).toEqual([]);
   });
 });

@@ -75,8 +75,6 @@ export interface PendingName {
 
 /** Identifies a lease in a lane. The events that are leased together share it. */
 export interface LeaseId {
-  /** Only set in rows that version 0.1.0 wrote. `PendingFields.progress` has replaced it. */
-  readonly progress?: string;
   /** The lane's `LaneRow.seek` when the lease began. A later seek voids the lease. */
   readonly seek: number;
   readonly ownerEpoch: number;

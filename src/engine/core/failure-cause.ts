@@ -30,8 +30,8 @@ const NOISE: readonly (readonly [RegExp, string])[] = [
   [/^([\w.]+)\((['"])(.*)\2\)$/s, '$1: $3'],
   [/\\n/g, '\n'],
   [/^Traceback .*\n +File [^\n]*(?:\n [^\n]*)*/s, ''],
-  // Drizzle. Up to 0.2.0, our client appended the cause after the parameters, with a colon.
-  [/\bFailed query: (?:.*?: (?=\w*[eE]rror: |\w+ E[A-Z]{4}|Connection )|.*)/s, 'Failed query: '],
+  // Drizzle.
+  [/\bFailed query: .*/s, 'Failed query: '],
   // Prisma quotes the call, and ends with the cause.
   [/(\bInvalid `[^`\n]*` invocation)(?:.*\n\n|.*)/s, '$1: '],
   // Knex puts " - " after a statement, and other libraries a colon. Without either, the last two

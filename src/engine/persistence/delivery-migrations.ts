@@ -3,6 +3,7 @@ import { CreateDelivery1798588800002 } from './migrations/1798588800002-create-d
 import { FollowConsumerGroups1798588800200 } from './migrations/1798588800200-follow-consumer-groups.js';
 import { RenameRowStates1798588800222 } from './migrations/1798588800222-rename-row-states.js';
 import { KeepOneLetter1798588800232 } from './migrations/1798588800232-keep-one-letter.js';
+import { ConvertEarlyRows1798588800234 } from './migrations/1798588800234-convert-early-rows.js';
 import { StoreLaneOrder1798588800250 } from './migrations/1798588800250-store-lane-order.js';
 
 /** The migrations of the engine's tables. */
@@ -12,5 +13,6 @@ export const deliveryMigrations = [
   FollowConsumerGroups1798588800200,
   RenameRowStates1798588800222,
   KeepOneLetter1798588800232,
+  ConvertEarlyRows1798588800234,
   StoreLaneOrder1798588800250,
 ];

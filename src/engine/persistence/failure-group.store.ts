@@ -5,7 +5,7 @@ import {
   type EventSummary,
   type FailureGroup,
 } from '#model/deliveries/delivery-shapes.js';
-import { patternOf, type FailureCause } from '../core/failure-cause.js';
+import type { FailureCause } from '../core/failure-cause.js';
 
 /** A position in a list of failure groups: after the one with this size and id. */
 export type GroupPosition = readonly [size: number, id: string];
@@ -15,7 +15,6 @@ const FAILED = `subscription_uid = $1 AND state IN ('active', 'deferred', 'dead'
 /** Do not force the index: before a vacuum, it is far slower than a scan of the table. */
 const LIST = `
   SELECT g.*, e.cause::json, e.summary,
-    CASE WHEN e.cause IS NULL THEN failure_cause(e.summary, e.error) END AS former,
     json_build_object('topic', e.topic, 'partition', e.partition, 'offset', e."offset",
       'error', e.error) AS example
   FROM (
@@ -33,21 +32,9 @@ interface GroupRow extends Pick<FailureGroup, 'id' | 'deadLetters'> {
   readonly size: number;
   readonly first: Date;
   readonly last: Date;
-  readonly cause: FailureCause | null;
-  /** Set instead of `cause` if version 0.2.0 stored the failure. */
-  readonly former: [type: string, code: string, status: string | null, pattern: string] | null;
+  readonly cause: FailureCause;
   readonly summary: EventSummary;
   readonly example: Omit<FailureGroup['example'], keyof EventSummary>;
-}
-
-/**
- * Returns a group's cause. A group that version 0.2.0 stored may mix causes, so its pattern comes
- * from what all its rows have in common.
- */
-function causeOfRow({ cause, former }: GroupRow): FailureCause {
-  if (cause !== null) return cause;
-  const [, code, status, pattern] = former!;
-  return [code, ...patternOf(pattern, status === null ? undefined : Number(status))];
 }
 
 /**
@@ -66,7 +53,7 @@ export class FailureGroupStore {
       after?.[1],
     ]);
     return rows.map((row) => {
-      const [code, status, pattern, stack] = causeOfRow(row);
+      const [code, status, pattern, stack] = row.cause;
       return {
         id: row.id,
         type: row.summary.type,

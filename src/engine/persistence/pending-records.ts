@@ -232,7 +232,7 @@ export const pendingRecordOf = ({
   priority: row.priority ?? undefined,
   keyHash: row.keyHash ?? undefined,
   burst: row.burst ?? undefined,
-  progress: row.progress ?? row.lease?.progress,
+  progress: row.progress ?? undefined,
   lease: row.lease ?? undefined,
   expiredLeases: row.expiredLeases ?? undefined,
   firstDeliveredAt: first_delivered_at?.getTime(),

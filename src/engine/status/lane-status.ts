@@ -108,7 +108,7 @@ function storedStatus(question: LaneQuestion, row: LaneStatusRow): DeliveryStatu
   const facts = { deadLetterId: dead?.id, error: error ? briefError(error) : undefined };
   if (waiting !== undefined) {
     const reason = row.lane?.reason === 'breaker' ? 'breaker' : undefined;
-    const progress = parsed(waiting.progress ?? waiting.lease?.progress);
+    const progress = parsed(waiting.progress);
     return {
       ...facts,
       isTracked: true,

@@ -9,9 +9,6 @@ export const stallReasons = [
   'registry-unavailable',
   'too-many-pending',
   'too-many-failures',
-  // Only 0.1.0 reports these two. Its stored alerts may have them.
-  'too-many-dead-letters',
-  'too-many-delayed',
   'too-many-leased',
   'too-many-waiting',
   'key-blocked',

@@ -41,6 +41,7 @@ import { CreateSubscriptions1798588800013 } from './persistence/migrations/17985
 import { EndTakeovers1798588800201 } from './persistence/migrations/1798588800201-end-takeovers.js';
 import { StoreSettingsAsWritten1798588800221 } from './persistence/migrations/1798588800221-store-settings-as-written.js';
 import { RememberQueues1798588800231 } from './persistence/migrations/1798588800231-remember-queues.js';
+import { RenameStalls1798588800236 } from './persistence/migrations/1798588800236-rename-stalls.js';
 import { SubscriptionWriter } from './persistence/subscription-writer.js';
 import { SubscriptionEntity } from './persistence/subscription.entity.js';
 import { pauseRestored, SubscriptionStore } from './persistence/subscription.store.js';
@@ -95,6 +96,7 @@ const useCases = [
         EndTakeovers1798588800201,
         StoreSettingsAsWritten1798588800221,
         RememberQueues1798588800231,
+        RenameStalls1798588800236,
         CreateTenantFence1798588800004,
       ],
     }),

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { DataSource } from 'typeorm';
 import { deliveryMigrations } from '#engine/persistence/delivery-migrations.js';
+import { CreateTransport1798588800001 } from '#kafka/transport/persistence/migrations/1798588800001-create-transport.js';
 import { raiseEpochs } from '#engine/persistence/floors.js';
 import { kitEntities } from '#kits/subscriptions/persistence/kit.entity.js';
 import { CreateSubscriptions1798588800003 } from '#kits/subscriptions/persistence/migrations/1798588800003-create-subscriptions.js';
@@ -21,7 +22,11 @@ beforeAll(async () => {
   const schema = {
     module: 'queues',
     entities: kitEntities,
-    migrations: [...deliveryMigrations, CreateSubscriptions1798588800003],
+    migrations: [
+      CreateTransport1798588800001,
+      ...deliveryMigrations,
+      CreateSubscriptions1798588800003,
+    ],
   };
   await migrateSchema(database.url, schema);
   dataSource = new DataSource(dataSourceOptions(database.url, schema, () => undefined));

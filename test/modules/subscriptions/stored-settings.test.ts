@@ -1,10 +1,11 @@
-/** The migration that converts the settings which 0.4.0 has stored. */
+/** The migrations that convert what earlier releases have stored about a subscription. */
 import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
 import { readStateRecord } from '#kafka/transport/state/state-record.js';
 import { headerNames } from '#kafka/transport/wire/headers.js';
 import { newUid } from '#lib/entities/ids.js';
 import { subscriptionStateOf } from '#modules/subscriptions/domain/subscription.js';
 import { StoreSettingsAsWritten1798588800221 } from '#modules/subscriptions/persistence/migrations/1798588800221-store-settings-as-written.js';
+import { RenameStalls1798588800236 } from '#modules/subscriptions/persistence/migrations/1798588800236-rename-stalls.js';
 import { SubscriptionStore } from '#modules/subscriptions/persistence/subscription.store.js';
 import { uniqueName } from '../../support/client.js';
 import { SubscriptionsApp } from './subscriptions-app.js';
@@ -102,4 +103,23 @@ it('sends only the deletion of a subscription whose row is gone', async () => {
     [TOPIC, key],
   );
   expect(unsent).toMatchObject([{ key, value: null }]);
+});
+
+it.each([
+  ['too-many-dead-letters', 'too-many-waiting'],
+  ['too-many-delayed', 'too-many-waiting'],
+  ['too-many-leased', 'too-many-leased'],
+])('shows the stored stall %s as %s', async (stored, reason) => {
+  const id = uniqueName('s');
+  const path = `/v1/subscriptions/${id}`;
+  const { body } = await app.client.call('PUT', path, { json: { topic, kind: 'queue' } });
+  const health = { ...(body['health'] as object), state: 'stalled', message: 'Full.' };
+  await app.dataSource.transaction(async (manager) => {
+    await manager.query('UPDATE subscriptions SET health = $2 WHERE id = $1', [
+      id,
+      { ...health, reason: stored },
+    ]);
+    await new RenameStalls1798588800236().up(manager.queryRunner!);
+  });
+  expect((await app.client.call('GET', path)).body['health']).toEqual({ ...health, reason });
 });

@@ -87,9 +87,6 @@ const TOTALS = `
     ON pending_records (subscription_uid, topic_id, partition, ${CLASS}, "offset")
     WHERE state = 'deferred' AND record_headers IS NULL`;
 
-/** An email address, a word with a digit, an id such as `cus_NffrFeUf`, or a hash without digits. */
-const VARIABLE = String.raw`[\w.+-]+@[\w.-]*\w|[\w-]*\d([\w.:,-]*\w)?|\m[a-z]+_[a-z]*[A-Z]\w*|\m[a-f]{8,}\M`;
-
 /**
  * Each failed row gets the id of its failure group, and its times in that group
  * (docs/design/engine.md#failure-groups).
@@ -101,23 +98,6 @@ const FAILURE_GROUPS = String.raw`
   RETURN CASE WHEN strpos(value::text, '\u') = 0 THEN value
     ELSE regexp_replace(value::text, '\\u[0-9a-fA-F]{4}', '\\t', 'g')::json END;
 
-  -- For a row without a cause: the event type, the error's code, its HTTP status,
-  -- and its message without ids and numbers.
-  CREATE FUNCTION failure_cause(summary json, error json) RETURNS text[]
-  LANGUAGE plpgsql IMMUTABLE AS $$
-  DECLARE
-    fault json := readable(error);
-    message text COLLATE "C" := left(fault ->> 'message', 1000);
-  BEGIN
-    RETURN ARRAY[readable(summary) ->> 'type', fault ->> 'code',
-      coalesce(fault ->> 'status', CASE WHEN lower(message) LIKE ANY ('{%status%,%http%}') THEN
-        substring(lower(message) FROM '(?:status|code|http|error)\W+([1-5]\d\d)\M') END),
-      left(regexp_replace(message, '${VARIABLE}', '*', 'g'), 200)];
-  END $$;
-
-  CREATE FUNCTION failure_group(summary json, error json) RETURNS text LANGUAGE sql STABLE
-  RETURN left(encode(sha256(convert_to(failure_cause(summary, error)::text, 'UTF8')), 'hex'), 16);
-
   CREATE FUNCTION group_failure() RETURNS trigger
   LANGUAGE plpgsql SET search_path FROM CURRENT AS $$
   BEGIN
@@ -126,9 +106,8 @@ const FAILURE_GROUPS = String.raw`
       IF NEW.error IS NULL THEN NEW.cause := NULL; END IF;
     ELSIF OLD.failure_group IS NULL OR NEW.error::text <> OLD.error::text
       OR NEW.cause IS DISTINCT FROM OLD.cause THEN
-      NEW.failure_group := CASE WHEN NEW.cause IS NULL THEN failure_group(NEW.summary, NEW.error)
-        ELSE left(encode(sha256(convert_to(
-          concat(NEW.cause, readable(NEW.summary) ->> 'type'), 'UTF8')), 'hex'), 16) END;
+      NEW.failure_group := left(encode(sha256(convert_to(
+        concat(NEW.cause, readable(NEW.summary) ->> 'type'), 'UTF8')), 'hex'), 16);
       NEW.last_failed_at := now();
       IF NEW.failure_group IS DISTINCT FROM OLD.failure_group THEN
         NEW.first_failed_at := now();

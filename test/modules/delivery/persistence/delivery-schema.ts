@@ -16,6 +16,7 @@ import type {
   PartitionName,
 } from '#engine/core/checkpoint.js';
 import { deliveryMigrations } from '#engine/persistence/delivery-migrations.js';
+import { CreateTransport1798588800001 } from '#kafka/transport/persistence/migrations/1798588800001-create-transport.js';
 import type { ChosenRecord } from '#engine/persistence/manual-retry.store.js';
 import { AVOID_TABLE_SCANS } from '#engine/persistence/plans.js';
 import { dataSourceOptions } from '#lib/database/data-source-options.js';
@@ -40,7 +41,11 @@ export async function openDeliverySchema(): Promise<DeliverySchema> {
     module: 'deliveries',
     entities: kitEntities,
     sessionSettings: AVOID_TABLE_SCANS,
-    migrations: [...deliveryMigrations, CreateSubscriptions1798588800003],
+    migrations: [
+      CreateTransport1798588800001,
+      ...deliveryMigrations,
+      CreateSubscriptions1798588800003,
+    ],
   };
   await migrateSchema(database.url, schema);
   const dataSource = await new DataSource(

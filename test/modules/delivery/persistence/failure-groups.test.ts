@@ -74,20 +74,6 @@ describe('a failure group', () => {
     expect(await groups()).toMatchObject([{ pattern, deadLetters: 2 }]);
   });
 
-  it('of 0.2.0 gets a pattern without SQL, and its rows leave it when they fail again', async () => {
-    const query = `Failed query: insert into orders (${'column, '.repeat(30)})\nparams: Ada: error: `;
-    const { uid, topics, groups, write } = await stored(failed(`${query}a`), failed(`${query}b`));
-    await schema.dataSource.query(
-      'UPDATE pending_records SET cause = NULL, error = error WHERE subscription_uid = $1',
-      [uid],
-    );
-    const [former] = await groups();
-    expect(former).toMatchObject({ pattern: 'Failed query', deadLetters: 2 });
-    expect(await deletions.count(uid, topics, { group: former!.id })).toMatchObject({ total: 2 });
-    await write(failed(`${query}a`));
-    expect(await groups()).toHaveLength(2);
-  });
-
   it.each<Row>([
     failed('Failed with status code 503'),
     failed('Ended with status code 404'),

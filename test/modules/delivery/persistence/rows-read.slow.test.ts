@@ -72,7 +72,13 @@ function pending(from: number, count: number, columns: Record<string, string>, u
 }
 const KEYED = { state: `'deferred'`, order_key: `('key-' || n)::bytea`, key_slot: 'n' };
 const RARELY_HIGH = `CASE WHEN n % 1000 = 999 THEN 'high' ELSE 'normal' END`;
-const FAILED = { attempts: '1', waits_since: 'now()', record_headers: `'[]'`, error: `'{}'` };
+const FAILED = {
+  attempts: '1',
+  waits_since: 'now()',
+  record_headers: `'[]'`,
+  error: `'{}'`,
+  cause: `'[]'`,
+};
 
 const fill = (size: number, all = numbers(1, size)) => [
   pending(FIRST.ownKey, 0.8 * size, { ...KEYED, priority: RARELY_HIGH }),

@@ -1,5 +1,6 @@
 import { Logger } from '@nestjs/common';
 import { deliveryMigrations } from '#engine/persistence/delivery-migrations.js';
+import { CreateTransport1798588800001 } from '#kafka/transport/persistence/migrations/1798588800001-create-transport.js';
 import { CreateSubscriptions1798588800003 } from '#kits/subscriptions/persistence/migrations/1798588800003-create-subscriptions.js';
 import { migrateSchema } from '#lib/database/migrate-schema.js';
 import { createScratchDatabase, type ScratchDatabase } from '../../database/scratch-database.js';
@@ -18,7 +19,11 @@ describe("delivery's tables", () => {
   const schemaOf = (module: string) => ({
     module,
     entities: [],
-    migrations: [...deliveryMigrations, CreateSubscriptions1798588800003],
+    migrations: [
+      CreateTransport1798588800001,
+      ...deliveryMigrations,
+      CreateSubscriptions1798588800003,
+    ],
   });
 
   const tablesOf = async (schema: string) => {
@@ -34,15 +39,18 @@ describe("delivery's tables", () => {
     'covered_lanes',
     'dead_letter_announcements',
     'dead_letter_deletions',
+    'dead_letters_done',
     'deleted_subscriptions',
     'early_ends',
     'endpoints',
+    'event_attempts',
     'failure_bytes',
     'failure_rates',
     'failure_shares',
     'gaps',
     'group_partitions',
     'health',
+    'inbox',
     'lanes',
     'limit_reports',
     'migrations',
@@ -52,6 +60,7 @@ describe("delivery's tables", () => {
     'offset_history_pages',
     'operation_parts',
     'operations',
+    'outbox',
     'outcomes',
     'partition_floors',
     'pending_counts',

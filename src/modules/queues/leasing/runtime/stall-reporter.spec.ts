@@ -1,7 +1,7 @@
 import type { Hold } from '#model/deliveries/lease-shapes.js';
 import { StallReporter } from './stall-reporter.js';
 
-const soon: Hold = { reason: 'too-many-delayed', message: 'Full.', stalledSince: null };
+const soon: Hold = { reason: 'too-many-waiting', message: 'Full.', stalledSince: null };
 const stalled: Hold = { ...soon, stalledSince: '2026-12-26T10:00:00.000Z' };
 
 /** The value that each report stores about one queue: a reason, null, or nothing. */

@@ -27,7 +27,7 @@ type Group = Schemas['FailureGroupView'];
 /** Each request counts all failures of the subscription. */
 const REFRESH_MS = 30_000;
 
-/** A failure group's cause in words. A pattern of 0.2.0 has `*` for its status. */
+/** A failure group's cause in words. Its pattern need not contain its status. */
 export const causeOf = ({ pattern, status }: Group): string =>
   status === null || pattern.includes(String(status)) ? pattern : `${pattern} (status ${status})`;
 
