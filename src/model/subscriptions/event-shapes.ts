@@ -41,6 +41,9 @@ export const groupStartSchema = s.closed({
 });
 export type GroupStart = s.Infer<typeof groupStartSchema>;
 
+/** The start of an existing subscription. */
+export const storedStartSchema = s.oneOf([...positionForms, groupStartSchema]);
+
 /** The start of a subscription. */
 export const subscriptionStartSchema = s.oneOf([
   ...positionForms,

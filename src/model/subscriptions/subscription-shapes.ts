@@ -2,7 +2,7 @@
 import * as s from '#lib/json/schema.js';
 import * as sample from '../samples.js';
 import { batchFields, batchViewSchema, filesInputFields, s3InputFields } from './batch-settings.js';
-import { filterSchema, startSchema, subscriptionStartSchema } from './event-shapes.js';
+import { filterSchema, storedStartSchema, subscriptionStartSchema } from './event-shapes.js';
 import { flowInputFields } from './flow-settings.js';
 import { healthSchema, healthStates } from './health.js';
 import { queueFields, queueRetrySchema, queueSettingsSchema } from './queue-settings.js';
@@ -148,7 +148,7 @@ export const subscriptionSchema = s.named('SubscriptionView', {
   filter: s.nullable(s.anyObject()),
   tenant: s.nullable(s.string()),
   ...s.undescribed(optionFields),
-  start: s.annotated<unknown>(startSchema, "As requested; a group's start as its offsets."),
+  start: s.annotated<unknown>(storedStartSchema, 'As requested.'),
   startOffsets: s.record(s.integer(), 'The start as offsets by partition.'),
   recordHeaders: s.array(s.string(), 'Kafka headers that events are delivered with.'),
   queue: s.nullable(queueSettingsSchema, 'Only for kind `queue`.'),

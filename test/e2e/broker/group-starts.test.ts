@@ -43,11 +43,13 @@ describe("a start at a consumer group's offsets", () => {
 
     const offsets = { 0: 3, 1: 0 };
     const { body: queue } = await create('queue', { group });
-    expect(queue).toMatchObject({ status: 'active', start: { offsets }, startOffsets: offsets });
-    // A definition can be sent again as it was written, or as it is shown.
+    expect(queue).toMatchObject({ status: 'active', start: { group }, startOffsets: offsets });
     const path = `/v1/subscriptions/${(queue as { id: string }).id}`;
-    for (const start of [{ group }, { offsets }])
-      expect((await millrace().call('PATCH', path, { json: { start } })).status).toBe(200);
+    const repeat = (start: object) => millrace().call('PATCH', path, { json: { start } });
+    expect((await repeat({ group })).status).toBe(200);
+    expect((await repeat({ offsets })).body).toMatchObject({
+      code: 'SUBSCRIPTIONS.FIELD_IMMUTABLE',
+    });
     expect((await create('stream', { group, otherwise: 'latest' })).body).toMatchObject({
       startOffsets: { 0: 3, 1: 5 },
     });

@@ -1,6 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
 
-import type { StartPosition } from '#kits/subscriptions/positions/start-position.js';
 import * as s from '#lib/json/schema.js';
 import type { DeliveryHealth } from '#model/subscriptions/health.js';
 import {
@@ -101,12 +100,6 @@ export interface SubscriptionIdentity {
   readonly start?: RequestedStart;
 }
 
-/** The start as requested. That of a group shows as its offsets, which older clients can read. */
-export const shownStart = ({ requestedStart, start }: Subscription): StartPosition =>
-  typeof requestedStart === 'object' && 'group' in requestedStart
-    ? { offsets: start }
-    : requestedStart;
-
 /** The options of a definition, with their defaults. @throws UnsupportedByKind */
 export function requireOptions(
   kind: Subscription['kind'],
@@ -140,12 +133,11 @@ export function requireSameIdentity(
     topic: inTopic(subscription, change.topic ?? '')?.topic ?? subscription.topic,
     kind: subscription.kind,
     tenant: subscription.tenant,
-    start: shownStart(subscription),
+    start: subscription.requestedStart,
   };
   for (const field of ['topic', 'kind', 'tenant', 'start'] as const) {
     const wanted = change[field];
-    const isMet = wanted === 'resume' || isDeepStrictEqual(wanted, subscription.requestedStart);
-    if (field === 'start' && isMet) continue;
+    if (field === 'start' && wanted === 'resume') continue;
     if (wanted !== undefined && !isDeepStrictEqual(wanted, present[field]))
       throw new FieldImmutable(field);
   }

@@ -8,12 +8,7 @@ import {
 } from '#model/subscriptions/subscription-shapes.js';
 import { subscribedTopics } from '#model/subscriptions/subscription-topics.js';
 import { showBatch } from '../domain/batch-definition.js';
-import {
-  currentFilter,
-  requestedTopics,
-  type Subscription,
-  shownStart,
-} from '../domain/subscription.js';
+import { currentFilter, requestedTopics, type Subscription } from '../domain/subscription.js';
 import { hideUrls } from '../domain/webhook/webhook-secrets.js';
 import { WebhookDefinitions } from './webhook-definitions.js';
 
@@ -35,7 +30,7 @@ export class SubscriptionViews {
       webhook: kind === 'webhook' ? this.webhooks.show(uid, settings) : null,
       batch: kind === 'batch' ? showBatch(settings) : null,
       filter: currentFilter(subscription),
-      start: shownStart(subscription),
+      start: subscription.requestedStart,
       startOffsets: subscription.start,
       since,
       createdAt: subscription.createdAt.toISOString(),

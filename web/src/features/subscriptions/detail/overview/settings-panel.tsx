@@ -99,6 +99,7 @@ const batchFacts = ({ files, ...batch }: Schemas['BatchView']) => ({
 function startOf(start: Subscription['start']) {
   if (typeof start === 'string') return start === 'latest' ? 'New events only' : 'The oldest event';
   if ('time' in start) return <Time value={start.time} />;
+  if ('group' in start) return `At the offsets of the group ${start.group}`;
   const offsets = Object.entries(start.offsets).map(([partition, at]) => `${partition}:${at}`);
   return `At the offsets ${offsets.join(', ')}`;
 }
