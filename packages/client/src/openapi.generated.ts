@@ -1,6 +1,6 @@
 /**
  * `npm run generate` generates this file from the OpenAPI document. Do not edit it.
- * Source: a76768b34cd9103abef312eb20984d81937dfcbce65c331fea436f2271de600d
+ * Source: b393cb8cd9707a5f75340ff894a3b044b22217865a248f6d1a633c04345db27a
  */
 export interface paths {
     "/livez": {
@@ -4065,12 +4065,6 @@ export interface components {
                 offset?: number;
                 /** @description With it, the scope `publish` is enough. Without a position, it names a scheduled event. */
                 messageId?: string;
-                scheduledAs?: {
-                    /** @description Only an event that 0.1.0 has scheduled with `replace` needs these three fields. */
-                    id: string;
-                    source: string;
-                    tenant?: string;
-                };
             }[];
             /** @description Their ids. Default: all that match the event. */
             subscriptions?: string[];
@@ -5244,7 +5238,7 @@ export interface components {
              * @description Null: there is nothing to say.
              * @enum {string|null}
              */
-            reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "workers" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "requested" | "failover" | "restore" | "gone" | "failing" | "topic-deleted" | "read-from-kafka" | null;
+            reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "workers" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "requested" | "failover" | "restore" | "gone" | "failing" | "topic-deleted" | "read-from-kafka" | null;
             /** @description The reason in words. */
             message: string | null;
             /**
@@ -5304,7 +5298,7 @@ export interface components {
                 } | null;
             } | null;
             deadLetterRetentionSeconds: number | null;
-            /** @description As requested; a group's start as its offsets. */
+            /** @description As requested. */
             start: ("earliest" | "latest") | {
                 /** Format: date-time */
                 time: string;
@@ -5312,6 +5306,13 @@ export interface components {
                 offsets: {
                     [key: string]: number;
                 };
+            } | {
+                group: string;
+                /**
+                 * @description Where a partition without a commit starts. Without it, that is `earliest`, and a group without any commit is refused.
+                 * @enum {string}
+                 */
+                otherwise?: "earliest" | "latest";
             };
             /** @description The start as offsets by partition. */
             startOffsets: {
@@ -17670,7 +17671,7 @@ export interface operations {
                          * @description Why there are none although messages wait.
                          * @enum {string}
                          */
-                        reason?: "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "rate-limit" | "limited";
+                        reason?: "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "rate-limit" | "limited";
                         /** @description The reason in words, and how to end it. */
                         message?: string;
                         /** @description The result for each receipt in `ack`, and then for each in `nack`. Each is final. */

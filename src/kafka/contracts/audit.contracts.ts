@@ -78,6 +78,7 @@ const details = s.object({
   version: s.optional(s.integer("The schema's newest version; 0: the type has none.")),
   dataDeleted: s.optional(s.boolean('Whether the events of a topic were deleted with it.')),
   operationId: s.optional(s.string('Of the operation that the action has started.')),
+  // The row that it names may be gone, so it cannot be converted to a message id.
   deadLetterId: s.optional(s.string('Only in entries of 0.2.0 and older.')),
   count: s.optional(s.integer('Of dead letters, purged jobs, scheduled events or requests.')),
   resources: s.optional(s.array(s.string(), 'Where payloads were read, such as `topics/orders`.')),

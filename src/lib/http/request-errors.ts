@@ -79,16 +79,13 @@ export class RequestTooLarge extends errorClass('REQUEST.TOO_LARGE', 'too-large'
 export class TooManyBodies extends errorClass('REQUEST.TOO_MANY_BODIES', 'overloaded') {}
 
 /**
- * This process has no route with this path. `apiRevision` is the revision of its REST API.
+ * This process has no route with this path.
  * @remedy See `/openapi.json`; another process may run the module (`MILLRACE_MODULES`).
  */
 export class RouteNotFound extends errorClass('REQUEST.ROUTE_NOT_FOUND', 'not-found') {
   constructor() {
     super(
       'No route has this path. /openapi.json lists the routes of the modules that this process runs (MILLRACE_MODULES).',
-      // With it, a client can tell a missing module from an old server
-      // (docs/design/node-client.md#publishing-and-reading).
-      { apiRevision: 2 },
     );
   }
 }

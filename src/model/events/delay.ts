@@ -38,7 +38,7 @@ const runAtOf = ({ extensions: { runat } }: CloudEvent): number =>
 
 /**
  * Why an event cannot be published with its `runat`; undefined: it can. Queues ignore such a value,
- * because the name was free for other uses before 0.3.0.
+ * because any producer may have written a header of that name into Kafka.
  */
 export function runAtProblem(event: CloudEvent): string | undefined {
   const { runat, delayseconds } = event.extensions;

@@ -124,10 +124,6 @@ describe('the HTTP edge', () => {
     expect((await send(json('{"name":"good"}'))).status).toBe(201);
   });
 
-  it('tells a client that a missing route is not due to its age', async () => {
-    expect(await (await send({ path: '/v1/nothing' })).json()).toMatchObject({ apiRevision: 2 });
-  });
-
   it('rejects a compressed body', async () => {
     const answer = await fetch(`${edge.url}/v1/raw`, {
       method: 'POST',

@@ -41,8 +41,8 @@ export const cutFaultOf = (text: string): string | undefined =>
     : undefined);
 
 /**
- * The paths that the author of a faulty one probably meant. Only 0.1.0 stored those
- * (docs/design/topics.md#a-path-that-nearly-matches).
+ * The paths that the author of a faulty one probably meant. Only 0.1.0 stored such paths, and no
+ * migration can replace them (docs/design/topics.md#a-path-that-nearly-matches).
  */
 export function intendedPaths(text: string): DataPath[] {
   if (cutFaultOf(text) === undefined) return [];

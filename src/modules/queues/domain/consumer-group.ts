@@ -40,6 +40,6 @@ export function requireMembership(queue: SubscriptionState, isMember: boolean): 
     throw new GroupMismatch(`The queue "${queue.id}" has no consumerGroup.`);
   if (group !== undefined && !isMember)
     throw new GroupMismatch(
-      `Only the members of the consumer group "${group}" get the jobs of "${queue.id}". Use withMillrace or MillraceServer of a release after 0.4.0, or create another queue.`,
+      `Only the members of the consumer group "${group}" get the jobs of "${queue.id}". Use withMillrace or MillraceServer, or create another queue.`,
     );
 }

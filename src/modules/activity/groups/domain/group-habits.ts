@@ -11,7 +11,7 @@ export interface Streak {
   readonly endsAt: number;
 }
 
-/** A group's habits in one topic. A row of 0.4.0 has none of them. */
+/** A group's habits in one topic. Each is missing until Millrace has seen it. */
 export interface Habits {
   /** Whether it is not meant to last. Undefined: Millrace has seen no member yet. */
   readonly isTemporary?: boolean;
