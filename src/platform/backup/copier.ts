@@ -26,7 +26,6 @@ export interface Source {
   readonly from?: string;
   /** Only this many bytes are copied. Undefined for a directory. */
   readonly sizeBytes?: number;
-  readonly modifiedMs?: number;
 }
 
 /** What may happen to the files of a step without harm. */
@@ -66,7 +65,7 @@ export class Copier {
   async list(path: string, skip?: RegExp): Promise<readonly Source[]> {
     if (skip?.test(path) || basename(path) === LOST_AND_FOUND) return [];
     const found = await stat(join(this.dataDir, path)).catch(unlessMissing);
-    if (found?.isFile()) return [{ path, sizeBytes: found.size, modifiedMs: found.mtimeMs }];
+    if (found?.isFile()) return [{ path, sizeBytes: found.size }];
     if (!found?.isDirectory()) return [];
     const names = (await readdir(join(this.dataDir, path)).catch(unlessMissing)) ?? [];
     const below: (readonly Source[])[] = [];

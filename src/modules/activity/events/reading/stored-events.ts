@@ -30,15 +30,9 @@ export class StoredEvents {
   ) {}
 
   /**
-   * The event at a position. The tenant of a lost event is unknown, so only the operator gets it.
+   * Returns a function that reads each event of `all`. Call it in the log's order, so that they share
+   * reads. The tenant of a lost event is unknown, so only the operator gets it.
    * @throws TopicNotFound, EventNotFound, LogUnavailable, RegistryUnavailable
-   */
-  async require(principal: Principal, topic: string, chosen: ChosenEvent): Promise<StoredEvent> {
-    return (await this.reader(principal, topic, [chosen]))(chosen);
-  }
-
-  /**
-   * Returns `require` for the events in `all`. Call it in the log's order, so that they share reads.
    * @param allowsLost whether a tenant also gets a lost event, which is only a position
    */
   async reader(
