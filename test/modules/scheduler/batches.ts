@@ -4,7 +4,7 @@ import { LogUnavailable } from '#kafka/client/log.errors.js';
 import { ADMIN } from '#kits/auth/principal.js';
 import { newUid } from '#lib/entities/ids.js';
 import { parseJsonEvent } from '#model/events/codec/json-format.js';
-import { fingerprintOf, MAX_DAILY_BYTES } from '#modules/scheduler/domain/scheduled-event.js';
+import { MAX_DAILY_BYTES } from '#modules/scheduler/domain/scheduled-event.js';
 import { DueEventStore } from '#modules/scheduler/persistence/due-event.store.js';
 import { insertEvents, rowOf } from '#modules/scheduler/persistence/insert-events.js';
 import { ScheduledEventStore } from '#modules/scheduler/persistence/scheduled-event.store.js';
