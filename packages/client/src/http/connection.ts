@@ -157,7 +157,7 @@ export class Connection {
     try {
       return await new Promise<Result>((resolve, reject) => {
         const read = (reply: Reply) => void this.#bodyOf<Result>(reply, call).then(resolve, reject);
-        const transport = transportFor(this.#fetch, this.#isHidden);
+        const transport = transportFor(this.#fetch);
         const send = () => transport(this.#outgoing(call), read, reject, this.#isHidden);
         const cancel = this.#isHidden ? untraced(send) : send();
         const giveUp = () => {

@@ -1,13 +1,13 @@
 import { jest } from '@jest/globals';
 import { once } from 'node:events';
-import { createServer, type RequestListener, type Server } from 'node:http';
+import { createServer, setGlobalProxyFromEnv, type RequestListener, type Server } from 'node:http';
 import type { AddressInfo, Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
-import { Agent, interceptors, ProxyAgent } from 'undici';
+import { fetch as undiciFetch, ProxyAgent } from 'undici';
 
 import { Connection } from './connection.js';
+import type { Fetch } from './transport.js';
 
-const DISPATCHER = Symbol.for('undici.globalDispatcher.2');
 const call = { path: '/' };
 let server: Server;
 
@@ -21,7 +21,6 @@ async function serve(listener: RequestListener, prefix = '') {
 
 afterEach(() => {
   jest.restoreAllMocks();
-  Reflect.deleteProperty(globalThis, DISPATCHER);
   server.close().closeAllConnections();
 });
 
@@ -85,30 +84,31 @@ describe('requests in Node', () => {
     await expect(connection.attempt(call)).rejects.toMatchObject({ retryAfterMs: 7_000 });
   });
 
-  it('use fetch only if the application has rerouted it', async () => {
-    const { connection } = await serve(({ headers }, response) =>
-      response.end('sec-fetch-mode' in headers ? 'fetch' : 'http'),
-    );
-    expect(await connection.attempt(call)).toBe('http');
-    for (const [dispatcher, way] of [
-      [new Agent(), 'http'],
-      [new ProxyAgent({ uri: connection.url, proxyTunnel: false }), 'fetch'],
-      [new Agent({ connect: { ca: 'own' } }), 'fetch'],
-      [new Agent().compose(interceptors.retry()), 'fetch'],
-    ]) {
-      Reflect.set(globalThis, DISPATCHER, dispatcher);
-      expect(await connection.attempt(call)).toBe(way);
-    }
-    Reflect.deleteProperty(globalThis, DISPATCHER);
+  it('reach a mock of the global fetch only through the option', async () => {
+    const { connection } = await serve((_, response) => response.end('real'));
+    const mocked = new Connection({ url: connection.url, fetch: (url, init) => fetch(url, init) });
     jest.spyOn(globalThis, 'fetch').mockResolvedValue(new Response('mock'));
-    expect(await connection.attempt(call)).toBe('mock');
+    expect([await connection.attempt(call), await mocked.attempt(call)]).toEqual(['real', 'mock']);
   });
 
-  it('use a mock of fetch from before the import', async () => {
-    const { url } = (await serve((_, response) => response.end('real'))).connection;
-    jest.spyOn(globalThis, 'fetch').mockResolvedValue(new Response('mock'));
-    jest.resetModules();
-    const later = await import('./connection.js');
-    expect(await new later.Connection({ url }).attempt(call)).toBe('mock');
+  // A proxy gets the whole address in the place of the path.
+  it("go through Node's proxy, from the moment at which it is set", async () => {
+    const { connection } = await serve(({ url }, response) => response.end(url));
+    expect(await connection.attempt(call)).toBe('/');
+    const restore = setGlobalProxyFromEnv({ HTTP_PROXY: connection.url });
+    try {
+      expect(await connection.attempt(call)).toBe(`${connection.url}/`);
+    } finally {
+      restore();
+    }
+    expect(await connection.attempt(call)).toBe('/');
+  });
+
+  it("go through a dispatcher of undici that the option's fetch uses", async () => {
+    const { url } = (await serve((request, response) => response.end(request.url))).connection;
+    const dispatcher = new ProxyAgent({ uri: url, proxyTunnel: false });
+    const send = ((to, init) => undiciFetch(to, { ...(init as object), dispatcher })) as Fetch;
+    expect(await new Connection({ url, fetch: send }).attempt(call)).toBe(`${url}/`);
+    await dispatcher.close();
   });
 });

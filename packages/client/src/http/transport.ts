@@ -2,7 +2,7 @@
  * The two ways to send a request and read its whole response. `node:http` takes a third of the
  * processor time of `fetch` (docs/design/node-client.md).
  */
-import type { Agent, IncomingMessage } from 'node:http';
+import type { Agent, AgentOptions, IncomingMessage } from 'node:http';
 import { parse } from '../json.js';
 
 import { byteLength, hostProcess } from '../runtime.js';
@@ -55,18 +55,22 @@ const overFetch =
 /** Below the 5 s after which the servers of Node and Apache close an idle connection. */
 const IDLE_MS = 4_000;
 
-/** All clients share one for each protocol. An idle connection keeps no process alive. */
-const pools: Record<string, { readonly agent: Agent; usedAt: number }> = {};
+/** All clients share one for each of Node's global agents. An idle connection keeps no process alive. */
+const pools = new WeakMap<Agent, { readonly agent: Agent; usedAt: number }>();
+
+/** Follows the proxy of the global agent, which `setGlobalProxyFromEnv` can replace at any time. */
+function poolOf({ Agent, globalAgent }: ReturnType<typeof targetOf>['http']) {
+  return pools.getOrInsertComputed(globalAgent, () => {
+    const { proxyEnv } = (globalAgent as { options?: AgentOptions }).options ?? {};
+    return { agent: new Agent({ keepAlive: true, timeout: IDLE_MS, proxyEnv }), usedAt: 0 };
+  });
+}
 
 function targetOf(url: string) {
   const { protocol, hostname, port, pathname } = new URL(url);
   const http = hostProcess()!.getBuiltinModule(protocol === 'https:' ? 'https' : 'http');
-  const pool = (pools[protocol] ??= {
-    agent: new http.Agent({ keepAlive: true, timeout: IDLE_MS }),
-    usedAt: 0,
-  });
   const host = hostname.replaceAll(/[[\]]/g, '');
-  return { url, http, pool, protocol, host, port, prefix: pathname.replace(/\/$/, '') };
+  return { url, http, protocol, host, port, prefix: pathname.replace(/\/$/, '') };
 }
 
 function replyOf({ statusCode: status = 0, headers }: IncomingMessage, body: Buffer[]): Reply {
@@ -90,7 +94,8 @@ const overNodeHttp: Transport = (
   isHidden,
 ) => {
   if (lastTarget?.url !== url) lastTarget = targetOf(url);
-  const { http, pool, protocol, host, port, prefix } = lastTarget;
+  const { http, protocol, host, port, prefix } = lastTarget;
+  const pool = poolOf(http);
   const { agent } = pool;
   // A frozen process, as in AWS Lambda, has seen neither its timers nor the end of its connections.
   if (Date.now() - pool.usedAt > IDLE_MS)
@@ -117,34 +122,13 @@ const overNodeHttp: Transport = (
   return () => request.destroy();
 };
 
-/** Node's own `fetch`. A mock, or the `fetch` of another runtime, does not load Node's undici. */
-const nodeFetch =
-  hostProcess() && /internal\/deps\/undici/.test(`${globalThis.fetch}`) ? fetch : null;
-const DISPATCHERS = [2, 1].map((version) => Symbol.for(`undici.globalDispatcher.${version}`));
-let plainAgent: object | undefined;
-
-/** Whether undici's global dispatcher has no proxy, interceptor or setting, such as a certificate. */
-function isDispatcherPlain(): boolean {
-  const globals = globalThis as Record<symbol, Record<PropertyKey, object> | undefined>;
-  const agent = globals[DISPATCHERS[0]!] ?? globals[DISPATCHERS[1]!];
-  if (!agent || agent === plainAgent) return true;
-  const { name, prototype } = agent.constructor;
-  if (name !== 'Agent' || agent['dispatch'] !== prototype.dispatch) return false;
-  const key = Object.getOwnPropertySymbols(agent).find((own) => own.description === 'options');
-  if (!key || Object.values(agent[key]!).some((value) => value && value !== Infinity)) return false;
-  plainAgent = agent;
-  return true;
-}
-
-/** dd-trace replaces `fetch`, and would make a span for each request. */
-const hasDdTrace = (): boolean => '_ddtrace' in globalThis && hostProcess() !== undefined;
+/** Bun and Deno imitate Node's `process`, and bundlers for browsers a part of it. */
+const isNode =
+  hostProcess()?.getBuiltinModule !== undefined && !('Bun' in globalThis || 'Deno' in globalThis);
 
 /**
- * Chooses the transport for one request. Whatever the application has done to `fetch` must hold for
- * our requests too, except for the hidden ones under dd-trace.
- * @param own the application's option `fetch`
+ * The application's option `fetch` if it has one; otherwise `node:http` in Node, and the global
+ * `fetch` elsewhere.
  */
-export function transportFor(own: Fetch | undefined, isHidden = false): Transport {
-  const mayBypass = fetch === nodeFetch || (isHidden && hasDdTrace());
-  return !own && mayBypass && isDispatcherPlain() ? overNodeHttp : overFetch(own ?? fetch);
-}
+export const transportFor = (own: Fetch | undefined): Transport =>
+  !own && isNode ? overNodeHttp : overFetch(own ?? fetch);
