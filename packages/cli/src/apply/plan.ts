@@ -17,10 +17,9 @@ import {
 } from './definitions.js';
 import { isDeepStrictEqual } from 'node:util';
 import { topicsOf } from '../topics-of.js';
-import { endsIgnoring, headerFaults } from './header-rule.js';
 import { newRequireTenantOf, rankOf, retentionChangeOf } from './order.js';
 import { getsPortal, getsRoom, getsTarget } from './prerequisites.js';
-import { missingTenants } from './tenant-rule.js';
+import { endsIgnoring, topicFaults } from './topic-rules.js';
 
 /** The kinds of entities that depend on a topic: they read from it, or publish to it. */
 export const dependentKinds = ['subscription', 'schedule', 'source'] as const;
@@ -368,11 +367,7 @@ export function plan(file: Definitions, state: State, may: Permissions): Plan {
   const all = parts.flatMap(({ changes = [] }) => changes);
   return {
     changes: all.toSorted((a, b) => rankOf(a, state) - rankOf(b, state)),
-    refusals: [
-      ...missingTenants(file),
-      ...headerFaults(file, all),
-      ...parts.flatMap(({ refusals = [] }) => refusals),
-    ],
+    refusals: [...topicFaults(file, all), ...parts.flatMap(({ refusals = [] }) => refusals)],
     notes: parts.flatMap(({ notes = [] }) => notes),
   };
 }
