@@ -41,6 +41,7 @@ const PARTS = {
       node('client-surface.mjs', { stdio: ['ignore', 'pipe', 'inherit'] }),
     ),
   'cli-schema': () => updateBy('definitions-schema'),
+  mark: () => updateBy('mark'),
   contracts: () => updateBy('public-contracts'),
   reference: () => {
     const quietly = ['--no-save', '--prefer-offline', '--no-audit', '--no-fund'];

@@ -1,3 +1,4 @@
+import { encodeMark, type Mark } from '#model/deliveries/mark.generated.js';
 import type { GroupInfo } from '#model/log/cluster-info.js';
 import { assess, follow, waitingIn, type TopicProgress } from './group-progress.js';
 import { lineOf, topicViewOf } from './group-view.js';
@@ -26,7 +27,7 @@ class Scene {
   readonly starts = [0, 0];
   commits: (number | undefined)[] | null = [0, 0];
   /** The metadata of the commits. */
-  mark: string | undefined;
+  mark: Omit<Mark, 'offset' | 'until'> | undefined;
   queues: TopicReading['queues'] = [];
   /** How many records of the first partition an open transaction hides. */
   hidden = 0;
@@ -93,7 +94,16 @@ class Scene {
         : null,
       commits:
         this.commits?.flatMap((offset, at) =>
-          offset === undefined ? [] : { ...partitions[at], offset, metadata: this.mark },
+          offset === undefined
+            ? []
+            : {
+                ...partitions[at],
+                offset,
+                metadata:
+                  this.mark && offset !== null
+                    ? encodeMark({ ...this.mark, offset, until: offset })
+                    : undefined,
+              },
         ) ?? null,
     } as unknown as GroupInfo;
     const bounds = (offsets: number[]) => ({ ...address, offsets: new Map(offsets.entries()) });
@@ -671,7 +681,13 @@ describe('a group whose members Millrace cannot read, as in Kafka Streams', () =
 
 describe('a group whose commit a retry holds', () => {
   const queue = { uid: 'queue-0123abcd', readFromKafka: [] as number[] };
-  const mark = 'millrace1 q - 0123abcd 1  4 9 4.1 #';
+  const mark = {
+    source: 'queue',
+    queue: '0123abcd',
+    epoch: 1,
+    mustWait: false,
+    unfinished: [],
+  } as const;
   const retrying = (facts: Partial<Scene> = {}) => {
     const scene = Object.assign(
       working(),

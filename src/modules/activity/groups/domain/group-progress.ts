@@ -9,6 +9,7 @@ import {
   type WaitingRange,
   type Retention,
 } from '#kits/subscriptions/domain/wait-watch.js';
+import { decodeMark } from '#model/deliveries/mark.generated.js';
 import {
   habitsOf,
   keepsRestarting,
@@ -178,9 +179,6 @@ interface PartitionFacts extends Pick<TopicProgress, 'members'> {
   readonly stuckMs: number;
 }
 
-/** The start of a member's mark, with the end of its queue's uid (docs/design/group-members.md). */
-const MARK = /^millrace1 \S \S (\w*) /;
-
 /**
  * Both sides must agree that a queue serves a partition. A mark stays after the line is reverted,
  * and anybody can name a group in a queue.
@@ -221,7 +219,7 @@ function followPartition(
   const waiting = isBeyondEnd && before?.isBeyondEnd ? before : same;
   // What Kafka has long withheld from Millrace, it may have withheld from the consumer too.
   const waitsAnew = !waiting?.isStopped && now - (before?.unreadSince ?? now) > BREAK_MS;
-  const mark = MARK.exec(found?.metadata ?? '')?.[1];
+  const mark = decodeMark(found?.offset ?? NaN, found?.metadata ?? null)?.queue;
   // A member's commit goes back on purpose when a retry reaches a service that commits by hand.
   const isRewound = mark === undefined && commit !== null && commit < (before?.commit ?? 0);
   return {
