@@ -209,17 +209,13 @@ async function startBroker(
   log: PlatformLog,
 ): Promise<{ child: ChildProcess; port: number }> {
   if (port !== 0) await checkPort(port, hostOf(options));
-  const output = await openLogFile(brokerLog(options));
-  try {
-    const child = spawnBroker(options, port, output.fd);
-    logListenerFailures(child, log);
-    logLimits(child, log);
-    logMissingLogin(child, log);
-    options.onSpawned?.();
-    return { child, port: await portOf(child, options, log) };
-  } finally {
-    await output.close();
-  }
+  await using output = await openLogFile(brokerLog(options));
+  const child = spawnBroker(options, port, output.fd);
+  logListenerFailures(child, log);
+  logLimits(child, log);
+  logMissingLogin(child, log);
+  options.onSpawned?.();
+  return { child, port: await portOf(child, options, log) };
 }
 
 /** Call it immediately after the fork, so that it misses no event of the process. */

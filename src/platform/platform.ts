@@ -1,6 +1,6 @@
 import { TopicNames } from '#kafka/transport/wire/topic-names.js';
 import { unlessAborted } from '#lib/async/wait.js';
-import { lockDataDir, type DataDirLock } from '#lib/config/data-dir-lock.js';
+import { lockDataDir } from '#lib/config/data-dir-lock.js';
 import { loadInstallationKeys, removeEncryptionKey } from '#lib/config/key-files.js';
 import type { Overrides, RequestedSettings, Settings } from '#lib/config/settings.js';
 import { StartRefused } from '#lib/config/start-refused.js';
@@ -18,7 +18,7 @@ import {
 import { EncryptionKeyRefused } from './database/own-keys.js';
 import { startEmbeddedBroker, type EmbeddedBroker } from './embedded-broker.js';
 import { refuseMovedData } from './migrate/move-files.js';
-import { startEmbeddedPostgres, type EmbeddedPostgres } from './postgres/embedded-postgres.js';
+import { startEmbeddedPostgres } from './postgres/embedded-postgres.js';
 import type { PlatformLog } from './supervised-process.js';
 
 /** The complete settings of the application, and the embedded servers behind them. */
@@ -32,55 +32,36 @@ export interface Platform {
   stop(): Promise<void>;
 }
 
-/** The resources to release. */
-export interface Started {
-  lock?: DataDirLock;
-  postgres?: EmbeddedPostgres;
-  broker?: EmbeddedBroker;
-}
-
 /** What the start of a server needs besides the settings. */
 interface ServerStart {
+  /** Gets what must be stopped or released. */
+  readonly started: AsyncDisposableStack;
   readonly log: PlatformLog;
   readonly onSpawned: () => void;
   /** Ends the restarts. */
   readonly draining: AbortSignal;
 }
 
-/** Stops everything, even if one part fails. */
-export async function stopAll(started: Started): Promise<void> {
-  const outcomes = await Promise.allSettled([started.broker?.stop(), started.postgres?.stop()]);
-  await started.lock?.release();
-  const failed = outcomes.find((outcome) => outcome.status === 'rejected');
-  if (failed !== undefined) throw failed.reason;
-}
-
-const outcomeOf = <T>(outcome: PromiseSettledResult<T>): T => {
-  if (outcome.status === 'rejected') throw outcome.reason;
-  return outcome.value;
-};
-
 async function databaseOf(
   { storage, database }: RequestedSettings,
-  started: Started,
-  { log, onSpawned, draining }: ServerStart,
+  { started, log, onSpawned, draining }: ServerStart,
 ): Promise<string> {
   if (database.url !== undefined) {
     onSpawned();
     return database.url;
   }
-  started.postgres = await startEmbeddedPostgres(storage.dataDir, log, onSpawned, draining);
-  return started.postgres.url;
+  const postgres = await startEmbeddedPostgres(storage.dataDir, log, onSpawned, draining);
+  started.defer(() => postgres.stop());
+  return postgres.url;
 }
 
 async function brokersOf(
   { storage: { dataDir, reserveBytes = 0, isDisposable }, kafka, notifications }: RequestedSettings,
-  started: Started,
-  { log, onSpawned, draining }: ServerStart,
-): Promise<readonly string[]> {
+  { started, log, onSpawned, draining }: ServerStart,
+): Promise<{ readonly brokers: readonly string[]; readonly embedded?: EmbeddedBroker }> {
   if (kafka.brokers !== undefined) {
     onSpawned();
-    return kafka.brokers;
+    return { brokers: kafka.brokers };
   }
   const topicPrefixes = [...new TopicNames(kafka.prefix).neededOnFullDisk, notifications.topic];
   const reserve = { bytes: reserveBytes, topicPrefixes };
@@ -93,8 +74,9 @@ async function brokersOf(
   } = kafka;
   if (isDisposable) log.warn('With MILLRACE_DISPOSABLE, a power failure loses events.');
   const options = { dataDir, isDisposable, port, external, reserve, onSpawned, draining };
-  started.broker = await startEmbeddedBroker({ ...options, containerHost, isOpen, usersFile }, log);
-  return [started.broker.address];
+  const embedded = await startEmbeddedBroker({ ...options, containerHost, isOpen, usersFile }, log);
+  started.defer(() => embedded.stop());
+  return { brokers: [embedded.address], embedded };
 }
 
 const hasEmbeddedServer = ({ database, kafka }: RequestedSettings): boolean =>
@@ -106,20 +88,18 @@ const CONNECTIONS_IN_SMALL_MEMORY = 26;
 const connectionsFor = ({ database: { url, connections } }: RequestedSettings) =>
   connections ?? (url === undefined && HAS_SMALL_MEMORY ? CONNECTIONS_IN_SMALL_MEMORY : undefined);
 
-/** Starts both servers at the same time and adds them to `started`. */
-async function startServers(requested: RequestedSettings, started: Started, start: ServerStart) {
+/** Starts both servers at the same time. If one fails, it still waits for the other. */
+async function startServers(requested: RequestedSettings, start: ServerStart) {
   const { dataDir } = requested.storage;
   // Without embedded servers, the directory contains only keys, which processes may share.
   if (hasEmbeddedServer(requested)) {
     await requireDirectoryFormat(dataDir);
-    started.lock = await lockDataDir(dataDir);
+    start.started.adopt(await lockDataDir(dataDir), (lock) => lock.release());
   }
   await refuseMovedData(dataDir, requested);
-  const [database, brokers] = await Promise.allSettled([
-    databaseOf(requested, started, start),
-    brokersOf(requested, started, start),
-  ]);
-  return { url: outcomeOf(database), brokers: outcomeOf(brokers) };
+  const [database, kafka] = [databaseOf(requested, start), brokersOf(requested, start)];
+  await Promise.allSettled([database, kafka]);
+  return { url: await database, ...(await kafka) };
 }
 
 /** Chooses the disk's reserve, if an embedded server uses the disk. */
@@ -160,7 +140,8 @@ export async function startPlatform(
   stopping: AbortSignal,
   onSpawned: () => void = () => {},
 ): Promise<Platform> {
-  const started: Started = {};
+  const started = new AsyncDisposableStack();
+  let stopped: Promise<void> | undefined;
   let toSpawn = 2;
   const countDown = (): void => {
     toSpawn -= 1;
@@ -171,13 +152,13 @@ export async function startPlatform(
   try {
     await makeDataDir(dataDir, log);
     const chosen = await withReserve(requested);
-    const start = { log, onSpawned: countDown, draining: stopping };
-    const { url, brokers } = await startServers(chosen, started, start);
+    const start = { started, log, onSpawned: countDown, draining: stopping };
+    const { url, brokers, embedded } = await startServers(chosen, start);
     const { adminKeyCreated, encryptionKeyCreated, ...keys } = await loadInstallationKeys(
       dataDir,
       requested.keys,
     );
-    const sasl = started.broker?.login ?? requested.kafka.sasl;
+    const sasl = embedded?.login ?? requested.kafka.sasl;
     const settings = {
       ...chosen,
       keys: { ...chosen.keys, ...keys },
@@ -190,7 +171,7 @@ export async function startPlatform(
     // The Kafka client loads only now, so that it does not delay the servers.
     const { bindDatabase } = await import('./database/bind-database.js');
     const { describeMissingPermissions } = await import('./kafka-permissions.js');
-    const lacking = started.broker
+    const lacking = embedded
       ? undefined
       : await unlessAborted(describeMissingPermissions(settings.kafka), stopping);
     // The start goes on, because somebody may be granting them now.
@@ -217,10 +198,11 @@ export async function startPlatform(
         storage: chosen.storage,
       },
       adminKeyCreated,
-      stop: () => stopAll(started),
+      // A second `disposeAsync` would not wait for the first.
+      stop: () => (stopped ??= started.disposeAsync()),
     };
   } catch (error) {
-    await stopAll(started);
+    await started.disposeAsync();
     throw await explained(dataDir, dataDirFailure(error, dataDir));
   }
 }

@@ -1,4 +1,5 @@
 import type { ChildProcess } from 'node:child_process';
+import { once } from 'node:events';
 import { backOffMs } from '#lib/async/back-off.js';
 import { sleep } from '#lib/async/wait.js';
 import { messageOf } from '#lib/errors/message-of.js';
@@ -98,10 +99,7 @@ export class SupervisedProcess {
   private async endedUnexpectedly(): Promise<boolean> {
     const { child } = this;
     if (child === undefined || this.stopping.signal.aborted) return false;
-    await new Promise<void>((resolve) => {
-      this.stopping.signal.addEventListener('abort', () => resolve(), { once: true });
-      void ended(child).then(resolve);
-    });
+    await Promise.race([ended(child), once(this.stopping.signal, 'abort')]);
     return !this.stopping.signal.aborted;
   }
 

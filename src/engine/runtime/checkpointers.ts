@@ -185,8 +185,7 @@ export class Checkpointers {
    * @param work must skip the partitions for which `isFree` is false, because they may be writing
    */
   async between(work: (isFree: (name: PartitionName) => boolean) => Promise<void>): Promise<void> {
-    let release!: () => void;
-    const released = new Promise<void>((resolve) => (release = resolve));
+    const { promise: released, resolve: release } = Promise.withResolvers<void>();
     const held = new Set<Checkpointer>();
     const hold = (writer: Checkpointer) =>
       new Promise<void>((onHeld) => {

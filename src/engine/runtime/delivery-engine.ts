@@ -463,9 +463,7 @@ export class DeliveryEngine implements PartitionGroupListener {
   }
 
   private ownedOf(topic: string): Map<number, PartitionOwner> {
-    let owned = this.ownersByTopic.get(topic);
-    if (owned === undefined) this.ownersByTopic.set(topic, (owned = new Map()));
-    return owned;
+    return this.ownersByTopic.getOrInsertComputed(topic, () => new Map());
   }
 
   private async proveMembership(offsets: Parameters<PartitionGroup['commit']>[0]): Promise<void> {
@@ -504,9 +502,7 @@ export class DeliveryEngine implements PartitionGroupListener {
   }
 
   private topicOf(name: string): TopicSubscribers {
-    let topic = this.topics.get(name);
-    if (topic === undefined) this.topics.set(name, (topic = new TopicSubscribers()));
-    return topic;
+    return this.topics.getOrInsertComputed(name, () => new TopicSubscribers());
   }
 
   private isMember(): boolean {

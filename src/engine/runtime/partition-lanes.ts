@@ -306,9 +306,7 @@ export class PartitionLanes {
 
   /** Keeps the pending record of a manual retry until this process knows its subscription. */
   keepUnattached(one: PendingRecord): void {
-    const stored: StoredLane = this.unattached.get(one.subscriptionUid) ?? { pending: [] };
-    stored.pending.push(one);
-    this.unattached.set(one.subscriptionUid, stored);
+    this.unattached.getOrInsert(one.subscriptionUid, { pending: [] }).pending.push(one);
   }
 
   /**

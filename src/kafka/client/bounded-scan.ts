@@ -78,6 +78,10 @@ export class BoundedScan {
     return this.reader.close();
   }
 
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
   private open(): PartitionReader {
     const { partition } = this.range;
     const { name, id } = this.topic;

@@ -117,22 +117,17 @@ export class NewestRecordSearch {
     this.offsetsRead += range.to - from;
     if (range.step >= EXCLUDE_FROM_STEP || this.offsetsRead >= EXCLUDE_FROM_OFFSETS)
       this.excluding ??= this.exclude?.().then((ranges) => (this.excluded = ranges));
-    const scan = new BoundedScan(this.log, this.topic, { ...range, from });
+    await using scan = new BoundedScan(this.log, this.topic, { ...range, from });
     let { before } = range;
-    try {
-      for (let count = 1; !timeUp.aborted && this.excluded.length === 0; count += 1) {
-        const record = await peekUntil(scan, timeUp);
-        if (record === undefined) break;
-        const { partition, offset, timestamp } = record;
-        if (count === 1) before = timestamp;
-        for (const kind of await this.kindsOf(record))
-          if (isNewer(this.found[kind], record))
-            this.found[kind] = { partition, offset, timestamp };
-        scan.take();
-        if (count % RECORDS_PER_TURN === 0) await nextTurn();
-      }
-    } finally {
-      await scan.close();
+    for (let count = 1; !timeUp.aborted && this.excluded.length === 0; count += 1) {
+      const record = await peekUntil(scan, timeUp);
+      if (record === undefined) break;
+      const { partition, offset, timestamp } = record;
+      if (count === 1) before = timestamp;
+      for (const kind of await this.kindsOf(record))
+        if (isNewer(this.found[kind], record)) this.found[kind] = { partition, offset, timestamp };
+      scan.take();
+      if (count % RECORDS_PER_TURN === 0) await nextTurn();
     }
     this.unread.push(
       { ...range, to: from, step: range.step * 2, before },

@@ -70,18 +70,14 @@ export class ReverseScan {
     if (part === undefined) return;
     const { partition, position: to } = this;
     const from = Math.max(part.from, to - this.window);
-    const scan = new BoundedScan(this.log, this.topic, { partition, from, to });
+    await using scan = new BoundedScan(this.log, this.topic, { partition, from, to });
     const records: LogRecord[] = [];
     let bytes = 0;
-    try {
-      for (let record = await scan.peek(signal); record; record = await scan.peek(signal)) {
-        scan.take();
-        records.push(record);
-        bytes += record.bytes;
-        while (bytes > MAX_HELD_BYTES && records.length > 1) bytes -= records.shift()!.bytes;
-      }
-    } finally {
-      await scan.close();
+    for (let record = await scan.peek(signal); record; record = await scan.peek(signal)) {
+      scan.take();
+      records.push(record);
+      bytes += record.bytes;
+      while (bytes > MAX_HELD_BYTES && records.length > 1) bytes -= records.shift()!.bytes;
     }
     const heldFrom = records[0]?.offset ?? from;
     this.held = records;

@@ -127,11 +127,7 @@ export class KeyVerifier {
   }
 
   private principal(key: KeyState): Principal {
-    let principal = this.principals.get(key);
-    if (!principal) {
-      principal = principalOf(key);
-      this.principals.set(key, principal);
-    }
+    const principal = this.principals.getOrInsertComputed(key, () => principalOf(key));
     return this.openTopics.grantTo(principal);
   }
 }

@@ -99,11 +99,10 @@ export class PortalTokens {
   }
 
   private count(tenant: TenantState, writes: number): void {
-    const allowances = this.allowances.get(tenant) ?? {
+    const allowances = this.allowances.getOrInsertComputed(tenant, () => ({
       reads: perMinute(portalRates.readsPerMinute),
       writes: perMinute(portalRates.writesPerMinute),
-    };
-    this.allowances.set(tenant, allowances);
+    }));
     const allowance = writes > 0 ? allowances.writes : allowances.reads;
     const nowMs = this.clock.monotonicMs();
     if (allowance.isUsedUp(nowMs)) throw new PortalRateExceeded(allowance.waitMs(nowMs));

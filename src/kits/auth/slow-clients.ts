@@ -76,8 +76,7 @@ export class SlowClients implements OnModuleInit {
     const counting: Promise<void>[] = [];
     for (const [socket, response] of this.current) {
       if (waitsForClient(response)) {
-        const lateness = this.late.get(response) ?? { checks: 0 };
-        this.late.set(response, lateness);
+        const lateness = this.late.getOrInsert(response, { checks: 0 });
         lateness.checks += 1;
         if (lateness.checks === SLOW_AT_CHECK) counting.push(this.count(response, lateness));
       } else if (socket.destroyed || response.writableFinished) this.current.delete(socket);

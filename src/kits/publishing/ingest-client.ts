@@ -148,11 +148,10 @@ export class IngestClient {
   }
 
   private queueOf(topic: string, event: CloudEvent): StoreQueue {
-    let ofTopic = this.busy.get(topic);
-    if (ofTopic === undefined) {
-      ofTopic = { partitions: this.topics.get(topic)?.partitions ?? 1, queues: new Map() };
-      this.busy.set(topic, ofTopic);
-    }
+    const ofTopic = this.busy.getOrInsertComputed(topic, () => ({
+      partitions: this.topics.get(topic)?.partitions ?? 1,
+      queues: new Map(),
+    }));
     const { partitions, queues } = ofTopic;
     const index =
       partitions === 1 ? 0 : partitionFor(partitionByOf(event), partitions) % MAX_QUEUES;

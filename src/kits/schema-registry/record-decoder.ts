@@ -226,8 +226,7 @@ export class RecordDecoder {
     for (const part of PARTS) {
       const id = ids[part];
       if (id === undefined) continue;
-      const question = questions.get(keyOf(id)) ?? { id, records: [], parts: [] };
-      questions.set(keyOf(id), question);
+      const question = questions.getOrInsert(keyOf(id), { id, records: [], parts: [] });
       question.records.push(record);
       question.parts.push([resolution, part]);
       resolution.open += 1;

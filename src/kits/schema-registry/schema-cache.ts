@@ -211,12 +211,10 @@ export class SchemaCache {
 
   private turnsOf(topic: string): Turns {
     const { missesPerSecond, missesAtOnce } = this.limits;
-    const turns = this.turns.get(topic) ?? {
+    return this.turns.getOrInsertComputed(topic, () => ({
       semaphore: new Semaphore(1),
       misses: new Allowance(missesPerSecond, missesAtOnce),
-    };
-    this.turns.set(topic, turns);
-    return turns;
+    }));
   }
 }
 

@@ -25,12 +25,10 @@ export function untilNextTick(everyMs: number): number {
  */
 export async function unlessAborted<T>(work: Promise<T>, signal?: AbortSignal): Promise<T> {
   if (signal === undefined) return work;
-  let abort = (): void => undefined;
-  const aborted = new Promise<never>((_, reject) => {
-    abort = () => reject(signal.reason);
-    if (signal.aborted) abort();
-    else signal.addEventListener('abort', abort, { once: true });
-  });
+  const { promise: aborted, reject } = Promise.withResolvers<never>();
+  const abort = (): void => reject(signal.reason);
+  if (signal.aborted) abort();
+  else signal.addEventListener('abort', abort, { once: true });
   try {
     return await Promise.race([work, aborted]);
   } finally {
@@ -53,10 +51,8 @@ async function race<T>(
   work: Promise<T>,
   onTimeout: (resolve: (value: T) => void, reject: (error: Error) => void) => void,
 ): Promise<T> {
-  let timer: NodeJS.Timeout | undefined;
-  const timeout = new Promise<T>((resolve, reject) => {
-    timer = setTimeout(onTimeout, ms, resolve, reject);
-  });
+  const { promise: timeout, resolve, reject } = Promise.withResolvers<T>();
+  const timer = setTimeout(onTimeout, ms, resolve, reject);
   try {
     return await Promise.race([work, timeout]);
   } finally {

@@ -1,6 +1,7 @@
 import { createHash, randomUUID } from 'node:crypto';
+import { once } from 'node:events';
 import { chmod, link, lstat, realpath, rm } from 'node:fs/promises';
-import { connect, createServer, type Server } from 'node:net';
+import { connect, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { StartRefused } from './start-refused.js';
@@ -21,31 +22,16 @@ async function socketPath(dataDir: string): Promise<string> {
   return join(tmpdir(), `millrace-${createHash('sha256').update(path).digest('hex').slice(0, 20)}`);
 }
 
-function listenOn(path: string): Promise<Server> {
-  const server = createServer((socket) => socket.end());
-  server.unref();
-  return new Promise((resolve, reject) => {
-    server.once('error', reject);
-    server.listen(path, () => resolve(server));
-  });
-}
-
-function isAnswered(path: string): Promise<boolean> {
-  return new Promise((resolve) => {
-    const socket = connect(path);
-    socket.once('connect', () => {
-      socket.destroy();
-      resolve(true);
-    });
-    socket.once('error', () => resolve(false));
-  });
-}
-
-const linkTo = (from: string, to: string): Promise<boolean> =>
-  link(from, to).then(
+const succeeds = (work: Promise<unknown>): Promise<boolean> =>
+  work.then(
     () => true,
     () => false,
   );
+
+function isAnswered(path: string): Promise<boolean> {
+  const socket = connect(path, () => socket.destroy());
+  return succeeds(once(socket, 'connect'));
+}
 
 const inodeOf = (path: string): Promise<number | undefined> =>
   lstat(path).then(
@@ -65,7 +51,7 @@ async function isStale(path: string): Promise<boolean> {
  */
 async function tryLock(draft: string, path: string): Promise<boolean> {
   for (let attempt = 0; attempt < ATTEMPTS; attempt += 1) {
-    if (await linkTo(draft, path)) return true;
+    if (await succeeds(link(draft, path))) return true;
     if (await isAnswered(path)) return false;
     if (!(await isStale(path))) continue;
     const removal = `${path}.x`;
@@ -92,26 +78,23 @@ export async function lockDataDir(dataDir: string): Promise<DataDirLock> {
     );
   const path = await socketPath(dataDir);
   const draft = `${path}.${randomUUID().slice(0, 8)}`;
-  const server = await listenOn(draft);
+  const server = createServer((socket) => socket.end()).unref();
+  await once(server.listen(draft), 'listening');
   // Otherwise the service could not connect to the lock of root's backup, and would take it for a
   // stale one. Some shared folders refuse this, and the lock must work there too.
   await chmod(draft, 0o666).catch(() => undefined);
-  const close = () =>
-    new Promise<void>((resolve) => {
-      server.close(() => resolve());
-    });
-  if (!(await tryLock(draft, path))) {
-    await close();
-    await rm(draft, { force: true });
+  const isTaken = await tryLock(draft, path);
+  await rm(draft, { force: true });
+  if (!isTaken) {
+    await server[Symbol.asyncDispose]();
     throw new StartRefused(
       `Another Millrace is running on the data directory ${dataDir}, or a backup or move of it. Let that end first, or give this one its own MILLRACE_DATA_DIR.`,
     );
   }
-  await rm(draft, { force: true });
   return {
     release: async () => {
       await rm(path, { force: true });
-      await close();
+      await server[Symbol.asyncDispose]();
     },
   };
 }

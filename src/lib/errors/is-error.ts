@@ -1,8 +1,6 @@
-import { isNativeError } from 'node:util/types';
-
 /**
  * Whether a value is an error. `instanceof` does not recognise errors from another realm (a vm
- * context), and `isNativeError` does not recognise error classes built without `class`.
+ * context), and `Error.isError` does not recognise error classes built without `class`.
  */
 export const isError = (value: unknown): value is Error =>
-  value instanceof Error || isNativeError(value);
+  value instanceof Error || Error.isError(value);

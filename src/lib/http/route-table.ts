@@ -12,7 +12,7 @@ export function patternOf(url: string): RegExp {
     .map((part) => {
       if (part === '*') return '.*';
       if (part.startsWith(':')) return /\(.+\)$/.exec(part)?.[0] ?? '[^/]+';
-      return part.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
+      return RegExp.escape(part);
     })
     .join('/');
   return new RegExp(`^${source}/?$`);
@@ -23,11 +23,10 @@ export class RouteTable {
   private readonly routes = new Map<string, { pattern: RegExp; methods: Set<string> }>();
 
   add(methods: string | readonly string[], url: string): void {
-    let route = this.routes.get(url);
-    if (!route) {
-      route = { pattern: patternOf(url), methods: new Set() };
-      this.routes.set(url, route);
-    }
+    const route = this.routes.getOrInsertComputed(url, () => ({
+      pattern: patternOf(url),
+      methods: new Set(),
+    }));
     for (const method of [methods].flat()) route.methods.add(method);
   }
 

@@ -54,16 +54,13 @@ export class UndeclaredInputGuard implements CanActivate {
 
   private inputsOf(context: ExecutionContext): Inputs {
     const handler = context.getHandler();
-    let inputs = this.inputs.get(handler);
-    if (!inputs) {
+    return this.inputs.getOrInsertComputed(handler, () => {
       const args = (Reflect.getMetadata(ROUTE_ARGS_METADATA, context.getClass(), handler.name) ??
         {}) as ArgsMetadata;
-      inputs = {
+      return {
         query: declaredOf(args, RouteParamtypes.QUERY),
         body: declaredOf(args, RouteParamtypes.BODY),
       };
-      this.inputs.set(handler, inputs);
-    }
-    return inputs;
+    });
   }
 }

@@ -12,10 +12,5 @@ const compiled = new WeakMap<object, ValidateFunction>();
 
 /** The check of one of Millrace's own JSON Schemas. It is compiled at the first call. */
 export function validatorOf(schema: object): ValidateFunction {
-  let validate = compiled.get(schema);
-  if (validate === undefined) {
-    validate = ajv.compile(schema);
-    compiled.set(schema, validate);
-  }
-  return validate;
+  return compiled.getOrInsertComputed(schema, () => ajv.compile(schema));
 }

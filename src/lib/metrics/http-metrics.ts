@@ -43,13 +43,10 @@ export class HttpMetrics {
   private observerOf(methods: Map<string, Timers>, route: string, anyMethod?: string) {
     return ({ method }: FastifyRequest, reply: FastifyReply, done: () => void): void => {
       const shown = anyMethod ?? method;
-      let timers = methods.get(shown);
-      if (timers === undefined) methods.set(shown, (timers = new Map()));
-      let timer = timers.get(reply.statusCode);
-      if (timer === undefined) {
-        timer = this.duration.labels(shown, route, String(reply.statusCode));
-        timers.set(reply.statusCode, timer);
-      }
+      const timers = methods.getOrInsertComputed(shown, () => new Map());
+      const timer = timers.getOrInsertComputed(reply.statusCode, () =>
+        this.duration.labels(shown, route, String(reply.statusCode)),
+      );
       timer.observe(reply.elapsedTime / 1000);
       done();
     };

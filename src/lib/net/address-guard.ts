@@ -147,11 +147,9 @@ export class AddressGuard {
    */
   resolve(host: string): Promise<readonly CheckedAddress[]> {
     const name = withoutBrackets(host);
-    const running = this.lookUps.get(name);
-    if (running !== undefined) return running;
-    const started = this.checkAll(name).finally(() => this.lookUps.delete(name));
-    this.lookUps.set(name, started);
-    return started;
+    return this.lookUps.getOrInsertComputed(name, () =>
+      this.checkAll(name).finally(() => this.lookUps.delete(name)),
+    );
   }
 
   private async checkAll(name: string): Promise<readonly CheckedAddress[]> {

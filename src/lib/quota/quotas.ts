@@ -52,12 +52,10 @@ export class Quotas {
 
   /** The one quota of a resource. Its metrics appear with the first call. */
   of(resource: Resource): Quota {
-    let quota = this.quotas.get(resource);
-    if (quota === undefined) {
-      quota = new Quota(capacitiesOf(this.limits)[resource], this.reporterOf(resource));
-      this.quotas.set(resource, quota);
-    }
-    return quota;
+    return this.quotas.getOrInsertComputed(
+      resource,
+      () => new Quota(capacitiesOf(this.limits)[resource], this.reporterOf(resource)),
+    );
   }
 
   /**

@@ -1,22 +1,14 @@
-const dateTime =
-  /^(\d{4})-(\d\d)-(\d\d)[Tt](?:[01]\d|2[0-3]):[0-5]\d:(?:[0-5]\d|60)(?:\.\d+)?(?:[Zz]|[+-](?:[01]\d|2[0-3]):[0-5]\d)$/;
+const DATE_TIME =
+  /^\d{4}-(?:0[1-9]|1[0-2])-(?:0[1-9]|[12]\d|3[01])T(?:[01]\d|2[0-3]):[0-5]\d:(?:[0-5]\d|60)(?:\.\d+)?(?:Z|[+-](?:[01]\d|2[0-3]):[0-5]\d)$/i;
 
-const daysIn = (year: number, month: number): number =>
-  month === 2
-    ? (year % 4 === 0 && year % 100 !== 0) || year % 400 === 0
-      ? 29
-      : 28
-    : [4, 6, 9, 11].includes(month)
-      ? 30
-      : 31;
-
-/** Whether a text is a valid RFC 3339 date-time; second 60 is allowed. */
-export const isTimestamp = (text: string): boolean => {
-  const match = dateTime.exec(text);
-  if (match === null) return false;
-  const [year, month, day] = [Number(match[1]), Number(match[2]), Number(match[3])];
-  return month >= 1 && month <= 12 && day >= 1 && day <= daysIn(year, month);
-};
+/**
+ * Whether a text is a valid RFC 3339 date-time; second 60 is allowed. `Date` moves a day that its
+ * month lacks into the next one. Some builds of Node have no Temporal (docs/adr/0113).
+ */
+export function isTimestamp(text: string): boolean {
+  const day = Number(text.slice(8, 10));
+  return DATE_TIME.test(text) && (day <= 28 || new Date(text.slice(0, 10)).getUTCDate() === day);
+}
 
 /**
  * Parses an RFC 3339 date-time. A leap second counts as the next second, as in POSIX.

@@ -83,18 +83,14 @@ export class Copier {
       this.onProgress({ step, doneBytes, totalBytes });
     };
     for (const { path, from = path, sizeBytes } of sources) {
-      const handle = await open(join(this.dataDir, from)).catch(unlessMissing);
+      await using handle = await open(join(this.dataDir, from)).catch(unlessMissing);
       if (handle === undefined && tolerance.mayVanish) continue;
       if (handle === undefined) throw changed(path);
-      try {
-        const file = await handle.stat();
-        requireReadable(path, file, directory);
-        const chunks = chunksOf(handle, { path, sizeBytes }, tolerance, count);
-        const content = sizeBytes === undefined ? undefined : { sizeBytes, chunks };
-        await this.add({ path, mode: file.mode & 0o777, modifiedAt: file.mtime, content });
-      } finally {
-        await handle.close();
-      }
+      const file = await handle.stat();
+      requireReadable(path, file, directory);
+      const chunks = chunksOf(handle, { path, sizeBytes }, tolerance, count);
+      const content = sizeBytes === undefined ? undefined : { sizeBytes, chunks };
+      await this.add({ path, mode: file.mode & 0o777, modifiedAt: file.mtime, content });
     }
   }
 }

@@ -63,14 +63,13 @@ export class DevTopics implements TopicCreator {
 
   async ensure(name: string): Promise<void> {
     if (this.byName.get(name) !== undefined || !isOfferedName(name, this.kafka.prefix)) return;
-    const creation =
-      this.creating.get(name) ??
+    const creation = this.creating.getOrInsertComputed(name, () =>
       this.create(name)
         .catch((error) =>
           this.logger.warn(`The topic ${name} was not created: ${messageOf(error)}`),
         )
-        .finally(() => this.creating.delete(name));
-    this.creating.set(name, creation);
+        .finally(() => this.creating.delete(name)),
+    );
     await creation;
   }
 

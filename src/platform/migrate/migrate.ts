@@ -16,7 +16,6 @@ import type { Watch } from '../backup/back-up.js';
 import { unlessMissing } from '../backup/copier.js';
 import { requireDirectoryFormat } from '../data-format.js';
 import { startEmbeddedBroker } from '../embedded-broker.js';
-import { stopAll, type Started } from '../platform.js';
 import { startEmbeddedPostgres } from '../postgres/embedded-postgres.js';
 import type { PlatformLog } from '../supervised-process.js';
 import { MigrationFailed } from './migrate.errors.js';
@@ -109,29 +108,30 @@ export async function migrate(
   if (next.kafka.brokers === undefined) embedded.push('kafka');
   if (next.database.url === undefined) embedded.push('postgres');
   await requireInstallation(dataDir, embedded);
-  const started: Started = { lock: await lockDataDir(dataDir) };
-  try {
-    const move = await moveOf(dataDir, targets, next);
-    if (move === undefined) return targets;
-    // No client knows this port, so the log stays as it is.
-    if (embedded.includes('kafka'))
-      started.broker = await startEmbeddedBroker({ dataDir, port: 0, keepsAll: true }, log);
-    if (embedded.includes('postgres')) started.postgres = await startEmbeddedPostgres(dataDir, log);
-    const { prefix } = next.kafka;
-    const { broker } = started;
-    const own = broker && { brokers: [broker.address], prefix, ssl: false, sasl: broker.login };
-    const { brokers } = next.kafka;
-    const to = {
-      kafka: { ...next.kafka, ...(brokers ? { brokers } : own!) },
-      database: next.database.url ?? started.postgres!.url,
-    };
-    const from = {
-      kafka: own ?? to.kafka,
-      database: started.postgres?.url ?? to.database,
-    };
-    await unlessAborted(new MoveSteps({ ...request, dataDir, move, from, to }).run(), signal);
-    return targets;
-  } finally {
-    await stopAll(started);
-  }
+  await using started = new AsyncDisposableStack();
+  started.adopt(await lockDataDir(dataDir), (lock) => lock.release());
+  const move = await moveOf(dataDir, targets, next);
+  if (move === undefined) return targets;
+  // No client knows this port, so the log stays as it is.
+  const broker = embedded.includes('kafka')
+    ? await startEmbeddedBroker({ dataDir, port: 0, keepsAll: true }, log)
+    : undefined;
+  started.defer(() => broker?.stop());
+  const postgres = embedded.includes('postgres')
+    ? await startEmbeddedPostgres(dataDir, log)
+    : undefined;
+  started.defer(() => postgres?.stop());
+  const { prefix } = next.kafka;
+  const own = broker && { brokers: [broker.address], prefix, ssl: false, sasl: broker.login };
+  const { brokers } = next.kafka;
+  const to = {
+    kafka: { ...next.kafka, ...(brokers ? { brokers } : own!) },
+    database: next.database.url ?? postgres!.url,
+  };
+  const from = {
+    kafka: own ?? to.kafka,
+    database: postgres?.url ?? to.database,
+  };
+  await unlessAborted(new MoveSteps({ ...request, dataDir, move, from, to }).run(), signal);
+  return targets;
 }

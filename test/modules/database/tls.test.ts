@@ -62,9 +62,9 @@ describe('a Postgres that requires TLS, with a private authority', () => {
     await migrateSchema(url, schema);
     const pool = await new DataSource(dataSourceOptions(url, schema, () => {})).initialize();
     expect(await pool.query(IS_ENCRYPTED).finally(() => pool.destroy())).toEqual([{ ssl: true }]);
-    const copy = new CopySession(url);
+    await using copy = new CopySession(url);
     await copy.connect();
-    expect(await copy.query(IS_ENCRYPTED).finally(() => copy.close())).toEqual([{ ssl: true }]);
+    expect(await copy.query(IS_ENCRYPTED)).toEqual([{ ssl: true }]);
     await withSession(url, (session) => session.query('DROP SCHEMA catalog CASCADE'));
   });
 

@@ -45,16 +45,10 @@ async function copy(
   urls: { source?: string; target?: string } = {},
   onBytes: (bytes: number) => void = () => {},
 ): Promise<number> {
-  const [source, target] = [
-    new CopySession(urls.source ?? from.url),
-    new CopySession(urls.target ?? to.url),
-  ];
-  try {
-    await Promise.all([source.connect(), target.connect()]);
-    return await copySchema('shop', source, target, onBytes);
-  } finally {
-    await Promise.all([source.close(), target.close()]);
-  }
+  await using source = new CopySession(urls.source ?? from.url);
+  await using target = new CopySession(urls.target ?? to.url);
+  await Promise.all([source.connect(), target.connect()]);
+  return await copySchema('shop', source, target, onBytes);
 }
 
 describe('the copy of a schema, by a user without special rights', () => {

@@ -42,9 +42,8 @@ function partitionsOf(
 ): ReadonlyMap<string, ReadonlySet<number>> {
   const wanted = new Map<string, Set<number>>();
   for (const { topic, partitions } of topics) {
-    const known = wanted.get(topic) ?? new Set();
+    const known = wanted.getOrInsert(topic, new Set());
     for (const partition of partitions) known.add(partition);
-    wanted.set(topic, known);
   }
   return wanted;
 }

@@ -151,8 +151,7 @@ function byTopic(changes: readonly Change[]): FetchResponse['responses'] {
     read,
   } of changes) {
     const name = topic || topicId;
-    let found = topics.get(name);
-    if (!found) topics.set(name, (found = { topic, topicId, partitions: [] }));
+    const found = topics.getOrInsert(name, { topic, topicId, partitions: [] });
     found.partitions.push(encodePartition(read));
   }
   return [...topics.values()];

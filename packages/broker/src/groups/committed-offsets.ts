@@ -207,10 +207,8 @@ export class CommittedOffsets {
   private remember(group: string, one: PartitionOffset): boolean {
     if (!isOfCurrentTopic(one, this.options.topicIdOf)) return false;
     const { topic, partition, ...offset } = one;
-    let offsets = this.groups.get(group);
-    if (!offsets) this.groups.set(group, (offsets = new Map()));
-    let ofTopic = offsets.get(topic);
-    if (!ofTopic) offsets.set(topic, (ofTopic = new Map()));
+    const offsets = this.groups.getOrInsertComputed(group, () => new Map());
+    const ofTopic = offsets.getOrInsertComputed(topic, () => new Map());
     ofTopic.set(partition, offset);
     return true;
   }

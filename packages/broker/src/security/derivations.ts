@@ -17,9 +17,7 @@ class FairQueue<T> {
    * @returns beyond the limit, the latest item of the origin with the most, which may be this one
    */
   add(origin: string, item: T): T | undefined {
-    const items = this.waiting.get(origin);
-    if (items) items.push(item);
-    else this.waiting.set(origin, [item]);
+    this.waiting.getOrInsert(origin, []).push(item);
     this.count += 1;
     return this.count > this.max ? this.dropOfMost() : undefined;
   }

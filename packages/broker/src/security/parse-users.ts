@@ -71,8 +71,7 @@ function credentialsOf(entries: readonly Entry[], saltSecret: Buffer): Credentia
   const users = new Map<string, MutableSecrets>();
   for (const entry of entries) {
     if (entry.name === '') throw new MalformedCredentials(entry.where, 'the name is empty');
-    const secrets = users.get(entry.name) ?? { verifiers: new Map() };
-    users.set(entry.name, secrets);
+    const secrets = users.getOrInsertComputed(entry.name, () => ({ verifiers: new Map() }));
     add(secrets, entry);
   }
   return new Credentials(users satisfies ReadonlyMap<string, Secrets>, saltSecret);

@@ -1,9 +1,8 @@
 import { type Files } from './files.js';
 
 /** Keeps a file open until it is released. */
-export interface FileLease {
+export interface FileLease extends Disposable {
   readonly fd: number;
-  release(): void;
 }
 
 /**
@@ -86,7 +85,7 @@ export class PooledFile {
     let held = true;
     return {
       fd,
-      release: () => {
+      [Symbol.dispose]: () => {
         if (!held) return;
         held = false;
         this.leases--;

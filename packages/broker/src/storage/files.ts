@@ -84,12 +84,8 @@ export const nodeFiles: Files = {
 };
 
 async function syncPath(path: string): Promise<void> {
-  const handle = await fs.promises.open(path, 'r');
-  try {
-    await handle.sync();
-  } finally {
-    await handle.close();
-  }
+  await using handle = await fs.promises.open(path, 'r');
+  await handle.sync();
 }
 
 function readSome(fd: number, into: Buffer, at: number, position: number): Promise<number> {

@@ -110,29 +110,25 @@ export class LogReader {
   ): Promise<Buffer | undefined> {
     const end = segment.sizeBytes;
     let position = segment.positionFor(offset);
-    const lease = segment.lease();
-    try {
-      for (;;) {
-        let chunk = await this.chunk(
-          lease,
-          position,
-          Math.min(maxBytes + SLACK_BYTES, end - position),
-        );
-        const skipped = skipTo(chunk, offset);
-        if (chunk.length < BATCH_HEADER_BYTES) return undefined;
-        if (skipped.found) {
-          const whole = skipped.at + batchSizeAt(chunk, skipped.at);
-          if (readLong(chunk, skipped.at) >= bound) return EMPTY;
-          if (whole - skipped.at > maxBytes && !atLeastOne) return EMPTY;
-          if (whole > chunk.length) chunk = await this.chunk(lease, position, whole);
-          if (whole > chunk.length) return EMPTY;
-          return wholeBatches(chunk, skipped.at, bound, maxBytes);
-        }
-        if (skipped.at === 0) return undefined;
-        position += skipped.at;
+    using lease = segment.lease();
+    for (;;) {
+      let chunk = await this.chunk(
+        lease,
+        position,
+        Math.min(maxBytes + SLACK_BYTES, end - position),
+      );
+      const skipped = skipTo(chunk, offset);
+      if (chunk.length < BATCH_HEADER_BYTES) return undefined;
+      if (skipped.found) {
+        const whole = skipped.at + batchSizeAt(chunk, skipped.at);
+        if (readLong(chunk, skipped.at) >= bound) return EMPTY;
+        if (whole - skipped.at > maxBytes && !atLeastOne) return EMPTY;
+        if (whole > chunk.length) chunk = await this.chunk(lease, position, whole);
+        if (whole > chunk.length) return EMPTY;
+        return wholeBatches(chunk, skipped.at, bound, maxBytes);
       }
-    } finally {
-      lease.release();
+      if (skipped.at === 0) return undefined;
+      position += skipped.at;
     }
   }
 

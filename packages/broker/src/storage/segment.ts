@@ -106,12 +106,8 @@ export class Segment {
 
   /** The batches from a batch's position to the end. The file stays open meanwhile. */
   async *batches(from = 0, to = this.sizeBytes): AsyncGenerator<BatchView> {
-    const lease = this.lease();
-    try {
-      yield* walkBatches(this.runtime.files, lease.fd, from, to);
-    } finally {
-      lease.release();
-    }
+    using lease = this.lease();
+    yield* walkBatches(this.runtime.files, lease.fd, from, to);
   }
 
   /** Loads the indexes, or rebuilds them if they are missing or damaged. */
@@ -154,12 +150,8 @@ export class Segment {
 
   /** fdatasync. */
   async sync(): Promise<void> {
-    const lease = this.lease();
-    try {
-      await this.runtime.files.sync(lease.fd);
-    } finally {
-      lease.release();
-    }
+    using lease = this.lease();
+    await this.runtime.files.sync(lease.fd);
   }
 
   /** Truncates the file, and rebuilds its indexes. */

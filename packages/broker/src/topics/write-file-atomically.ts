@@ -31,13 +31,9 @@ export async function replaceSmallFile(
     await writeFileAtomically(path, filled, durable);
   } catch (error) {
     if (!isFullDisk(error)) throw error;
-    const file = await open(path, 'r+').catch(() => Promise.reject(error));
-    try {
-      await writeInPlace(file, Buffer.from(filled));
-      if (durable) await file.sync();
-    } finally {
-      await file.close();
-    }
+    await using file = await open(path, 'r+').catch(() => Promise.reject(error));
+    await writeInPlace(file, Buffer.from(filled));
+    if (durable) await file.sync();
   }
 }
 

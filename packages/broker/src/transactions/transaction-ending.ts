@@ -134,8 +134,7 @@ export class TransactionEnding {
     step: string,
     run: () => Promise<void>,
   ): Promise<void> {
-    let done = this.done.get(transaction);
-    if (done === undefined) this.done.set(transaction, (done = new Set()));
+    const done = this.done.getOrInsertComputed(transaction, () => new Set());
     if (done.has(step)) return;
     await run();
     done.add(step);

@@ -265,8 +265,7 @@ export class TransactionStore {
   }
 
   private rememberPending(transactionalId: string, key: string, one: PendingOffset): void {
-    let offsets = this.pending.get(transactionalId);
-    if (offsets === undefined) this.pending.set(transactionalId, (offsets = new Map()));
+    const offsets = this.pending.getOrInsertComputed(transactionalId, () => new Map());
     if (!offsets.has(key)) this.countPending(one, 1);
     offsets.set(key, one);
   }

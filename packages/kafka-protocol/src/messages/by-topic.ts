@@ -6,12 +6,5 @@ export function byTopic<Item extends { readonly topic: string }>(
   items: Iterable<Item>,
   topicOf: (item: Item) => string = ({ topic }) => topic,
 ): ReadonlyMap<string, Item[]> {
-  const topics = new Map<string, Item[]>();
-  for (const item of items) {
-    const topic = topicOf(item);
-    const known = topics.get(topic);
-    if (known === undefined) topics.set(topic, [item]);
-    else known.push(item);
-  }
-  return topics;
+  return Map.groupBy(items, topicOf);
 }

@@ -52,11 +52,9 @@ export class TopicDirectory {
 
   /** Asks Kafka. Concurrent callers share the request. @throws LogUnavailable */
   async refresh(name: string): Promise<TopicDescription | undefined> {
-    const asked = this.asking.get(name);
-    if (asked !== undefined) return asked;
-    const asking = this.ask(name).finally(() => this.asking.delete(name));
-    this.asking.set(name, asking);
-    return asking;
+    return this.asking.getOrInsertComputed(name, () =>
+      this.ask(name).finally(() => this.asking.delete(name)),
+    );
   }
 
   /** Topics that are due in the same turn of the event loop share one request. */

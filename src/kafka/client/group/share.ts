@@ -29,8 +29,7 @@ export class Share {
   }
 
   add({ topic, partition }: TopicPartition, held: boolean): void {
-    const share = this.topics.get(topic) ?? { held: [], fresh: [] };
-    this.topics.set(topic, share);
+    const share = this.topics.getOrInsert(topic, { held: [], fresh: [] });
     (held ? share.held : share.fresh).push(partition);
     this.size += 1;
   }

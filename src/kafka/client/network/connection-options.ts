@@ -48,11 +48,7 @@ export const CLIENT_ID = 'millrace';
 
 function oncePer<Settings extends object, T>(make: (settings: Settings) => T) {
   const made = new WeakMap<Settings, T>();
-  return (settings: Settings): T => {
-    const one = made.get(settings) ?? make(settings);
-    made.set(settings, one);
-    return one;
-  };
+  return (settings: Settings): T => made.getOrInsertComputed(settings, () => make(settings));
 }
 
 const filesOf = oncePer((paths: TlsFiles['settings']) => new TlsFiles(paths));

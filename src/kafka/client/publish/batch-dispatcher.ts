@@ -131,11 +131,10 @@ export class BatchDispatcher implements SenderCallbacks {
       this.pause(queue);
       return;
     }
-    let sender = this.senders.get(leader);
-    if (sender === undefined) {
-      sender = new BrokerSender(leader, this, this.transport, this.limits);
-      this.senders.set(leader, sender);
-    }
+    const sender = this.senders.getOrInsertComputed(
+      leader,
+      () => new BrokerSender(leader, this, this.transport, this.limits),
+    );
     sender.add(queue);
   }
 

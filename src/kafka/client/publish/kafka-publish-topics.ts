@@ -42,17 +42,14 @@ export class KafkaPublishTopics implements PublishTopics {
   }
 
   private viewOf(topic: TopicDescription): PublishTopic {
-    let view = this.views.get(topic);
-    if (view === undefined) {
+    return this.views.getOrInsertComputed(topic, () => {
       this.renewLimit(topic);
-      view = {
+      return {
         id: topic.id,
         leaders: topic.partitions.map(({ leader }) => leader),
         maxBatchBytes: this.limits.get(topic.name)?.maxBatchBytes ?? DEFAULT_MAX_BATCH_BYTES,
       };
-      this.views.set(topic, view);
-    }
-    return view;
+    });
   }
 
   /** Refreshes an old limit in the background. */

@@ -219,8 +219,7 @@ export class Fetcher {
     byId: boolean,
   ): Promise<FetchResponse> {
     const connection = typeof by === 'string' ? this.cluster.connection(broker, by) : by;
-    let size = this.sizes.get(broker);
-    if (size === undefined) this.sizes.set(broker, (size = new FetchSize()));
+    const size = this.sizes.getOrInsertComputed(broker, () => new FetchSize());
     const maxBytes = Math.min(request.maxBytes, size.limit);
     const answer = await this.answerOf(
       broker,

@@ -201,14 +201,10 @@ export class PulledReader implements PartitionReader, ReaderPosition {
     signal: AbortSignal | undefined,
   ): Promise<void> {
     const rejoining = !shared.joined;
-    let timer: NodeJS.Timeout | undefined;
-    let stop = (): unknown => undefined;
-    const woken = new Promise<void>((resolve) => {
-      stop = shared.wait(resolve);
-      this.wake = resolve;
-      const left = end - performance.now();
-      if (left !== Infinity) timer = setTimeout(resolve, left);
-    });
+    const { promise: woken, resolve } = Promise.withResolvers<void>();
+    const stop = shared.wait(resolve);
+    this.wake = resolve;
+    const timer = end === Infinity ? undefined : setTimeout(resolve, end - performance.now());
     shared.join(this.offset);
     try {
       await this.home.followTail(shared);

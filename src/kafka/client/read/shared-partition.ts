@@ -68,12 +68,9 @@ export class SharedPartition {
    * @throws LogError
    */
   async load(offset: number, range?: KnownRange): Promise<void> {
-    let loading = this.loading.get(offset);
-    if (loading === undefined) {
-      loading = this.readInto(offset, range).finally(() => this.loading.delete(offset));
-      this.loading.set(offset, loading);
-    }
-    return loading;
+    return this.loading.getOrInsertComputed(offset, () =>
+      this.readInto(offset, range).finally(() => this.loading.delete(offset)),
+    );
   }
 
   /** Calls `wake` once when the tail moves or fails. @returns a function that ends the wait */

@@ -220,9 +220,7 @@ export class RequestClient {
   }
 
   private patienceWith(module: string): Patience {
-    const patience = this.patienceByModule.get(module) ?? new Patience(OUTAGE_TIMEOUT_MS);
-    this.patienceByModule.set(module, patience);
-    return patience;
+    return this.patienceByModule.getOrInsertComputed(module, () => new Patience(OUTAGE_TIMEOUT_MS));
   }
 
   private async send(

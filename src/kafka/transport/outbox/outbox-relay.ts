@@ -52,9 +52,7 @@ export class Acknowledgements {
   }
 
   private add(id: string, resolve: () => void): void {
-    const resolvers = this.waiting.get(id);
-    if (resolvers === undefined) this.waiting.set(id, new Set([resolve]));
-    else resolvers.add(resolve);
+    this.waiting.getOrInsert(id, new Set()).add(resolve);
   }
 
   private remove(id: string, resolve: () => void): void {

@@ -84,35 +84,31 @@ export class LogCounter {
   private async scan(task: Task, sharing: readonly Task[]): Promise<void> {
     const { count, partition, tally } = task;
     const topic = { name: count.state.topic, id: count.bounds.ends!.topicId };
-    const scan = new BoundedScan(this.log, topic, { partition, ...tally.nextRange()! });
-    try {
-      do {
-        const from = scan.position;
-        const first = await peekUntil(scan, AbortSignal.timeout(READ_WITHIN_MS));
-        if (first === undefined && !scan.finished) {
-          // Kafka is slow, or the events have just expired.
-          task.hasFailed = true;
-          return;
-        }
-        const all = scan.buffered.slice(0, SLICE_RECORDS).map((record): Entry => {
-          scan.take();
-          this.budget.spend(1 + record.bytes / PER_UNIT.bytes);
-          return { record, event: fromRecord(record) };
-        });
-        const byTenant = Map.groupBy(all, ({ event }) => event.tenant);
-        for (const each of sharing) {
-          if (each !== task && !this.goesOn(each)) continue;
-          const { tenant } = each.count.state;
-          const own = tenant === null ? all : (byTenant.get(tenant) ?? []);
-          await this.add(each, own, from, scan.position).catch((error: unknown) =>
-            this.fail([each], error),
-          );
-        }
-        await turn();
-      } while (!scan.finished && this.goesOn(task));
-    } finally {
-      await scan.close();
-    }
+    await using scan = new BoundedScan(this.log, topic, { partition, ...tally.nextRange()! });
+    do {
+      const from = scan.position;
+      const first = await peekUntil(scan, AbortSignal.timeout(READ_WITHIN_MS));
+      if (first === undefined && !scan.finished) {
+        // Kafka is slow, or the events have just expired.
+        task.hasFailed = true;
+        return;
+      }
+      const all = scan.buffered.slice(0, SLICE_RECORDS).map((record): Entry => {
+        scan.take();
+        this.budget.spend(1 + record.bytes / PER_UNIT.bytes);
+        return { record, event: fromRecord(record) };
+      });
+      const byTenant = Map.groupBy(all, ({ event }) => event.tenant);
+      for (const each of sharing) {
+        if (each !== task && !this.goesOn(each)) continue;
+        const { tenant } = each.count.state;
+        const own = tenant === null ? all : (byTenant.get(tenant) ?? []);
+        await this.add(each, own, from, scan.position).catch((error: unknown) =>
+          this.fail([each], error),
+        );
+      }
+      await turn();
+    } while (!scan.finished && this.goesOn(task));
   }
 
   /** @param own the events of the subscription's tenant from `start` on and before `end` */

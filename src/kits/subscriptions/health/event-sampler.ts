@@ -159,28 +159,24 @@ export class EventSampler {
     standing,
   }: TopicStanding<WaitingRange>): Promise<Sample | undefined> {
     const { partition, range } = standing;
-    const scan = new BoundedScan(
+    await using scan = new BoundedScan(
       this.log,
       { name: topic, id: range.topicId },
       { partition, from: range.from, to: range.to },
     );
-    try {
-      const timeUp = AbortSignal.timeout(READ_MS);
-      const first = await peekUntil(scan, timeUp);
-      if (first === undefined) return scan.finished ? { at: null, bytes: 0 } : undefined;
-      let [count, bytes] = [0, 0];
-      let next: typeof first | undefined = first;
-      while (next !== undefined) {
-        [count, bytes] = [count + 1, bytes + next.bytes];
-        scan.take();
-        const isEnough: boolean = count === SAMPLED_EVENTS || bytes > SAMPLED_BYTES;
-        next = isEnough ? undefined : await peekUntil(scan, timeUp);
-      }
-      // Kafka's -1 stands for a record without a time.
-      const at = first.timestamp < 0 ? Date.now() : first.timestamp;
-      return { at, offset: first.offset, bytes: bytes / count };
-    } finally {
-      await scan.close();
+    const timeUp = AbortSignal.timeout(READ_MS);
+    const first = await peekUntil(scan, timeUp);
+    if (first === undefined) return scan.finished ? { at: null, bytes: 0 } : undefined;
+    let [count, bytes] = [0, 0];
+    let next: typeof first | undefined = first;
+    while (next !== undefined) {
+      [count, bytes] = [count + 1, bytes + next.bytes];
+      scan.take();
+      const isEnough: boolean = count === SAMPLED_EVENTS || bytes > SAMPLED_BYTES;
+      next = isEnough ? undefined : await peekUntil(scan, timeUp);
     }
+    // Kafka's -1 stands for a record without a time.
+    const at = first.timestamp < 0 ? Date.now() : first.timestamp;
+    return { at, offset: first.offset, bytes: bytes / count };
   }
 }

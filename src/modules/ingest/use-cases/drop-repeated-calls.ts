@@ -164,21 +164,17 @@ export class DropRepeatedCalls {
       throw new LogUnavailable(`Partition ${partition} of ${topic.name} is not available.`);
     const found = new Map<string, Position>();
     if (from < 0) return found;
-    const scan = new BoundedScan(this.log, topic, { partition, from, to });
-    try {
-      for (let count = 1; found.size < names.size && !timeUp.aborted; count += 1) {
-        const record = await peekUntil(scan, timeUp);
-        if (record === undefined) break;
-        const name = nameOf(topic.name, fromRecord(record), callIdOf(record));
-        if (names.has(name)) found.set(name, { partition, offset: record.offset, duplicate: true });
-        scan.take();
-        if (count % RECORDS_PER_TURN === 0) await nextTurn();
-      }
-      if (timeUp.aborted && scan.position < to)
-        this.metrics.countUnsureRepeats(names.size - found.size);
-      return found;
-    } finally {
-      await scan.close();
+    await using scan = new BoundedScan(this.log, topic, { partition, from, to });
+    for (let count = 1; found.size < names.size && !timeUp.aborted; count += 1) {
+      const record = await peekUntil(scan, timeUp);
+      if (record === undefined) break;
+      const name = nameOf(topic.name, fromRecord(record), callIdOf(record));
+      if (names.has(name)) found.set(name, { partition, offset: record.offset, duplicate: true });
+      scan.take();
+      if (count % RECORDS_PER_TURN === 0) await nextTurn();
     }
+    if (timeUp.aborted && scan.position < to)
+      this.metrics.countUnsureRepeats(names.size - found.size);
+    return found;
   }
 }

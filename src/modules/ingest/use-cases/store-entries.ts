@@ -66,12 +66,11 @@ export class StoreEntries {
       if (checked instanceof Error) outcomes[index] = checked;
       else {
         const { tenant } = checked.accepted.event;
-        const group = byTenant.get(tenant) ?? [];
+        const group = byTenant.getOrInsert(tenant, []);
         const refusal = lookups.has(index)
           ? NOT_STORED
           : (checked.refusal ?? this.reservations.refusalOf(tenant ?? null));
         group.push({ index, entry, accepted: checked.accepted, refusal });
-        byTenant.set(tenant, group);
       }
     });
     await Promise.all([...byTenant.values()].map((group) => this.store(topic, group, outcomes)));

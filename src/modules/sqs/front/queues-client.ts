@@ -90,11 +90,10 @@ export class QueuesClient implements OnModuleDestroy {
     // A dead owner must not hold up the receipts of the others.
     const owner = this.owners.of(queueUid).ownerOf(partitionOfReceipt(receipt))?.processId;
     const key = `${queueUid} ${owner} ${verdict.verb} ${verdict.leaseSeconds ?? verdict.delaySeconds}`;
-    let group = this.settlements.get(key);
-    if (group === undefined) {
-      group = new GroupCommit((receipts) => this.settleAll(queueUid, receipts, verdict));
-      this.settlements.set(key, group);
-    }
+    const group = this.settlements.getOrInsertComputed(
+      key,
+      () => new GroupCommit((receipts) => this.settleAll(queueUid, receipts, verdict)),
+    );
     try {
       return (await group.run(receipt, 1)).get(receipt);
     } finally {

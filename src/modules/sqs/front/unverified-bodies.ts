@@ -45,12 +45,11 @@ export class UnverifiedBodies {
 
   private admits(stream: Readable, named: Holder, bytes: number): boolean {
     const now = this.clock.monotonicMs();
-    const own = this.arriving.get(stream) ?? {
+    const own = this.arriving.getOrInsertComputed(stream, () => ({
       held: new GrowingHold(this.memory, [UNVERIFIED, ...named]),
       since: now,
       name: named.join(),
-    };
-    this.arriving.set(stream, own);
+    }));
     for (const [oldest, { since, name }] of this.arriving) {
       if (name !== own.name) continue;
       if (own.held.growTo(bytes)) return true;

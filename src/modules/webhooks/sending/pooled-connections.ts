@@ -243,11 +243,10 @@ export class PooledConnections {
 
   send(post: Post): void {
     const { origin } = post;
-    let pool = this.byOrigin.get(origin);
-    if (pool === undefined) {
-      pool = new OriginPool(origin, this.connect, this.services, this.onRemove);
-      this.byOrigin.set(origin, pool);
-    }
+    const pool = this.byOrigin.getOrInsertComputed(
+      origin,
+      () => new OriginPool(origin, this.connect, this.services, this.onRemove),
+    );
     pool.send(post);
   }
 

@@ -216,12 +216,7 @@ export class WebhookSender {
   }
 
   private underWay(signal: AbortSignal): AttemptsUnderWay {
-    let attempts = this.abortable.get(signal);
-    if (attempts === undefined) {
-      attempts = new AttemptsUnderWay(signal);
-      this.abortable.set(signal, attempts);
-    }
-    return attempts;
+    return this.abortable.getOrInsertComputed(signal, () => new AttemptsUnderWay(signal));
   }
 
   private postOf(request: AnyRequest, attempt: Attempt): Post {

@@ -99,23 +99,20 @@ export async function checkDatabaseCopy(
  * @throws MigrationFailed, and the errors of `pg`
  */
 export async function copyDatabase(copy: DatabaseCopy): Promise<number> {
-  const [source, target] = [new CopySession(copy.source), new CopySession(copy.target)];
-  try {
-    await source.connect();
-    await target.connect();
-    let rows = 0;
-    let doneBytes = 0;
-    const onBytes = (bytes: number): void =>
-      copy.onProgress({ step: 'Copying the database', doneBytes: (doneBytes += bytes) });
-    for (const schema of await schemasOf(source)) {
-      copy.signal.throwIfAborted();
-      await migrateSchema(copy.target, schema);
-      // No migration creates their table.
-      await storeMarks(target, await readMarks(source, [schema.module]));
-      rows += await copySchema(schema.module, source, target, onBytes);
-    }
-    return rows;
-  } finally {
-    await Promise.all([source.close(), target.close()]);
+  await using source = new CopySession(copy.source);
+  await using target = new CopySession(copy.target);
+  await source.connect();
+  await target.connect();
+  let rows = 0;
+  let doneBytes = 0;
+  const onBytes = (bytes: number): void =>
+    copy.onProgress({ step: 'Copying the database', doneBytes: (doneBytes += bytes) });
+  for (const schema of await schemasOf(source)) {
+    copy.signal.throwIfAborted();
+    await migrateSchema(copy.target, schema);
+    // No migration creates their table.
+    await storeMarks(target, await readMarks(source, [schema.module]));
+    rows += await copySchema(schema.module, source, target, onBytes);
   }
+  return rows;
 }

@@ -46,7 +46,7 @@ export class CopySession implements Session {
   }
 
   /** Rolls an open transaction back. */
-  close(): Promise<void> {
+  [Symbol.asyncDispose](): Promise<void> {
     return this.client.end();
   }
 }

@@ -61,9 +61,7 @@ export interface Match {
 const matchers = new WeakMap<SubscriptionState, SubscriptionMatcher>();
 
 function matcherOf(subscription: SubscriptionState): SubscriptionMatcher {
-  const matcher = matchers.get(subscription) ?? new SubscriptionMatcher(subscription);
-  matchers.set(subscription, matcher);
-  return matcher;
+  return matchers.getOrInsertComputed(subscription, () => new SubscriptionMatcher(subscription));
 }
 
 const eventFor = ({ raw }: SubscriptionState, { event, rawEvent }: LocatedEvent) =>

@@ -46,16 +46,12 @@ export class FilterPartition {
     if (tailBytes < Math.max(MIN_PARTITION_TAIL_BYTES, TAIL_BYTES / topic.partitions.length))
       return;
     if (tailBytes < TAIL_BYTES && bounds.to - from < MIN_TAIL_EVENTS) return;
-    const scan = new BoundedScan(this.log, topic, { ...bounds, from });
-    try {
-      for await (const block of this.blocksOf(scan, last?.to === from ? last : undefined)) {
-        if (block.to > (await this.filters.validUntil(topic, block))) return;
-        // The topic's setting has changed meanwhile, so the block may have terms of the other set.
-        if (this.filters.setOf(topic) !== set) return;
-        if (block.to > from) yield await this.store.save(set, block);
-      }
-    } finally {
-      await scan.close();
+    await using scan = new BoundedScan(this.log, topic, { ...bounds, from });
+    for await (const block of this.blocksOf(scan, last?.to === from ? last : undefined)) {
+      if (block.to > (await this.filters.validUntil(topic, block))) return;
+      // The topic's setting has changed meanwhile, so the block may have terms of the other set.
+      if (this.filters.setOf(topic) !== set) return;
+      if (block.to > from) yield await this.store.save(set, block);
     }
   }
 

@@ -131,16 +131,12 @@ export class TopicPublishers {
     const claims: ReturnType<TopicPublishers['claimOf']>[] = [];
     const timeUp = AbortSignal.timeout(SAMPLE.withinMs);
     for (const range of ranges) {
-      const scan = new BoundedScan(this.log, { name: topic, id: ends.topicId }, range);
-      try {
-        for (let bytes = 0; bytes < SAMPLE.bytes; scan.take()) {
-          const record = await peekUntil(scan, timeUp);
-          if (record === undefined) break;
-          bytes += record.bytes;
-          claims.push(this.claimOf(fromRecord(record)));
-        }
-      } finally {
-        await scan.close();
+      await using scan = new BoundedScan(this.log, { name: topic, id: ends.topicId }, range);
+      for (let bytes = 0; bytes < SAMPLE.bytes; scan.take()) {
+        const record = await peekUntil(scan, timeUp);
+        if (record === undefined) break;
+        bytes += record.bytes;
+        claims.push(this.claimOf(fromRecord(record)));
       }
     }
     const sources = new Map<string, number>();

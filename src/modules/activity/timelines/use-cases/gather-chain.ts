@@ -122,20 +122,16 @@ export class GatherChain {
     range: OffsetRange,
     take: (record: LogRecord) => void,
   ) {
-    const scan = new BoundedScan(this.log, topic, range);
+    await using scan = new BoundedScan(this.log, topic, range);
     const stalled = AbortSignal.timeout(STEP.stalledMs);
     const endsAt = performance.now() + STEP.ms;
-    try {
-      for (let count = 1, record; (record = await scan.peek(stalled)); count += 1) {
-        scan.take();
-        take(record);
-        if (count % STEP.recordsPerTurn === 0) await nextTurn();
-        if (performance.now() > endsAt) break;
-      }
-      return scan;
-    } finally {
-      await scan.close();
+    for (let count = 1, record; (record = await scan.peek(stalled)); count += 1) {
+      scan.take();
+      take(record);
+      if (count % STEP.recordsPerTurn === 0) await nextTurn();
+      if (performance.now() > endsAt) break;
     }
+    return scan;
   }
 }
 

@@ -81,10 +81,9 @@ export class TopicLogs {
   }
 
   private refresh(topic: TopicState): Promise<Ends> {
-    const asking =
-      this.asking.get(topic) ?? this.ask(topic).finally(() => this.asking.delete(topic));
-    this.asking.set(topic, asking);
-    return asking;
+    return this.asking.getOrInsertComputed(topic, () =>
+      this.ask(topic).finally(() => this.asking.delete(topic)),
+    );
   }
 
   private async ask(topic: TopicState): Promise<Ends> {
@@ -117,7 +116,7 @@ export class TopicLogs {
     marks: ReadonlySet<string>,
     timeUp: AbortSignal,
   ): Promise<ReadonlyMap<string, StoredPosition>> {
-    const scan = new BoundedScan(this.log, topic, await this.readablePart(topic.name, range));
+    await using scan = new BoundedScan(this.log, topic, await this.readablePart(topic.name, range));
     const found = new Map<string, StoredPosition>();
     const latest = this.clock.now().getTime() - range.ageMs + LATER_BY_MS;
     let laterRecords = 0;
@@ -140,8 +139,6 @@ export class TopicLogs {
       // The next search begins with the log's new bounds.
       if (!timeUp.aborted && !(cause instanceof LogOffsetOutOfRange)) throw cause;
       throw new LogUnavailable('The search for an earlier event did not finish.', {}, { cause });
-    } finally {
-      await scan.close();
     }
   }
 

@@ -50,8 +50,7 @@ export class ProbeSearch {
   private countFor({ tenant }: Delivery): number {
     if (tenant === undefined) return Infinity;
     if (this.tenants === undefined || this.tenants.size > MOST_TENANTS) this.tenants = new Map();
-    const run = this.tenants.get(tenant) ?? { failures: 0, accepted: Infinity };
-    this.tenants.set(tenant, run);
+    const run = this.tenants.getOrInsert(tenant, { failures: 0, accepted: Infinity });
     if ((run.failures += 1) === defaultBreakerOptions.failures) run.accepted = this.accepted;
     return run.accepted;
   }

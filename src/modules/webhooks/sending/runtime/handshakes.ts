@@ -229,9 +229,7 @@ export class Handshakes {
   }
 
   private useOf({ id }: TargetOrigin): OriginUse {
-    let use = this.origins.get(id);
-    if (use === undefined) this.origins.set(id, (use = { running: 0, waits: undefined }));
-    return use;
+    return this.origins.getOrInsert(id, { running: 0, waits: undefined });
   }
 
   private forgetIfUnused(id: string): void {
