@@ -33,7 +33,7 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
   readonly lane: Lane;
   /** The number of running attempts. */
   inFlight = 0;
-  /** Set during a handover, so that the lane starts no further attempt. Unrelated to `HeldKeys`. */
+  /** Set during a handover, so that the lane starts no further attempt. Unrelated to held deliveries. */
   isHeld = false;
   /** When a checkpoint last found the lane idle, in monotonic milliseconds. */
   idleSince = Infinity;

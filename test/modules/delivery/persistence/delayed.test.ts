@@ -258,7 +258,7 @@ describe('delayed rows', () => {
       await new StoreLaneOrder1798588800250().up(queryRunner!);
     });
     const order = { isOn: true, keyRule: 'partition' };
-    const lanes = [{ ...lane(uid, 0), order }];
+    const lanes = [lane(uid, { order })];
     await store.write([checkpoint(partition, ownerEpoch, { floor: 2, lanes })]);
     const [row] = (await acquireOne(store, partition)).lanes;
     expect([row!.keyHashes!.get(keyHashOf('k')), row!.order]).toEqual([2, order]);

@@ -3,13 +3,12 @@
  * finished (docs/design/group-members.md). Pure.
  */
 import type { StoredProgress } from '#engine/core/checkpoint.js';
-import { isPartition, keyHashOf, keyOf } from '#engine/core/order-key.js';
+import { isPartition, keyOf } from '#engine/core/order-key.js';
 import type { MemberProgress } from '#model/deliveries/member-shapes.js';
+import { hashOf } from '#model/deliveries/mark.generated.js';
 
 /** So many entries fit into the 4,096 characters that Kafka allows for a commit's metadata. */
 const MAX_UNFINISHED = 350;
-/** Whoever may describe the group can read its metadata, so a hash says little about its key. */
-const HASH_BITS = 0xffffff;
 
 function stateOf({ epoch, knownEpoch, isSeeking }: StoredProgress): MemberProgress['state'] {
   if (isSeeking) return 'seeking';
@@ -22,8 +21,8 @@ function stateOf({ epoch, knownEpoch, isSeeking }: StoredProgress): MemberProgre
  * counts as one with an empty key. A binary key can look like one with a tenant, so both count.
  */
 const hashesOf = (orderKey: string): number[] =>
-  (isPartition(orderKey) ? [''] : [keyOf(orderKey), orderKey]).map(
-    (key) => keyHashOf(key) & HASH_BITS,
+  (isPartition(orderKey) ? [''] : [keyOf(orderKey), orderKey]).map((key) =>
+    hashOf(Buffer.from(key, 'latin1')),
   );
 
 /**
