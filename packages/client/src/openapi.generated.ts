@@ -1,6 +1,6 @@
 /**
  * `npm run generate` generates this file from the OpenAPI document. Do not edit it.
- * Source: c5bad17c4ff08e167e45246a710ba494a97e42cdb91c78d23f5ac7fd0bb283e3
+ * Source: 1f98f5cfa1458e94cd5c864e11b136ad79556147a061b12cd1538c5b06a36a2c
  */
 export interface paths {
     "/livez": {
@@ -4065,12 +4065,6 @@ export interface components {
                 offset?: number;
                 /** @description With it, the scope `publish` is enough. Without a position, it names a scheduled event. */
                 messageId?: string;
-                scheduledAs?: {
-                    /** @description Only an event that 0.1.0 has scheduled with `replace` needs these three fields. */
-                    id: string;
-                    source: string;
-                    tenant?: string;
-                };
             }[];
             /** @description Their ids. Default: all that match the event. */
             subscriptions?: string[];
@@ -5271,7 +5265,7 @@ export interface components {
              * @description Null: there is nothing to say.
              * @enum {string|null}
              */
-            reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "workers" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "requested" | "failover" | "restore" | "gone" | "failing" | "topic-deleted" | "read-from-kafka" | null;
+            reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "workers" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "requested" | "failover" | "restore" | "gone" | "failing" | "topic-deleted" | "read-from-kafka" | null;
             /** @description The reason in words. */
             message: string | null;
             /**
@@ -5331,7 +5325,7 @@ export interface components {
                 } | null;
             } | null;
             deadLetterRetentionSeconds: number | null;
-            /** @description As requested; a group's start as its offsets. */
+            /** @description As requested. */
             start: ("earliest" | "latest") | {
                 /** Format: date-time */
                 time: string;
@@ -5339,6 +5333,13 @@ export interface components {
                 offsets: {
                     [key: string]: number;
                 };
+            } | {
+                group: string;
+                /**
+                 * @description Where a partition without a commit starts. Without it, that is `earliest`, and a group without any commit is refused.
+                 * @enum {string}
+                 */
+                otherwise?: "earliest" | "latest";
             };
             /** @description The start as offsets by partition. */
             startOffsets: {
@@ -17697,7 +17698,7 @@ export interface operations {
                          * @description Why there are none although messages wait.
                          * @enum {string}
                          */
-                        reason?: "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "rate-limit" | "limited";
+                        reason?: "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "rate-limit" | "limited";
                         /** @description The reason in words, and how to end it. */
                         message?: string;
                         /** @description The result for each receipt in `ack`, and then for each in `nack`. Each is final. */

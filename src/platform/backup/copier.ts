@@ -26,7 +26,6 @@ export interface Source {
   readonly from?: string;
   /** Only this many bytes are copied. Undefined for a directory. */
   readonly sizeBytes?: number;
-  readonly modifiedMs?: number;
 }
 
 /** What may happen to the files of a step without harm. */
@@ -66,7 +65,7 @@ export class Copier {
   async list(path: string, skip?: RegExp): Promise<readonly Source[]> {
     if (skip?.test(path) || basename(path) === LOST_AND_FOUND) return [];
     const found = await stat(join(this.dataDir, path)).catch(unlessMissing);
-    if (found?.isFile()) return [{ path, sizeBytes: found.size, modifiedMs: found.mtimeMs }];
+    if (found?.isFile()) return [{ path, sizeBytes: found.size }];
     if (!found?.isDirectory()) return [];
     const names = (await readdir(join(this.dataDir, path)).catch(unlessMissing)) ?? [];
     const below: (readonly Source[])[] = [];
@@ -84,18 +83,14 @@ export class Copier {
       this.onProgress({ step, doneBytes, totalBytes });
     };
     for (const { path, from = path, sizeBytes } of sources) {
-      const handle = await open(join(this.dataDir, from)).catch(unlessMissing);
+      await using handle = await open(join(this.dataDir, from)).catch(unlessMissing);
       if (handle === undefined && tolerance.mayVanish) continue;
       if (handle === undefined) throw changed(path);
-      try {
-        const file = await handle.stat();
-        requireReadable(path, file, directory);
-        const chunks = chunksOf(handle, { path, sizeBytes }, tolerance, count);
-        const content = sizeBytes === undefined ? undefined : { sizeBytes, chunks };
-        await this.add({ path, mode: file.mode & 0o777, modifiedAt: file.mtime, content });
-      } finally {
-        await handle.close();
-      }
+      const file = await handle.stat();
+      requireReadable(path, file, directory);
+      const chunks = chunksOf(handle, { path, sizeBytes }, tolerance, count);
+      const content = sizeBytes === undefined ? undefined : { sizeBytes, chunks };
+      await this.add({ path, mode: file.mode & 0o777, modifiedAt: file.mtime, content });
     }
   }
 }

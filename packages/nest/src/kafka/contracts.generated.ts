@@ -536,7 +536,7 @@ export interface components {
                      * @description Why there are none although messages wait.
                      * @enum {string}
                      */
-                    readonly reason?: "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "rate-limit" | "limited";
+                    readonly reason?: "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "rate-limit" | "limited";
                     /** @description The reason in words, and how to end it. */
                     readonly message?: string;
                     /** @description The result for each receipt in `ack`, and then for each in `nack`. Each is final. */
@@ -1133,7 +1133,7 @@ export interface components {
                         } | null;
                     } | null;
                     readonly deadLetterRetentionSeconds: number | null;
-                    /** @description As requested; a group's start as its offsets. */
+                    /** @description As requested. */
                     readonly start: ("earliest" | "latest") | {
                         /** Format: date-time */
                         readonly time: string;
@@ -1141,6 +1141,13 @@ export interface components {
                         readonly offsets: {
                             readonly [key: string]: number;
                         };
+                    } | {
+                        readonly group: string;
+                        /**
+                         * @description Where a partition without a commit starts. Without it, that is `earliest`, and a group without any commit is refused.
+                         * @enum {string}
+                         */
+                        readonly otherwise?: "earliest" | "latest";
                     };
                     /** @description The start as offsets by partition. */
                     readonly startOffsets: {
@@ -1410,7 +1417,7 @@ export interface components {
                          * @description Null: there is nothing to say.
                          * @enum {string|null}
                          */
-                        readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "workers" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "requested" | "failover" | "restore" | "gone" | "failing" | "topic-deleted" | "read-from-kafka" | null;
+                        readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "workers" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "requested" | "failover" | "restore" | "gone" | "failing" | "topic-deleted" | "read-from-kafka" | null;
                         /** @description The reason in words. */
                         readonly message: string | null;
                         /**
@@ -1528,7 +1535,7 @@ export interface components {
                             } | null;
                         } | null;
                         readonly deadLetterRetentionSeconds: number | null;
-                        /** @description As requested; a group's start as its offsets. */
+                        /** @description As requested. */
                         readonly start: ("earliest" | "latest") | {
                             /** Format: date-time */
                             readonly time: string;
@@ -1536,6 +1543,13 @@ export interface components {
                             readonly offsets: {
                                 readonly [key: string]: number;
                             };
+                        } | {
+                            readonly group: string;
+                            /**
+                             * @description Where a partition without a commit starts. Without it, that is `earliest`, and a group without any commit is refused.
+                             * @enum {string}
+                             */
+                            readonly otherwise?: "earliest" | "latest";
                         };
                         /** @description The start as offsets by partition. */
                         readonly startOffsets: {
@@ -1805,7 +1819,7 @@ export interface components {
                              * @description Null: there is nothing to say.
                              * @enum {string|null}
                              */
-                            readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "workers" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "requested" | "failover" | "restore" | "gone" | "failing" | "topic-deleted" | "read-from-kafka" | null;
+                            readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "workers" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "requested" | "failover" | "restore" | "gone" | "failing" | "topic-deleted" | "read-from-kafka" | null;
                             /** @description The reason in words. */
                             readonly message: string | null;
                             /**
@@ -2615,7 +2629,7 @@ export interface components {
                      * @description Null: there is nothing to say.
                      * @enum {string|null}
                      */
-                    readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "workers" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "requested" | "failover" | "restore" | "gone" | "failing" | "topic-deleted" | "read-from-kafka" | null;
+                    readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "workers" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "requested" | "failover" | "restore" | "gone" | "failing" | "topic-deleted" | "read-from-kafka" | null;
                     /** @description The reason in words. */
                     readonly message: string | null;
                     /**
@@ -2691,7 +2705,7 @@ export interface components {
                      * @description Null: there is nothing to say.
                      * @enum {string|null}
                      */
-                    readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "workers" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "requested" | "failover" | "restore" | "gone" | "failing" | "topic-deleted" | "read-from-kafka" | null;
+                    readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "workers" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "requested" | "failover" | "restore" | "gone" | "failing" | "topic-deleted" | "read-from-kafka" | null;
                     /** @description The reason in words. */
                     readonly message: string | null;
                     /**
@@ -2751,7 +2765,7 @@ export interface components {
                      * @description Null: there is nothing to say.
                      * @enum {string|null}
                      */
-                    readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "workers" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "requested" | "failover" | "restore" | "gone" | "failing" | "topic-deleted" | "read-from-kafka" | null;
+                    readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "workers" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "requested" | "failover" | "restore" | "gone" | "failing" | "topic-deleted" | "read-from-kafka" | null;
                     /** @description The reason in words. */
                     readonly message: string | null;
                     /**
@@ -2934,7 +2948,7 @@ export interface components {
                      * @description Null: there is nothing to say.
                      * @enum {string|null}
                      */
-                    readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "workers" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "requested" | "failover" | "restore" | "gone" | "failing" | "topic-deleted" | "read-from-kafka" | null;
+                    readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "workers" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "requested" | "failover" | "restore" | "gone" | "failing" | "topic-deleted" | "read-from-kafka" | null;
                     /** @description The reason in words. */
                     readonly message: string | null;
                     /**

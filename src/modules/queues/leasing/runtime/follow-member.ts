@@ -15,7 +15,7 @@ export function passHandled(
 ): boolean {
   const { position } = lane;
   if (epoch !== position.seek || topicId !== owned.owner.topicId || !owned.mayDeliver) return false;
-  if (taken + lane.leases.size > 0 || !lane.mayPass) return false;
+  if (taken + lane.leases.ends.size > 0 || !lane.mayPass) return false;
   const open = [...new Set(except)].sort((one, other) => one - other);
   const settled = settledOffsets(until, open);
   const offset = settled.except[0] ?? until;
