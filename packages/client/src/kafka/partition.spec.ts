@@ -1,4 +1,5 @@
 // test/modules/queues/members/ simulates faults. These are the first meetings of group and queue.
+import { encodeHandover } from './handover.js';
 import { Partition, type Assigned, type Heartbeat } from './partition.js';
 
 type Progress = Heartbeat['partitions'][number];
@@ -22,7 +23,7 @@ function meet(assigned: Partial<Assigned>, given: Partial<Progress>) {
   const empty = { partition: 0, epoch: 0, unfinished: [], startOffset: 0, leased: 0 };
   const progress: Progress = { ...empty, state: 'known', offset, until: offset, ...given };
   partition.committed(partition.commit(0));
-  const queue = { uid: 'uid', reasonToWait: null, isFailing: false };
+  const queue = { uid: 'uid', mayReadKafka: true, reasonToWait: null, isFailing: false };
   const heartbeat = { ...queue, partitions: [progress], moved: [] };
   partition.answered(heartbeat, progress, { partition: 0 }, 0);
   return [
@@ -30,6 +31,19 @@ function meet(assigned: Partial<Assigned>, given: Partial<Progress>) {
     partition.report(0).move ? 'moves' : (partition.sourceAt(0) ?? 'follows'),
   ];
 }
+
+const markIn = (topicId: string): string =>
+  encodeHandover({
+    source: 'kafka',
+    queue: 'uid',
+    epoch: 0,
+    mustWait: false,
+    offset: 80,
+    until: 80,
+    unfinished: [],
+    isClean: true,
+    naming: { topicId, ignoresHeaders: false },
+  });
 
 describe("a member's partition", () => {
   it.each<[string, Partial<Assigned>, Partial<Progress>, unknown]>([
@@ -47,6 +61,18 @@ describe("a member's partition", () => {
     ],
     ['a reset after that', { committed: 10 }, { offset: 60 }, [10, 'moves']],
     ["kafkajs's reset to the earliest offset", { committed: -2 }, { offset: 60 }, [0, 'moves']],
+    [
+      'its own clean mark',
+      { committed: 80, metadata: markIn('one') },
+      { topicId: 'one' },
+      [80, 'kafka'],
+    ],
+    [
+      'its mark of a deleted topic',
+      { committed: 80, metadata: markIn('one') },
+      { topicId: 'other' },
+      [0, 'follows'],
+    ],
     ['a queue, without a commit', {}, { offset: 60 }, [60, 'follows']],
     ['a commit of a former topic', { committed: 101 }, { offset: 60 }, [60, 'follows']],
     [

@@ -113,6 +113,8 @@ export class Partition {
   #move: Report['move'];
   /** The epoch that a move replaces, once Millrace has accepted that move. */
   #movedFrom: number | undefined;
+  /** Whether the mark's offsets may belong to a deleted topic of the same name. */
+  #isOfFormerTopic = false;
   #heartbeats = 0;
   /** The epoch that Millrace knows this member to have. Until then, it refuses seeks. */
   #reportedEpoch: number | undefined;
@@ -313,6 +315,8 @@ export class Partition {
     const { topicId, isTroubled, state } = progress;
     this.#heartbeats += 1;
     this.#reportedEpoch = sent.epoch;
+    if (topicId && this.naming && this.naming.topicId !== topicId)
+      this.#isOfFormerTopic = !this.#isAttached(queue);
     if (topicId) this.naming = { topicId, ignoresHeaders: heartbeat.ignoresHeaders };
     if (sent.counts) this.counts.confirmed(sent.counts);
     this.#noteAdmitted(now);
@@ -412,6 +416,7 @@ export class Partition {
   #isInStep({ name, progress }: Found): boolean {
     const { source, queue, epoch } = this.#mark;
     const isSame = queue === name && epoch === progress.epoch && progress.state === 'known';
+    if (this.#isOfFormerTopic) return false;
     return isSame && source === 'kafka' && (this.#movedFrom ?? this.#foreignOffset) === undefined;
   }
 
@@ -535,6 +540,7 @@ export class Partition {
     const isSameQueue = mark.queue === name;
     if (state === 'seeking' || epoch === this.#movedFrom) return 'wait';
     if (state === 'sought' && !(isSameQueue && mark.epoch === epoch)) return 'start-over';
+    if (this.#isOfFormerTopic) return 'start-over';
     if (this.#movedFrom !== undefined) return 'follow';
     if (isSameQueue && mark.source === 'queue') return 'follow';
     // A guess may pass only the records that were handled since.
@@ -599,7 +605,7 @@ export class Partition {
     const { mustWait } = this.#mark;
     this.#mark = { source: 'queue', queue: name, epoch, mustWait, offset, until, unfinished };
     this.#version += 1;
-    this.#isInherited = false;
+    this.#isInherited = this.#isOfFormerTopic = false;
     this.records = this.#movedFrom = this.#foreignOffset = undefined;
     if (!startsOver) return;
     this.replays += 1;

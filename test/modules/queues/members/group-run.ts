@@ -32,6 +32,8 @@ const IN_A_SWITCH = 8;
 export interface Conditions {
   /** No handler fails. */
   readonly isHealthy?: boolean;
+  /** All handlers take their time, and most switches meet a deployment or a fault. */
+  readonly isHectic?: boolean;
   /** Crashes, splits, outages, and requests that are late or lost. */
   readonly hasFaults?: boolean;
   /** The version without Millrace takes turns too, and the queue gets paused. */
@@ -126,7 +128,7 @@ export class GroupRun implements FakeKafka {
     private readonly conditions: Conditions,
   ) {
     this.random = randomNumbers(seed);
-    this.concurrency = [1, 3, 3][this.below(3)]!;
+    this.concurrency = conditions.isHectic ? 4 : [1, 3, 3][this.below(3)]!;
     this.troubleShare = conditions.isHealthy ? 0 : [0.02, 0.04, 0.15][this.below(3)]!;
     const backoffsMs = [[1_000], [1_000], [1_000, 70_000], [4_000]][this.below(4)]!;
     this.queue = new SimulatedQueue(backoffsMs, conditions.hasKillers ? MAX_LOST_LEASES : 1_000);
@@ -226,7 +228,8 @@ export class GroupRun implements FakeKafka {
     const { hasFaults, hasOldVersion, hasReplays } = this.conditions;
     const { owner, queue } = this;
     const isSwitching = !this.source && owner?.goneSince === undefined && !owner?.lacksMillrace;
-    const happens = (share: number) => this.chance(share * (isSwitching ? IN_A_SWITCH : 1));
+    const factor = (isSwitching ? IN_A_SWITCH : 1) * (this.conditions.isHectic ? 2 : 1);
+    const happens = (share: number) => this.chance(share * factor);
     if (this.chance(0.06)) for (let left = 1 + this.below(3); left > 0; left -= 1) this.publish();
     if (owner && !owner.isLeaving && happens(0.003)) void this.deploy(owner);
     if (hasReplays && queue.hasMember && happens(0.0015)) {
@@ -502,7 +505,8 @@ export class GroupRun implements FakeKafka {
       return never;
     }
     process.running.add(offset);
-    if (this.chance(0.5)) await sleep(this.chance(0.08) ? HANDLER_MS : 1);
+    if (this.conditions.isHectic) await sleep(this.below(this.chance(0.3) ? HANDLER_MS : 900));
+    else if (this.chance(0.5)) await sleep(this.chance(0.08) ? HANDLER_MS : 1);
     if (process.isDead) return never;
     process.running.delete(offset);
     const failing = {

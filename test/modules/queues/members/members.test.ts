@@ -38,10 +38,13 @@ describe('the members of a consumer group, with their queue', () => {
     });
   });
 
-  it('repeat nothing in deployments and switches', async () => {
-    const { repeats, switches } = await runSeeds(cases(20), {});
-    expect([repeats, switches > 0]).toEqual([0, true]);
-  });
+  it.each([false, true])(
+    'repeat nothing in deployments and switches (hectic: %s)',
+    async (isHectic) => {
+      const { repeats, switches } = await runSeeds(cases(10), { isHectic });
+      expect([repeats, switches > 0]).toEqual([0, true]);
+    },
+  );
 
   it('repeat nothing in deployments if they stay on the queue', async () => {
     const tally = await runSeeds(cases(5), { staysOnQueue: true });
@@ -60,6 +63,7 @@ describe('the members of a consumer group, with their queue', () => {
   it.each<[string, Conditions]>([
     ['by themselves', { hasFaults }],
     ['beside the old version, and in pauses', { hasFaults, hasOldVersion: true }],
+    ['on a hectic day', { hasFaults, isHectic: true }],
     ['beside the former release', { hasFaults, hasFormerRelease: true }],
     ['if they stay on the queue', { hasFaults, staysOnQueue: true }],
     ['in resets and replays', { hasFaults, hasReplays: true }],
@@ -108,14 +112,14 @@ describe('the simulation of members', () => {
     ],
     [
       'a member that goes on although its commits fail',
-      { hasFaults },
+      { hasFaults, isHectic: true },
       // Such a member may also move the queue past a retrying record, which resets its attempts.
       /: (overlap|order|attempts)/,
       () => jest.spyOn(Partition.prototype, 'isConfirmedAt').mockReturnValue(true),
     ],
     [
       'a change of the source under running handlers',
-      { hasFaults },
+      { hasFaults, isHectic: true },
       /: (overlap|order|skip)/,
       () => jest.spyOn(Partition.prototype, 'isRunning', 'get').mockReturnValue(false),
     ],
@@ -144,7 +148,7 @@ describe('the simulation of members', () => {
     ],
     [
       'a last mark without the successes that came too late for the move',
-      {},
+      { isHectic: true },
       /: repeat/,
       committing(() => ({ alsoFinished: [] })),
     ],
