@@ -83,7 +83,7 @@ const WITHOUT_OUTCOME = {
 };
 
 const ENDS =
-  /(contents\.(close|forget|leaveToRow)|delivery\.(finish|deadLetter|acknowledge)|outcomes\.delivered|jobs\.ack|(this|unread)\.settle)\(/;
+  /(contents\.(close|forget|leaveToRow)|delivery\.(finish|deadLetter|acknowledge)|outcomes\.delivered|jobs\.ack|unread\.settle)\(/;
 /** A periodic task makes the outcomes of gaps. */
 const RECORDS = /(journal\.(outcome|gap)|\.recordAck)\(/;
 

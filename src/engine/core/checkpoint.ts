@@ -286,7 +286,7 @@ export interface LaneRow {
   readonly batches?: readonly StoredBatch[] | undefined;
   /** Running leases without pending records. Only a queue with limits or debounce lists them. */
   readonly leases?: readonly PackedLeases[] | undefined;
-  /** Whether the subscription may have `deferred` rows. Set only for a lane that is not in memory. */
+  /** Whether the subscription has `deferred` rows. Set only during an acquisition. */
   readonly hasDelayed?: true | undefined;
   /**
    * The number of the lane's `deferred` rows for each key hash. Only set during an acquisition. The

@@ -117,6 +117,8 @@ export class Delivery extends ListLinks<Delivery> {
   // Requests of users.
   /** The manual retry or resend that the delivery belongs to, or null if there is none. */
   operationId: string | null = null;
+  /** Whether it has come from the row of a resend. Its event may still lie ahead of the reader. */
+  isResend = false;
   /** The newest requested retry. */
   requestedRetry: RequestedRetry | null = null;
 
@@ -342,6 +344,7 @@ export class Delivery extends ListLinks<Delivery> {
     this.#timedAt = hasTime ? (stored.timedAt ?? null) : null;
     this.backoff = stored.backoff;
     this.operationId = stored.operationId;
+    this.isResend = stored.state === 'requested' && stored.due === null;
   }
 
   /**

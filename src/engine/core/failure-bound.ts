@@ -37,7 +37,7 @@ export class FailureBound implements LaneRule {
 
   /**
    * Tracks the highest offset with an undelivered pending record. Resends and manual retries do not
-   * count: they may lie far ahead, and do not wait for the reader.
+   * count: they may lie far ahead, and only the resend of an unread event waits for the reader.
    */
   note({ topicId, offset, state, operationId }: PendingRecord | PendingWrite): void {
     if (topicId === this.options.topicId && operationId === null && isIn('undelivered', state))

@@ -88,7 +88,7 @@ export class Lane {
 
     const { position, journal, order, rows, contents, reading, outcomes } = this;
     this.parts = { kind, position, journal, rules, order, rows, contents, reading, outcomes };
-    this.orderChange = new OrderChange(options, this.parts, () => !this.overflow.isEmpty);
+    this.orderChange = new OrderChange(options, this.parts, () => this.overflow.all);
     this.overflow = new LaneOverflow(options, this.parts, {
       admit: (offer, readAt) => this.admit(offer, readAt),
       drains: () => this.orderChange.drains,
@@ -153,8 +153,7 @@ export class Lane {
     this.bound.note(stored);
     const delivery = deliveries.find(stored);
     if (delivery !== undefined && stored.lease === undefined) this.delays.admit(delivery);
-    if (delivery?.isActive && delivery.operationId !== null)
-      this.reading.holdIfEarly(delivery, liveOffset);
+    if (delivery?.isActive && delivery.isResend) this.reading.holdIfEarly(delivery, liveOffset);
   }
 
   /**

@@ -3,7 +3,8 @@ import type { DelayOptions } from './delays/lane-delays.js';
 import type { Delivery } from './delivery.js';
 import type { LaneParts } from './lane/lane-parts.js';
 import type { LaneRule } from './lane/lane-rules.js';
-import { UNORDERED, type LaneOrderRule } from './order-key.js';
+import { isPartition, keyOf, UNORDERED, type LaneOrderRule } from './order-key.js';
+import type { OverflowGroup } from './overflow/overflow-range.js';
 
 /**
  * Keeps new events from overtaking those that have begun under other settings. The lane reads on
@@ -19,11 +20,11 @@ export class OrderChange implements LaneRule {
   drains = false;
   private applied: LaneOrderRule;
 
-  /** @param hasRanges whether the lane has overflow ranges */
+  /** @param ranges the lane's overflow ranges */
   constructor(
     private readonly options: DelayOptions,
     private readonly parts: LaneParts,
-    private readonly hasRanges: () => boolean,
+    private readonly ranges: () => readonly OverflowGroup[],
   ) {
     const { row } = options;
     const stored = row === undefined || row.isImplied ? {} : { isOn: false, ...row.order };
@@ -63,9 +64,11 @@ export class OrderChange implements LaneRule {
       keeper.deferred(-Infinity);
     }
     // Giving up the order must not wait, because it frees a partition that is stuck.
-    const isGivenUp = !wanted.isOn && wanted.keyRule === UNORDERED.keyRule;
+    const losesTenants =
+      orderRulesNamed(wanted.keyRule).ordersByKafkaKey && !this.rules.ordersByKafkaKey;
+    const isGivenUp = !wanted.isOn && !losesTenants;
     this.drains = wanted.keyRule !== position.order.keyRule && !isGivenUp;
-    if (this.awaitsRows || contents.deliveries.size > 0 || this.hasRanges())
+    if (this.awaitsRows || contents.deliveries.size + this.ranges().length > 0)
       reading.goBehind(position.reason ?? 'full', liveOffset);
     if (isTurnedOn) order.lineUp(contents.deliveries);
     // The events that were just dropped may be the earlier ones of their keys.
@@ -87,8 +90,15 @@ export class OrderChange implements LaneRule {
   /** Held deliveries do not count, because they wait for the reader. */
   private get hasWork(): boolean {
     const { contents, order } = this.parts;
-    if (contents.deliveries.size === 0) return this.hasRanges();
+    if (this.ranges().some((range) => this.losesName(range))) return true;
     return [...contents.deliveries].some((each) => !each.isWaiting || !order.lines.isHeld(each));
+  }
+
+  /** Whether a range's events would no longer be found by their keys under the new rule. */
+  private losesName({ scope, name }: OverflowGroup): boolean {
+    const { ordering, ordersByKafkaKey } = orderRulesNamed(this.applied.keyRule);
+    const isKept = ordering !== 'partition' && !(ordersByKafkaKey && keyOf(name) !== name);
+    return scope === 'perKey' && (!isKept || isPartition(name));
   }
 
   private get wanted(): LaneOrderRule {

@@ -117,6 +117,11 @@ export class DelayedEvents implements DelayKeeper {
     return this.isRecalling || this.plan.expectsRows;
   }
 
+  /** Whether a lane cannot read on before the next search, even if nothing may be sent. */
+  get isAwaited(): boolean {
+    return this.lanes.values().some(({ lane }) => lane.orderChange.awaitsRows);
+  }
+
   get isRecalling(): boolean {
     return this.running !== undefined;
   }

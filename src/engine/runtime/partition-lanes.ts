@@ -326,8 +326,9 @@ export class PartitionLanes {
       if (!obeys(row, definitionIn(state, this.owner.name.topic))) continue;
       this.close(uid);
       const { hasRow } = owned.lane.checkpoints;
-      const hasDelayed = (hasRow && owned.subscriber.delayed.hasRows) || undefined;
-      this.putToSleep(state, { ...row, hasDelayed }, !hasRow);
+      // The row says which order the lane's `deferred` rows keep.
+      if (hasRow && owned.subscriber.delayed.hasRows) this.sleeping.set(uid, row);
+      else this.putToSleep(state, row, !hasRow);
     }
   }
 
@@ -404,7 +405,8 @@ export class PartitionLanes {
     const { uid } = state;
     if (row === undefined || !obeys(row, definitionIn(state, this.owner.name.topic)))
       this.makeDue(uid, row);
-    else if (needsRow(row)) this.sleeping.set(uid, row);
+    // The queue searches for due rows by itself, so the lane need not ask for that when it wakes.
+    else if (needsRow(row)) this.sleeping.set(uid, { ...row, hasDelayed: undefined });
     else if (!isProven) {
       this.unsaved.set(uid, { subscriptionUid: uid, filterRevision: row.filterRevision });
       this.owner.changed();

@@ -115,7 +115,13 @@ describe('ordering', () => {
     const topic = await millrace().createTopic({ partitions: 1 });
     const id = await millrace().createQueue(topic, { queue: { ordering: 'key' } });
     await millrace().publish(topic, {});
-    await millrace().must('POST', `/v1/queues/${id}/receive`, { json: { waitSeconds: 0 } });
+    const path = `/v1/queues/${id}`;
+    const { messages } = await millrace().must<{ messages: { receipt: string }[] }>(
+      'POST',
+      `${path}/receive`,
+      { json: { waitSeconds: 20 } },
+    );
+    await millrace().must('POST', `${path}/ack`, { json: { receipts: [messages[0]!.receipt] } });
     const warning = async () => (await client.subscriptions.get(id)).health.orderWarning;
     expect(await eventually(warning, Boolean)).toContain('key-or-partition');
     await client.subscriptions.update(id, { queue: { ordering: 'key-or-partition' } });

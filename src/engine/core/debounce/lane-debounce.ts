@@ -168,7 +168,7 @@ export class LaneDebounce implements LaneRule {
     const older = order.lines
       .membersOf(recordKey)
       .filter((each) => each.offset < offset)
-      .reverse();
+      .toReversed();
     for (const each of older.filter((one) => this.isUntried(one))) this.end(each, offset);
   }
 
@@ -367,6 +367,6 @@ export class LaneDebounce implements LaneRule {
       : order.lines
           .membersOf(orderKey)
           .filter((each) => !order.lines.isHeld(each))
-          .reverse();
+          .toReversed();
   }
 }

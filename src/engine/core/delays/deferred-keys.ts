@@ -74,7 +74,7 @@ export class DeferredKeys {
     const { members, heldFrom } = order.lines.of(first.orderKey)!;
     if (heldFrom !== undefined || members.some(({ state }) => state === 'recalling')) return [];
     const staying = members.filter(({ isActive }) => isActive);
-    const tail = first.isActive ? staying.splice(staying.indexOf(first)).reverse() : [];
+    const tail = first.isActive ? staying.splice(staying.indexOf(first)).toReversed() : [];
     const isNext = first.state === 'blocked' && staying.length === 0;
     const mayLeave = tail.every(({ isWaiting, isRequested }) => isWaiting && !isRequested);
     if (isNext || !mayLeave || !staying.every((each) => rows.has(each))) return [];

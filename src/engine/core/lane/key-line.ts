@@ -37,8 +37,10 @@ export class KeyLine {
   /** The rule: a member may start if it is the first, is not held, and no other one is running. */
   mayStart(delivery: Delivery): boolean {
     if (this.members[0] !== delivery || this.holds(delivery)) return false;
-    const runsBeside = (each: Delivery): boolean => each.state === 'running' && each !== delivery;
-    return !(this.mayRunBehind && this.members.some(runsBeside));
+    this.mayRunBehind &&= this.members.some(
+      (each) => each.state === 'running' && each !== delivery,
+    );
+    return !this.mayRunBehind;
   }
 
   /** Whether the member at this index may go to the worker that has just got the one before it. */

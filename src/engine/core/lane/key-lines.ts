@@ -47,7 +47,8 @@ export class KeyLines {
     const line = this.byKey.get(delivery.orderKey);
     if (line === undefined) this.byKey.set(delivery.orderKey, new KeyLine(delivery));
     else line.add(delivery);
-    if (delivery.rowState !== 'none' && line?.holds(delivery)) this.held.add(delivery);
+    const mayOvertake = delivery.rowState !== 'none' && (delivery.keepsOrder || delivery.isResend);
+    if (mayOvertake && line?.holds(delivery)) this.held.add(delivery);
   }
 
   /** Like `add`, for a delivery that may be a member. */

@@ -184,8 +184,10 @@ export class LaneReading {
   }
 
   /** Whether a delivery must not pass an earlier event of its key that is still in the log. */
-  private followsLog({ keepsOrder, orderKey, ofFormerTopic }: Delivery): boolean {
-    return keepsOrder || (orderKey !== null && !ofFormerTopic && this.options.ordered());
+  private followsLog({ keepsOrder, isResend, orderKey, ofFormerTopic }: Delivery): boolean {
+    return (
+      keepsOrder || (isResend && orderKey !== null && !ofFormerTopic && this.options.ordered())
+    );
   }
 
   private hold(deliveries: readonly Delivery[], liveOffset: number): void {

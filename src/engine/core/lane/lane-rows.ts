@@ -40,7 +40,7 @@ export class LaneRows {
    * of its key get rows too.
    */
   keep(delivery: Delivery): void {
-    if (!this.has(delivery)) this.keepEarlier(delivery);
+    if (delivery.isActive && !this.has(delivery)) this.keepEarlier(delivery);
     this.count(delivery);
     if (delivery.error !== null || delivery.isRetry) this.unpin(delivery);
     this.journal.write(delivery);
@@ -139,7 +139,9 @@ export class LaneRows {
    */
   dropBlocked(next: Delivery): void {
     if (next.rowState !== 'none' || next.isRetry || !this.has(next)) return;
-    for (const each of this.order.lines.around(next).toReversed()) {
+    const line = this.order.lines.around(next);
+    for (let at = line.length - 1; at >= 0; at -= 1) {
+      const each = line[at]!;
       if (!this.has(each)) continue;
       // A row that stays needs those before it.
       if (each.rowState !== 'none' || each.leased !== 'never' || each.isRetry) return;
@@ -156,7 +158,7 @@ export class LaneRows {
   private keepEarlier(delivery: Delivery): void {
     const { lines } = this.order;
     if (lines.isHeld(delivery)) return void lines.hold(delivery);
-    for (const each of this.withoutRowBefore(delivery).toArray().reverse()) {
+    for (const each of [...this.withoutRowBefore(delivery)].toReversed()) {
       this.count(each);
       this.journal.write(each);
     }

@@ -87,7 +87,7 @@ export class SubscriptionSettings {
     const setting = settingThatRegroups(present, settings);
     if (setting === undefined) return;
     const page = { subscriptionUid: uid, limit: 1, after: null };
-    if ((await this.kinds.ask(kind, 'waiting', page)).waiting.length > 0)
-      throw new OrderInUse(setting);
+    const { waiting, next } = await this.kinds.ask(kind, 'waiting', page);
+    if (waiting.length > 0 || next !== null) throw new OrderInUse(setting);
   }
 }

@@ -152,7 +152,7 @@ export class UniqueJobs implements LaneRule {
     const line = order.lines
       .membersOf(key)
       .filter((each) => !order.lines.isHeld(each))
-      .reverse();
+      .toReversed();
     // The first job holds up the others even if it has failed, and so cannot merge with them.
     const first = line.findLast(({ isActive }) => isActive);
     if (first)

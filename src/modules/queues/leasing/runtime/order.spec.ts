@@ -174,6 +174,21 @@ describe("a key's order", () => {
     },
   );
 
+  it.each([false, true])(
+    'can be given up while a partition is stuck; group: %s',
+    async (hasGroup) => {
+      const started = await play({ ordering: 'partition', hasGroup }, [
+        ['publish', jobs(1)],
+        ['receive', 1, 0],
+        ['change', { ordering: 'none' }],
+        ['settle', 0, nack(12_000)],
+        ['publish', jobs(1)],
+        ['receive', 1, 0],
+      ]);
+      expect(started).toEqual([0, 1, 0]);
+    },
+  );
+
   it.each(['partition', 'key-or-partition'] as const)(
     'by %s loses no job of a tenant with a backlog and a limit',
     async (ordering) => {

@@ -304,7 +304,7 @@ export class PushSubscriber extends Subscriber implements Sender {
     if (this.slots !== undefined) this.wake(this.slots.adjust(unmet === sharedSlot, mono), mono);
     if (!keepHandshake.has(unmet)) this.services.handshakes.leave(this);
     if (this.mayRead) {
-      if (!this.halted) this.delayed.recall(now);
+      if (!this.halted || this.delayed.isAwaited) this.delayed.recall(now);
       this.planWake(now, mono);
     }
     const wasStopped = this.isStopped;
