@@ -107,7 +107,7 @@ export class Lane {
       put: (delivery, burst) => bursts.add(delivery, burst),
     });
     this.bound = new FailureBound(options, position);
-    rules.all.push(this.overflow, this.debounce, this.delays, this.bound, this.orderChange);
+    rules.add(this.overflow, this.debounce, this.delays, this.bound, this.orderChange);
     budget.exempt = () => order.lines.held.size + bursts.rows + this.delays.recalled.size;
     if (row === undefined) journal.rowMoved();
   }

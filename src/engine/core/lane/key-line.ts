@@ -66,7 +66,8 @@ export class KeyLine {
     const hasTurn = !this.holds(first) && first.state !== 'blocked' && first.state !== 'recalling';
     const at = members.findLastIndex((each) => !isLater(each, delivery)) + 1 || Number(hasTurn);
     if (at === 0 || delivery.state === 'running') this.mayRunBehind = true;
-    members.splice(at, 0, delivery);
+    if (at === members.length) members.push(delivery);
+    else members.splice(at, 0, delivery);
   }
 
   remove(at: number): void {

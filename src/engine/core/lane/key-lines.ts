@@ -41,14 +41,18 @@ export class KeyLines {
     return this.held.size > 0 && this.of(delivery.orderKey)?.holds(delivery) === true;
   }
 
-  /** Adds a delivery that is no member yet. It does nothing for an unordered one. */
-  add(delivery: Delivery): void {
-    if (delivery.orderKey === null) return;
+  /**
+   * Adds a delivery that is no member yet. It does nothing for an unordered one.
+   * @returns its line, if that has other members
+   */
+  add(delivery: Delivery): KeyLine | undefined {
+    if (delivery.orderKey === null) return undefined;
     const line = this.byKey.get(delivery.orderKey);
     if (line === undefined) this.byKey.set(delivery.orderKey, new KeyLine(delivery));
     else line.add(delivery);
     const mayOvertake = delivery.rowState !== 'none' && (delivery.keepsOrder || delivery.isResend);
     if (mayOvertake && line?.holds(delivery)) this.held.add(delivery);
+    return line;
   }
 
   /** Like `add`, for a delivery that may be a member. */

@@ -217,7 +217,7 @@ export class LaneContents {
   forget(delivery: Delivery): void {
     if (delivery.state === 'finished') return;
     this.remove(delivery);
-    for (const rule of this.rules.all) rule.left?.(delivery);
+    for (const rule of this.rules.perDelivery) rule.left?.(delivery);
   }
 
   /** Frees the delivery's key, so that the next delivery of that key may start. */
@@ -273,7 +273,7 @@ export class LaneContents {
   }
 
   private enter(delivery: Delivery, source: Offer | PendingRecord): void {
-    for (const rule of this.rules.all) rule.entered?.(delivery, source);
+    for (const rule of this.rules.perDelivery) rule.entered?.(delivery, source);
     this.order.enter(delivery);
     if (delivery.state === 'blocked' && !this.rules.schedules(delivery))
       this.rows.keepBlocked(delivery);

@@ -115,8 +115,9 @@ export class LaneOrder {
   /** Adds a delivery. It becomes ready, waits for its due time, or is `blocked` behind its key. */
   enter(delivery: Delivery): void {
     // A recalled delivery has had its place since `Lane.recall`.
-    if (delivery.state !== 'recalling') this.lines.add(delivery);
-    if (this.lines.mayStart(delivery)) this.unblock(delivery);
+    const { lines } = this;
+    const line = delivery.state === 'recalling' ? lines.of(delivery.orderKey) : lines.add(delivery);
+    if (line?.mayStart(delivery) ?? true) this.unblock(delivery);
     else this.block(delivery);
   }
 

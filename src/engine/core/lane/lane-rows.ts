@@ -167,8 +167,7 @@ export class LaneRows {
   /** Whether a row for this delivery would need no others. */
   private hasAllBefore(delivery: Delivery): boolean {
     const before = this.order.lines.before(delivery);
-    // A first member that has ended will soon let the next one go, which then needs no row.
-    if (before === undefined || (before.state === 'finished' && !this.has(before))) return false;
+    if (before === undefined || !this.has(before)) return false;
     return this.withoutRowBefore(delivery).next().done === true;
   }
 

@@ -52,6 +52,13 @@ export interface LaneRule {
 /** The rules of one lane, and their combined answers. Pure. */
 export class LaneRules {
   readonly all: LaneRule[] = [];
+  /** The rules that take part in the life of each delivery. Asking all of them would slow each one. */
+  readonly perDelivery: LaneRule[] = [];
+
+  add(...rules: readonly LaneRule[]): void {
+    this.all.push(...rules);
+    this.perDelivery.push(...rules.filter((rule) => rule.dueOf ?? rule.entered ?? rule.left));
+  }
 
   /**
    * Until when a rule such as debounce makes the delivery wait, in Unix milliseconds. The first
@@ -59,7 +66,7 @@ export class LaneRules {
    */
   dueOf(delivery: Delivery): number | undefined {
     let due: number | undefined;
-    for (const rule of this.all) due ??= rule.dueOf?.(delivery);
+    for (const rule of this.perDelivery) due ??= rule.dueOf?.(delivery);
     return due;
   }
 

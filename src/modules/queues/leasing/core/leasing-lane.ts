@@ -88,7 +88,7 @@ export class LeasingLane extends Lane {
     this.jobs = new JobOutcomes(parts, this.leases, this.unique, () => queue.refused());
     this.unread = new UnreadEnds(parts, this.overflow, options.topicId);
     this.states = new JobStates(parts, this.unique, options);
-    this.rules.all.push(this.unique, this.leases, this.states, this.unread, queue);
+    this.rules.add(this.unique, this.leases, this.states, this.unread, queue);
   }
 
   /**

@@ -183,7 +183,7 @@ export class BatchingLane extends Lane {
   ) {
     super(options, batchingKind);
     this.batches = new LaneBatches(options.row?.batches ?? [], options.topicId, this.journal);
-    this.rules.all.push(this.batches);
+    this.rules.add(this.batches);
   }
 
   override get nextDue(): number | undefined {
