@@ -9,9 +9,9 @@ import { describeDatabase, type Session } from '#lib/database/session.js';
 import { moduleNames, type ModuleName } from '#model/module-names.js';
 
 /** The content of the file `format` in a data directory with embedded servers. */
-export const DIRECTORY_FORMAT = '6';
-/** The contents that this build can read. 0.4.0 has written the first. */
-export const READABLE_FORMATS: readonly string[] = ['5', DIRECTORY_FORMAT];
+export const DIRECTORY_FORMAT = '7';
+/** The contents that this build can read. 0.4.0 has written the first, and 0.5.0 the second. */
+export const READABLE_FORMATS: readonly string[] = ['5', '6', DIRECTORY_FORMAT];
 /** The contents from the releases before 0.4.0. */
 const EARLIER_FORMATS: readonly string[] = ['2', '3', '4'];
 /** Its content while `millrace restore` fills the directory. */

@@ -214,6 +214,7 @@ describe("the Helm chart's files", () => {
         .map(({ metadata }) => metadata.name)
         .filter((name) => name !== 'millrace-gateway');
     expect(namesWith('v0.4.0')).toEqual(former.map((name) => `${name}-v3`));
+    expect(namesWith('0.5.0')).toEqual(former.map((name) => `${name}-v5`));
     expect(namesWith('')).toEqual(former.map((name) => `${name}-v${FORMAT}`));
   });
 

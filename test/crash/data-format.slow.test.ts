@@ -20,18 +20,22 @@ async function startOn(dataDir: string, more: Record<string, string> = {}) {
 const refused = { exitCode: 1, text: expect.stringMatching(ONE_SENTENCE), added: [] };
 const PASS_THROUGH = expect.stringContaining('start and stop Millrace 0.4.0 on it first');
 
-describe('a data directory of 0.4.0', () => {
-  it('gets a format that 0.4.0 refuses', () =>
+describe('a data directory of an earlier release', () => {
+  it.each([5, 6])('gets a format that the release with %i refuses', (format) =>
     withInstallation(async (dataDir) => {
-      await writeFile(join(dataDir, 'format'), '5\n');
+      await writeFile(join(dataDir, 'format'), `${format}\n`);
       await (await MillraceProcess.start(dataDir)).end();
-      expect(await readFile(join(dataDir, 'format'), 'utf8')).toBe('6\n');
-    }));
+      expect(await readFile(join(dataDir, 'format'), 'utf8')).toBe('7\n');
+    }),
+  );
 
   it('keeps its format if 0.4.0 has not finished its migrations, so that it still can', () =>
     withInstallation(async (dataDir) => {
       const millrace = await MillraceProcess.start(dataDir);
-      await askPostgres(dataDir, `UPDATE queues.migrations SET timestamp = 4 WHERE timestamp = 5`);
+      await askPostgres(
+        dataDir,
+        `UPDATE queues.migrations SET timestamp = 4 WHERE timestamp IN (5, 6)`,
+      );
       await millrace.end();
       await writeFile(join(dataDir, 'format'), '5\n');
       expect(await startOn(dataDir)).toMatchObject({ exitCode: 1, text: PASS_THROUGH });
@@ -73,14 +77,14 @@ describe('data in another format', () => {
     }),
   );
 
-  it.each([1, 7])('is refused in a data directory that names the format %i', (format) =>
+  it.each([1, 8])('is refused in a data directory that names the format %i', (format) =>
     withDataDir(async (dataDir) => {
       await writeFile(join(dataDir, 'format'), `${format}\n`);
       expect(await startOn(dataDir)).toEqual(refused);
     }),
   );
 
-  it.each([1798228800002, 6])(
+  it.each([1798228800002, 7])(
     'is refused in the schema of a module that does not run: %i',
     (mark) =>
       withDataDir(async (dataDir) => {

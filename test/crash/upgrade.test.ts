@@ -15,6 +15,7 @@ import {
 } from 'node:zlib';
 
 import { moduleNames } from '#model/module-names.js';
+import { DIRECTORY_FORMAT } from '#platform/data-format.js';
 import { startCommand } from '../support/command-line.js';
 import type { Address } from '../support/work-under-way/site.js';
 import { whileRunning } from '../support/work-under-way/while-running.js';
@@ -113,6 +114,7 @@ describe.each([...new Set<string>([...released, present])])('an upgrade from %s'
         await withClockAt(Date.parse(work.beganAt) + AGE_MS, (env) =>
           whileRunning(dataDir, finish, env),
         );
+        expect(await readFile(join(dataDir, 'format'), 'utf8')).toBe(`${DIRECTORY_FORMAT}\n`);
         expect(upgraded).toContainEqual(expect.stringContaining('queues.count_pending()'));
         expect(upgraded).toEqual(await (newSchema ??= schemaOfNewInstallation()));
       }),

@@ -1,7 +1,7 @@
 import * as s from '#lib/json/schema.js';
 import * as sample from '#model/samples.js';
 import {
-  addLaterSettings,
+  addMissingSettings,
   lifecycleSchema,
   settingsSchemas,
   subscriptionBaseSchema,
@@ -18,7 +18,7 @@ export const subscriptionsState = defineState<SubscriptionState>({
   name: 'subscriptions.definitions.v1',
   owner: 'subscriptions',
   description: 'Subscriptions by uid.',
-  complete: addLaterSettings,
+  complete: addMissingSettings,
   schema: {
     ...s.object({
       ...subscriptionBaseSchema.properties,

@@ -14,7 +14,8 @@ const DURABLE_COMMITS = `SELECT set_config('synchronous_commit',
   replace(current_setting('synchronous_commit'), 'off', 'on'), false)`;
 
 /** A newer build recognizes the sessions of an older one by this. */
-export const applicationNameOf = (module: string): string => `millrace-${module}/${FORMAT}`;
+export const applicationNameOf = (module: string, format = FORMAT): string =>
+  `millrace-${module}/${format}`;
 
 /** Long, because a loaded machine is no outage. A server that is down refuses at once. */
 export const CONNECT_TIMEOUT_MS = 10_000;

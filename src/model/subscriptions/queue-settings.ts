@@ -3,7 +3,6 @@ import * as s from '#lib/json/schema.js';
 import { TOPIC_NAME } from '../topics/topic-state.js';
 import { groupIdField } from './event-shapes.js';
 import { flowFields, orderingField } from './flow-settings.js';
-import { since } from './later-settings.js';
 
 /** The default of `concurrency`. */
 export const DEFAULT_CONCURRENCY = 20_000;
@@ -100,8 +99,7 @@ export const queueFields = {
     ),
     null,
   ),
-  breakerThreshold: since(
-    2,
+  breakerThreshold: s.defaulted(
     s.nullable(
       s.integer(queueLimits.breakerThreshold),
       'The circuit breaker opens when this many different jobs have failed with no success between. Null: 5 with `consumerGroup`, and otherwise 10,000.',
@@ -149,8 +147,7 @@ export const queueFields = {
     ),
     'event',
   ),
-  consumerGroup: since(
-    2,
+  consumerGroup: s.defaulted(
     s.nullable(
       groupIdField,
       'Only the members of this Kafka consumer group get jobs, each from its own partitions. `withMillrace` sets it. It needs `payload: record`, and cannot change.',

@@ -4,7 +4,6 @@ import * as s from '#lib/json/schema.js';
 import type { CustomerTransform } from '../topics/topic-state.js';
 import { batchSettingsSchema, type BatchSettings } from './batch-settings.js';
 import { flowOf, type FlowSettings } from './flow-settings.js';
-import { laterSettingsIn, type LaterSetting } from './later-settings.js';
 import { queueSettingsSchema, type QueueSettings } from './queue-settings.js';
 import { optionFields } from './subscription-options.js';
 import { webhookSettingsSchema, type WebhookSettings } from './webhook-settings.js';
@@ -34,24 +33,21 @@ export type KindAndSettings = {
   [Kind in SubscriptionKind]: { readonly kind: Kind; readonly settings: SettingsByKind[Kind] };
 }[SubscriptionKind];
 
-/** The settings of each kind that stored definitions may lack. */
-export const laterSettings: Readonly<Record<SubscriptionKind, readonly LaterSetting[]>> = {
-  stream: [],
-  queue: laterSettingsIn(queueSettingsSchema.properties),
-  webhook: laterSettingsIn(webhookSettingsSchema.properties),
-  batch: laterSettingsIn(batchSettingsSchema.properties),
+const defaultSettings: Readonly<Record<SubscriptionKind, object>> = {
+  stream: {},
+  queue: s.defaultsOf(queueSettingsSchema.properties),
+  webhook: s.defaultsOf(webhookSettingsSchema.properties),
+  batch: s.defaultsOf(batchSettingsSchema.properties),
 };
 
-/** The newest settings that this release knows. Each process reports it. */
-export const SETTINGS_VERSION = Math.max(
-  ...Object.values(laterSettings).flatMap((all) => all.map(({ version }) => version)),
-);
-
-/** Adds the defaults of later settings to a row or a state record, which may not be checked yet. */
-export function addLaterSettings({ kind, settings }: Partial<KindAndSettings>): void {
+/**
+ * A row or a state record lacks the settings that were added after its last change. This gives them
+ * their defaults. The record may not be checked yet.
+ */
+export function addMissingSettings({ kind, settings }: Partial<KindAndSettings>): void {
   if (!isJsonObject(settings) || !subscriptionKinds.includes(kind!)) return;
-  for (const { name, default: value } of laterSettings[kind!])
-    if (!(name in settings)) Reflect.set(settings, name, value);
+  for (const [name, value] of Object.entries(defaultSettings[kind!]))
+    if (value !== undefined && !(name in settings)) Reflect.set(settings, name, value);
 }
 
 /** The limits and the debounce of a subscription of any kind. */

@@ -1,7 +1,6 @@
 /** The delivery settings in a webhook subscription's definition. */
 import * as s from '#lib/json/schema.js';
 import { flowFields, orderingField } from './flow-settings.js';
-import { since } from './later-settings.js';
 import { storedUrlSchema, type StoredUrl } from './stored-url.js';
 import { credentialFields, storedCredentialFields } from './webhook-credentials.js';
 
@@ -105,8 +104,7 @@ export const webhookFields = {
     ),
     null,
   ),
-  showInPortal: since(
-    2,
+  showInPortal: s.defaulted(
     s.boolean(
       "Whether the portal shows the whole URL, the receiver's responses and a body from a template. It does anyway if the customer has entered the URL.",
     ),

@@ -27,7 +27,6 @@ import { SubscriptionsHandlers } from './kafka/subscriptions.handlers.js';
 import { Confirmations } from './kinds/confirmations.js';
 import { DeliveryKinds } from './kinds/delivery-kinds.js';
 import { GroupStarts } from './kinds/group-starts.js';
-import { OlderProcesses } from './kinds/older-processes.js';
 import { SubscriptionSettings } from './kinds/subscription-settings.js';
 import { SubscriptionTopics } from './kinds/subscription-topics.js';
 import { SubscriptionViews } from './kinds/subscription-views.js';
@@ -128,7 +127,6 @@ const useCases = [
     FilesDefinitions,
     GroupStarts,
     LogPositions,
-    OlderProcesses,
     SubscriptionSettings,
     SubscriptionStore,
     SubscriptionTopics,

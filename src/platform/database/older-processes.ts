@@ -2,7 +2,7 @@
 import type { InstallationFacts } from '#kafka/transport/installation/installation-log.js';
 import { sleep } from '#lib/async/wait.js';
 import { FORMAT } from '#lib/database/format-mark.js';
-import type { Session } from '#lib/database/session.js';
+import { applicationNameOf, type Session } from '#lib/database/session.js';
 import type { PlatformLog } from '../supervised-process.js';
 import type { InstallationTopic } from './installation-topic.js';
 import { modulesWithSchema } from './pool-sizes.js';
@@ -18,15 +18,18 @@ export const olderProcessesIn = ({ processes }: InstallationFacts): readonly str
     .map(({ pid, host }) => `process ${pid} on ${host}`);
 
 /**
- * Finds a 0.4.0 that misses the roll call, by the names of its sessions. A silent session
+ * Finds an older process that misses the roll call, by the names of its sessions. A silent session
  * does not count, because a dead host or a pooler can leave it open for hours.
  */
 async function olderClientsOf(session: Session): Promise<readonly string[]> {
+  const olderNames = modulesWithSchema.flatMap((module) =>
+    Array.from({ length: FORMAT }, (_, format) => applicationNameOf(module, format)),
+  );
   const rows = await session.query<{ host: string }[]>(
     `SELECT DISTINCT coalesce(host(client_addr), 'localhost') AS host FROM pg_stat_activity
      WHERE datname = current_database() AND application_name = ANY ($1)
        AND state_change > now() - interval '15 seconds'`,
-    [modulesWithSchema.map((module) => `millrace-${module}/3`)],
+    [olderNames],
   );
   return rows.map(({ host }) => `a client of Postgres at ${host}`);
 }

@@ -7,7 +7,6 @@ import type { Settings } from '#lib/config/settings.js';
 import { FORMAT } from '#lib/database/format-mark.js';
 import { newUid } from '#lib/entities/ids.js';
 import { messageOf } from '#lib/errors/message-of.js';
-import { SETTINGS_VERSION } from '#model/subscriptions/subscription-state.js';
 import type { PlatformLog } from '../supervised-process.js';
 import { InstallationTopic } from './installation-topic.js';
 import { olderProcessesIn } from './older-processes.js';
@@ -134,7 +133,6 @@ export class Registration implements Peers {
         modules,
         keys: this.own.all,
         format: FORMAT,
-        settingsVersion: SETTINGS_VERSION,
         vouchesFor,
         objectsTo,
       };

@@ -120,9 +120,9 @@ describe('a module that has run', () => {
   });
 });
 
-describe('a process of 0.4.0', () => {
+describe('a process of an earlier release', () => {
   const { signal } = new AbortController();
-  const old = { host: 'old', pid: 7, modules: ['cluster'], keys: [], format: 3 };
+  const old = { host: 'old', pid: 7, modules: ['cluster'], keys: [], format: FORMAT - 1 };
 
   async function startAfter(name: string, stop: () => Promise<void>): Promise<string> {
     const log = keptLog();
@@ -158,7 +158,7 @@ describe('a process of 0.4.0', () => {
     expect(outcome).toBe('started');
   });
 
-  it.each(['millrace-queues/3'])(
+  it.each(['millrace-queues/3', 'millrace-queues/5'])(
     'holds up a start while it uses the same database as %s',
     async (name) => {
       const [same, other] = [first, second].map(

@@ -78,7 +78,7 @@ describe('the database of a module', () => {
     });
     await (await tester.setLogger(quiet).compile()).close();
     expect(runs).toBe(2);
-    expect(await database.query('SELECT FROM green.migrations')).toHaveLength(5);
+    expect(await database.query('SELECT FROM green.migrations')).toHaveLength(6);
   });
 
   it('has its own tables in its own schema', async () => {
@@ -147,7 +147,7 @@ describe('the database of a module', () => {
     await Promise.all([1, 2, 3].map(() => source('red').query('SELECT pg_sleep(0.05)')));
     const ended = await database.query(
       `SELECT pg_terminate_backend(pid) FROM pg_stat_activity
-       WHERE datname = current_database() AND application_name = 'millrace-red/5'`,
+       WHERE datname = current_database() AND application_name = 'millrace-red/6'`,
     );
     expect(ended.length).toBeGreaterThan(1);
     const outcomes = await Promise.allSettled(

@@ -91,9 +91,9 @@ describe('three modules that share two connections', () => {
   it("get none of each other's settings", () =>
     onOneConnection(async () => {
       const sql = `SELECT current_setting('enable_seqscan') || ' ' || current_setting('application_name') AS value`;
-      expect(await ask('red', sql)).toBe('off millrace-red/5');
-      expect(await ask('blue', sql)).toBe('on millrace-blue/5');
-      expect(await ask('red', sql)).toBe('off millrace-red/5');
+      expect(await ask('red', sql)).toBe('off millrace-red/6');
+      expect(await ask('blue', sql)).toBe('on millrace-blue/6');
+      expect(await ask('red', sql)).toBe('off millrace-red/6');
     }));
 
   it('get no transaction that another one has left open', () =>

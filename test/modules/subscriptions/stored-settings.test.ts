@@ -96,6 +96,31 @@ it.each([
   expect(readStateRecord(subscriptionsState, record, undefined as never).state).toEqual(state);
 });
 
+it.each([
+  [{ queue: { leaseSeconds: 7 } }, ['breakerThreshold', 'consumerGroup']],
+  [{ webhook: { url, timeoutSeconds: 7 } }, ['showInPortal']],
+])('completes the row and the state of %j that lack %j', async (definition, lacking) => {
+  const id = uniqueName('s');
+  const [kind] = Object.keys(definition);
+  await app.client.call('PUT', `/v1/subscriptions/${id}`, { json: { topic, kind, ...definition } });
+  const store = app.app.get(SubscriptionStore);
+  const present = (await store.findById(id))!;
+  const { uid, version } = present;
+  const [{ settings }] = await app.dataSource.query<[{ settings: object }]>(
+    `WITH old AS (UPDATE subscriptions SET settings = settings - $2::text[] WHERE id = $1 RETURNING settings)
+     TABLE old`,
+    [id, lacking],
+  );
+  expect((await store.findById(id))!.settings).toEqual(present.settings);
+  const state = subscriptionStateOf(present);
+  const record = {
+    key: Buffer.from(uid),
+    value: Buffer.from(JSON.stringify({ uid, version, state: { ...state, settings } })),
+    headers: { [headerNames.version]: String(version) },
+  };
+  expect(readStateRecord(subscriptionsState, record, undefined as never).state).toEqual(state);
+});
+
 it('sends only the deletion of a subscription whose row is gone', async () => {
   const key = newUid();
   const unsent = await migrate(

@@ -43,7 +43,7 @@ describe('the outbox', () => {
   const killRelaySession = async (): Promise<void> => {
     const killed = await toy.dataSource(beta).query<unknown[]>(
       `SELECT pg_terminate_backend(pid) FROM pg_stat_activity
-       WHERE datname = current_database() AND application_name = 'millrace-alpha/5'
+       WHERE datname = current_database() AND application_name = 'millrace-alpha/6'
          AND state = 'idle in transaction'`,
     );
     expect(killed).toHaveLength(1);

@@ -22,7 +22,7 @@ Versions with different formats of the data cannot run side by side, so a rollin
 end. With the format in its name, Helm replaces a Deployment instead (ADR 282).
 */}}
 {{- $minor := toString .Values.image.tag | trimPrefix "v" | trunc 4 }}
-{{- $suffix := dig $minor "-v5" (dict "0.4." "-v3") }}
+{{- $suffix := dig $minor "-v6" (dict "0.4." "-v3" "0.5." "-v5") }}
 {{- range $component, $own := $split | ternary .Values.modules (dict "all" dict) }}
 {{- $values := mergeOverwrite (pick $.Values "replicas" "resources" "settings" "secrets" | deepCopy) $own }}
 {{- $part := dict "root" $ "component" $component }}

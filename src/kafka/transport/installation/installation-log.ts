@@ -58,7 +58,6 @@ const processSchema = s.object({
   modules: texts,
   keys: texts,
   format: s.optional(s.integer('The format of its data.')),
-  settingsVersion: s.optional(s.integer('See `SETTINGS_VERSION`.')),
   vouchesFor: s.optional(s.string('A promoted Postgres that has all its commits.')),
   objectsTo: s.optional(s.string('A promoted Postgres that it counts as a failover.')),
 });

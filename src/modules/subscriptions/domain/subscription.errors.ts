@@ -137,16 +137,6 @@ export class QueueSettingForbidden extends errorClass(
   }
 }
 
-/**
- * A process of an earlier release still runs, and would ignore this setting.
- * @remedy Finish the [upgrade](docs/operations/upgrade.md), and then try again.
- */
-export class UpgradeUnfinished extends errorClass('SUBSCRIPTIONS.UPGRADE_UNFINISHED', 'conflict') {
-  constructor(setting: string) {
-    super(`\`${setting}\` cannot be set while a process of an earlier release still runs.`);
-  }
-}
-
 /** The subscription lacks the settings that its kind needs. */
 export class SettingsMissing extends FieldInvalid {
   /** @param field the path of the one setting without a default */

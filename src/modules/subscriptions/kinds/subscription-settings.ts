@@ -1,10 +1,8 @@
 import { Injectable } from '@nestjs/common';
 
 import { FilesDefinitions, type Caller } from '#kits/file-settings/files-definitions.js';
-import { isSet } from '#model/subscriptions/later-settings.js';
 import type { SubscriptionInput } from '#model/subscriptions/subscription-shapes.js';
 import {
-  laterSettings,
   subscriptionKinds,
   type KindAndSettings,
   type SubscriptionKind,
@@ -14,7 +12,6 @@ import { settingThatRegroups } from '../domain/flow-definition.js';
 import { designQueue } from '../domain/queue-definition.js';
 import { OrderInUse, SettingsUnexpected } from '../domain/subscription.errors.js';
 import type { Subscription } from '../domain/subscription.js';
-import { OlderProcesses } from './older-processes.js';
 import { WebhookDefinitions } from './webhook-definitions.js';
 import { DeliveryKinds } from './delivery-kinds.js';
 
@@ -28,7 +25,6 @@ export class SubscriptionSettings {
   constructor(
     private readonly webhooks: WebhookDefinitions,
     private readonly files: FilesDefinitions,
-    private readonly olderProcesses: OlderProcesses,
     private readonly kinds: DeliveryKinds,
   ) {}
 
@@ -64,14 +60,11 @@ export class SubscriptionSettings {
 
   /**
    * Checks the address of the wanted destination in DNS, unless the subscription already has it,
-   * that all running processes know the settings that it adds, and that they keep the order.
-   * @throws WebhookAddressForbidden, FilesAddressForbidden, UpgradeUnfinished, OrderInUse,
-   *   TransportUnavailable, RequestTimedOut
+   * and that the settings keep the order.
+   * @throws WebhookAddressForbidden, FilesAddressForbidden, OrderInUse, TransportUnavailable,
+   *   RequestTimedOut
    */
   async requirePermitted(target: Target, wanted: KindAndSettings): Promise<void> {
-    for (const setting of laterSettings[wanted.kind])
-      if (isSet(setting, wanted.settings) && !isSet(setting, target.settings))
-        await this.olderProcesses.requireNone(setting);
     if (wanted.kind === 'webhook' && target.kind === 'webhook')
       await this.webhooks.requirePermitted(target.tenant, wanted.settings, target.settings);
     if (wanted.kind === 'batch' && target.kind === 'batch')

@@ -7,7 +7,7 @@ import {
   type SubscriptionOptions,
 } from '#model/subscriptions/subscription-options.js';
 import {
-  addLaterSettings,
+  addMissingSettings,
   type FilterRevision,
   type FinishedOffsets,
   type KindAndSettings,
@@ -58,6 +58,6 @@ export class SubscriptionEntity {
   @AfterLoad()
   complete?(): void {
     this.options &&= s.withDefaults(optionFields, this.options);
-    addLaterSettings(this as Partial<KindAndSettings>);
+    addMissingSettings(this as Partial<KindAndSettings>);
   }
 }
