@@ -1,4 +1,5 @@
 /** Reads a record as an event whose key and data are JSON. */
+import { QUOTE } from '#lib/json/json-bytes.js';
 import { ByteRange } from '#model/events/byte-range.js';
 import type { CloudEvent } from '#model/events/cloud-event.js';
 import {
@@ -41,7 +42,6 @@ export interface DecodedEvent {
 
 const JSON_TYPE = 'application/json';
 const BYTES_TYPE = 'application/octet-stream';
-const QUOTE = 0x22;
 const JAVA_LONG_BYTES = 8;
 
 function decode(schema: Schema, { payload }: Frame): Buffer | DecodeError {

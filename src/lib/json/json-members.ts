@@ -1,12 +1,8 @@
 /** Reads the members of JSON objects from bytes, and builds only the values that somebody asks for. */
+import { CLOSE_BRACE, COLON, COMMA, OPEN_BRACE, QUOTE } from './json-bytes.js';
 import { spaceEnd, stringEnd, valueEnd } from './json-check.js';
 
 const INVALID = -1;
-const QUOTE = 0x22;
-const COMMA = 0x2c;
-const COLON = 0x3a;
-const OPEN_BRACE = 0x7b;
-const CLOSE_BRACE = 0x7d;
 
 const repeats = (json: Buffer, start: number, end: number, at: number): boolean => {
   for (let index = start, shift = at - start; index < end; index += 1)

@@ -1,9 +1,6 @@
+import { BACKSLASH, QUOTE, SPACE, ZERO } from './json-bytes.js';
 import { dataViewOf, escapeMarks, firstMarked, wordsOf } from './words.js';
 
-const QUOTE = 0x22;
-const BACKSLASH = 0x5c;
-const ZERO = 0x30;
-const SPACE = 0x20;
 const FIRST_NON_ASCII = 0x80;
 const WORD_BYTES = 4;
 /** Beyond the bytes of a string: its longest escape, and a word that is written ahead. */

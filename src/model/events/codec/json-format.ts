@@ -1,6 +1,7 @@
 /**
  * CloudEvents JSON event format 1.0.2: structured mode and batches. See docs/design/publishing.md.
  */
+import { CLOSE_BRACKET, COMMA, OPEN_BRACKET, QUOTE } from '#lib/json/json-bytes.js';
 import { spaceEnd } from '#lib/json/json-check.js';
 import { JsonMembers, membersOf, type JsonMember } from '#lib/json/json-members.js';
 import { knownAttributes, type CloudEvent, type ExtensionValue } from '../cloud-event.js';
@@ -10,11 +11,6 @@ import { EventData } from '../event-data.js';
 import { BatchEmpty, DataInvalid, EventError, NotAnEvent } from '../event.errors.js';
 import { asExtension, EXTENSION_OF_OPTION } from '../job-options.js';
 import { requireJson, requireUtf8, sentData } from './json-body.js';
-
-const QUOTE = 0x22;
-const COMMA = 0x2c;
-const OPEN_BRACKET = 0x5b;
-const CLOSE_BRACKET = 0x5d;
 
 const usualNames = [...knownAttributes, 'data', 'idempotencyKey', 'publishAt', 'delaySeconds'];
 

@@ -1,4 +1,5 @@
 /** Values that other producers write: a whole event, or a payload in a frame. */
+import { OPEN_BRACE } from '#lib/json/json-bytes.js';
 import { isJsonObject, type JsonObject } from '#lib/json/json-object.js';
 import { isInteger } from '../attribute-values.js';
 import type { ByteRange } from '../byte-range.js';
@@ -10,7 +11,6 @@ import { parseJsonBytes } from './json-body.js';
 import { isDataMember, readData } from './json-format.js';
 import { memberRange, skipSpace } from './json-scan.js';
 
-const OPEN_BRACE = 0x7b;
 /** Confluent's serialisers write a zero byte and a four-byte schema id before the payload. */
 const FRAME_BYTES = 5;
 

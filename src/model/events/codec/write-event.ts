@@ -1,4 +1,5 @@
 /** Writes the CloudEvents JSON event format into a buffer. */
+import { CLOSE_BRACE, COLON, COMMA, OPEN_BRACE, QUOTE, SPACE } from '#lib/json/json-bytes.js';
 import { Fragment, type JsonWriter } from '#lib/json/json-writer.js';
 import type { ByteRange } from '../byte-range.js';
 import { knownAttributes, noExtensions, type CloudEvent } from '../cloud-event.js';
@@ -31,12 +32,6 @@ export interface EventOptions extends DataOptions {
 
 const LINE_FEED = 0x0a;
 const CARRIAGE_RETURN = 0x0d;
-const SPACE = 0x20;
-const QUOTE = 0x22;
-const COMMA = 0x2c;
-const COLON = 0x3a;
-const OPEN_BRACE = 0x7b;
-const CLOSE_BRACE = 0x7d;
 
 const MESSAGE_ID = 'millracemessageid';
 const MAX_ARRAY_INDEX = 2 ** 32 - 2;

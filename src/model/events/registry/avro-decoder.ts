@@ -1,9 +1,5 @@
 /** Converts Avro's binary encoding to JSON, by the writer's schema. */
 import type { Type, types } from 'avsc';
-import { Fragment } from '#lib/json/json-writer.js';
-import { logicalStep } from './avro-logical-types.js';
-import { AvroSchema } from './avro-schema.js';
-import { RecordDoesNotFit } from './decoding.errors.js';
 import {
   CLOSE_BRACE,
   CLOSE_BRACKET,
@@ -11,9 +7,12 @@ import {
   COMMA,
   OPEN_BRACE,
   OPEN_BRACKET,
-  Transcoder,
-  type Step,
-} from './transcoder.js';
+} from '#lib/json/json-bytes.js';
+import { Fragment } from '#lib/json/json-writer.js';
+import { logicalStep } from './avro-logical-types.js';
+import { AvroSchema } from './avro-schema.js';
+import { RecordDoesNotFit } from './decoding.errors.js';
+import { Transcoder, type Step } from './transcoder.js';
 import { doubleJson, floatJson } from './value-text.js';
 
 const NULL = new Fragment('null');

@@ -1,8 +1,4 @@
 /** Converts a Protobuf message to JSON: https://protobuf.dev/programming-guides/encoding/. */
-import { Fragment } from '#lib/json/json-writer.js';
-import type { Range } from '../codec/json-scan.js';
-import { RecordDoesNotFit } from './decoding.errors.js';
-import { LIMITS } from './limits.js';
 import {
   CLOSE_BRACE,
   CLOSE_BRACKET,
@@ -11,9 +7,12 @@ import {
   OPEN_BRACE,
   OPEN_BRACKET,
   QUOTE,
-  type Step,
-  type Transcoder,
-} from './transcoder.js';
+} from '#lib/json/json-bytes.js';
+import { Fragment } from '#lib/json/json-writer.js';
+import type { Range } from '../codec/json-scan.js';
+import { RecordDoesNotFit } from './decoding.errors.js';
+import { LIMITS } from './limits.js';
+import type { Step, Transcoder } from './transcoder.js';
 import { doubleJson, floatJson, type Long } from './value-text.js';
 
 const VARINT = 0;

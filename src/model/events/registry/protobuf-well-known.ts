@@ -1,4 +1,5 @@
 /** The Protobuf messages that have a JSON form of their own. An invalid one stays an object. */
+import { CLOSE_BRACE } from '#lib/json/json-bytes.js';
 import { WRAPPED } from './protobuf-built-in.js';
 import {
   int32,
@@ -12,7 +13,7 @@ import {
   type Occurrence,
   type Special,
 } from './protobuf-message.js';
-import { CLOSE_BRACE, type Transcoder } from './transcoder.js';
+import type { Transcoder } from './transcoder.js';
 import { calendarText, clockText, dateTimeText, decimalJson, type Long } from './value-text.js';
 
 const NANOS_PER_SECOND = 1e9;

@@ -1,12 +1,10 @@
 /** Turns a registry's schema into a function that decodes its records: docs/reference/decoding.md. */
 import { messageOf } from '#lib/errors/message-of.js';
+import { QUOTE, SPACE } from '#lib/json/json-bytes.js';
 import { checkJson, spaceEnd, stringEnd } from '#lib/json/json-check.js';
 import { JsonWriter } from '#lib/json/json-writer.js';
 import { SchemaUnusable, RecordDoesNotFit } from './decoding.errors.js';
 import { LIMITS } from './limits.js';
-
-const SPACE = 0x20;
-const QUOTE = 0x22;
 
 /**
  * Decodes the payload of a JSON Schema serializer. It removes white space, so that a key has the

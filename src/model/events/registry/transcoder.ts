@@ -1,4 +1,5 @@
 import { isUtf8 } from 'node:buffer';
+import { QUOTE } from '#lib/json/json-bytes.js';
 import { JsonWriter } from '#lib/json/json-writer.js';
 import { RecordDoesNotFit } from './decoding.errors.js';
 import { LIMITS } from './limits.js';
@@ -6,15 +7,6 @@ import type { Long } from './value-text.js';
 
 /** Reads one value, and writes its JSON. */
 export type Step = (io: Transcoder) => void;
-
-/** JSON's punctuation. */
-export const QUOTE = 0x22;
-export const COMMA = 0x2c;
-export const COLON = 0x3a;
-export const OPEN_BRACKET = 0x5b;
-export const CLOSE_BRACKET = 0x5d;
-export const OPEN_BRACE = 0x7b;
-export const CLOSE_BRACE = 0x7d;
 
 /**
  * Reads the encodings that Avro and Protobuf share, and writes JSON, without objects in between.

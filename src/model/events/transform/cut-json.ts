@@ -1,17 +1,18 @@
 /** Removes members and elements from JSON text in one pass. All other bytes stay as they are. */
+import {
+  BACKSLASH,
+  CLOSE_BRACE,
+  CLOSE_BRACKET,
+  COMMA,
+  OPEN_BRACE,
+  OPEN_BRACKET,
+} from '#lib/json/json-bytes.js';
 import { checkJson, spaceEnd, stringEnd, valueEnd } from '#lib/json/json-check.js';
 import { ByteRange } from '../byte-range.js';
 import type { EventData } from '../event-data.js';
 import { arrayIndex } from '../filter/data-path.js';
 import type { DataPath } from '../filter/filter-node.js';
 import type { Selector } from './transform-path.js';
-
-const COMMA = 0x2c;
-const OPEN_BRACKET = 0x5b;
-const BACKSLASH = 0x5c;
-const CLOSE_BRACKET = 0x5d;
-const OPEN_BRACE = 0x7b;
-const CLOSE_BRACE = 0x7d;
 
 /** A path passes through any number of arrays, so the data decides how deep the calls go. */
 const MAX_DEPTH = 64;

@@ -1,4 +1,5 @@
 /** JSON templates. Placeholders stand only inside strings, so no value can break the JSON. */
+import { OPEN_BRACKET, QUOTE } from '#lib/json/json-bytes.js';
 import { spaceEnd, valueEnd } from '#lib/json/json-check.js';
 import { membersOf } from '#lib/json/json-members.js';
 import { JsonWriter } from '#lib/json/json-writer.js';
@@ -8,8 +9,6 @@ import { isDocument, isNull } from './cut-json.js';
 import { notationFaultOf, parsePath, type Selector } from './transform-path.js';
 import { TransformInvalid, type TransformFailure } from './transform.errors.js';
 
-const QUOTE = 0x22;
-const OPEN_BRACKET = 0x5b;
 const NULL = Buffer.from('null');
 
 const MAX_PLACEHOLDERS = 100;

@@ -1,9 +1,8 @@
 import { eventAt, type StoredEvents } from '#kits/publishing/domain/stored-events.js';
+import { CLOSE_BRACE, COMMA } from '#lib/json/json-bytes.js';
 import { Fragment, JsonWriter } from '#lib/json/json-writer.js';
 import { writeMessageId } from '#model/events/codec/write-event.js';
 
-const CLOSE_BRACE = 0x7d;
-const COMMA = 0x2c;
 const ID = new Fragment('{"id":');
 const MESSAGE_ID = new Fragment(',"messageId":"');
 const TOPIC = new Fragment('","topic":');

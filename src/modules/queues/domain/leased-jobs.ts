@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 
 import type { LoggedEvent } from '#engine/runtime/ports.js';
 import { attachedEventOf } from '#kits/publishing/attached-events.js';
+import { CLOSE_BRACE, COMMA, OPEN_BRACE } from '#lib/json/json-bytes.js';
 import { Fragment, JsonWriter } from '#lib/json/json-writer.js';
 import type { Demand, Hold, LeasedJob, LeasedOffsets } from '#model/deliveries/lease-shapes.js';
 import { withoutData } from '#model/events/codec/event-view.js';
@@ -18,9 +19,6 @@ import type { LeasedRun } from '../leasing/runtime/lane-leases.js';
 import type { Receipts } from './receipt.js';
 import { MAX_RESPONSE_BYTES, ReceiveResponse } from './receive-response.js';
 
-const COMMA = 0x2c;
-const OPEN = 0x7b;
-const CLOSE = 0x7d;
 const AS_SENT = { singleLine: false } as const;
 const APART = { isApart: true } as const;
 const RECEIPT_START = new Fragment('"receipt":"');
@@ -199,7 +197,7 @@ function writeRuns(
       const event = events[at]!;
       const before = response.extent;
       if (count > 0) json.byte(COMMA);
-      json.byte(OPEN);
+      json.byte(OPEN_BRACE);
       json.fragment(RECEIPT_START);
       writeReceipt(json, event.offset, markOf(event), isKept ? -1 : event.timestamp);
       json.raw(members);
@@ -207,7 +205,7 @@ function writeRuns(
         json.ascii(`"firstDeliveredAt":"${new Date(firstDeliveredAt[at]!).toISOString()}",`);
       if ('json' in event) json.text(event.json);
       else writeEventOf(response, format, event, name.partition);
-      json.byte(CLOSE);
+      json.byte(CLOSE_BRACE);
       if (count > 0 && response.length > maxBytes) {
         response.truncate(before);
         return count;

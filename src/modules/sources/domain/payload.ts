@@ -1,5 +1,6 @@
 /** The payload of a request, and the fields in it. */
 import { isUtf8 } from 'node:buffer';
+import { OPEN_BRACKET } from '#lib/json/json-bytes.js';
 import { checkJson, valueEnd } from '#lib/json/json-check.js';
 import { membersOf } from '#lib/json/json-members.js';
 import { attributeFault } from '#model/events/attribute-rules.js';
@@ -14,7 +15,6 @@ const JSON_TYPE = 'application/json';
 const BYTES_TYPE = 'application/octet-stream';
 const MAX_CONTENT_TYPE_LENGTH = 256;
 const WRAPPER = 'payload=';
-const OPEN_BRACKET = 0x5b;
 
 /** The data of an event. */
 export interface Payload {

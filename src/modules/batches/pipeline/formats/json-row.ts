@@ -1,4 +1,5 @@
 /** An event as a line of an NDJSON file, in the columns of docs/reference/files.md. */
+import { CLOSE_BRACE, CLOSE_BRACKET, COLON, COMMA, QUOTE } from '#lib/json/json-bytes.js';
 import { Fragment, type JsonWriter } from '#lib/json/json-writer.js';
 import { ByteRange } from '#model/events/byte-range.js';
 import { knownAttributes, type CloudEvent } from '#model/events/cloud-event.js';
@@ -9,12 +10,6 @@ import { recordTime } from '#model/events/record-time.js';
 import type { LogRecord } from '#model/log/log-record.js';
 import type { FileEvent } from '../../domain/ports.js';
 import { hasTextPayload, isKeyText, isText, keyOf, payloadOf } from './row-values.js';
-
-const QUOTE = 0x22;
-const COMMA = 0x2c;
-const COLON = 0x3a;
-const CLOSE_BRACKET = 0x5d;
-const CLOSE_BRACE = 0x7d;
 
 const member = (name: string): Fragment => new Fragment(`,"${name}":`);
 
