@@ -38,7 +38,7 @@ function sidesOf(name: string, contract: Contract, sides: Sides): readonly Rule[
       return [
         [mentions(owner, `\\b${name}\\b`), 'its owner never publishes it'],
         [
-          mentions(others, `HandlesEvent\\(${name},`) || isTested,
+          mentions(others, `HandlesEvent\\(\\s*(\\[[^\\]]*)?\\b${name}\\b`) || isTested,
           'nobody handles it, and no test receives it',
         ],
       ];

@@ -35,7 +35,7 @@ class AtMostOnceInterceptor implements NestInterceptor {
   }
 }
 
-/** The name of a handler's contract in Nest's pattern extras. */
+/** The name of a handler's contract in Nest's pattern extras. For events, it is a list. */
 export const CONTRACT_EXTRA = 'contract';
 
 /**
@@ -52,17 +52,19 @@ export const HandlesRequest = <Request, Reply>(
   );
 
 /**
- * Makes a controller's method `module`'s handler of a domain event, in the transaction with the
- * event's inbox row (`context.manager`). Events arrive at least once, but their handler takes
- * effect only once. An error is retried with growing pauses; then the event becomes a dead letter.
+ * Makes a controller's method `module`'s handler of one or more domain events, in the transaction
+ * with the event's inbox row (`context.manager`). Events arrive at least once, but their handler
+ * takes effect only once. An error is retried with growing pauses; then the event becomes a dead
+ * letter.
  */
-export const HandlesEvent = <Payload>(
-  contract: EventContract<Payload>,
+export function HandlesEvent<Payload>(
+  handled: EventContract<Payload> | readonly EventContract<Payload>[],
   module: ModuleName,
-): MethodDecorator =>
-  applyDecorators(
-    EventPattern(contract.name, transportIdOf(module), {
-      [CONTRACT_EXTRA]: contract,
-    }) as MethodDecorator,
+): MethodDecorator {
+  const contracts = [handled].flat();
+  const names = contracts.map(({ name }) => name);
+  return applyDecorators(
+    EventPattern(names, transportIdOf(module), { [CONTRACT_EXTRA]: contracts }) as MethodDecorator,
     UseFilters(new ErrorPassThroughFilter()),
   );
+}

@@ -59,14 +59,15 @@ export class ModuleServer extends Server<never, never> {
     this.sharedTopic = parts.core.names.requests(parts.module);
   }
 
-  /** Nest calls this for each decorated method. A contract has one handler. */
+  /** Nest calls this for each pattern of a decorated method. A contract has one handler. */
   override addHandler(
     pattern: unknown,
     handler: MessageHandler,
     isEventHandler = false,
     extras: Record<string, unknown> = {},
   ): void {
-    const contract = extras[CONTRACT_EXTRA] as Route | undefined;
+    const contracts = [extras[CONTRACT_EXTRA] ?? []].flat() as Route[];
+    const contract = contracts.find(({ name }) => name === pattern);
     const { module, core } = this.parts;
     if (contract === undefined) {
       throw new Error(`${module}: the handler of ${String(pattern)} has no contract`);

@@ -54,23 +54,11 @@ export class SubscriptionsHandlers {
     await this.changeStatus.disable(context.transaction, endpoint);
   }
 
-  @HandlesEvent(streamHealthReported, 'subscriptions')
-  onStreamHealth(@Payload() report: HealthReport, @Ctx() context: MessageContext): Promise<void> {
-    return this.store.setHealth(context.manager, report);
-  }
-
-  @HandlesEvent(queueHealthReported, 'subscriptions')
-  onQueueHealth(@Payload() report: HealthReport, @Ctx() context: MessageContext): Promise<void> {
-    return this.store.setHealth(context.manager, report);
-  }
-
-  @HandlesEvent(webhookHealthReported, 'subscriptions')
-  onWebhookHealth(@Payload() report: HealthReport, @Ctx() context: MessageContext): Promise<void> {
-    return this.store.setHealth(context.manager, report);
-  }
-
-  @HandlesEvent(batchHealthReported, 'subscriptions')
-  onBatchHealth(@Payload() report: HealthReport, @Ctx() context: MessageContext): Promise<void> {
+  @HandlesEvent(
+    [streamHealthReported, queueHealthReported, webhookHealthReported, batchHealthReported],
+    'subscriptions',
+  )
+  onHealth(@Payload() report: HealthReport, @Ctx() context: MessageContext): Promise<void> {
     return this.store.setHealth(context.manager, report);
   }
 

@@ -41,53 +41,22 @@ export class IncidentsHandlers {
     private readonly send: SendNotifications,
   ) {}
 
-  @HandlesEvent(streamHealthReported, 'activity')
-  onStreamHealth(@Payload() report: HealthReport, @Ctx() context: MessageContext): Promise<void> {
+  @HandlesEvent(
+    [streamHealthReported, queueHealthReported, webhookHealthReported, batchHealthReported],
+    'activity',
+  )
+  onHealth(@Payload() report: HealthReport, @Ctx() context: MessageContext): Promise<void> {
     return this.raise(context, ...healthIncidents(report));
   }
 
-  @HandlesEvent(queueHealthReported, 'activity')
-  onQueueHealth(@Payload() report: HealthReport, @Ctx() context: MessageContext): Promise<void> {
-    return this.raise(context, ...healthIncidents(report));
-  }
-
-  @HandlesEvent(webhookHealthReported, 'activity')
-  onWebhookHealth(@Payload() report: HealthReport, @Ctx() context: MessageContext): Promise<void> {
-    return this.raise(context, ...healthIncidents(report));
-  }
-
-  @HandlesEvent(batchHealthReported, 'activity')
-  onBatchHealth(@Payload() report: HealthReport, @Ctx() context: MessageContext): Promise<void> {
-    return this.raise(context, ...healthIncidents(report));
-  }
-
-  @HandlesEvent(webhookDeadLettersAdded, 'activity')
-  onWebhookDeadLetters(
-    @Payload() added: DeadLettersAdded,
-    @Ctx() context: MessageContext,
-  ): Promise<void> {
+  @HandlesEvent([webhookDeadLettersAdded, queueDeadLettersAdded], 'activity')
+  onDeadLetters(@Payload() added: DeadLettersAdded, @Ctx() context: MessageContext): Promise<void> {
     return this.raise(context, deadLetterIncident(added));
   }
 
-  @HandlesEvent(queueDeadLettersAdded, 'activity')
-  onQueueDeadLetters(
-    @Payload() added: DeadLettersAdded,
-    @Ctx() context: MessageContext,
-  ): Promise<void> {
-    return this.raise(context, deadLetterIncident(added));
-  }
-
-  /** Unlike the event of `webhooks`, this one comes once, however many attempts failed. */
-  @HandlesEvent(subscriptionDisabled, 'activity')
-  onDisabled(
-    @Payload() change: SubscriptionLifecycle,
-    @Ctx() context: MessageContext,
-  ): Promise<void> {
-    return this.raise(context, disabledIncident(change));
-  }
-
-  @HandlesEvent(subscriptionBroken, 'activity')
-  onBroken(
+  /** Unlike the event of `webhooks`, `subscriptionDisabled` comes once, however many attempts failed. */
+  @HandlesEvent([subscriptionDisabled, subscriptionBroken], 'activity')
+  onStopped(
     @Payload() change: SubscriptionLifecycle,
     @Ctx() context: MessageContext,
   ): Promise<void> {
