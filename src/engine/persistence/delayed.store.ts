@@ -3,6 +3,7 @@ import type { DataSource, EntityManager } from 'typeorm';
 import {
   expireDeleted,
   keepSubscriptions,
+  withSubscriptionsKept,
 } from '#kits/subscriptions/persistence/deleted-subscriptions.js';
 import { recordGaps } from '#kits/subscriptions/persistence/gaps.js';
 import { expirePages } from '#kits/subscriptions/persistence/offset-history.js';
@@ -327,8 +328,7 @@ export class DelayedStore implements DelayedRows {
   ): Promise<HashCounts | undefined> {
     for (let after: number | undefined = -1; after !== undefined;) {
       const from: number = after;
-      const part = await this.dataSource.transaction(async (manager) => {
-        await keepSubscriptions(manager);
+      const part = await withSubscriptionsKept(this.dataSource, async (manager) => {
         if ((await lockFloor(manager, name)) !== ownerEpoch) return undefined;
         return { last: await lineUpPart(manager, subscriptionUid, name, from) };
       });

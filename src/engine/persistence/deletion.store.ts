@@ -1,7 +1,7 @@
 import type { DataSource, EntityManager } from 'typeorm';
 
 import type { CountedDeletion, LetterChoice } from '#kafka/contracts/delivery-requests.js';
-import { keepSubscriptions } from '#kits/subscriptions/persistence/deleted-subscriptions.js';
+import { withSubscriptionsKept } from '#kits/subscriptions/persistence/deleted-subscriptions.js';
 import { runOnce, type NewOperation } from '#kits/subscriptions/persistence/operations.js';
 import { columnsOf } from '#lib/database/columns-of.js';
 import { mayHaveRows } from '#lib/database/row-probe.js';
@@ -78,8 +78,7 @@ export class DeletionStore {
    */
   async step(): Promise<boolean> {
     if (!(await mayHaveRows(this.dataSource, 'dead_letter_deletions'))) return false;
-    return this.dataSource.transaction(async (manager) => {
-      await keepSubscriptions(manager);
+    return withSubscriptionsKept(this.dataSource, async (manager) => {
       const [[next]] = await manager.query<[Deletion[]]>(
         `UPDATE dead_letter_deletions SET stepped_at = now() WHERE operation_id = (
            SELECT operation_id FROM dead_letter_deletions

@@ -2,8 +2,8 @@ import type { DataSource, EntityManager } from 'typeorm';
 
 import { mayFail, type FailureRate } from '#kits/subscriptions/domain/failure-rate.js';
 import {
-  keepSubscriptions,
   OF_KNOWN_SUBSCRIPTION,
+  withSubscriptionsKept,
 } from '#kits/subscriptions/persistence/deleted-subscriptions.js';
 import { lockKey } from '#lib/database/advisory-lock.js';
 
@@ -32,8 +32,7 @@ export class FailureRateStore {
     uids: readonly string[],
     next: (uid: string, stored: FailureRate | undefined) => FailureRate | undefined,
   ): Promise<void> {
-    await this.dataSource.transaction(async (manager) => {
-      await keepSubscriptions(manager);
+    await withSubscriptionsKept(this.dataSource, async (manager) => {
       await manager.query(
         `SELECT pg_advisory_xact_lock(${lockKey.schema('millrace.failure-rates').sql})`,
       );

@@ -1,8 +1,8 @@
 import type { DataSource } from 'typeorm';
 
 import {
-  keepSubscriptions,
   OF_KNOWN_SUBSCRIPTION,
+  withSubscriptionsKept,
 } from '#kits/subscriptions/persistence/deleted-subscriptions.js';
 import { columnsOf } from '#lib/database/columns-of.js';
 import { isRecent } from '#lib/database/deadlines.js';
@@ -132,8 +132,7 @@ export class LimitReportStore {
 
   private upsert(rows: readonly ReturnType<typeof rowOf>[]): Promise<void> {
     const columns = `subscription_uid, partition, limited, groups, offsets, ${TIMES}, topic, held_by`;
-    return this.dataSource.transaction(async (manager) => {
-      await keepSubscriptions(manager);
+    return withSubscriptionsKept(this.dataSource, async (manager) => {
       await manager.query(
         `INSERT INTO limit_reports AS r (${columns})
          SELECT * FROM unnest($1::uuid[], $2::int[], $3::int[], $4::json[], $5::json[],

@@ -1,8 +1,8 @@
 import type { DataSource } from 'typeorm';
 
 import {
-  keepSubscriptions,
   OF_KNOWN_SUBSCRIPTION,
+  withSubscriptionsKept,
 } from '#kits/subscriptions/persistence/deleted-subscriptions.js';
 import { columnsOf } from '#lib/database/columns-of.js';
 import { isRecent } from '#lib/database/deadlines.js';
@@ -134,8 +134,7 @@ export class MemberStore {
    * An outdated epoch changes nothing.
    */
   async noteMembers({ uid }: Queue, reports: readonly MemberReport[]): Promise<void> {
-    await this.dataSource.transaction(async (manager) => {
-      await keepSubscriptions(manager);
+    await withSubscriptionsKept(this.dataSource, async (manager) => {
       await manager.query(
         `WITH w AS (SELECT $1::uuid AS subscription_uid, *
              FROM unnest($2::int[], $3::bigint[]) AS given (partition, epoch)),
@@ -160,8 +159,7 @@ export class MemberStore {
     moves: readonly WantedMove[],
   ): Promise<number[]> {
     const { uid, topic, topicId, filterRevision } = queue;
-    return this.dataSource.transaction(async (manager) => {
-      await keepSubscriptions(manager);
+    return withSubscriptionsKept(this.dataSource, async (manager) => {
       const added = await manager.query<{ partition: number }[]>(
         `INSERT INTO seeks
            (subscription_uid, topic, topic_id, filter_revision, operation_ids, partition, "offset", kept_until)

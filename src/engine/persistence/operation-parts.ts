@@ -7,7 +7,7 @@
  */
 import type { DataSource, EntityManager } from 'typeorm';
 
-import { keepSubscriptions } from '#kits/subscriptions/persistence/deleted-subscriptions.js';
+import { withSubscriptionsKept } from '#kits/subscriptions/persistence/deleted-subscriptions.js';
 import { stepOperations, type NewOperation } from '#kits/subscriptions/persistence/operations.js';
 import { mayHaveRows } from '#lib/database/row-probe.js';
 import { FOLLOW_INDEXES } from './plans.js';
@@ -160,8 +160,7 @@ export async function applyNextPart(
 ): Promise<PartOutcome> {
   const started = `operation_parts WHERE state = 'started'`;
   if (!(await mayHaveRows(dataSource, started))) return 'none';
-  return dataSource.transaction(async (manager) => {
-    await keepSubscriptions(manager);
+  return withSubscriptionsKept(dataSource, async (manager) => {
     const firsts = await manager.query<{ uid: string; id: string; number: number }[]>(
       `SELECT subscription_uid AS uid, operation_id AS id, min(number) AS number FROM ${started}
        GROUP BY 1, 2 HAVING (SELECT type FROM operations WHERE id = operation_id) = $1 ORDER BY 3`,

@@ -5,7 +5,7 @@
  */
 import type { DataSource, EntityManager } from 'typeorm';
 
-import { keepSubscriptions } from '#kits/subscriptions/persistence/deleted-subscriptions.js';
+import { withSubscriptionsKept } from '#kits/subscriptions/persistence/deleted-subscriptions.js';
 import { columnsOf } from '#lib/database/columns-of.js';
 import { mayHaveRows } from '#lib/database/row-probe.js';
 import type { PendingName, StoredSeek } from '../core/checkpoint.js';
@@ -95,8 +95,7 @@ export class ReplayedLetters {
     if (due.length === 0) return false;
     const compacted: string[] = [];
     for (const { topic } of due) if (await isCompacted(topic)) compacted.push(topic);
-    return this.dataSource.transaction(async (manager) => {
-      await keepSubscriptions(manager);
+    return withSubscriptionsKept(this.dataSource, async (manager) => {
       await shareFloorsOfLanes(manager, uid);
       return (await manager.query<unknown[]>(ending(PASSED), [uid, compacted])).length > 0;
     });

@@ -1,6 +1,6 @@
 import type { DataSource, EntityManager } from 'typeorm';
 import type { OperationStep } from '#kits/subscriptions/domain/operation.js';
-import { keepSubscriptions } from '#kits/subscriptions/persistence/deleted-subscriptions.js';
+import { withSubscriptionsKept } from '#kits/subscriptions/persistence/deleted-subscriptions.js';
 import {
   findOperation,
   runOnce,
@@ -279,8 +279,7 @@ export class RequestedRetryStore {
    */
   async failBlocked(): Promise<void> {
     if (!(await mayHaveRows(this.dataSource, 'requested_retries'))) return;
-    await this.dataSource.transaction(async (manager) => {
-      await keepSubscriptions(manager);
+    await withSubscriptionsKept(this.dataSource, async (manager) => {
       const [ended] = await manager.query<[EndedRetry[]]>(
         `DELETE FROM requested_retries WHERE ctid = ANY (ARRAY(
            SELECT ctid FROM requested_retries r

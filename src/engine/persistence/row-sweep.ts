@@ -2,7 +2,7 @@ import type { DataSource } from 'typeorm';
 
 import {
   deleteRows,
-  keepSubscriptions,
+  withSubscriptionsKept,
 } from '#kits/subscriptions/persistence/deleted-subscriptions.js';
 import { stepOperations } from '#kits/subscriptions/persistence/operations.js';
 import { ROWS_PER_STATEMENT } from '#lib/collections/chunks-of.js';
@@ -61,8 +61,7 @@ export class RowSweep {
    * Fails seeks whose topic has since been recreated, because their offsets mean nothing any more.
    */
   async sweepSeeks(): Promise<void> {
-    await this.dataSource.transaction(async (manager) => {
-      await keepSubscriptions(manager);
+    await withSubscriptionsKept(this.dataSource, async (manager) => {
       const [swept] = await manager.query<[{ ids: string[] }[], number]>(
         `DELETE FROM seeks s
          WHERE s.topic_id <> ${topicIdOf('s')} AND s.requested_at < now() - interval '10 minutes'

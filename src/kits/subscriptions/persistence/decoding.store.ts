@@ -5,7 +5,7 @@ import type { Undecodable } from '#kafka/contracts/delivery-requests.js';
 import { columnsOf } from '#lib/database/columns-of.js';
 import { isRecent } from '#lib/database/deadlines.js';
 import type { BacklogFacts } from '../domain/backlog.js';
-import { keepSubscriptions, OF_KNOWN_SUBSCRIPTION } from './deleted-subscriptions.js';
+import { OF_KNOWN_SUBSCRIPTION, withSubscriptionsKept } from './deleted-subscriptions.js';
 
 /** A wait that its process does not renew has ended. A restarted process takes over in this time. */
 const GOES_ON = isRecent('seen_at', 30);
@@ -34,8 +34,7 @@ export class DecodingStore {
   ): Promise<void> {
     const uids = [...new Set([...undecodable.keys(), ...unshaped])];
     const counts = uids.map((uid) => undecodable.get(uid) ?? { events: 0, skipped: 0 });
-    await this.dataSource.transaction(async (manager) => {
-      await keepSubscriptions(manager);
+    await withSubscriptionsKept(this.dataSource, async (manager) => {
       await manager.query(
         `DELETE FROM registry_waits WHERE (subscription_uid, process) IN (
            SELECT subscription_uid, process FROM registry_waits

@@ -1,4 +1,4 @@
-import type { EntityManager } from 'typeorm';
+import type { DataSource, EntityManager } from 'typeorm';
 import type { KindTables } from '../kind-adapter.js';
 
 const KIT_TABLES = [
@@ -29,6 +29,16 @@ export const OF_KNOWN_SUBSCRIPTION = `NOT EXISTS (
 export async function keepSubscriptions(manager: EntityManager): Promise<void> {
   await manager.query(`LOCK TABLE deleted_subscriptions IN ROW SHARE MODE`);
 }
+
+/** Runs a transaction that begins with `keepSubscriptions`. */
+export const withSubscriptionsKept = <Result>(
+  dataSource: DataSource,
+  work: (manager: EntityManager) => Promise<Result>,
+): Promise<Result> =>
+  dataSource.transaction(async (manager) => {
+    await keepSubscriptions(manager);
+    return work(manager);
+  });
 
 /**
  * `keepSubscriptions` as a part of a statement. Postgres takes the table's lock while it parses the

@@ -4,7 +4,11 @@ import { columnsOf } from '#lib/database/columns-of.js';
 import type { GapReason } from '#model/deliveries/delivery-shapes.js';
 import type { Gap } from '#model/log/position.js';
 import type { Assessment } from '../domain/assess-health.js';
-import { keepSubscriptions, OF_KNOWN_SUBSCRIPTION } from './deleted-subscriptions.js';
+import {
+  keepSubscriptions,
+  OF_KNOWN_SUBSCRIPTION,
+  withSubscriptionsKept,
+} from './deleted-subscriptions.js';
 import { recordGaps } from './gaps.js';
 
 /** The last assessment of a subscription. */
@@ -70,8 +74,7 @@ export class HealthStore {
       columnsOf(flat, 'subscriptionUid', 'partition', 'topicId', 'reason', 'from', 'to'),
     );
     if (missing.length === 0) return;
-    await this.dataSource.transaction(async (manager) => {
-      await keepSubscriptions(manager);
+    await withSubscriptionsKept(this.dataSource, async (manager) => {
       const gaps = missing.map(({ index }) => ({ ...found[index]!, gaps: [found[index]!] }));
       await recordGaps(manager, gaps, true);
     });

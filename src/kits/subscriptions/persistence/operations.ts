@@ -7,7 +7,7 @@ import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { recording } from '#kits/telemetry/audit/record-action.js';
 import { columnsOf } from '#lib/database/columns-of.js';
 import type { OperationState } from '#model/deliveries/delivery-shapes.js';
-import { keepSubscriptions, OF_KNOWN_SUBSCRIPTION } from './deleted-subscriptions.js';
+import { OF_KNOWN_SUBSCRIPTION, withSubscriptionsKept } from './deleted-subscriptions.js';
 import { OperationEntity } from './kit.entity.js';
 
 /** An operation to start. The caller chooses its id. */
@@ -66,8 +66,7 @@ export async function runOnce(
   operation: NewOperation,
   work: (manager: EntityManager) => Promise<number>,
 ): Promise<OperationState | undefined> {
-  return dataSource.transaction(async (manager) => {
-    await keepSubscriptions(manager);
+  return withSubscriptionsKept(dataSource, async (manager) => {
     if (!(await begin(manager, operation))) return findOperation(manager, operation.id);
     await setTotal(manager, operation.id, await work(manager));
     await operation.onStart?.(manager);

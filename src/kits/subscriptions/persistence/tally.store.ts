@@ -2,7 +2,7 @@ import type { DataSource } from 'typeorm';
 
 import { columnsOf } from '#lib/database/columns-of.js';
 import type { SpansByPartition } from '../domain/undelivered.js';
-import { keepSubscriptions, OF_KNOWN_SUBSCRIPTION } from './deleted-subscriptions.js';
+import { OF_KNOWN_SUBSCRIPTION, withSubscriptionsKept } from './deleted-subscriptions.js';
 
 /** Names the tallies of a subscription in a topic. */
 export interface TallyName {
@@ -40,8 +40,7 @@ export class TallyStore {
   /** Replaces the spans, except those of deleted subscriptions. */
   async save(rows: readonly StoredTallies[]): Promise<void> {
     if (rows.length === 0) return;
-    await this.dataSource.transaction(async (manager) => {
-      await keepSubscriptions(manager);
+    await withSubscriptionsKept(this.dataSource, async (manager) => {
       await manager.query(
         `INSERT INTO tallies (subscription_uid, topic, basis, truncations, spans)
        SELECT * FROM unnest($1::uuid[], $2::text[], $3::text[], $4::int[], $5::json[])

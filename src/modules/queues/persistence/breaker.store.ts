@@ -1,8 +1,8 @@
 import type { DataSource, EntityManager } from 'typeorm';
 
 import {
-  keepSubscriptions,
   OF_KNOWN_SUBSCRIPTION,
+  withSubscriptionsKept,
 } from '#kits/subscriptions/persistence/deleted-subscriptions.js';
 import { lockKey, takeLock } from '#lib/database/advisory-lock.js';
 import type { StoredStreak } from '../leasing/core/failure-streak.js';
@@ -25,8 +25,7 @@ export class BreakerStore implements StreakStore {
   }
 
   async change(...[uids, next]: Parameters<StreakStore['change']>): Promise<void> {
-    await this.dataSource.transaction(async (manager) => {
-      await keepSubscriptions(manager);
+    await withSubscriptionsKept(this.dataSource, async (manager) => {
       await takeLock(manager, lockKey.schema('millrace.breakers'));
       const stored = await streaksOf(manager, uids);
       const streaks = uids.map((uid) => next(uid, stored.get(uid)));

@@ -2,8 +2,8 @@ import type { DataSource } from 'typeorm';
 
 import { STALL_GOES_ON } from '#engine/persistence/lane-tables.js';
 import {
-  keepSubscriptions,
   OF_KNOWN_SUBSCRIPTION,
+  withSubscriptionsKept,
 } from '#kits/subscriptions/persistence/deleted-subscriptions.js';
 import { columnsOf } from '#lib/database/columns-of.js';
 import type { Stall } from '#model/deliveries/stall.js';
@@ -30,8 +30,7 @@ export class StallStore {
     const ended = [...reports].flatMap(([uid, { stall, partitions }]) =>
       partitions.slice(stall ? 1 : 0).map((partition) => ({ uid, partition })),
     );
-    await this.dataSource.transaction(async (manager) => {
-      await keepSubscriptions(manager);
+    await withSubscriptionsKept(this.dataSource, async (manager) => {
       await manager.query(
         `WITH ended AS (DELETE FROM stalls
            WHERE (subscription_uid, partition) IN (SELECT * FROM unnest($6::uuid[], $7::int[])))

@@ -3,7 +3,7 @@ import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource, type EntityManager } from 'typeorm';
 
 import type { MatchedPosition } from '#kits/subscriptions/domain/subscription-matcher.js';
-import { keepSubscriptions } from '#kits/subscriptions/persistence/deleted-subscriptions.js';
+import { withSubscriptionsKept } from '#kits/subscriptions/persistence/deleted-subscriptions.js';
 import { columnsOf } from '#lib/database/columns-of.js';
 import { DATABASE_EPOCH } from '#lib/database/failover/heartbeat-table.js';
 import { assignLeases } from '../domain/lease-assignment.js';
@@ -68,8 +68,7 @@ export class LeaseStore {
    * @returns `deleted` if the subscription was deleted: then nothing is written for it
    */
   async coordinate(local: LocalReaders): Promise<Coordination | 'deleted'> {
-    return this.dataSource.transaction(async (manager) => {
-      await keepSubscriptions(manager);
+    return withSubscriptionsKept(this.dataSource, async (manager) => {
       const generation = await lockGroup(manager, local.subscriptionUid);
       if (generation === undefined) return 'deleted';
       const membersChanged = await syncReaders(manager, local);

@@ -5,7 +5,7 @@ import { notingDeadLetters } from '#engine/persistence/new-dead-letters.js';
 import { FOLLOW_INDEXES } from '#engine/persistence/plans.js';
 import { stepsOf, type EndedRetry } from '#engine/persistence/requested-retries.js';
 import { failedStep } from '#engine/persistence/seeks.js';
-import { keepSubscriptions } from '#kits/subscriptions/persistence/deleted-subscriptions.js';
+import { withSubscriptionsKept } from '#kits/subscriptions/persistence/deleted-subscriptions.js';
 import { recordGaps } from '#kits/subscriptions/persistence/gaps.js';
 import { stepOperations } from '#kits/subscriptions/persistence/operations.js';
 
@@ -64,8 +64,7 @@ export class DeletedTopicStore {
   /** @returns whether more rows may remain */
   private endPart(used: UsedTopic): Promise<boolean> {
     const { uid, topic, at } = used;
-    return this.dataSource.transaction(async (manager) => {
-      await keepSubscriptions(manager);
+    return withSubscriptionsKept(this.dataSource, async (manager) => {
       await manager.query(
         `SELECT FROM partition_floors WHERE topic = $1 ORDER BY partition FOR NO KEY UPDATE`,
         [topic],

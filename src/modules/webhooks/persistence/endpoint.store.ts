@@ -1,8 +1,8 @@
 import type { DataSource } from 'typeorm';
 
 import {
-  keepSubscriptions,
   OF_KNOWN_SUBSCRIPTION,
+  withSubscriptionsKept,
 } from '#kits/subscriptions/persistence/deleted-subscriptions.js';
 import { columnsOf } from '#lib/database/columns-of.js';
 import { mayHaveRows } from '#lib/database/row-probe.js';
@@ -60,8 +60,7 @@ export class EndpointStore {
       successes.map(([uid]) => uid),
       successes.map(([, { succeededAt }]) => succeededAt),
     ]);
-    await this.dataSource.transaction(async (manager) => {
-      await keepSubscriptions(manager);
+    await withSubscriptionsKept(this.dataSource, async (manager) => {
       await manager.query(STORE_FAILURES, [
         ...columnsOf(failures, 'uid', 'failingSince', 'at'),
         failures.map(({ error }) => JSON.stringify(error)),

@@ -2,7 +2,7 @@ import type { DataSource } from 'typeorm';
 
 import { shareFloorsOf } from '#engine/persistence/floors.js';
 import { PASSED, TOPIC_ID_OF_ROW, WITH_POSITIONS } from '#engine/persistence/lane-positions.js';
-import { keepSubscriptions } from '#kits/subscriptions/persistence/deleted-subscriptions.js';
+import { withSubscriptionsKept } from '#kits/subscriptions/persistence/deleted-subscriptions.js';
 import { recordGaps } from '#kits/subscriptions/persistence/gaps.js';
 import { mayHaveRows } from '#lib/database/row-probe.js';
 import { NOT_SENT } from '../sending/core/expiring-events.js';
@@ -36,8 +36,7 @@ export class UnsentLetterStore {
     const old = `SELECT id FROM ${UNSENT} AND topic = $1 AND dead_at < now() - make_interval(secs => $2)
       ORDER BY dead_at LIMIT ${EXPIRED_AT_ONCE}`;
     if ((await this.dataSource.query<unknown[]>(old, [topic, seconds])).length === 0) return false;
-    return this.dataSource.transaction(async (manager) => {
-      await keepSubscriptions(manager);
+    return withSubscriptionsKept(this.dataSource, async (manager) => {
       await shareFloorsOf(manager, [topic]);
       // A lane that has not passed its event still needs the row, to skip it.
       const [expired] = await manager.query<[Expired[]]>(
