@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { readFileSync, readlinkSync } from 'node:fs';
 import { link, rm, symlink } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
+import { ignoreMissing } from './ignore-missing.js';
 import type { LockHolder } from './lock-holder.js';
 import { isFullDisk } from './storage/disk-space.js';
 import { nodeFiles } from './storage/files.js';
@@ -89,8 +90,4 @@ async function disappears(file: string): Promise<boolean> {
     await pause(POLL_MS);
   }
   return true;
-}
-
-function ignoreMissing(error: unknown): void {
-  if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
 }

@@ -1,6 +1,7 @@
 import { lstat, readFile, readlink } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { setTimeout as pause } from 'node:timers/promises';
+import { ignoreMissing } from './ignore-missing.js';
 
 /** How long to wait for a killed broker to end. */
 const ENDING_MS = 1_000;
@@ -81,12 +82,7 @@ async function staysUntouched(file: string): Promise<boolean> {
 
 /** Undefined if the lock no longer exists. */
 async function timeOf(file: string): Promise<number | undefined> {
-  try {
-    return (await lstat(file)).mtimeMs;
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
-    throw error;
-  }
+  return (await lstat(file).catch(ignoreMissing))?.mtimeMs;
 }
 
 async function isAlive({ pid, startedAt }: LockHolder): Promise<boolean> {

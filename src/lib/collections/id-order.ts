@@ -1,3 +1,5 @@
+import { lowerBound } from './lower-bound.js';
+
 /** The place of a page in a list that has stretches in the order of ids. */
 export interface IdWindow {
   /** The id in the page's cursor. */
@@ -41,12 +43,6 @@ export class IdOrder<Item extends { readonly id: string; readonly uid: string }>
   }
 
   private countBefore(id: string): number {
-    let [low, high] = [0, this.size];
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (this.items[middle]!.id < id) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return lowerBound(this.items, (item) => item.id >= id);
   }
 }

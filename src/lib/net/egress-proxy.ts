@@ -1,6 +1,5 @@
 import { request } from 'node:http';
 import type { Socket } from 'node:net';
-import { urlToHttpOptions } from 'node:url';
 import { buildConnector, errors } from 'undici';
 
 import { errorCode } from '#lib/errors/error-code.js';
@@ -9,6 +8,7 @@ import { systemClock, type Clock } from '#lib/time/clock.js';
 import { AddressGuard, type CheckedAddress } from './address-guard.js';
 import { certificateAdvice } from './certificate-advice.js';
 import { addressTimeoutMs, connectTimeoutMs, keepAliveProbeMs } from './connect-limits.js';
+import { connectTo } from './connect-to.js';
 import { guardedLookup } from './guarded-lookup.js';
 
 /** How to reach an HTTP proxy. */
@@ -132,14 +132,8 @@ export class EgressProxy {
   }
 
   private connect(): Promise<Socket> {
-    const url = new URL(this.settings.origin);
-    const { protocol, host, port } = url;
-    const hostname = urlToHttpOptions(url).hostname ?? '';
-    return new Promise((resolve, reject) => {
-      this.connector({ protocol, host, hostname, port }, (...[error, socket]) => {
-        if (error === null) resolve(socket);
-        else reject(new ProxyFailed(errorCode(error) ?? error.name));
-      });
+    return connectTo(this.connector, this.settings.origin).catch((error: Error) => {
+      throw new ProxyFailed(errorCode(error) ?? error.name);
     });
   }
 

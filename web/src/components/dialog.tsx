@@ -138,3 +138,8 @@ export function Confirm(props: ConfirmProps) {
     </Dialog>
   );
 }
+
+/** Spread this on a `Confirm` whose action is a mutation without variables. */
+export function confirming(mutation: { mutate: () => void; isPending: boolean; error: unknown }) {
+  return { onConfirm: mutation.mutate, busy: mutation.isPending, error: mutation.error };
+}

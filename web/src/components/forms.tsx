@@ -12,8 +12,3 @@ export function Form(props: { className: string; onSubmit: () => unknown; childr
     />
   );
 }
-
-/** Spread this on a `Confirm` whose action is a mutation without variables. */
-export function confirming(mutation: { mutate: () => void; isPending: boolean; error: unknown }) {
-  return { onConfirm: mutation.mutate, busy: mutation.isPending, error: mutation.error };
-}

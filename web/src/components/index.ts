@@ -3,7 +3,7 @@ export { CommandPalette, type Command } from './command-palette';
 export { Crumb } from './crumb';
 export { EventLink } from './event-link';
 export { FilterEditor } from './filter-editor';
-export { confirming, Form } from './forms';
+export { Form } from './forms';
 export { PagedTable } from './paged-table';
 export { ListChanged, ListNotice, Pager } from './pager';
 export { TopicLink } from './topic-link';

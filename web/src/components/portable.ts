@@ -6,7 +6,7 @@ export { CodeBlock, type Code } from './code-block';
 export { ConfirmRequest } from './confirm-request';
 export { CopyButton, Id } from './copy-button';
 export { DateTimeField } from './date-time-field';
-export { Confirm, Dialog, SidePanel } from './dialog';
+export { Confirm, confirming, Dialog, SidePanel } from './dialog';
 export { CreateButton, DialogButton, type Closable } from './dialog-button';
 export { Checkbox, SearchInput, TextArea, TextField } from './fields';
 export { Facts, NONE, Progress, Stat, Stats } from './figures';

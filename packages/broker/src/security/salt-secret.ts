@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { ignoreMissing } from '../ignore-missing.js';
 import { isFullDisk } from '../storage/disk-space.js';
 
 const FILE = 'sasl-salt-secret';
@@ -12,10 +13,7 @@ const SECRET_BYTES = 32;
  */
 export async function loadSaltSecret(directory: string): Promise<Buffer> {
   const file = join(directory, FILE);
-  const stored = await readFile(file).catch((error: NodeJS.ErrnoException) => {
-    if (error.code === 'ENOENT') return undefined;
-    throw error;
-  });
+  const stored = await readFile(file).catch(ignoreMissing);
   if (stored?.length === SECRET_BYTES) return stored;
   const secret = randomBytes(SECRET_BYTES);
   try {

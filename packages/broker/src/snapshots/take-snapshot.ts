@@ -1,5 +1,6 @@
 import { linkSync, mkdirSync, readdirSync, statSync } from 'node:fs';
 import { join, relative } from 'node:path';
+import { ignoreMissing } from '../ignore-missing.js';
 
 /** The folder of the data directory that has the snapshots. */
 export const SNAPSHOTS = 'snapshots';
@@ -21,15 +22,13 @@ export interface SnapshotFile {
   readonly sizeBytes: number;
 }
 
-const isMissing = (error: unknown): boolean => (error as NodeJS.ErrnoException).code === 'ENOENT';
-
 /** Other threads may replace or remove a file meanwhile. A replaced one is there at the second try. */
 function unlessGone<T>(work: () => T): T | undefined {
   for (let tries = 0; tries < 2; tries += 1) {
     try {
       return work();
     } catch (error) {
-      if (!isMissing(error)) throw error;
+      ignoreMissing(error);
     }
   }
   return undefined;

@@ -1,4 +1,5 @@
 import { readFile } from 'node:fs/promises';
+import { ignoreMissing } from '../ignore-missing.js';
 
 /** A small file in the data directory has unexpected content. */
 export class DamagedFile extends Error {
@@ -22,10 +23,7 @@ export async function readJsonFile<T extends object>(
   file: string,
   isValid: (content: Partial<T>) => boolean,
 ): Promise<T | undefined> {
-  const text = await readFile(file, 'utf8').catch((error: NodeJS.ErrnoException) => {
-    if (error.code === 'ENOENT') return undefined;
-    throw error;
-  });
+  const text = await readFile(file, 'utf8').catch(ignoreMissing);
   if (text === undefined) return undefined;
   let content: Partial<T> | null;
   try {

@@ -1,3 +1,4 @@
+import { lowerBound } from '#lib/collections/lower-bound.js';
 import type { LazyRecord } from '../protocol/decode-records.js';
 
 /** All readable records of a partition with `from` <= offset < `next`. */
@@ -164,13 +165,6 @@ export class PartitionChunks {
 
   /** Index of the last chunk with `from` <= `offset`; -1: none. */
   private lastFrom(offset: number): number {
-    let low = 0;
-    let high = this.slots.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if ((this.slots[middle]?.chunk.from ?? Infinity) <= offset) low = middle + 1;
-      else high = middle;
-    }
-    return low - 1;
+    return lowerBound(this.slots, ({ chunk }) => chunk.from > offset) - 1;
   }
 }

@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 
 import { unlessAborted } from '#lib/async/wait.js';
+import { lowerBound } from '#lib/collections/lower-bound.js';
 import type { LogRecord } from '#model/log/log-record.js';
 import type { LogSlice, PartitionReader, PartitionReadOptions } from '../event-log.js';
 import { LogUnavailable, LogUnreadable } from '../log.errors.js';
@@ -30,16 +31,8 @@ const SLICE_RECORDS = 1_000;
 const REJOIN_PAUSE_MS = 20;
 
 /** Index of the first record at or after `offset`. */
-const firstAt = (records: Chunk['records'], offset: number): number => {
-  let low = 0;
-  let high = records.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((records[middle]?.offset ?? Infinity) < offset) low = middle + 1;
-    else high = middle;
-  }
-  return low;
-};
+const firstAt = (records: Chunk['records'], offset: number): number =>
+  lowerBound(records, (record) => record.offset >= offset);
 
 /** A reader of a shared partition. It stores only its own position. */
 export class PulledReader implements PartitionReader, ReaderPosition {

@@ -1,7 +1,7 @@
 import { request, type IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
-import { urlToHttpOptions } from 'node:url';
 import type { buildConnector } from 'undici';
+import { connectTo } from '#lib/net/connect-to.js';
 import type { Post } from './attempt.js';
 import { responseHeaderBytes } from './send-limits.js';
 
@@ -31,7 +31,7 @@ export class SingleConnections {
   private async exchange(post: Post): Promise<void> {
     let socket: Socket | undefined;
     try {
-      socket = await this.connectTo(post.origin);
+      socket = await connectTo(this.connect, post.origin);
       const closed = new Promise((resolve) => socket?.once('close', resolve));
       sendOver(socket, post);
       await closed;
@@ -39,18 +39,6 @@ export class SingleConnections {
       socket?.destroy();
       post.attempt.onResponseError(undefined, error as Error);
     }
-  }
-
-  private connectTo(origin: string): Promise<Socket> {
-    const url = new URL(origin);
-    const { protocol, host, port } = url;
-    const hostname = urlToHttpOptions(url).hostname ?? '';
-    return new Promise((resolve, reject) => {
-      this.connect({ protocol, host, hostname, port }, (...[error, socket]) => {
-        if (error === null) resolve(socket);
-        else reject(error);
-      });
-    });
   }
 }
 

@@ -1,6 +1,7 @@
 import { useMutation } from '@tanstack/react-query';
 import {
   Confirm,
+  confirming,
   deleteAction,
   DialogButton,
   Empty,
@@ -44,9 +45,7 @@ function DeleteDialog({ endpoint, onClose }: Closable & { endpoint: Endpoint }) 
       danger
       title="Delete this endpoint?"
       action="Delete endpoint"
-      busy={remove.isPending}
-      error={remove.error}
-      onConfirm={() => remove.mutate()}
+      {...confirming(remove)}
       onClose={onClose}
     >
       <p>

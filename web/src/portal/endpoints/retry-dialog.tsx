@@ -3,6 +3,7 @@ import { useState } from 'react';
 import {
   Button,
   Confirm,
+  confirming,
   Dialog,
   SelectField,
   TextField,
@@ -60,14 +61,7 @@ export function RetryDialog({ endpoint, onClose }: Closable & { endpoint: Endpoi
       </Dialog>
     );
   return (
-    <Confirm
-      title="Retry failed events"
-      action="Retry"
-      busy={recover.isPending}
-      error={recover.error}
-      onConfirm={() => recover.mutate()}
-      onClose={onClose}
-    >
+    <Confirm title="Retry failed events" action="Retry" {...confirming(recover)} onClose={onClose}>
       <p>
         Events that have used up their retries since this time are sent again. All waiting events
         are sent immediately.

@@ -5,6 +5,7 @@ import {
   Button,
   CodeBlock,
   Confirm,
+  confirming,
   CopyButton,
   DialogButton,
   Failure,
@@ -48,9 +49,7 @@ function RotateDialog(props: Closable & { id: string; onRotated: (all: Secret[])
       title="Rotate the signing secret"
       action="Rotate secret"
       danger={atOnce}
-      busy={rotate.isPending}
-      error={rotate.error}
-      onConfirm={() => rotate.mutate()}
+      {...confirming(rotate)}
       onClose={props.onClose}
     >
       <SelectField
