@@ -108,21 +108,17 @@ export class ArchiveFile {
     for (const name of await readdir(this.folder))
       if (name.startsWith(this.prefix)) await rm(join(this.folder, name), { force: true });
     await spareTheReserve(this.storage, await stat(this.folder));
-    const handle = await open(this.draft, 'wx', 0o600);
-    try {
-      let syncedBytes = 0;
-      for await (const chunk of chunks) {
-        await handle.appendFile(chunk);
-        this.sizeBytes += chunk.length;
-        if (this.sizeBytes - syncedBytes < SYNC_EVERY_BYTES) continue;
-        syncedBytes = this.sizeBytes;
-        await handle.datasync();
-        await spareTheReserve(this.storage, await stat(this.folder));
-      }
-      await handle.sync();
-    } finally {
-      await handle.close();
+    await using handle = await open(this.draft, 'wx', 0o600);
+    let syncedBytes = 0;
+    for await (const chunk of chunks) {
+      await handle.appendFile(chunk);
+      this.sizeBytes += chunk.length;
+      if (this.sizeBytes - syncedBytes < SYNC_EVERY_BYTES) continue;
+      syncedBytes = this.sizeBytes;
+      await handle.datasync();
+      await spareTheReserve(this.storage, await stat(this.folder));
     }
+    await handle.sync();
   }
 
   /** Gives the written draft its name. @throws BackupFailed if another file has it */

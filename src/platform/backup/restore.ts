@@ -80,15 +80,11 @@ class NewDirectory {
     this.topNames.add(path.split(sep)[0]!);
     if (content === undefined) return this.makeFolder(path, mode);
     await this.makeFolder(dirname(path), 0o700);
-    const handle = await open(join(this.dataDir, path), 'wx', mode);
-    try {
-      for await (const chunk of content.chunks) await handle.appendFile(chunk);
-      await handle.utimes(modifiedAt, modifiedAt);
-      await this.setOwner(path);
-      await handle.sync();
-    } finally {
-      await handle.close();
-    }
+    await using handle = await open(join(this.dataDir, path), 'wx', mode);
+    for await (const chunk of content.chunks) await handle.appendFile(chunk);
+    await handle.utimes(modifiedAt, modifiedAt);
+    await this.setOwner(path);
+    await handle.sync();
   }
 
   /** Brings all names to the disk, and then allows a start. */

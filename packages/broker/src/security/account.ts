@@ -53,11 +53,9 @@ export class Account {
     password: string,
     salt: Buffer,
   ): Promise<ScramKeys> {
-    const known = this.derived.get(mechanism);
-    if (known) return known;
-    const keys = deriveKeys(mechanism, password, salt, MIN_ITERATIONS);
-    this.derived.set(mechanism, keys);
-    return keys;
+    return this.derived.getOrInsertComputed(mechanism, () =>
+      deriveKeys(mechanism, password, salt, MIN_ITERATIONS),
+    );
   }
 }
 

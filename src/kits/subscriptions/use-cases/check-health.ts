@@ -160,8 +160,7 @@ export class CheckHealth {
   /** The parts of a reading, each with its watch. */
   private watchedOf(reading: BacklogReading) {
     const wasStalled = standstills.has(reading.stored?.assessment.health.reason);
-    const watches = this.watches.get(reading.state.uid) ?? new Map<string, WaitWatch>();
-    this.watches.set(reading.state.uid, watches);
+    const watches = this.watches.getOrInsertComputed(reading.state.uid, () => new Map());
     return partsOf(reading).map((part) => {
       const { topic } = part.state;
       const watch = watches.get(topic) ?? this.newWatch(part.state, wasStalled);

@@ -165,12 +165,7 @@ export class AttemptTally implements AttemptRecorder, ReportSource {
   private tallyOf(subscription: ReportedSubscription): SubscriptionTally {
     const { uid, topics, topicUid } = subscription;
     const key = topics ? uid + topicUid : uid;
-    let tally = this.tallies.get(key);
-    if (tally === undefined) {
-      tally = new SubscriptionTally(subscription);
-      this.tallies.set(key, tally);
-    }
-    return tally;
+    return this.tallies.getOrInsertComputed(key, () => new SubscriptionTally(subscription));
   }
 
   private groupOf(groups: OpenGroup[], facts: AttemptFacts): OpenGroup {

@@ -197,11 +197,9 @@ export class LeaseKeeper {
 
   private groupOf(reader: Reader, topic: TopicDescription): ReaderGroup {
     const { uid, topic: name } = reader.subscription;
-    const known = this.groups.get(uid);
-    if (known !== undefined) return known;
-    const group = new ReaderGroup(uid, name, this.instanceId, this.leases, partitionsOf(topic));
-    this.groups.set(uid, group);
-    return group;
+    const create = () =>
+      new ReaderGroup(uid, name, this.instanceId, this.leases, partitionsOf(topic));
+    return this.groups.getOrInsertComputed(uid, create);
   }
 
   /** Without readers, nothing needs to be checked. */

@@ -45,18 +45,14 @@ async function createFile(
   source: LocalFile | null,
   signal?: AbortSignal,
 ): Promise<void> {
-  const handle = await open(path, 'wx');
-  try {
-    if (source !== null) {
-      for await (const chunk of createReadStream(source.path, { signal }))
-        await handle.appendFile(chunk as Buffer);
-      if ((await handle.stat()).size !== source.bytes)
-        throw new DirectoryUnwritable('the file in the spool has changed');
-    }
-    await handle.sync();
-  } finally {
-    await handle.close();
+  await using handle = await open(path, 'wx');
+  if (source !== null) {
+    for await (const chunk of createReadStream(source.path, { signal }))
+      await handle.appendFile(chunk as Buffer);
+    if ((await handle.stat()).size !== source.bytes)
+      throw new DirectoryUnwritable('the file in the spool has changed');
   }
+  await handle.sync();
 }
 
 const TEMPORARY = '.tmp';
