@@ -271,8 +271,8 @@ export interface LaneRow {
   readonly settled: SettledOffsets | null;
   /** Events that still wait in the log, although the lane's position has passed them. */
   readonly overflow?: StoredOverflow | undefined;
-  /** The order that its pending records keep. Without `keyRule`, they have the present one's keys. */
-  readonly order?: Partial<LaneOrderRule> | undefined;
+  /** The order that its pending records keep. Undefined: none, and they have the present one's keys. */
+  readonly order?: LaneOrderRule | undefined;
   /** The number of the newest seek, or 0 if there was none. */
   readonly seek: number;
   /**

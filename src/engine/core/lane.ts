@@ -186,7 +186,7 @@ export class Lane {
   restored(liveOffset: number): void {
     const { row } = this.options;
     // Only now is it known which of them have later events of their keys in memory.
-    for (const each of [...this.deliveries])
+    for (const each of this.deliveries)
       if (each.operationId !== null && each.isWaiting) this.delays.follow(each);
     if (row?.reason === 'filter' && row.fromOffset !== null)
       this.reading.holdAfter(row.fromOffset, liveOffset);

@@ -146,7 +146,8 @@ export async function lanesOf(
        'fromOffset', from_offset, 'reason', reason, 'filterRevision', filter_revision,
        'seek', seek, 'putAt', put_at, 'haltedAt', round(extract(epoch FROM halted_at) * 1000),
        'leases', leases::json,
-       'order', json_strip_nulls(json_build_object('isOn', is_ordered, 'keyRule', key_rule)),
+       'order', CASE WHEN key_rule IS NOT NULL
+         THEN json_build_object('isOn', is_ordered, 'keyRule', key_rule) END,
        'settled', CASE WHEN settled_until IS NOT NULL
          THEN json_build_object('until', settled_until, 'except', unsettled) END) AS lane
      FROM ${RANGES}, LATERAL (${LANES_IN_RANGE}) AS lanes`,
@@ -165,6 +166,7 @@ export async function lanesOf(
           : undefined,
         hasDelayed: hasDelayed ?? undefined,
         leases: lane.leases ?? undefined,
+        order: lane.order ?? undefined,
         batches: batches ?? undefined,
         putEpoch: putEpoch ?? undefined,
       },
