@@ -5,6 +5,7 @@ import { RenameRowStates1798588800222 } from './migrations/1798588800222-rename-
 import { KeepOneLetter1798588800232 } from './migrations/1798588800232-keep-one-letter.js';
 import { ConvertEarlyRows1798588800234 } from './migrations/1798588800234-convert-early-rows.js';
 import { StoreLaneOrder1798588800250 } from './migrations/1798588800250-store-lane-order.js';
+import { CarryHandledOffsets1798588800260 } from './migrations/1798588800260-carry-handled-offsets.js';
 
 /** The migrations of the engine's tables. */
 export const deliveryMigrations = [
@@ -15,4 +16,5 @@ export const deliveryMigrations = [
   KeepOneLetter1798588800232,
   ConvertEarlyRows1798588800234,
   StoreLaneOrder1798588800250,
+  CarryHandledOffsets1798588800260,
 ];
