@@ -37,8 +37,9 @@ export function onAbort(signal: AbortSignal | undefined, callback: () => void): 
  * Calls back after the time. It waits for 24 days at most, because a longer timer would fire at once.
  * @returns a function that cancels the callback
  */
-export function after(ms: number, callback: () => void): () => void {
+export function after(ms: number, callback: () => void, keepsAlive = true): () => void {
   const timer = setTimeout(callback, Math.min(ms, 2 ** 31 - 1));
+  if (!keepsAlive) timer.unref();
   return () => clearTimeout(timer);
 }
 

@@ -107,7 +107,10 @@ export async function moveLane(manager: EntityManager, move: LaneMove): Promise<
   const lasting = await lastingEnds(manager, seek);
   if (!(await endPassed(manager, seek))) return false;
   await manager.query(`DELETE FROM seeks WHERE ${THE_SEEK}`, keyOf(seek));
-  if (move.isAnnounced && seek.offset > passed.start) await announceSeek(manager, seek, []);
+  // What members have handled on Kafka has no outcomes of its own.
+  const offset = Math.max(seek.offset, seek.handled?.until ?? 0);
+  if (move.isAnnounced && offset > passed.start)
+    await announceSeek(manager, { ...seek, offset }, []);
   await keepSuccesses(manager, move);
   await storeLanes(manager, [{ ...seek, lanes: [row] }]);
   await manager.query(FORGET_DONE, [...laneOf(seek), runsAgainFrom(seek, row)]);

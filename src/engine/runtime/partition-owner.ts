@@ -327,7 +327,6 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     const { topicId, nextOffset: offset } = this;
     // After a failure or a pause, read without waiting, so that `readError` and `isAway` clear even
     // if no new event comes.
-    const { isUnneeded } = this;
     const maxWaitMs = this.readError === undefined && !this.pace.isAway ? undefined : 0;
     return {
       topic: this.name.topic,
@@ -335,7 +334,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
       topicId,
       offset,
       maxRecords: SLICE_RECORDS,
-      maxBytes: isUnneeded ? 1 : SLICE_BYTES,
+      maxBytes: SLICE_BYTES,
       maxWaitMs,
     };
   }
@@ -537,17 +536,19 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
   }
 
   /**
-   * Waits, and then passes all known records but the last. Reading that one shows where the log
-   * ends now, its leader epoch, and whether it was truncated or deleted.
+   * Waits, and then passes all records but the last. Reading that one shows the leader epoch, and
+   * whether the topic was deleted or its log has become shorter.
    */
   private async skipToEnd(signal: AbortSignal): Promise<void> {
     this.pace.interrupted();
     this.needed.reset();
     await this.live.release();
     await this.needed.wait(untilNextTick(LOOK_EVERY_MS), signal);
-    const from = this.nextOffset;
-    if (signal.aborted || !this.isUnneeded || this.endOffset - 1 <= from) return;
-    this.nextOffset = this.endOffset - 1;
+    const { topic, partition } = this.name;
+    const ends = await this.services.eventLog.admin.knownOffsets(topic, 'latest', [partition]);
+    const [from, last] = [this.nextOffset, (ends.get(partition) ?? 0) - 1];
+    if (signal.aborted || !this.isUnneeded || last <= from) return;
+    this.nextOffset = last;
     this.behind.liveMoved(from);
   }
 

@@ -364,6 +364,22 @@ describe('code that worked on kafkajs, under withMillrace', () => {
       });
     });
 
+    it.concurrent('can be awaited, and lets a new subscription have all that the server has skipped', async () => {
+      const { topic, groupId, run, send, untilSeen } = await setUp('a');
+      const id = `${groupId}.${topic}`;
+      await run();
+      await untilSeen('A');
+      await library().waitUntilEmpty(id);
+      await send('bcd');
+      const event = await library().publish(topic, { type: 'last', data: 1 });
+      await library().waitFor(event, { subscriptions: [id] });
+      expect(await library().subscriptions.stats(id)).toMatchObject({ dead: 0 });
+      const other = await millrace().createQueue(topic, { start: 'earliest' });
+      await send('ef');
+      await untilMatches(() => library().subscriptions.stats(other), { waiting: 7 });
+      await untilMatches(() => library().subscriptions.stats(id), { undelivered: { events: 0 } });
+    });
+
     it.concurrent('retries once in memory, and the queue counts on from there', async () => {
       const retry = { backoffSeconds: [0], maxAttempts: 4 };
       const { topic, groupId, run, untilCommitted } = await setUp('a', { queue: { retry } });
@@ -456,6 +472,19 @@ describe('code that worked on kafkajs, under withMillrace', () => {
     await services().withAdmin((admin) => admin.resetOffsets({ groupId, topic, earliest: true }));
     await run();
     expect(await untilSeen('AAAA')).toBe('AAAA');
+  });
+
+  it('waits in disconnect for a handler that runs', async () => {
+    const { consumer, run, untilSeen, untilCommitted } = await setUp('a');
+    const handler = Promise.withResolvers<void>();
+    let stopping: AbortSignal;
+    await run((payload) => ((stopping = jobOf(payload)!.stopping), handler.promise));
+    await untilSeen('A');
+    const disconnected = consumer.disconnect();
+    await eventually(() => stopping.aborted, Boolean);
+    handler.resolve();
+    await disconnected;
+    await untilCommitted(1);
   });
 
   it("leaves Millrace's own topics on Kafka if a pattern matches them", async () => {

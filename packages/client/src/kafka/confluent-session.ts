@@ -408,9 +408,10 @@ export class ConfluentSession implements Session {
   // The handler
 
   handle(...[{ topic, partition }, given, heartbeat, source]: Parameters<Session['handle']>) {
+    // Unlike kafkajs, this client gives each value its own memory, which a handler may transfer.
+    const value = given.value && Buffer.from(new Uint8Array(given.value).buffer);
     if (source === 'kafka')
-      return this.service.handle({ topic, partition, message: given, heartbeat });
-    const { value } = given;
+      return this.service.handle({ topic, partition, message: { ...given, value }, heartbeat });
     // This client has no null for a header without a value.
     const headers = Object.entries(given.headers!).map(([name, own]) => [
       name,
@@ -418,8 +419,7 @@ export class ConfluentSession implements Session {
     ]);
     const message = {
       ...given,
-      // Unlike kafkajs, this client gives each value its own memory, which a handler may transfer.
-      value: value && Buffer.from(new Uint8Array(value).buffer),
+      value,
       size: value?.length ?? 0,
       headers: headers.length > 0 ? Object.fromEntries(headers) : undefined,
     };

@@ -41,6 +41,24 @@ describe('fetched records', () => {
     expect([records.offset, records.bytes]).toEqual([3, 0]);
   });
 
+  it('let go of the response that a waiting record has come in', () => {
+    const [records, response] = [empty(), Buffer.alloc(100_000, 'x')];
+    const view = response.subarray(0, 9);
+    const fetched = recordsOf('aa', view).map((each) =>
+      Object.assign(each, { headers: { h: [view] } }),
+    );
+    records.add(fetched, 2, Infinity);
+    startAll(records);
+    const holds = () =>
+      fetched
+        .flatMap(({ value, headers }) => [value!, ...headers.h])
+        .some(({ buffer }) => buffer === response.buffer);
+    records.detachOld();
+    expect(holds()).toBe(true);
+    records.detachOld();
+    expect([holds(), String(fetched[1]!.value)]).toEqual([false, 'xxxxxxxxx']);
+  });
+
   it('stop at as many unfinished ones as a move can name', () => {
     const records = empty();
     records.add(recordsOf(`${'a'.repeat(MOST_IN_LINES)}b`), MOST_IN_LINES + 1, Infinity);

@@ -18,8 +18,27 @@ export const MOST_IN_LINES = 5_000;
 /** About what a record takes in memory besides its key and its value. */
 const RECORD_BYTES = 400;
 
-const sizeOf = ({ key, value }: KafkaMessage): number =>
-  RECORD_BYTES + (key?.length ?? 0) + (value?.length ?? 0);
+/** A fetch with fewer records of the partition probably has mostly those of others. */
+const FEW_RECORDS = 50;
+
+function sizeOf({ key, value, headers }: KafkaMessage): number {
+  let bytes = RECORD_BYTES + (key?.length ?? 0) + (value?.length ?? 0);
+  for (const name in headers) bytes += headers[name]?.length ?? 0;
+  return bytes;
+}
+
+const copyOf = <Bytes>(bytes: Bytes): Bytes =>
+  (Array.isArray(bytes)
+    ? bytes.map(copyOf)
+    : Buffer.isBuffer(bytes)
+      ? Buffer.from(bytes)
+      : bytes) as Bytes;
+
+function detach(record: KafkaMessage): void {
+  const { key, value, headers = {} } = record;
+  Object.assign(record, { key: copyOf(key), value: copyOf(value) });
+  for (const name in headers) Object.assign(headers, { [name]: copyOf(headers[name]) });
+}
 
 /** Records with the same name run in turn. One that needs no order has its offset as its name. */
 export function lineNameOf(ordering: Ordering, offset: number, key: Buffer | null): Line['name'] {
@@ -45,6 +64,9 @@ export class FetchedRecords {
   /** The lines whose first record may start, by offset. */
   readonly #ready: Line[] = [];
   #inLines = 0;
+  readonly #detached = new WeakSet<KafkaMessage>();
+  /** `fetchedUntil` at the last `detachOld`. */
+  #oldUntil = 0;
 
   /** @param isFinished is asked once for each record, in the order of the offsets */
   constructor(
@@ -115,6 +137,22 @@ export class FetchedRecords {
   again(line: Line): void {
     const before = this.#ready.findLastIndex(({ offset }) => offset < line.offset);
     this.#ready.splice(before + 1, 0, line);
+  }
+
+  /**
+   * Copies the bytes of records that have waited since the last call. kafkajs's are views of its whole
+   * response, so a few waiting records could keep gigabytes alive.
+   */
+  detachOld(): void {
+    const few = this.#batches.filter(({ records }) => records.length < FEW_RECORDS);
+    for (const { records } of [...this.#lines.values(), ...few])
+      for (const record of records) {
+        if (!record || Number(record.offset) >= this.#oldUntil || this.#detached.has(record))
+          continue;
+        this.#detached.add(record);
+        detach(record);
+      }
+    this.#oldUntil = this.fetchedUntil;
   }
 
   /** What is finished, in the short form of a mark. */

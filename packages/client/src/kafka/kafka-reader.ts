@@ -18,6 +18,7 @@ const MOST_IN_A_ROW = 5;
 const MOST_FAILED = 300;
 /** A handler that has run for this long is trouble if its key's records leave no room for others. */
 const SLOW_MS = 1_000;
+const DETACH_EVERY_MS = 200;
 const OWN_RETRY_HEADERS = ['ce_maxattempts', 'ce_backoffseconds'];
 
 const hasOwnRetryOptions = ({ headers = {} }: KafkaMessage): boolean =>
@@ -50,6 +51,7 @@ export class KafkaReader {
   #awaitsSlot = false;
   #inARow = 0;
   #replays = 0;
+  #detachedAt = 0;
 
   constructor(
     private readonly partition: Partition,
@@ -80,6 +82,7 @@ export class KafkaReader {
     }
     const records = this.#records;
     if (records === undefined) return;
+    this.#detachOld(records, now);
     for (const [line, { until, isQuick }] of this.#resting)
       if (until > now) this.#alarm.setBy(until);
       else if (isQuick || (partition.lacksQueue && !this.#isHeld(line))) {
@@ -100,6 +103,7 @@ export class KafkaReader {
   add(messages: readonly KafkaMessage[], until: number, from = -Infinity): void {
     const [records, { budget }] = [this.#records, this.topic];
     if (records === undefined || !this.#isFetching) return;
+    this.#detachOld(records, performance.now());
     const isWhole =
       from <= records.fetchedUntil && records.add(messages, until, budget.limitOf(records));
     // The client is past what was not taken, so it must seek.
@@ -113,7 +117,8 @@ export class KafkaReader {
   takeOver(job: QueueMessage, lease: Lease): Promise<Settlement | undefined> | undefined {
     if (this.#calls.length + this.#failures.size === 0) return undefined;
     const { offset, attempts, record } = job;
-    const own = this.#calls.find(({ run }) => run.offset === offset);
+    const { replays } = this.partition;
+    const own = this.#calls.find(({ run }) => run.offset === offset && run.replays === replays);
     const failure = this.#failures.take(offset, attempts, own !== undefined);
     if (failure) return Promise.resolve(failure);
     own?.lease.follow(lease);
@@ -145,6 +150,12 @@ export class KafkaReader {
     this.#resting.clear();
     this.#alarm.clear();
     this.#inARow = 0;
+  }
+
+  #detachOld(records: FetchedRecords, now: number): void {
+    if (now - this.#detachedAt < DETACH_EVERY_MS) return;
+    this.#detachedAt = now;
+    records.detachOld();
   }
 
   #setFetching(isWanted: boolean): void {
@@ -179,8 +190,10 @@ export class KafkaReader {
     if (!records || records !== partition.records || partition.sourceAt(now) !== 'kafka') return;
     if (session.isPaused(name.topic, name.partition)) return;
     const line = records.next(this.#mayAdmit);
-    if (line && this.#isHeld(line)) this.#resting.set(line, { until: now, isQuick: false });
-    else if (line) {
+    if (line && this.#isHeld(line)) {
+      this.#resting.set(line, { until: now, isQuick: false });
+      partition.noteTrouble();
+    } else if (line) {
       const run = partition.beginFetched(line.offset, line.records[0]!.key);
       const attempt = this.#failures.attemptOf(line.offset);
       const call = new LocalCall(this.#caller, records, line, run, attempt, now);
@@ -198,7 +211,9 @@ export class KafkaReader {
     else {
       this.#inARow = 0;
       records.succeeded(line);
-      partition.counts.succeeded(call.startedAt, this.#failures.succeeded(run.offset));
+      const untold = this.#failures.succeeded(run.offset);
+      // After a switch, the queue counts the ack of its job.
+      if (records === partition.records) partition.counts.succeeded(call.startedAt, untold);
     }
     partition.end(run, !failure);
     if (!partition.readsKafka) return this.host.update();
@@ -220,6 +235,8 @@ export class KafkaReader {
     const isAbort = lease.revokedBy && causedByAbort(error, lease.signal);
     if (settlement.verb !== 'release' && !isAbort)
       this.host.logFailure(error, { partition: name.partition, offset, attempts: attempt });
+    // After a replay, its offset is a job of its own, and may even have another record.
+    if (call.run.replays !== this.partition.replays) return;
     if (settlement.verb === 'nack') this.#inARow += 1;
     const { waitMs, isQuick } = this.#failures.add(offset, settlement, {
       rules: queue.rules,

@@ -11,8 +11,14 @@ export class Alarm {
   #cancel: (() => void) | undefined;
   #at = Infinity;
 
-  /** @param ring handles what is due, and calls `setBy` for each deadline that remains */
-  constructor(ring: () => void) {
+  /**
+   * @param ring handles what is due, and calls `setBy` for each deadline that remains
+   * @param keepsAlive false, only in Node: the process may end while the alarm is set
+   */
+  constructor(
+    ring: () => void,
+    private readonly keepsAlive = true,
+  ) {
     this.#ring = ring;
   }
 
@@ -21,10 +27,14 @@ export class Alarm {
     if (at >= this.#at) return;
     this.clear();
     this.#at = at;
-    this.#cancel = after(Math.max(MIN_PAUSE_MS, at - performance.now()), () => {
-      this.clear();
-      this.#ring();
-    });
+    this.#cancel = after(
+      Math.max(MIN_PAUSE_MS, at - performance.now()),
+      () => {
+        this.clear();
+        this.#ring();
+      },
+      this.keepsAlive,
+    );
   }
 
   /** Keeps the alarm from ringing until the next `setBy`. */

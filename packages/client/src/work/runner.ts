@@ -29,12 +29,15 @@ export class Runner {
   /** An array, because the outdated tables of a long-lived set keep finished tasks alive in V8. */
   readonly #running: Task[] = [];
   readonly #waiting: (() => void)[] = [];
-  readonly #alarm = new Alarm(() => this.#endOverdue());
+  readonly #alarm: Alarm;
   #isServing = false;
   #turnEndsAt = 0;
 
-  /** @param slots how many handlers may run at once */
-  constructor(private readonly slots = Infinity) {}
+  /** @param slots how many of a consumer's handlers may run at once. A worker counts its own. */
+  constructor(private readonly slots = Infinity) {
+    // A consumer's runner outlives its sessions, and a handler that hangs must not delay the exit.
+    this.#alarm = new Alarm(() => this.#endOverdue(), slots === Infinity);
+  }
 
   /** Calls back when a slot is free, in the order of the calls. `start` may then call `run` once. */
   whenFree(start: () => void): void {

@@ -226,8 +226,9 @@ export class QueuesController {
     @CurrentPrincipal() principal: Principal,
     @Param('id') id: string,
     @Body() body: HeartbeatBody,
+    @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<Heartbeat> {
-    return this.heartbeats.execute(principal, id, body);
+    return this.heartbeats.execute(principal, id, body, () => reply.raw.destroyed);
   }
 
   @Get('peek')

@@ -49,10 +49,16 @@ export class AnswerHeartbeat {
   ) {}
 
   /**
+   * @param hasLeft whether the member no longer waits for the response
    * @throws SubscriptionNotFound, SubscriptionBroken, GroupMismatch, RequestInvalid, PositionInvalid,
    *   OwnerUnavailable if a partition is not served, LogUnavailable, DatabaseUnavailable
    */
-  async execute(principal: Principal, id: string, request: HeartbeatRequest): Promise<Heartbeat> {
+  async execute(
+    principal: Principal,
+    id: string,
+    request: HeartbeatRequest,
+    hasLeft: () => boolean,
+  ): Promise<Heartbeat> {
     const queue = await this.access.require(principal, id);
     requireMembership(queue, true);
     this.requireSameKafka(request.clusterId);
@@ -60,7 +66,7 @@ export class AnswerHeartbeat {
     if (reports.size < request.partitions.length)
       throw new RequestInvalid('`partitions` names a partition twice.');
     const numbers = [...reports.keys()];
-    await this.owners.requireServed(queue.uid, request.partitions);
+    await this.owners.requireServed(queue.uid, await this.withinLog(queue, request.partitions));
     let found = await this.read(queue, numbers);
     const reportOf = ({ progress }: Found) => reports.get(progress.partition)!;
     const news = found.filter((each) => isNews(reportOf(each), each));
@@ -73,7 +79,7 @@ export class AnswerHeartbeat {
     const present = this.access.present(queue) as SubscriptionState & { kind: 'queue' };
     const isFailing = this.isFailing(queue, numbers);
     // Last, because a member sends its counts again after a failure.
-    this.counting.execute(queue, request.partitions);
+    if (!hasLeft()) this.counting.execute(queue, request.partitions);
     return {
       uid: queue.uid,
       ...termsOf(present),
@@ -82,6 +88,24 @@ export class AnswerHeartbeat {
       partitions,
       moved,
     };
+  }
+
+  /**
+   * Drops what a member has handled beyond the log's end, as after a truncation. The queue would pass
+   * future records, and its next owner would report a gap for all queues of the partition.
+   */
+  private async withinLog(
+    queue: SubscriptionState,
+    reports: readonly MemberReport[],
+  ): Promise<readonly MemberReport[]> {
+    const asked = reports.flatMap(({ partition, handled }) => (handled ? partition : []));
+    if (asked.length === 0) return reports;
+    const ends = await this.log.admin.knownOffsets(queue.topic, 'latest', asked);
+    return reports.map((each) =>
+      (each.handled?.until ?? 0) > (ends.get(each.partition) ?? 0)
+        ? { ...each, handled: undefined }
+        : each,
+    );
   }
 
   /** Looks only at the owners that have just replied, because the status of others may be outdated. */

@@ -80,7 +80,7 @@ describe("the heartbeats of a consumer group's members", () => {
       .join();
   }
 
-  it('pass what a member has handled on Kafka, only forward and in its epoch', async () => {
+  it('pass what a member has handled on Kafka, only forward, in its epoch and within the log', async () => {
     const queue = await create();
     await app.publish(queue, 'abcd');
     const { topicId } = (await send(queue, { epoch: 0 })).body.partitions[0]!;
@@ -94,6 +94,7 @@ describe("the heartbeats of a consumer group's members", () => {
     });
     await report(1, []);
     await report(4, [], 7);
+    await report(9e15, []);
     expect(await statesOf(queue)).toBe('completed,waiting,completed,waiting');
     expect(idsOf(await receive(queue, 1))).toEqual(['b']);
   });

@@ -28,8 +28,12 @@ describe("a partition's progress, as a member reads it", () => {
 
   it('calls nothing finished behind what it cannot list', () => {
     const rows = Array.from({ length: 400 }, (_, offset) => [offset, `key ${offset}`] as const);
-    expect(progressOf({ rows })).toMatchObject({ offset: 0, until: 350 });
-    expect(progressOf({ unlistedFrom: 7 })).toMatchObject({ offset: 7, until: 7 });
+    expect(progressOf({ rows })).toMatchObject({ offset: 0, until: 350, isTroubled: true });
+    expect(progressOf({ unlistedFrom: 7 })).toMatchObject({
+      offset: 7,
+      until: 7,
+      isTroubled: true,
+    });
     expect(progressOf({ rows: [[5, 'key']] }, 'partition')).toMatchObject({ offset: 5, until: 5 });
   });
 });

@@ -35,7 +35,7 @@ export function memberProgressOf(
   start: number,
   ordering: string,
 ): Omit<MemberProgress, 'topicId'> {
-  const { partition, epoch, settled, rows, leased, isTroubled } = stored;
+  const { partition, epoch, settled, rows, leased } = stored;
   // A new lane may follow its partition's floor, which other queues hold before this one's start.
   const position = Math.max(stored.position ?? 0, epoch === 0 ? start : 0);
   const byKey = new Map<number, number>();
@@ -56,6 +56,8 @@ export function memberProgressOf(
   const unfinished = all.filter(([offset]) => offset! < until);
   const offset = unfinished[0]?.[0] ?? until;
   const state = stateOf(stored);
+  // A member on Kafka would repeat the finished records beyond a cut, and ignore the backoffs there.
+  const isTroubled = stored.isTroubled || until < read;
   const startOffset = Math.min(start, offset);
   return { partition, epoch, state, offset, until, unfinished, startOffset, isTroubled, leased };
 }
