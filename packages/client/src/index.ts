@@ -54,6 +54,12 @@ export type {
 export type { Finished, Outcome, WaitOptions } from './waits/wait-for.js';
 export type { WatchOptions } from './streams/watch.js';
 export type { Delivery, Webhook } from './management/webhook.js';
+export type {
+  BatchContext,
+  BatchHandler,
+  BatchLimits,
+  BatchOptions,
+} from './work/batch-handler.js';
 export { causedByAbort, verdictOf } from './work/failure.js';
 export {
   RejectMessage,

@@ -46,6 +46,7 @@ import type { WorkOptions } from './work/options.js';
 import type { WorkQueues } from './work/queue-list.js';
 import type { HandlersOf, QueueMessageOf } from './work/typed-handlers.js';
 import { Worker } from './work/worker.js';
+import type { BatchHandler, BatchOptions } from './work/batch-handler.js';
 
 /** Settings of a client. */
 export interface MillraceOptions extends ConnectionOptions {
@@ -196,6 +197,15 @@ export class Millrace<Events = AnyEvents> {
     options: WorkOptions = {},
   ): RunningWorker {
     return new Worker(this.connection, options, this).start(queues, handler);
+  }
+
+  /** Like a queue's `workBatches`, for a queue that exists. */
+  workBatches<Type extends Expected<Events> = Expected<Events>>(
+    queue: string,
+    handler: BatchHandler<QueueMessageOf<Events, Type>>,
+    options: BatchOptions = {},
+  ): RunningWorker {
+    return Worker.startBatches(this.connection, this, queue, handler, options);
   }
 
   /**

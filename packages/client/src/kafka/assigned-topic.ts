@@ -8,6 +8,8 @@ import { Pulse } from './pulse.js';
 import { QueueWorkers } from './queue-workers.js';
 import type { Session } from './session.js';
 import { explain, type TopicQueue } from './topic-queue.js';
+import type { Isolation } from '../work/isolation.js';
+import type { BatchSize } from './fetched-records.js';
 
 /** A member that gives its partitions up waits this long for its last acks, and for its last heartbeat. */
 const LAST_REQUEST_MS = 3_000;
@@ -18,6 +20,14 @@ export interface QueuedTopic {
   readonly runner: Runner;
   readonly budget: FetchBudget;
   readonly rules: Omit<PartitionRules, 'mustWait' | 'ordering' | 'onPassed'>;
+  /** Set if the service has `eachBatch`. */
+  readonly batches?: (BatchRules & { readonly isolation: Isolation }) | undefined;
+}
+
+/** How a service wants its batches. */
+export interface BatchRules extends BatchSize {
+  /** Its `eachBatchAutoResolve`. */
+  readonly autoResolves: boolean;
 }
 
 /** What a topic needs of the rest of its member. */
@@ -54,6 +64,7 @@ export class AssignedTopic {
     const { session, logger } = member;
     this.#host = {
       session,
+      logger,
       update: () => this.update(),
       logFailure: (error, { attempts, offset, partition }) =>
         logger.error(
@@ -61,7 +72,7 @@ export class AssignedTopic {
         ),
     };
     const { partitions, readers } = this;
-    this.#workers = new QueueWorkers(topic, { ...this.#host, logger, partitions, readers });
+    this.#workers = new QueueWorkers(topic, { ...this.#host, partitions, readers });
   }
 
   /** Takes on a partition. */

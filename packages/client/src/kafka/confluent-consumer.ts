@@ -9,12 +9,15 @@ import {
   type PartitionOffset,
   type Shared,
 } from './queued-consumer.js';
-import { nameOf, type MessagePayload, type TopicPartition } from './session.js';
+import { nameOf, type BatchControl, type MessagePayload, type TopicPartition } from './session.js';
+import type { Batch } from './batch-payload.js';
 
 /** librdkafka's code for the callback that assigns partitions. */
 const ASSIGN_PARTITIONS = -175;
 /** From this offset up, an assignment names its own start. -2 and -1 are the log's start and end. */
 const LOWEST_OWN_OFFSET = -2;
+/** The client's default of `js.consumer.max.batch.size`. */
+const DEFAULT_BATCH_SIZE = 32;
 
 const UNKNOWN_VERSION =
   "withMillrace cannot read the settings of this version of Confluent's client.";
@@ -29,7 +32,7 @@ type RebalanceCallback = (
 ) => Assignment | undefined | Promise<Assignment | undefined>;
 
 interface BatchPayload {
-  readonly batch: TopicPartition;
+  readonly batch: Batch;
   resolveOffset(offset: string, leaderEpoch?: number): void;
   commitOffsetsIfNecessary(): Promise<void>;
 }
@@ -37,6 +40,7 @@ interface BatchPayload {
 interface RunOptions {
   readonly eachMessage?: (payload: MessagePayload) => unknown;
   readonly eachBatch?: (payload: BatchPayload) => unknown;
+  readonly eachBatchAutoResolve?: boolean;
   readonly partitionsConsumedConcurrently?: number;
 }
 
@@ -118,6 +122,7 @@ export class ConfluentConsumer extends QueuedConsumer {
   /** Lets the subscription take effect. Set from `connect` until `run`. */
   #join: (() => void) | undefined;
   #session: ConfluentSession | undefined;
+  #autoResolves = true;
   #connecting: Promise<void> | undefined;
   #starting: Promise<void> | undefined;
   /** Set from `disconnect` on. It resolves when the last commit has been made. */
@@ -228,9 +233,19 @@ export class ConfluentConsumer extends QueuedConsumer {
     if (this.#starting) await Promise.allSettled([this.#starting]);
     // The client has the errors for a second call, and for one before `connect`.
     if (this.#starting || !this.#settings['group.id'] || this.#leaving) return run(options);
-    const { eachMessage, eachBatch } = options;
+    const { eachMessage, eachBatch, eachBatchAutoResolve: autoResolves = true } = options;
+    this.#autoResolves = autoResolves;
+    const size = Number(this.#config['js.consumer.max.batch.size'] ?? DEFAULT_BATCH_SIZE);
+    const batches = eachBatch && {
+      autoResolves,
+      maxSize: size > 0 ? size : Infinity,
+      maxBytes: Infinity,
+    };
     const settings = {
       ...options,
+      batches,
+      // A batch waits for its handler, so a good day needs no pause and no seek.
+      switchesQuickly: batches !== undefined,
       groupId: this.groupId,
       autoCommit: this.#autoCommit,
       readUncommitted: this.#settings['isolation.level'] === 'read_uncommitted',
@@ -251,6 +266,7 @@ export class ConfluentConsumer extends QueuedConsumer {
       cacheMs: Number(this.#settings['max.poll.interval.ms']) / 2,
       logger: this.shared.logger,
       handle: (payload) => this.#handle(payload, eachMessage!),
+      handleBatch: (batch, control) => this.#handleBatch(batch, control, eachBatch!),
     });
     for (const paused of this.#real.paused()) session.pause([paused]);
     this.#session = session;
@@ -392,15 +408,10 @@ export class ConfluentConsumer extends QueuedConsumer {
     payload: MessagePayload,
     eachMessage: NonNullable<RunOptions['eachMessage']>,
   ): Promise<void> {
-    const [member, session, name] = [this.member!, this.#session!, nameOf(payload)];
-    if (session.isHeld(payload) || session.mayHaveSkippedTo(payload)) return;
-    if (member.has(payload.topic) && session.hasLogChanged(payload)) {
-      // As after a rebalance, the member then compares the group's commit with the log.
-      session.remove(payload);
-      await member.revokePartitions([payload], this.graceSeconds);
-      return this.#assign([{ topic: payload.topic, partition: payload.partition }]);
-    }
-    this.#seeks.delete(name);
+    const member = this.member!;
+    const isWanted = this.#isWanted(payload);
+    if (isWanted !== true) return void (await isWanted);
+    this.#seeks.delete(nameOf(payload));
     try {
       await member.fromKafka(payload, (each) => this.#handle(each, eachMessage));
     } finally {
@@ -408,8 +419,35 @@ export class ConfluentConsumer extends QueuedConsumer {
     }
   }
 
+  /** Whether a fetched record is the next one that the member expects. */
+  #isWanted(fetched: Omit<MessagePayload, 'heartbeat'>): boolean | Promise<false> {
+    const [member, session, { topic, partition }] = [this.member!, this.#session!, fetched];
+    if (session.isHeld(fetched) || session.mayHaveSkippedTo(fetched)) return false;
+    if (!member.has(topic) || !session.hasLogChanged(fetched)) return true;
+    // As after a rebalance, the member then compares the group's commit with the log.
+    session.remove(fetched);
+    return member
+      .revokePartitions([fetched], this.graceSeconds)
+      .then(() => this.#assign([{ topic, partition }]))
+      .then(() => false);
+  }
+
   async #batch(payload: BatchPayload, eachBatch: NonNullable<RunOptions['eachBatch']>) {
-    const { batch, resolveOffset } = payload;
+    const [member, session, { batch, resolveOffset }] = [this.member!, this.#session!, payload];
+    const { topic, partition } = batch;
+    if (member.has(topic) || session.isHeld(batch)) {
+      // Otherwise the client would seek back to them.
+      resolveOffset(batch.lastOffset());
+      const isWanted = this.#isWanted({ topic, partition, message: batch.messages[0]! });
+      if (isWanted !== true) return void (await isWanted);
+      const messages = session.withoutSkip(batch);
+      session.ends.noteFetched(batch);
+      member.takeRecords(batch, messages, Number(messages.at(-1)!.offset) + 1);
+      return member.whenIdle(batch);
+    }
+    if (session.mayHaveSkippedTo({ topic, partition, message: batch.messages[0]! }))
+      return resolveOffset(batch.lastOffset());
+    session.trustGaps(batch);
     this.#seeks.delete(nameOf(batch));
     let highest = -1;
     payload.resolveOffset = (offset, leaderEpoch) => {
@@ -430,6 +468,27 @@ export class ConfluentConsumer extends QueuedConsumer {
     const pause = () => this.#pause(byTopic([payload]));
     await this.#callHandler(() => eachMessage(Object.assign(payload, { pause })));
     this.#noteHandled(payload, Number(payload.message.offset));
+  }
+
+  async #handleBatch(
+    batch: Batch,
+    control: BatchControl,
+    eachBatch: NonNullable<RunOptions['eachBatch']>,
+  ) {
+    const { keepResolved: _, ...functions } = control;
+    const last = Number(batch.lastOffset());
+    const payload = {
+      ...functions,
+      batch,
+      pause: () => this.#pause(byTopic([batch])),
+      commitOffsetsIfNecessary: async () => {},
+      resolveOffset: (offset: string) => {
+        control.resolveOffset(offset);
+        this.#noteHandled(batch, Number(offset));
+      },
+    };
+    await this.#callHandler(() => eachBatch(payload));
+    if (this.#autoResolves) this.#noteHandled(batch, last);
   }
 
   async #callHandler(handler: () => unknown): Promise<void> {

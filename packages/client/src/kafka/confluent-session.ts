@@ -15,8 +15,11 @@ import {
   type MessagePayload,
   type Session,
   type TopicPartition,
+  type BatchControl,
+  type KafkaMessage,
 } from './session.js';
-import { Slots } from './slots.js';
+import { Slots } from '../slots.js';
+import { batchOf, LogEnds, type Batch } from './batch-payload.js';
 
 const REQUEST_MS = 5_000;
 /** A commit that is not there after the last of these waits counts as refused. */
@@ -73,6 +76,7 @@ interface Service {
   readonly cacheMs: number;
   readonly logger: MemberLogger;
   handle(payload: MessagePayload): unknown;
+  handleBatch(batch: Batch, control: BatchControl): Promise<unknown>;
 }
 
 /** A seek of the member, with its time in monotonic milliseconds. */
@@ -82,6 +86,8 @@ interface Start {
   /** The offset of the first record after the former try. */
   readonly gapUntil?: number | undefined;
 }
+
+type Fetched = Omit<MessagePayload, 'heartbeat'>;
 
 const listOf = ({ topic, partition }: TopicPartition) => [{ topic, partitions: [partition] }];
 
@@ -94,6 +100,7 @@ export class ConfluentSession implements Session {
   clusterId: string | undefined;
   /** Set while the group takes partitions away that it may have given to another member already. */
   isLost = false;
+  readonly ends = new LogEnds((topic, at) => this.offsetsOf(topic, at));
   /** The partitions that the service has paused. */
   readonly paused = new Map<string, TopicPartition>();
   /** The partitions that the member does not want fetched. Each new wish gets a new object. */
@@ -180,7 +187,7 @@ export class ConfluentSession implements Session {
    * Whether the client may have skipped records before this one. They are then fetched again. The
    * client also hides a seek that has failed, so a gap counts as real only when it has come twice.
    */
-  mayHaveSkippedTo(payload: MessagePayload): boolean {
+  mayHaveSkippedTo(payload: Fetched): boolean {
     const [start, offset] = [this.#starts.get(nameOf(payload)), Number(payload.message.offset)];
     if (start === undefined) return this.#followsFirstGap(payload, offset);
     const isRealGap = offset === start.gapUntil && !this.#isOld(start);
@@ -189,6 +196,27 @@ export class ConfluentSession implements Session {
     else this.#starts.delete(nameOf(payload));
     if (!mayHave && !isRealGap) this.#withoutGap.set(nameOf(payload), offset + 1);
     return mayHave;
+  }
+
+  /** The same for a batch whose first record has passed both checks. @returns the records before a skip */
+  withoutSkip({ topic, partition, messages }: Batch): KafkaMessage[] {
+    const name = nameOf({ topic, partition });
+    const [first, next] = [Number(messages[0]!.offset), Number(messages.at(-1)!.offset) + 1];
+    if (next - first === messages.length) {
+      if (this.#withoutGap.has(name)) this.#withoutGap.set(name, next);
+      this.#positions.set(name, next);
+      return messages;
+    }
+    const skip = messages.findIndex(
+      (message, at) => at > 0 && this.mayHaveSkippedTo({ topic, partition, message }),
+    );
+    if (skip < 0) this.#positions.set(name, next);
+    return skip < 0 ? messages : messages.slice(0, skip);
+  }
+
+  /** Stops looking for a skip, in a partition whose batches go straight to the service. */
+  trustGaps(partition: TopicPartition): void {
+    this.#withoutGap.delete(nameOf(partition));
   }
 
   /** Only the first gap is fetched again, or a topic with transactions would crawl. */
@@ -218,7 +246,7 @@ export class ConfluentSession implements Session {
    * Notes a fetched record.
    * @returns whether the log has lost the offset that was asked for, to retention or with its topic
    */
-  hasLogChanged(payload: MessagePayload): boolean {
+  hasLogChanged(payload: Fetched): boolean {
     const [name, offset] = [nameOf(payload), Number(payload.message.offset)];
     const position = this.#positions.get(name) ?? 0;
     this.#positions.set(name, offset + 1);
@@ -408,21 +436,29 @@ export class ConfluentSession implements Session {
   // The handler
 
   handle(...[{ topic, partition }, given, heartbeat, source]: Parameters<Session['handle']>) {
-    // Unlike kafkajs, this client gives each value its own memory, which a handler may transfer.
-    const value = given.value && Buffer.from(new Uint8Array(given.value).buffer);
-    if (source === 'kafka')
-      return this.service.handle({ topic, partition, message: { ...given, value }, heartbeat });
-    // This client has no null for a header without a value.
-    const headers = Object.entries(given.headers!).map(([name, own]) => [
-      name,
-      Array.isArray(own) ? own.map((each) => each ?? Buffer.alloc(0)) : (own ?? Buffer.alloc(0)),
-    ]);
-    const message = {
-      ...given,
-      value,
-      size: value?.length ?? 0,
-      headers: headers.length > 0 ? Object.fromEntries(headers) : undefined,
-    };
-    return this.service.handle({ topic, partition, message, heartbeat });
+    return this.service.handle({ topic, partition, message: ownOf(given, source), heartbeat });
   }
+
+  async handleBatch(...[name, given, control, source]: Parameters<Session['handleBatch']>) {
+    const messages = given.map((each) => ownOf(each, source));
+    const batch = batchOf(name, messages, await this.ends.of(name, source));
+    return this.service.handleBatch(batch, control);
+  }
+}
+
+/** A record in the form that this client gives it. */
+function ownOf(given: KafkaMessage, source: 'kafka' | 'queue'): KafkaMessage {
+  // Unlike kafkajs, this client gives each value its own memory, which a handler may transfer.
+  const value = given.value && Buffer.from(new Uint8Array(given.value).buffer);
+  if (source === 'kafka') return { ...given, value };
+  // This client has no null for a header without a value.
+  const headers = Object.entries(given.headers!).map(([name, own]) => [
+    name,
+    Array.isArray(own) ? own.map((each) => each ?? Buffer.alloc(0)) : (own ?? Buffer.alloc(0)),
+  ]);
+  const own = {
+    size: value?.length ?? 0,
+    headers: headers.length > 0 ? Object.fromEntries(headers) : undefined,
+  };
+  return { ...given, value, ...own };
 }

@@ -1,6 +1,7 @@
 /** The records that Kafka has fetched for one partition, and the order in which they may run. Pure. */
 import { hashOf, type Position } from './mark.js';
 import type { KafkaMessage } from './session.js';
+import type { Place } from '../work/isolation.js';
 
 /** A queue's setting `ordering`. */
 export type Ordering = 'none' | 'key' | 'key-or-partition' | 'partition';
@@ -11,6 +12,18 @@ export interface Line {
   readonly records: KafkaMessage[];
   /** That of the first record. */
   offset: number;
+}
+
+/** A record that may run in a batch. */
+export interface Fetched extends Place {
+  readonly record: KafkaMessage;
+  readonly line: Line;
+}
+
+/** The largest batch that the service's own client would make. */
+export interface BatchSize {
+  readonly maxSize: number;
+  readonly maxBytes: number;
 }
 
 /** No more records are looked at while so many are in lines. A move can name them all. */
@@ -59,10 +72,14 @@ export class FetchedRecords {
   admittedUntil: number;
   /** The memory that the unfinished records take. */
   bytes = 0;
-  readonly #batches: { readonly records: (KafkaMessage | undefined)[]; at: number }[] = [];
+  readonly #batches: {
+    readonly records: (KafkaMessage | undefined)[];
+    readonly bytes: number;
+    at: number;
+  }[] = [];
   readonly #lines = new Map<Line['name'], Line>();
   /** The lines whose first record may start, by offset. */
-  readonly #ready: Line[] = [];
+  #ready: Line[] = [];
   #inLines = 0;
   readonly #detached = new WeakSet<KafkaMessage>();
   /** `fetchedUntil` at the last `detachOld`. */
@@ -97,6 +114,7 @@ export class FetchedRecords {
    */
   add(fetched: readonly KafkaMessage[], until: number, mostBytes: number): boolean {
     const records: KafkaMessage[] = [];
+    const before = this.bytes;
     let isWhole = true;
     for (const record of fetched) {
       const offset = Number(record.offset);
@@ -107,7 +125,8 @@ export class FetchedRecords {
       this.fetchedUntil = offset + 1;
     }
     if (isWhole) this.fetchedUntil = Math.max(this.fetchedUntil, until);
-    if (records.length > 0) this.#batches.push({ records, at: 0 });
+    const bytes = this.bytes - before - records.length * RECORD_BYTES;
+    if (records.length > 0) this.#batches.push({ records, bytes, at: 0 });
     if (this.#batches.length === 0) this.admittedUntil = this.fetchedUntil;
     while (this.admittedUntil < this.start.until && this.#canAdmit) {
       const line = this.#admit();
@@ -125,12 +144,46 @@ export class FetchedRecords {
 
   /** Finishes a line's first record. */
   succeeded(line: Line): void {
-    const { name, records } = line;
-    this.bytes -= sizeOf(records.shift()!);
-    this.#inLines -= 1;
-    if (records.length === 0) return void this.#lines.delete(name);
-    line.offset = Number(records[0]!.offset);
-    this.again(line);
+    if (this.#finishFirst(line)) this.again(line);
+  }
+
+  /**
+   * The records that may run in one batch, by offset. They stay where they are until `batchDone` or
+   * `hold`. Fetches that have piled up are joined, as a client that had waited would have got them.
+   * @param size undefined: it admits no more records
+   */
+  batch(partition: number, size: BatchSize | undefined): Fetched[] {
+    let [count, bytes] = [0, 0];
+    for (const { records } of this.#ready)
+      for (const record of records)
+        [count, bytes] = [count + 1, bytes + sizeOf(record) - RECORD_BYTES];
+    while (size && this.#canAdmit) {
+      const fetch = this.#batches[0]!;
+      const isFirst = this.#ready.length === 0;
+      [count, bytes] = [count + fetch.records.length - fetch.at, bytes + fetch.bytes];
+      if (!isFirst && (count > size.maxSize || bytes > size.maxBytes)) break;
+      while (this.#batches[0] === fetch && this.#canAdmit) {
+        const line = this.#admit();
+        if (line) this.#ready.push(line);
+      }
+    }
+    const all: Fetched[] = [];
+    for (const line of this.#ready)
+      for (const record of line.records)
+        all.push({ partition, offset: Number(record.offset), record, line });
+    return all.sort((one, other) => one.offset - other.offset);
+  }
+
+  /** Finishes the first records of a batch. */
+  batchDone(done: readonly Fetched[]): void {
+    for (const { line } of done) this.#finishFirst(line);
+    const ready = this.#ready.filter(({ records }) => records.length > 0);
+    this.#ready = ready.sort((one, other) => one.offset - other.offset);
+  }
+
+  /** Keeps a line out of batches, until `again`. */
+  hold(line: Line): void {
+    this.#ready = this.#ready.filter((each) => each !== line);
   }
 
   /** Lets a line's first record start. */
@@ -172,6 +225,16 @@ export class FetchedRecords {
       .flatMap(({ records }) => records.map(({ offset }) => Number(offset)))
       .sort((one, other) => one - other);
     return { until: all[most] ?? this.admittedUntil, except: all.slice(0, most) };
+  }
+
+  /** @returns whether the line has more records */
+  #finishFirst(line: Line): boolean {
+    const { name, records } = line;
+    this.bytes -= sizeOf(records.shift()!);
+    this.#inLines -= 1;
+    if (records.length === 0) this.#lines.delete(name);
+    else line.offset = Number(records[0]!.offset);
+    return records.length > 0;
   }
 
   get #canAdmit(): boolean {

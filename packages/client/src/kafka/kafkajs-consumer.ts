@@ -11,6 +11,9 @@ import {
 } from './queued-consumer.js';
 import { explain } from './topic-queue.js';
 
+/** kafkajs's default of `maxBytesPerPartition`. */
+const DEFAULT_PARTITION_BYTES = 1024 * 1024;
+
 /** Whether a consumer is one of kafkajs, and not a test's mock of it. */
 export const isKafkaJs = (consumer?: Partial<Consumer>): consumer is Consumer =>
   consumer?.events?.END_BATCH_PROCESS === 'consumer.end_batch_process' &&
@@ -91,7 +94,12 @@ export class KafkaJsConsumer extends QueuedConsumer {
     // kafkajs itself warns about a second call.
     if (this.returning || this.#isRunning) return this.real.run(options);
     const { groupId, readUncommitted } = this.config;
-    const settings = { ...options, groupId, readUncommitted, switchesQuickly: true };
+    const { eachMessage, eachBatch, eachBatchAutoResolve: autoResolves = true } = options;
+    const maxBytes = this.config.maxBytesPerPartition ?? DEFAULT_PARTITION_BYTES;
+    const batches =
+      eachBatch && !eachMessage ? { autoResolves, maxBytes, maxSize: Infinity } : undefined;
+    const settings = { ...options, groupId, readUncommitted, batches, switchesQuickly: true };
+    this.withoutQueue.clear();
     const obstacle = this.obstacleOf(settings);
     if (obstacle) {
       this.logStay(obstacle);
@@ -104,6 +112,12 @@ export class KafkaJsConsumer extends QueuedConsumer {
       // After a crash, kafkajs starts again with the same member.
       memberFor: (subscription: Subscription) => (starting ??= this.start(subscription, settings)),
       hasBatchListeners: () => this.#batchListeners > 0,
+      batches: batches && {
+        autoResolves,
+        autoCommit: options.autoCommit !== false,
+        commitsEarly: (options.autoCommitInterval ?? options.autoCommitThreshold ?? null) !== null,
+        commit: this.consumer.commitOffsets,
+      },
     };
     try {
       await (this.#joining = this.real.run(hookedOptions(options, hook)));

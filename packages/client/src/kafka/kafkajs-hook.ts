@@ -4,12 +4,26 @@
  * wrapped it. The hook changes only the runners of `withMillrace`.
  * docs/reference/kafka-consumers.md lists what it relies on.
  */
-import type { Batch, ConsumerRunConfig, EachMessageHandler, EachMessagePayload } from 'kafkajs';
+import type {
+  Batch,
+  ConsumerRunConfig,
+  EachBatchHandler,
+  EachMessageHandler,
+  EachMessagePayload,
+} from 'kafkajs';
 
 import { argumentInvalid, messageOf, requireThat } from '../errors.js';
 import type { Member } from './member.js';
 import { rebalanceGraceOf, type Subscription } from './queued-consumer.js';
-import { nameOf, type GroupCommit, type Session, type TopicPartition } from './session.js';
+import {
+  nameOf,
+  type GroupCommit,
+  type KafkaMessage,
+  type Session,
+  type TopicPartition,
+} from './session.js';
+import { batchOf, LogEnds } from './batch-payload.js';
+import { KafkaJsBatches, type BatchCommits } from './kafkajs-batches.js';
 
 interface Partitions<Partition = number> {
   readonly topic: string;
@@ -61,8 +75,9 @@ interface Group {
 interface KafkaJsRunner {
   readonly consumerGroup: Group;
   readonly instrumentationEmitter: { emit(name: string, payload: object): void };
-  readonly eachBatchAutoResolve: { readonly [HOOK]?: Hook } | boolean;
+  eachBatchAutoResolve: { readonly [HOOK]?: Hook } | boolean;
   eachMessage: EachMessageHandler;
+  eachBatch: EachBatchHandler;
   handleBatch(batch: FetchedBatch): Promise<void>;
   heartbeat(): Promise<void>;
   start(): Promise<void>;
@@ -71,7 +86,7 @@ interface KafkaJsRunner {
 
 /** All that this file needs of a runner, by path. */
 const OF_RUNNER = [
-  ...'eachMessage handleBatch heartbeat stop instrumentationEmitter.emit'.split(' '),
+  ...'eachMessage eachBatch handleBatch heartbeat stop instrumentationEmitter.emit'.split(' '),
   ...`joinAndSync leave heartbeat getActiveTopicPartitions assigned seek hasSeekOffset resolveOffset
     isPaused pause resume recoverFromOffsetOutOfRange preferredReadReplicasPerTopicPartition
     topicsSubscribed topicConfigurations sessionTimeout rebalanceTimeout maxWaitTime cluster.brokerPool
@@ -97,6 +112,8 @@ interface Fetching {
   soonUntil: number;
   /** Set if the assignment has a partition that no longer exists. */
   isOutdated?: true;
+  ends?: LogEnds;
+  batches?: KafkaJsBatches | undefined;
 }
 
 /** @throws MillraceError CLIENT.ARGUMENT_INVALID if one of the paths leads nowhere */
@@ -114,6 +131,8 @@ export interface Hook {
   memberFor(subscription: Subscription): Promise<Member>;
   /** Whether the service listens for the events around batches. */
   hasBatchListeners(): boolean;
+  /** Set if it has `eachBatch`. */
+  readonly batches: BatchCommits | undefined;
 }
 
 /**
@@ -163,7 +182,7 @@ export const hookedOptions = (options: ConsumerRunConfig, hook: Hook): ConsumerR
 /** Puts a member between a runner and its handler, and starts the runner. */
 async function startWithMember(runner: KafkaJsRunner, hook: Hook, start: () => Promise<void>) {
   requireParts(runner, OF_RUNNER);
-  const { consumerGroup: group, eachMessage: handle, handleBatch, stop } = runner;
+  const { consumerGroup: group, eachMessage: handle, eachBatch, handleBatch, stop } = runner;
   let isStopped = false;
   runner.stop = async () => void (isStopped = true);
   const member = await hook.memberFor({
@@ -187,7 +206,9 @@ async function startWithMember(runner: KafkaJsRunner, hook: Hook, start: () => P
 
   async function rejoin(): Promise<void> {
     await revoke(rebalanceGraceOf(group.rebalanceTimeout));
-    fetching = { wanted: new Set(), soonUntil: 0 };
+    if (fetching.batches) fetching.batches.hasEnded = true;
+    const batches = hook.batches && new KafkaJsBatches(eachBatch, member, hook.batches);
+    fetching = { wanted: new Set(), soonUntil: 0, batches };
     hasJoined = false;
     await joinAndSync.call(group);
     hasJoined = true;
@@ -221,13 +242,16 @@ async function startWithMember(runner: KafkaJsRunner, hook: Hook, start: () => P
         if (!fetching.wanted.has(nameOf({ topic, partition }))) partitions.delete(partition);
     return active;
   };
-  runner.eachMessage = (payload) => member.fromKafka(payload, handle as () => unknown);
+  runner.eachBatchAutoResolve = hook.batches?.autoResolves ?? true;
+  if (hook.batches) runner.eachBatch = (payload) => fetching.batches!.callFromKafka(payload);
+  else runner.eachMessage = (payload) => member.fromKafka(payload, handle as () => unknown);
   runner.handleBatch = async (batch) => {
     if (!member.has(batch.topic)) return handleBatch.call(runner, batch);
     const { topic, partition, messages, fetchedOffset } = batch;
     if ((!batch.isEmpty() || batch.isEmptyDueToFiltering()) && !group.hasSeekOffset(batch)) {
       const offset = batch.lastOffset();
       group.resolveOffset({ topic, partition, offset });
+      fetching.ends?.noteFetched(batch);
       member.takeRecords(batch, messages, Number(offset) + 1, Number(fetchedOffset));
     }
     await runner.heartbeat();
@@ -261,11 +285,7 @@ function sessionOf(
     topic,
     partitions: assigned.get(topic)!.map((partition) => ({ partition })),
   });
-  const ends = new Map<
-    string,
-    { readonly at: number; readonly read: Promise<ReadonlyMap<number, number>> }
-  >();
-
+  const ends = (fetching.ends = new LogEnds(offsetsOf));
   const uncommitted = Object.create(cluster, { isolationLevel: { value: 0 } }) as Group['cluster'];
 
   async function offsetsOf(topic: string, at: Parameters<Session['offsetsOf']>[1]) {
@@ -296,31 +316,37 @@ function sessionOf(
   };
 
   /** Lag monitors listen for the events around each batch. A record counts as a batch of one. */
-  async function handleAsBatch(payload: EachMessagePayload): Promise<void> {
-    const { topic, partition, message } = payload;
+  async function inBatchEvents(
+    name: TopicPartition,
+    messages: KafkaMessage[],
+    source: 'kafka' | 'queue',
+    call: (batch: Batch) => unknown,
+  ): Promise<void> {
     const began = Date.now();
-    if (began - (ends.get(topic)?.at ?? 0) > 1_000) {
-      // These figures are not worth a job's failure, so the former ones stay.
-      const former = ends.get(topic)?.read ?? new Map<number, number>();
-      ends.set(topic, { at: began, read: offsetsOf(topic, 'end').catch(() => former) });
-    }
-    const { offset } = message;
-    const end = Math.max((await ends.get(topic)!.read).get(partition) ?? 0, Number(offset) + 1);
-    const lag = String(end - Number(offset) - 1);
-    const batch = {
-      topic,
-      partition,
-      highWatermark: String(end),
-      offsetLag: lag,
-      offsetLagLow: lag,
-      batchSize: 1,
-      firstOffset: offset,
-      lastOffset: offset,
+    const batch = batchOf(name, messages, await ends.of(name, source));
+    const figures = {
+      ...name,
+      highWatermark: batch.highWatermark,
+      offsetLag: batch.offsetLag(),
+      offsetLagLow: batch.offsetLagLow(),
+      batchSize: messages.length,
+      firstOffset: batch.firstOffset(),
+      lastOffset: batch.lastOffset(),
     };
-    events.emit('consumer.start_batch_process', batch);
-    await handle(payload);
-    events.emit('consumer.end_batch_process', { ...batch, duration: Date.now() - began });
+    events.emit('consumer.start_batch_process', figures);
+    await call(batch as Batch);
+    events.emit('consumer.end_batch_process', { ...figures, duration: Date.now() - began });
   }
+
+  const pauseOf =
+    ({ topic, partition }: TopicPartition) =>
+    () => {
+      group.pause([{ topic, partitions: [partition] }]);
+      return () => {
+        group.resume([{ topic, partitions: [partition] }]);
+        member.update();
+      };
+    };
 
   const expectFetching = (): void => void (fetching.soonUntil = performance.now() + SOON_MS);
 
@@ -376,16 +402,21 @@ function sessionOf(
     },
     expectFetching,
     isPaused: (topic, partition) => group.isPaused(topic, partition),
-    handle({ topic, partition }, message, heartbeat) {
-      const pause = () => {
-        group.pause([{ topic, partitions: [partition] }]);
-        return () => {
-          group.resume([{ topic, partitions: [partition] }]);
-          member.update();
-        };
-      };
-      const payload = { topic, partition, message, heartbeat, pause } as EachMessagePayload;
-      return hook.hasBatchListeners() ? handleAsBatch(payload) : handle(payload);
+    handle(name, message, heartbeat, source) {
+      const { topic, partition } = name;
+      const payload = {
+        topic,
+        partition,
+        message,
+        heartbeat,
+        pause: pauseOf(name),
+      } as EachMessagePayload;
+      if (!hook.hasBatchListeners()) return handle(payload);
+      return inBatchEvents(name, [message], source, () => handle(payload));
     },
+    handleBatch: (name, messages, control, source) =>
+      inBatchEvents(name, messages, source, (batch) =>
+        fetching.batches!.call({ batch, pause: pauseOf(name) }, control),
+      ),
   };
 }

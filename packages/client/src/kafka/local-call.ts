@@ -6,14 +6,15 @@ import { DEFAULT_TIMEOUT_SECONDS, type Task } from '../work/runner.js';
 import type { FetchedRecords, Line } from './fetched-records.js';
 import { LocalJob, LocalLease, type Origin } from './local-job.js';
 import type { Run } from './partition.js';
-import { heartbeatFor } from './payload.js';
+import { copyOf, heartbeatFor } from './payload.js';
 import type { Session } from './session.js';
+import type { BatchEnd } from '../work/membership.js';
 
 /** What the calls of one partition share. */
 export interface Caller extends Origin {
   readonly session: Session;
   /** Called once for each call. @param failure undefined after a success */
-  onEnd(call: LocalCall, failure?: { readonly error: unknown; readonly isTimeout?: true }): void;
+  onEnd(call: LocalCall, failure?: BatchEnd): void;
 }
 
 /** One call of the handler with a record from Kafka: the first one of `line`. */
@@ -50,9 +51,7 @@ export class LocalCall implements Task {
 
   call(): unknown {
     const { name, session, queue } = this.caller;
-    // A handler may change its message, and a retry needs the original.
-    const record = this.line.records[0]!;
-    const message = { ...record, ...(record.headers && { headers: { ...record.headers } }) };
+    const message = copyOf(this.line.records[0]!);
     const heartbeat = heartbeatFor(this.#job, this, queue.options);
     const handle = () =>
       inTraceOf(this.#job, () => session.handle(name, message, heartbeat, 'kafka'));
@@ -72,7 +71,7 @@ export class LocalCall implements Task {
     this.lease.abort(error);
   }
 
-  #end(failure?: Parameters<Caller['onEnd']>[1]): void {
+  #end(failure?: BatchEnd): void {
     if (this.#hasEnded) return;
     this.#hasEnded = true;
     this.caller.onEnd(this, failure);

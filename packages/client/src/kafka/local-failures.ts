@@ -45,6 +45,10 @@ export class LocalFailures {
     return (this.#failed.get(offset)?.attempts ?? 0) + 1;
   }
 
+  has(offset: number): boolean {
+    return this.#failed.has(offset);
+  }
+
   isFinal(offset: number): boolean {
     return this.#failed.get(offset)?.isFinal ?? false;
   }
@@ -63,7 +67,8 @@ export class LocalFailures {
     const { verb, delaySeconds } = settlement as Settlement & { delaySeconds?: number };
     const { maxAttempts, firstBackoffSeconds } = rules;
     this.#failed.set(offset, failed);
-    failed.isFinal = verb === 'reject' || (verb === 'nack' && maxAttempts === 1);
+    const isLast = verb === 'nack' && maxAttempts === 1 && !('mayBeOutage' in settlement);
+    failed.isFinal = verb === 'reject' || isLast;
     if (lacksQueue) failed.untold = [];
     if (!lacksQueue || failed.isFinal)
       failed.untold.push({ attempt: failed.attempts + 1, settlement });

@@ -13,6 +13,7 @@ import {
   type TopicPartition,
 } from './session.js';
 import { explain } from './topic-queue.js';
+import type { Place } from '../work/isolation.js';
 
 /** The last commit of a session may take this long. */
 const LAST_COMMIT_MS = 5_000;
@@ -20,6 +21,9 @@ const BOUNDS = ['start', 'end', 'highWatermark'] as const;
 
 const breakerIsOpen = (queue: string): string =>
   `Several records have failed with no success between, so the circuit breaker of the queue "${queue}" is open. Records wait until a probe succeeds.`;
+
+const mayBeOutage = (queue: string, { partition, offset }: Place): string =>
+  `The record at offset ${offset} of partition ${partition} fails, and no other has succeeded since. That may be an outage, so it uses no attempts. If it is bad, run "millrace jobs reject ${queue} --partition ${partition} --offset ${offset}".`;
 
 /** How a consumer gets the records of one topic. */
 export interface TopicStatus {
@@ -29,7 +33,7 @@ export interface TopicStatus {
   readonly queue: string;
   /**
    * `queue`: all is well, whether records come from Kafka or, in trouble, from the queue.
-   * `failing`: the handlers keep failing, so the queue's circuit breaker is open.
+   * `failing`: the handlers keep failing, with no success between.
    * `kafka`: Millrace is away, so a failing record holds its key, and never becomes a dead letter.
    * `waiting`: it handles nothing.
    */
@@ -202,6 +206,11 @@ export class Member {
     this.#assignment?.topics.get(topic)?.readers.get(partition)?.add(messages, until, from);
   }
 
+  /** See `KafkaReader.whenIdle`. */
+  whenIdle({ topic, partition }: TopicPartition): Promise<void> | undefined {
+    return this.#assignment?.topics.get(topic)?.readers.get(partition)?.whenIdle();
+  }
+
   /** Takes one fetched record of any topic. @throws the handler's error, for a topic without a queue */
   async fromKafka(
     payload: MessagePayload,
@@ -244,7 +253,10 @@ export class Member {
     }
   }
 
-  #stateOf(name: string, { queue, rules }: QueuedTopic): [TopicStatus['state'], string | null] {
+  #stateOf(
+    name: string,
+    { queue, rules, batches }: QueuedTopic,
+  ): [TopicStatus['state'], string | null] {
     const { id, failure, isFailing, reasonToWait } = queue;
     const commit = this.#commitFailure;
     if (commit && performance.now() - commit.since > rules.fenceMs)
@@ -252,8 +264,14 @@ export class Member {
     if (failure?.how === 'refused') return ['waiting', `Millrace refuses the key: ${failure.text}`];
     const partitions = [...(this.#assignment?.topics.get(name)?.partitions.values() ?? [])];
     const early = partitions.find((each) => each.laterStart !== undefined);
-    if (!early && failure?.how !== 'away')
-      return isFailing ? ['failing', breakerIsOpen(id)] : ['queue', null];
+    if (!early && failure?.how !== 'away') {
+      if (isFailing) return ['failing', breakerIsOpen(id)];
+      const { unproven, inARow = 0 } = batches?.isolation ?? {};
+      const isOpen = (each: Partition): boolean =>
+        each.number === unproven!.partition && each.offset <= unproven!.offset;
+      const isStuck = unproven && inARow > 1 && partitions.some(isOpen);
+      return isStuck ? ['failing', mayBeOutage(id, unproven)] : ['queue', null];
+    }
     const cause = early
       ? `The group's offset in partition ${early.number} lies before ${early.laterStart}, where the queue "${id}" starts.`
       : `The queue "${id}" is not available: ${failure!.text}`;

@@ -10,6 +10,7 @@ import { HandledCounts } from './handled-counts.js';
 import { decodeHandover, type Handover, type Naming } from './handover.js';
 import { cutAt, hashOf, isFinished, type Mark } from './mark.js';
 import { RecentSuccesses } from './recent-successes.js';
+import type { KafkaMessage } from './session.js';
 
 type Route = '/v1/queues/{id}/heartbeat';
 /** Millrace's response to a heartbeat. */
@@ -47,9 +48,11 @@ export interface PartitionRules {
   readonly onPassed: (from: number, until: number) => void;
 }
 
-/** One call of the handler. */
+/** A record in one call of the handler. */
 export interface Run {
   readonly offset: number;
+  /** The offset after the last record of its call. */
+  readonly until: number;
   readonly key: Buffer | null;
   readonly source: Mark['source'];
   /** The partition's `replays` at its start. */
@@ -119,6 +122,8 @@ export class Partition {
   /** The epoch that Millrace knows this member to have. Until then, it refuses seeks. */
   #reportedEpoch: number | undefined;
   isClosed = false;
+  /** Whether the service has sought in it. */
+  isSought = false;
   /** An array, because the outdated tables of a long-lived set keep finished runs alive in V8. */
   readonly #running: Run[] = [];
   readonly #successes = new RecentSuccesses();
@@ -268,7 +273,7 @@ export class Partition {
     const service = this.#service;
     if (service === undefined) return;
     this.#hasNoCommit = false;
-    for (const run of this.#running) run.isCommitted ||= offset === run.offset + 1;
+    for (const run of this.#running) run.isCommitted ||= offset > run.offset && offset <= run.until;
     service.highest = Math.max(service.highest, offset);
     if (offset > service.flushed) service.flushed = service.highest;
   }
@@ -279,6 +284,7 @@ export class Partition {
    * @returns false if it leads elsewhere, and is for Kafka to carry out
    */
   serviceSought(offset: number): boolean {
+    this.isSought = true;
     if (!(offset >= 0 && offset <= Math.max(this.#next, this.offset))) return false;
     this.#soughtBack = Math.min(this.#soughtBack, offset);
     return true;
@@ -365,11 +371,26 @@ export class Partition {
    * @returns undefined if it is finished already
    */
   begin(offset: number, key: Buffer | null): Run | undefined {
+    return this.skips(offset, key) ? undefined : this.#begin(offset, key, 'queue');
+  }
+
+  /** Whether a job of the queue is finished already. Otherwise it must run next. */
+  skips(offset: number, key: Buffer | null): boolean {
     // If the queue hands out a job that it has called finished, a user has sent it again.
-    const isResent = isFinished(this.#mark, offset, key);
-    if (isResent || !this.#hasJustSucceeded(offset, key)) return this.#begin(offset, key, 'queue');
+    if (isFinished(this.#mark, offset, key) || !this.#hasJustSucceeded(offset, key)) return false;
     this.takeSuccess(offset);
-    return undefined;
+    return true;
+  }
+
+  /** Starts the records of one call of `eachBatch`. Pass those that are done to `succeeded`. */
+  beginBatch(records: readonly KafkaMessage[], source: Run['source']): Run[] {
+    const until = Number(records.at(-1)!.offset) + 1;
+    return records.map(({ offset, key }) => this.#begin(Number(offset), key, source, until));
+  }
+
+  endBatch(runs: readonly Run[]): void {
+    this.#running.splice(this.#running.indexOf(runs[0]!), runs.length);
+    if (this.#source === undefined) this.#step();
   }
 
   /** Starts a record that `records` has given. */
@@ -386,19 +407,23 @@ export class Partition {
 
   /** Ends a run, also one whose handler has outlasted its timeout. */
   end(run: Run, hasSucceeded: boolean): void {
-    const { offset, key, source, replays, isCommitted } = run;
     const at = this.#running.indexOf(run);
     if (at >= 0) this.#running.splice(at, 1);
-    const service = this.#service;
-    if (hasSucceeded && service) service.handled = Math.max(service.handled, offset + 1);
-    // A retry can reach the service's buffer after it has committed later records.
-    if (hasSucceeded && service && !isCommitted && (source === 'kafka' || offset >= this.offset))
-      service.flushed = Math.min(service.flushed, offset);
-    if (hasSucceeded && source === 'queue') this.#successes.add(offset);
-    if (!hasSucceeded && source === 'queue') this.noteTrouble();
-    if (hasSucceeded && source === 'kafka' && !this.readsKafka && replays === this.replays)
-      this.#lateSuccesses.set(offset, hashOf(key));
+    if (hasSucceeded) this.succeeded(run);
+    else if (run.source === 'queue') this.noteTrouble();
     if (this.#source === undefined) this.#step();
+  }
+
+  /** Notes a record's success. */
+  succeeded({ offset, key, source, replays, isCommitted }: Run): void {
+    const service = this.#service;
+    if (service) service.handled = Math.max(service.handled, offset + 1);
+    // A retry can reach the service's buffer after it has committed later records.
+    if (service && !isCommitted && (source === 'kafka' || offset >= this.offset))
+      service.flushed = Math.min(service.flushed, offset);
+    if (source === 'queue') this.#successes.add(offset);
+    else if (!this.readsKafka && replays === this.replays)
+      this.#lateSuccesses.set(offset, hashOf(key));
   }
 
   /** Starts no more records. Heartbeats and commits go on, so that the last commit is exact. */
@@ -424,8 +449,8 @@ export class Partition {
     return this.isRunning && this.#running.some(({ source }) => source === 'queue');
   }
 
-  #begin(offset: number, key: Buffer | null, source: Run['source']): Run {
-    const run = { offset, key, source, replays: this.replays, isCommitted: false };
+  #begin(offset: number, key: Buffer | null, source: Run['source'], until = offset + 1): Run {
+    const run = { offset, until, key, source, replays: this.replays, isCommitted: false };
     this.#running.push(run);
     this.#next = Math.max(this.#next, offset + 1);
     return run;

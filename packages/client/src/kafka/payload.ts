@@ -3,7 +3,7 @@ import type { RecordField } from '../work/binary-jobs.js';
 import type { QueueMessage, WorkContext } from '../work/handler.js';
 import type { WorkOptions } from '../work/options.js';
 import type { Task } from '../work/runner.js';
-import type { MessagePayload } from './session.js';
+import type { KafkaMessage, MessagePayload } from './session.js';
 
 /** The job behind a record of a topic that has a queue. */
 export interface QueuedRecord {
@@ -53,13 +53,26 @@ export function messageOf({ record, offset }: QueueMessage): MessagePayload['mes
   } as MessagePayload['message'];
 }
 
+/** A handler may change its message, and a retry needs the original. */
+export const copyOf = (record: KafkaMessage): KafkaMessage => ({
+  ...record,
+  ...(record.headers && { headers: { ...record.headers } }),
+});
+
+/** The `heartbeat` for a job, on which `jobOf` finds that job. */
+export function heartbeatFor(queued: QueuedRecord, task: Task, options: WorkOptions): Heartbeat {
+  const heartbeat: Heartbeat = heartbeatOf(() => queued.work.signal, task, options);
+  heartbeat[JOB] = queued;
+  return heartbeat;
+}
+
 /**
- * The `heartbeat` for a job. It sends nothing itself, but lets the client send its own, and renews
+ * The `heartbeat` for a call. It sends nothing itself, but lets the client send its own, and renews
  * the default timeout. As in kafkajs, it rejects once the record is no longer the handler's, which
  * ends a loop that calls it.
  */
-export function heartbeatFor(
-  queued: QueuedRecord,
+export function heartbeatOf(
+  signalOf: () => AbortSignal,
   task: Task,
   { timeoutSeconds }: WorkOptions,
 ): MessagePayload['heartbeat'] {
@@ -71,14 +84,12 @@ export function heartbeatFor(
       await sleep(Math.min((now - pausedAt) * PAUSE_SHARE, LONGEST_PAUSE_MS) || 0);
       pausedAt = performance.now();
     }
-    queued.work.signal.throwIfAborted();
+    signalOf().throwIfAborted();
   };
-  const heartbeat: Heartbeat = () => {
+  return () => {
     const beat = pause();
     // A call that nobody awaits must not end the process. The attempt's failure is logged already.
     void Promise.allSettled([beat]);
     return beat;
   };
-  heartbeat[JOB] = queued;
-  return heartbeat;
 }

@@ -1,7 +1,7 @@
 import { MillraceError } from '../errors.js';
 import { outsideContext } from '../runtime.js';
 import type { QueueMessage, RunningWorker } from '../work/handler.js';
-import type { MemberCall } from '../work/membership.js';
+import type { BatchCall, MemberBatches, MemberCall } from '../work/membership.js';
 import {
   BREAKER_OPEN,
   stallText,
@@ -9,18 +9,18 @@ import {
   type WorkOptions,
 } from '../work/options.js';
 import type { Task } from '../work/runner.js';
-import type { Settlement } from '../work/settler.js';
+import { MAX_MESSAGES, type Settlement } from '../work/settler.js';
 import { Worker } from '../work/worker.js';
 import type { QueuedTopic } from './assigned-topic.js';
 import type { KafkaReader, ReaderHost } from './kafka-reader.js';
-import type { MemberLogger } from './options.js';
 import type { Partition } from './partition.js';
-import { heartbeatFor, messageOf } from './payload.js';
+import { bytesOf, heartbeatFor, messageOf } from './payload.js';
 import { explain } from './topic-queue.js';
+import { Slots } from '../slots.js';
+import { MemberBatch } from './member-batch.js';
 
 /** What the workers need of their topic. */
 interface Host extends ReaderHost {
-  readonly logger: MemberLogger;
   readonly partitions: ReadonlyMap<number, Partition>;
   readonly readers: ReadonlyMap<number, KafkaReader>;
 }
@@ -37,6 +37,7 @@ export class QueueWorkers {
   #partitions = '{}';
   /** The workers that have not ended yet, also the replaced ones. */
   readonly #running = new Map<Worker<unknown>, RunningWorker>();
+  readonly #turns = new Map<number, Slots>();
 
   constructor(
     private readonly topic: QueuedTopic,
@@ -76,7 +77,7 @@ export class QueueWorkers {
   }
 
   #start(partitions: PartitionEpochs): void {
-    const { queue, runner } = this.topic;
+    const { queue, runner, batches } = this.topic;
     const { logger, readers, logFailure } = this.host;
     const options: WorkOptions = {
       ...queue.options,
@@ -93,12 +94,21 @@ export class QueueWorkers {
     };
     const worker: Worker<unknown> = new Worker(queue.link.connection, options, queue.link.client, {
       partitions,
-      inOrder: queue.options.concurrency === 1 && queue.hasToldRules,
+      inOrder: (queue.options.concurrency === 1 || batches !== undefined) && queue.hasToldRules,
       runner,
+      batches: batches && {
+        isolation: batches.isolation,
+        turnsOf: (number) =>
+          this.#turns.get(number) ?? this.#turns.set(number, new Slots(1)).get(number)!,
+        skips: ({ partition, offset, record }) =>
+          this.host.partitions.get(partition)?.skips(offset, bytesOf(record!.key)) ?? false,
+        begin: (...given) => this.#beginBatch(worker, ...given),
+      },
       takeOver: (job, lease) => readers.get(job.partition)?.takeOver(job, lease),
       begin: (job, task) => this.#begin(job, task, worker),
     });
-    const running = outsideContext(() => worker.start(queue.id));
+    const size = batches && { maxSize: Math.min(batches.maxSize, MAX_MESSAGES) };
+    const running = outsideContext(() => worker.start(queue.id, undefined, size));
     this.#current = worker;
     this.#running.set(worker, running);
     const onFailure = (error: unknown): void => {
@@ -134,6 +144,37 @@ export class QueueWorkers {
         const isWaiting = settlement.verb !== 'ack' && settlement.verb !== 'reject' && isPaused();
         if (isWaiting || !takesJobs()) update();
         return isWaiting && performance.now() < task.deadline ? { verb: 'release' } : settlement;
+      },
+    };
+  }
+
+  #beginBatch(
+    worker: Worker<unknown>,
+    ...[jobs, task, context, settle]: Parameters<MemberBatches['begin']>
+  ): BatchCall | undefined {
+    const { session, partitions, update } = this.host;
+    const { queue, batches } = this.topic;
+    const name = { topic: queue.settings.topic, partition: jobs[0]!.partition };
+    const partition = partitions.get(name.partition);
+    const takesJobs = (): boolean =>
+      partition?.sourceAt(performance.now()) === 'queue' &&
+      !session.isPaused(name.topic, name.partition);
+    if (!takesJobs()) update();
+    if (this.#current !== worker) return undefined;
+    const acknowledge = (from: number, until: number): void => {
+      for (let at = from; at < until; at += 1) settle(at, { verb: 'ack' });
+    };
+    const caller = { name, queue, session };
+    const batch = new MemberBatch(caller, partition!, jobs.map(messageOf), 'queue', acknowledge);
+    return {
+      call: () => batch.call(task, () => context.signal, batches!.autoResolves),
+      end: (failure) => {
+        const isWaiting = batch.isPaused && !failure?.isTimeout;
+        if (failure && !isWaiting) partition!.noteTrouble();
+        batch.end(failure);
+        if (isWaiting)
+          for (let at = batch.done; at < jobs.length; at += 1) settle(at, { verb: 'release' });
+        if (!takesJobs()) update();
       },
     };
   }

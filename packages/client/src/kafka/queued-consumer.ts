@@ -1,13 +1,14 @@
 import { hostname } from 'node:os';
 
 import { Runner } from '../work/runner.js';
-import type { QueuedTopic } from './assigned-topic.js';
+import type { BatchRules, QueuedTopic } from './assigned-topic.js';
 import { FetchBudget } from './fetch-budget.js';
 import { Member, type TopicStatus } from './member.js';
 import { checkHandlerOptions, type MemberLogger, type WithMillraceOptions } from './options.js';
 import { looksRandom, queueIdOf } from './queue-id.js';
 import { nameOf, type TopicPartition } from './session.js';
 import { TopicQueue, type QueueLink } from './topic-queue.js';
+import { Isolation } from '../work/isolation.js';
 
 const DEFAULT_START_CHECK_SECONDS = 5;
 /** See `PartitionRules.fenceMs`. It must end well before the group can give a partition away. */
@@ -15,6 +16,7 @@ const FENCE_MS = 5_000;
 const FENCE_SHARE = 0.8;
 /** Handlers may take this much less than the rebalance's timeout, so that the last commit still counts. */
 const TO_REJOIN_MS = 10_000;
+const IS_RESERVED = 'the topic belongs to Kafka or Millrace';
 
 /** The seconds for which a rebalance waits for running handlers. */
 export const rebalanceGraceOf = (timeoutMs: number): number =>
@@ -24,7 +26,7 @@ export const rebalanceGraceOf = (timeoutMs: number): number =>
 export interface Shared extends QueueLink {
   readonly options: WithMillraceOptions;
   readonly logger: MemberLogger;
-  /** The consumers that have a member. */
+  /** The consumers that run. */
   readonly running: Set<QueuedConsumer>;
   /** Whether the client has made a transactional producer. */
   usesTransactions(): boolean;
@@ -42,10 +44,20 @@ export interface RunSettings {
   readonly groupId: string;
   readonly readUncommitted?: boolean | undefined;
   readonly eachMessage?: unknown;
+  /** Set if it has `eachBatch` instead. */
+  readonly batches?: BatchRules | undefined;
   readonly autoCommit?: boolean | undefined;
   /** Whether the client can switch a partition between Kafka and its queue at little cost. */
   readonly switchesQuickly?: boolean;
   readonly partitionsConsumedConcurrently?: number | undefined;
+}
+
+/** Records that get no retries or dead letters. */
+export interface WithoutQueue {
+  readonly groupId: string;
+  /** Null for all topics of the consumer. */
+  readonly topic: string | null;
+  readonly reason: string;
 }
 
 /** An offset as both clients take it. */
@@ -59,6 +71,8 @@ export interface PartitionOffset extends TopicPartition {
  * Kafka or returns to it.
  */
 export abstract class QueuedConsumer {
+  /** By topic. */
+  readonly withoutQueue = new Map<string | null, WithoutQueue>();
   /** Set from `run` until the consumer stops. */
   protected member: Member | undefined;
   /** Set from the decision to return to Kafka on. */
@@ -88,8 +102,14 @@ export abstract class QueuedConsumer {
   }
 
   /** Why no queue can serve this consumer. */
-  protected obstacleOf({ groupId, readUncommitted, eachMessage, autoCommit }: RunSettings) {
-    if (!eachMessage) return 'only eachMessage can be retried';
+  protected obstacleOf({
+    groupId,
+    readUncommitted,
+    eachMessage,
+    batches,
+    autoCommit,
+  }: RunSettings) {
+    if (!eachMessage && !batches) return 'it has no handler';
     if (readUncommitted) return 'a queue does not read uncommitted records';
     if (autoCommit === false && this.shared.usesTransactions())
       return 'it may commit its offsets in transactions';
@@ -100,6 +120,12 @@ export abstract class QueuedConsumer {
 
   protected logStay(reason: string): void {
     this.shared.logger.warn(`The group ${this.groupId} stays on Kafka, because ${reason}.`);
+    this.#noteStay(null, reason);
+  }
+
+  #noteStay(topic: string | null, reason: string): void {
+    this.withoutQueue.set(topic, { groupId: this.groupId, topic, reason });
+    this.shared.running.add(this);
   }
 
   /** Creates the member and its queues. @throws MillraceError if Millrace refuses the key or the settings */
@@ -114,8 +140,9 @@ export abstract class QueuedConsumer {
     const topics = new Map<string, QueuedTopic>();
     this.#addTopic = (topic, fromBeginning) => {
       const rules = { fromBeginning, autoCommit, readsFirst, fenceMs };
+      const batches = run.batches && { ...run.batches, isolation: new Isolation() };
       const queued =
-        topics.get(topic) ?? this.#queuedTopicOf(topic, concurrency, { ...common, rules });
+        topics.get(topic) ?? this.#queuedTopicOf(topic, concurrency, { ...common, rules, batches });
       if (queued) topics.set(topic, queued);
     };
     for (const [topic, { fromBeginning = false }] of subscription.topics)
@@ -131,7 +158,9 @@ export abstract class QueuedConsumer {
     const { startCheckSeconds = DEFAULT_START_CHECK_SECONDS } = options;
     await Promise.all(
       Array.from(topics, async ([topic, { queue }]) => {
-        if (!(await queue.prepare(startCheckSeconds, subscription.clusterId))) topics.delete(topic);
+        if (await queue.prepare(startCheckSeconds, subscription.clusterId)) return;
+        topics.delete(topic);
+        this.#noteStay(topic, IS_RESERVED);
       }),
     );
     const others = [...subscription.topics.keys()].filter((topic) => !topics.has(topic));
@@ -148,13 +177,15 @@ export abstract class QueuedConsumer {
   #queuedTopicOf(
     topic: string,
     concurrency: number,
-    { runner, budget, rules }: Omit<QueuedTopic, 'queue'>,
+    { runner, budget, rules, batches }: Omit<QueuedTopic, 'queue'>,
   ): QueuedTopic | undefined {
     const { groupId } = this;
     const { forTopic, queue, timeoutSeconds, prefetch, update, adoptTopics } = this.shared.options;
     // A pattern may match the topics of Kafka or Millrace themselves, which cannot be adopted.
-    const given = !/^(__|millrace\.)/.test(topic) && (forTopic?.(topic) ?? {});
-    if (given === false) return undefined;
+    const isReserved = /^(__|millrace\.)/.test(topic);
+    const given = !isReserved && (forTopic?.(topic) ?? {});
+    if (given === false)
+      return void this.#noteStay(topic, isReserved ? IS_RESERVED : 'forTopic has returned false');
     checkHandlerOptions(given, topic);
     const { queue: ownQueue, ...own } = given;
     const settings = {
@@ -179,6 +210,7 @@ export abstract class QueuedConsumer {
       runner: own.concurrency || own.timeoutSeconds ? new Runner(work.concurrency) : runner,
       budget,
       rules,
+      batches,
     };
   }
 

@@ -35,6 +35,17 @@ export interface MessagePayload extends TopicPartition {
   readonly heartbeat: () => Promise<void>;
 }
 
+/** The part of the argument of `eachBatch` that a member provides. */
+export interface BatchControl {
+  readonly heartbeat: MessagePayload['heartbeat'];
+  /** Says that the batch's records up to this offset are done. That counts when the call ends. */
+  resolveOffset(offset: string): void;
+  /** Lets it count now, as a commit does. */
+  keepResolved(): void;
+  isRunning(): boolean;
+  isStale(): boolean;
+}
+
 /** A consumer's time in its group. With kafkajs, each rebalance ends it. */
 export interface Session {
   /** The assigned partitions, by topic. Each change makes a new map. */
@@ -62,6 +73,13 @@ export interface Session {
     heartbeat: MessagePayload['heartbeat'],
     source: 'kafka' | 'queue',
   ): unknown;
+  /** The same for a service with `eachBatch`. The offsets rise. */
+  handleBatch(
+    partition: TopicPartition,
+    messages: KafkaMessage[],
+    control: BatchControl,
+    source: 'kafka' | 'queue',
+  ): Promise<unknown>;
 }
 
 /** A partition's name, as a key for maps. */

@@ -6,18 +6,20 @@ import { ConfluentConsumer, isConfluent } from './confluent-consumer.js';
 import { isKafkaJs, KafkaJsConsumer } from './kafkajs-consumer.js';
 import type { TopicStatus } from './member.js';
 import { checkOptions, type MemberLogger, type WithMillraceOptions } from './options.js';
-import type { QueuedConsumer } from './queued-consumer.js';
+import type { QueuedConsumer, WithoutQueue } from './queued-consumer.js';
 
 /** How the consumers of a client get their records. */
 export interface MillraceStatus {
   /** Whether each topic's queue is available, and none is failing. */
   readonly ok: boolean;
   readonly topics: readonly TopicStatus[];
+  /** What stays on Kafka for good. It does not count for `ok`. */
+  readonly withoutQueue: readonly WithoutQueue[];
 }
 
 /** What `withMillrace` adds to a client, as `kafka.millrace`. */
 export interface MillraceControl {
-  /** For a health check. It makes no request. A topic that stays on Kafka for good is not listed. */
+  /** For a health check. It makes no request. */
   status(): MillraceStatus;
   /**
    * Starts no more records of the topics with a queue, and resolves when the running handlers have
@@ -69,7 +71,7 @@ const isTransactional = (config?: ProducerConfig): boolean =>
 
 /**
  * Gives the consumers of a Kafka client retries and dead letters. It takes the `Kafka` of kafkajs, or
- * of `@confluentinc/kafka-javascript`. Each topic of `eachMessage` then gets a Millrace queue, which
+ * of `@confluentinc/kafka-javascript`. Each topic then gets a Millrace queue, which
  * retries a failed record while other keys go on. Each consumer stays in its group and commits as
  * before. It goes on while Millrace is away, and you can remove this call at any time
  * (docs/kafka/retries.md).
@@ -100,7 +102,8 @@ export function withMillrace<Given extends Client>(
   const millrace: MillraceControl = {
     status() {
       const topics = [...running].flatMap((each) => each.status());
-      return { ok: topics.every(({ state }) => state === 'queue'), topics };
+      const withoutQueue = [...running].flatMap((each) => [...each.withoutQueue.values()]);
+      return { ok: topics.every(({ state }) => state === 'queue'), topics, withoutQueue };
     },
     drain: async () => void (await Promise.all(Array.from(running, (each) => each.drain()))),
   };

@@ -17,6 +17,7 @@ import { followJob, JOB, type FollowOptions } from './follow-job.js';
 import { endOf, valueOf, type FinishedJob } from './job-result.js';
 import { eventOfJob, type Job, type JobOptions, type JobType } from './job.js';
 import { shared } from './shared.js';
+import type { BatchHandler, BatchOptions } from '../work/batch-handler.js';
 
 /** A job that Millrace has stored. */
 export interface AddedJob {
@@ -127,6 +128,17 @@ export class Queue<Jobs = AnyEvents> extends Handle<Job<Jobs>, Filter> {
     options: Omit<WorkOptions, 'weights'> = {},
   ): RunningWorker {
     return new Worker(this.#connection, options, this.#publisher).start(this, handler);
+  }
+
+  /**
+   * Like `work`, but the handler gets many jobs at once, such as for a bulk insert. They are completed
+   * when it returns. When it throws, they come again in halves, and only the bad job is retried.
+   */
+  workBatches(
+    handler: BatchHandler<QueueMessageOf<Jobs>>,
+    options: BatchOptions = {},
+  ): RunningWorker {
+    return Worker.startBatches(this.#connection, this.#publisher, this, handler, options);
   }
 
   /**

@@ -251,7 +251,7 @@ export class HeldJobs<Data> {
       job.result.isOpen = false;
       return job.result.reject(leaseLost());
     }
-    if (job.startedAt === undefined) {
+    if (job.startedAt === undefined && !job.isRunning) {
       job.receiver.prefetch.missed(job.giveUpAt, performance.now());
       return this.finish(job);
     }

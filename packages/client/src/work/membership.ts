@@ -3,12 +3,45 @@ import type { Lease } from './lease.js';
 import type { PartitionEpochs } from './options.js';
 import type { Runner, Task } from './runner.js';
 import type { Settlement } from './settler.js';
+import type { Slots } from '../slots.js';
+import type { BatchContext } from './batch-handler.js';
+import type { Isolation } from './isolation.js';
 
 /** A member's call of its handler for one job. */
 export interface MemberCall {
   readonly handler: WorkHandler;
   /** Called once, at the handler's end or timeout. @returns what to tell the queue */
   end(settlement: Settlement): Settlement;
+}
+
+/** Why a call has failed. */
+export interface BatchEnd {
+  readonly error: unknown;
+  readonly isTimeout?: true;
+}
+
+/** One call of a handler with several jobs. */
+export interface BatchCall {
+  call(): unknown;
+  /** Called once, at the handler's end or timeout. Jobs that it does not settle share the failure. */
+  end(failure?: BatchEnd): void;
+}
+
+/** What a member with `eachBatch` adds to a worker. */
+export interface MemberBatches {
+  /** Shared with the batches from Kafka. */
+  readonly isolation: Isolation;
+  /** Lets the workers of a partition take turns. */
+  turnsOf(partition: number): Slots;
+  /** Whether a job has succeeded already. Ask in the order of the offsets. */
+  skips(job: QueueMessage): boolean;
+  /** Called in a free slot. @returns undefined if the jobs must go back */
+  begin(
+    jobs: readonly QueueMessage[],
+    task: Task,
+    context: Pick<BatchContext, 'signal'>,
+    settle: (at: number, settlement: Settlement) => void,
+  ): BatchCall | undefined;
 }
 
 /** What the member of a consumer group adds to a worker. It takes the place of the handlers. */
@@ -18,6 +51,7 @@ export interface Membership {
   readonly inOrder: boolean;
   /** Shared with the consumer's other workers, and with its records from Kafka. */
   readonly runner: Runner;
+  readonly batches: MemberBatches | undefined;
   /**
    * Called before a job waits for a slot.
    * @returns a promise if the record, or another one of its key, has begun on Kafka. It resolves

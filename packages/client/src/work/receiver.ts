@@ -25,7 +25,7 @@ import {
  * How long a poll waits for jobs. It is short because a stopping worker must let its poll finish: a
  * cancelled response may contain leases.
  */
-const WAIT_SECONDS = 2;
+export const WAIT_SECONDS = 2;
 /**
  * How long a watch waits, which is the most that Millrace allows. A watch is a long poll that
  * leases nothing, so a stopping worker can cancel it.
@@ -232,7 +232,7 @@ export class Receiver<Data> {
    * Sends one `receive` request that carries the kept acks and does not wait for jobs.
    * @throws MillraceError
    */
-  async take(max: number): Promise<Received<Data>> {
+  async take(max: number, followers = 0): Promise<Received<Data>> {
     const acks = this.#takeKept();
     const sendOpen = (): void => {
       for (const pending of acks) if (pending.isOpen) this.#sendAlone(pending);
@@ -242,7 +242,10 @@ export class Receiver<Data> {
     // to Kafka.
     const wait = acks.length > 0 ? WAIT : { waitSeconds: 0 };
     try {
-      return await this.#request(Math.min(MAX_MESSAGES, max), acks, wait);
+      return await this.#request(Math.min(MAX_MESSAGES, max), acks, {
+        ...wait,
+        followers: followers || undefined,
+      });
     } catch (error) {
       if (acks.every(isPlain)) throw error;
       return this.#unlessAcksRefused(acks, error);

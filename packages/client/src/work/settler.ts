@@ -21,7 +21,14 @@ export const MAX_RESULTS_LENGTH = 250_000;
 export type Settlement =
   | { verb: 'ack'; progress?: unknown }
   | { verb: 'release'; reason?: undefined; delaySeconds?: number; progress?: unknown }
-  | { verb: 'nack'; reason: string; stack?: string; delaySeconds?: number; progress?: unknown }
+  | {
+      verb: 'nack';
+      reason: string;
+      stack?: string;
+      delaySeconds?: number;
+      progress?: unknown;
+      mayBeOutage?: boolean;
+    }
   | { verb: 'release'; reason: string; unhandledSeconds: number; progress?: unknown }
   | { verb: 'extend'; leaseSeconds: number; progress?: unknown; stopping?: true }
   | { verb: 'reject'; reason: string; stack?: string; progress?: unknown };
@@ -59,7 +66,9 @@ export type Failure = Extract<Settlement, { verb: 'nack' | 'reject' }>;
  * has refused is sent again without `stack`, which keeps it out of the shared request.
  */
 export const isFailure = (settlement: Settlement): settlement is Failure =>
-  'stack' in settlement && !('delaySeconds' in settlement) && settlement.progress === undefined;
+  'stack' in settlement &&
+  !('delaySeconds' in settlement || 'mayBeOutage' in settlement) &&
+  settlement.progress === undefined;
 
 /** The characters of a receipt's return value or of its error. */
 export const lengthOf = ({ entry }: Pending, failure?: Partial<Failure>): number =>

@@ -1,7 +1,7 @@
 import { requireThat } from '../errors.js';
 import type { Connection } from '../http/connection.js';
 import { after, onAbort } from '../signals.js';
-import type { RunningWorker } from './handler.js';
+import type { QueueMessage, RunningWorker } from './handler.js';
 import { AFTER_GRACE_SECONDS, HeldJobs } from './held-jobs.js';
 import { JobStarter } from './job-starter.js';
 import type { Membership } from './membership.js';
@@ -14,6 +14,9 @@ import { Router, type Handlers } from './router.js';
 import { Runner } from './runner.js';
 import { Settler } from './settler.js';
 import { WorkerState } from './worker-state.js';
+import { limitsOf, type BatchHandler, type BatchOptions } from './batch-handler.js';
+import { pollBatches } from './batch-polling.js';
+import { BatchStarter } from './batch-starter.js';
 
 /**
  * Starts and stops one call of `Millrace.work` (docs/design/node-client.md). A stopping worker
@@ -38,9 +41,24 @@ export class Worker<Data> {
     this.#jobs = new HeldJobs(this.#state);
   }
 
-  /** See `Millrace.work`. An invalid argument rejects the returned promise instead of throwing. */
-  start(queues: WorkQueues, handlers?: unknown): RunningWorker {
-    const running = this.#run(queues, handlers as Handlers<Data>);
+  /** See `Queue.workBatches`. */
+  static startBatches(
+    connection: Connection,
+    client: Publishes,
+    queue: WorkQueues,
+    handler: BatchHandler<never>,
+    options: BatchOptions,
+  ): RunningWorker {
+    const { maxSize: _, maxWaitSeconds: __, ...ofWork } = options;
+    return new Worker(connection, ofWork, client).start(queue, handler, options);
+  }
+
+  /**
+   * See `Millrace.work`. An invalid argument rejects the returned promise instead of throwing.
+   * @param batch given for a handler of batches
+   */
+  start(queues: WorkQueues, handlers?: unknown, batch?: BatchOptions): RunningWorker {
+    const running = this.#run(queues, handlers, batch);
     return Object.assign(running, {
       setConcurrency: (concurrency: number) => this.#jobs.setConcurrency(concurrency),
       close: ({ graceSeconds = Infinity } = {}) => {
@@ -62,15 +80,22 @@ export class Worker<Data> {
   }
 
   /** Works until a stop or an error that is not transient, and then finishes the jobs it has. */
-  async #run(named: WorkQueues, handlers: Handlers<Data>): Promise<void> {
+  async #run(named: WorkQueues, handlers: unknown, batch?: BatchOptions): Promise<void> {
     const [state, jobs, stopped] = [this.#state, this.#jobs, new AbortController()];
     const { connection, options, membership } = state;
+    const limits = batch && limitsOf(batch);
     const { concurrency = 1, signal, weights, followers } = checked(options);
     if (!membership)
-      state.router = new Router(handlers, connection.logger, options.unhandledSeconds);
+      state.router = new Router(
+        handlers as Handlers<Data>,
+        connection.logger,
+        options.unhandledSeconds,
+      );
     jobs.setConcurrency(concurrency);
     const queues = listOf(named, weights);
     requireThat(!followers || queues.length === 1, 'Only a worker of one queue takes followers.');
+    const isOne = queues.length === 1 && (membership || typeof handlers === 'function');
+    requireThat(!limits || isOne, 'A worker of batches takes one queue and one handler.');
     state.receivers = queues.map((queue) => {
       const settler = new Settler(connection, { params: { id: queue.id }, signal: stopped.signal });
       const own = { ...options, membership };
@@ -86,7 +111,16 @@ export class Worker<Data> {
       await Promise.all(creating).catch((error) => error === stopping.reason || this.#fail(error));
     const poll = queues.length > 1 ? pollSeveral : pollOne;
     const runner = membership?.runner ?? new Runner();
-    await poll(state, jobs, new JobStarter(state, jobs, runner, this.client)).catch(state.fail);
+    const handler = handlers as BatchHandler<QueueMessage<Data>> | undefined;
+    const polling = limits
+      ? pollBatches(
+          state,
+          jobs,
+          new BatchStarter(state, jobs, runner, limits.maxSize, handler),
+          limits,
+        )
+      : poll(state, jobs, new JobStarter(state, jobs, runner, this.client));
+    await polling.catch(state.fail);
     state.flush();
     await state.until(() => jobs.all.size === 0);
     cancel();

@@ -1,5 +1,5 @@
 /** Runs Nest's guards, interceptors and pipes, which it calls enhancers, around a `@QueueWorker`. */
-import type { QueueMessage, WorkContext } from '@millrace/client';
+import type { QueueMessage } from '@millrace/client';
 import type { PipeTransform, Type } from '@nestjs/common';
 import { ApplicationConfig, ContextIdFactory, ExternalContextCreator } from '@nestjs/core';
 
@@ -19,6 +19,7 @@ type DataParameters = Record<string, { readonly index: number; readonly pipes: u
 /**
  * Gives a parameter of a `@QueueWorker` method the job's data, after it has passed these pipes and
  * those of the method and its class. The other parameters get the job and its context, in that order.
+ * For a batch, it is the list of the jobs' data.
  */
 export const JobData =
   (...pipes: (PipeTransform | Type<PipeTransform>)[]): ParameterDecorator =>
@@ -103,7 +104,7 @@ export class Enhancers {
    * Calls the method. Guards and interceptors see the type `millrace`, and the job and
    * its context as the arguments.
    */
-  async call(job: QueueMessage, context: WorkContext): Promise<unknown> {
+  async call(job: QueueMessage | QueueMessage[], context: object): Promise<unknown> {
     const { method, wrapper, instance, resolve } = this.marked;
     const scope = resolve && ContextIdFactory.create();
     const target = resolve ? await resolve(job, scope!) : instance;
@@ -121,7 +122,8 @@ export class Enhancers {
     for (const key of Reflect.getMetadataKeys(decorated))
       Reflect.defineMetadata(key, Reflect.getMetadata(key, decorated), callback);
     const data = {
-      exchangeKeyForValue: (_: number, __: unknown, [first]: [QueueMessage]) => first.data,
+      exchangeKeyForValue: (_: number, __: unknown, [first]: [typeof job]) =>
+        Array.isArray(first) ? first.map((each) => each.data) : first.data,
     };
     const run = this.creator.create(
       target,

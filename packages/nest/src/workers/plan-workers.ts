@@ -3,7 +3,12 @@ import { isDeepStrictEqual } from 'node:util';
 
 import { misconfigured } from '../errors.js';
 import type { Marked } from '../marks.js';
-import type { QueueDefinition, WorkerMark, WorkQueue } from './queue-worker.decorator.js';
+import type {
+  QueueDefinition,
+  QueueWorkerOptions,
+  WorkerMark,
+  WorkQueue,
+} from './queue-worker.decorator.js';
 
 /** A method with one of its `@QueueWorker` decorators. */
 export type Method = Marked<WorkerMark>;
@@ -15,7 +20,7 @@ export interface Worker {
   /** The ids of its queues. Commas separate several. */
   readonly ids: string;
   readonly queues: readonly WorkQueue[];
-  readonly options: WorkOptions;
+  readonly options: WorkOptions & Pick<QueueWorkerOptions, 'batch'>;
   /** By event type. The key undefined stands for all types, and is then the only one. */
   readonly methods: ReadonlyMap<string | undefined, Method>;
 }
@@ -138,6 +143,8 @@ export function planWorkers(all: readonly Method[]): Worker[] {
       const { type: _, ...shared } = split(mark.options).working;
       return shared;
     });
+    if (options.batch && (queues.length > 1 || !methods.has(undefined)))
+      throw misconfigured(`${name} takes batches, so give it one queue and no \`type\`.`);
     return { name, ids, queues, options, methods };
   });
 }

@@ -1,4 +1,4 @@
-import type { QueueSettings, WorkOptions } from '@millrace/client';
+import type { BatchLimits, QueueSettings, WorkOptions } from '@millrace/client';
 
 import { Marks } from '../marks.js';
 
@@ -23,6 +23,8 @@ export interface QueueWorkerOptions
   extends Omit<WorkOptions, 'signal' | 'weights'>, QueueDefinition {
   /** The event types that the method handles. Default: all. */
   readonly type?: string | readonly string[];
+  /** Makes the method a handler of batches, as for the client's `workBatches`. */
+  readonly batch?: BatchLimits;
 }
 
 /** The arguments of one `@QueueWorker`. */

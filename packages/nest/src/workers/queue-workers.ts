@@ -8,6 +8,7 @@ import {
   type RunningWorker,
   type WorkContext,
   type WorkHandler,
+  type WorkOptions,
 } from '@millrace/client';
 import {
   Inject,
@@ -43,7 +44,7 @@ const titleOf = ({ name, ids }: Pick<Worker, 'name' | 'ids'>): string =>
 /** It looks the method up for each message, so a test can spy on it. */
 async function invoke(
   { instance, method, resolve }: Marked<unknown>,
-  message: QueueMessage,
+  message: QueueMessage | QueueMessage[],
   ...given: unknown[]
 ): Promise<unknown> {
   const target = resolve ? await resolve(message, ContextIdFactory.create()) : instance;
@@ -215,7 +216,8 @@ export class QueueWorkers implements OnApplicationBootstrap, OnModuleDestroy {
   }
 
   private work(worker: Worker, signal: AbortSignal): RunningWorker {
-    const { methods, options, ids, queues } = worker;
+    const { methods, ids, queues } = worker;
+    const { batch, ...options } = worker.options;
     const names = queues.map(({ id }) => id);
     const hasWeights = queues.some(({ weight }) => weight !== undefined);
     const hooks = errorMarks
@@ -231,33 +233,56 @@ export class QueueWorkers implements OnApplicationBootstrap, OnModuleDestroy {
       const { name } = methods.get(message.event.type) ?? worker;
       this.logFailure(titleOf({ name, ids }), error, message);
     };
-    return this.millrace.work(names, handlers, {
+    const all: WorkOptions = {
       onError,
       onStall: ({ reason, message }, queue) => {
         const health = reason === 'too-many-failures' ? 'failing' : 'stalled';
         this.logger.warn(`The queue "${queue}" is ${health}. ${message}`);
       },
       ...options,
-      weights: hasWeights ? queues.map(({ weight }) => weight ?? 0) : undefined,
       concurrency: this.concurrencies.get(worker) ?? options.concurrency,
       signal,
+    };
+    const weights = hasWeights ? queues.map(({ weight }) => weight ?? 0) : undefined;
+    if (!batch) return this.millrace.work(names, handlers, { ...all, weights });
+    return this.millrace.workBatches(ids, this.callOf(forAll!), {
+      ...all,
+      ...batch,
+      // Only the client knows which job of a batch has failed.
+      onError: (error, message) => {
+        void this.callHooks(hooks, error, message);
+        all.onError?.(error, message);
+      },
     });
   }
 
-  private handlerOf(method: Method, hooks: readonly Marked<string>[]): WorkHandler {
+  private callOf(method: Method) {
     const enhancers = Enhancers.of(method, this.contexts, this.options.globalEnhancers === true);
+    return (given: QueueMessage | QueueMessage[], context: object): Promise<unknown> =>
+      enhancers?.call(given, context) ?? invoke(method, given, given, context);
+  }
+
+  private handlerOf(method: Method, hooks: readonly Marked<string>[]): WorkHandler {
+    const call = this.callOf(method);
     return async (message, context) => {
       try {
-        return await (enhancers?.call(message, context) ??
-          invoke(method, message, message, context));
+        return await call(message, context);
       } catch (error) {
-        for (const hook of goesBack(error, context) ? [] : hooks)
-          await invoke(hook, message, error, message).catch((thrown) =>
-            this.logFailure(hook.name, thrown, message),
-          );
+        if (!goesBack(error, context)) await this.callHooks(hooks, error, message);
         throw error;
       }
     };
+  }
+
+  private async callHooks(
+    hooks: readonly Marked<string>[],
+    error: unknown,
+    message: QueueMessage,
+  ): Promise<void> {
+    for (const hook of hooks)
+      await invoke(hook, message, error, message).catch((thrown) =>
+        this.logFailure(hook.name, thrown, message),
+      );
   }
 
   private logFailure(who: string, error: unknown, { messageId }: QueueMessage): void {

@@ -17,6 +17,7 @@ export interface FakeKafka {
 /** What a fake session is connected to. */
 export interface Surroundings {
   readonly handle: Session['handle'];
+  readonly handleBatch?: Session['handleBatch'];
   /** See `Member.takeRecords`. */
   take(from: TopicPartition, records: readonly KafkaMessage[], until: number, start: number): void;
   /** Carries a request to Kafka, and its answer back. Either may get lost. */
@@ -28,6 +29,7 @@ export class FakeSession implements Session {
   readonly assigned: Session['assigned'];
   readonly clusterId = undefined;
   readonly handle: Session['handle'];
+  readonly handleBatch: Session['handleBatch'];
   readonly generation: number;
   /** Whether the service has paused the partition. */
   paused = false;
@@ -39,6 +41,7 @@ export class FakeSession implements Session {
   ) {
     this.assigned = new Map([[kafka.topic, [0]]]);
     this.handle = surroundings.handle;
+    this.handleBatch = surroundings.handleBatch!;
     this.generation = kafka.generation;
   }
 

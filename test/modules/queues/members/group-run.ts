@@ -21,6 +21,7 @@ import { FakeRoutes, type Body } from './fake-routes.js';
 import { FakeSession, type FakeKafka } from './fake-session.js';
 import { MAX_ATTEMPTS, MAX_LOST_LEASES, SimulatedQueue } from './simulated-queue.js';
 import { VirtualTime } from './virtual-time.js';
+import { Isolation } from '../../../../packages/client/src/work/isolation.js';
 
 const [FENCE_MS, SESSION_MS, HANDLER_MS, RESTART_MS] = [5_000, 10_000, 3_000, 7_000];
 const KEYS = ['a', 'b', 'c', 'd', undefined];
@@ -50,6 +51,8 @@ export interface Conditions {
   readonly staysOnQueue?: boolean;
   /** Every second member ends its marks as 0.5.0 did, and stays on the queue. */
   readonly hasFormerRelease?: boolean;
+  /** The service has `eachBatch`. It stores a batch whole or, in some runs, resolves each record. */
+  readonly takesBatches?: boolean;
 }
 
 /** What a run has counted. */
@@ -60,6 +63,8 @@ export interface Tally {
   fromQueue: number;
   /** Changes from one source to the other. */
   switches: number;
+  /** The calls of `eachBatch`. */
+  batches: number;
 }
 
 /** A promise does not hold. */
@@ -67,6 +72,15 @@ export class Broken extends Error {}
 
 /** What a record's handler does. `bad` fails until the run calms down. */
 type Kind = 'good' | 'fails once' | 'fails twice' | 'bad' | 'rejects' | 'kills';
+
+const FAILING_RUNS = {
+  good: 0,
+  kills: 0,
+  'fails once': 1,
+  'fails twice': 2,
+  bad: Infinity,
+  rejects: Infinity,
+};
 
 interface Process {
   readonly member: Member;
@@ -93,7 +107,7 @@ export class GroupRun implements FakeKafka {
   readonly records: KafkaMessage[] = [];
   generation = 0;
   readonly queue: SimulatedQueue;
-  readonly tally: Tally = { repeats: 0, fromKafka: 0, fromQueue: 0, switches: 0 };
+  readonly tally: Tally = { repeats: 0, fromKafka: 0, fromQueue: 0, switches: 0, batches: 0 };
   private readonly steps: string[] = [];
   private readonly random: () => number;
   private readonly time = new VirtualTime(() => this.now);
@@ -122,6 +136,7 @@ export class GroupRun implements FakeKafka {
   /** These differ from run to run. */
   private readonly concurrency: number;
   private readonly troubleShare: number;
+  private readonly resolvesEach: boolean;
 
   constructor(
     seed: number,
@@ -132,6 +147,7 @@ export class GroupRun implements FakeKafka {
     this.troubleShare = conditions.isHealthy ? 0 : [0.02, 0.04, 0.15][this.below(3)]!;
     const backoffsMs = [[1_000], [1_000], [1_000, 70_000], [4_000]][this.below(4)]!;
     this.queue = new SimulatedQueue(backoffsMs, conditions.hasKillers ? MAX_LOST_LEASES : 1_000);
+    this.resolvesEach = conditions.takesBatches === true && this.chance(0.5);
     this.routes = new FakeRoutes(this.queue, (...settled) => this.onSettled(...settled));
   }
 
@@ -375,6 +391,9 @@ export class GroupRun implements FakeKafka {
       runner: new Runner(concurrency),
       budget: new FetchBudget(),
       rules: { fromBeginning: false, autoCommit: !buffers, readsFirst, fenceMs: FENCE_MS },
+      batches: this.conditions.takesBatches
+        ? { autoResolves: true, maxSize: 12, maxBytes: Infinity, isolation: new Isolation() }
+        : undefined,
     };
     const member = new Member({
       groupId: 'billing',
@@ -385,6 +404,7 @@ export class GroupRun implements FakeKafka {
     });
     const session = new FakeSession(this, {
       handle: (...given) => this.handle(process, ...given),
+      handleBatch: (...given) => this.handleBatch(process, ...given),
       take: (...fetched) => member.takeRecords(...fetched),
       ask: (execute) => {
         const [{ knowsPause }, isCut] = [process, () => process.goneSince !== undefined];
@@ -470,9 +490,12 @@ export class GroupRun implements FakeKafka {
     this.requests.push({ arrive, lose() {} });
   }
 
-  private onSettled(offset: number, { verb }: Settlement, result: string): void {
+  private onSettled(offset: number, settlement: Settlement, result: string): void {
+    const { verb } = settlement;
     this.note(`${verb} ${offset}: ${result}`);
     if (verb !== 'nack' || result !== 'done' || this.conditions.hasReplays) return;
+    this.require(this.kinds[offset] !== 'good', `blame: ${offset} is good, but has failed`);
+    if ('mayBeOutage' in settlement && settlement.mayBeOutage) return;
     const nacks = this.nacks.set(offset, (this.nacks.get(offset) ?? 0) + 1).get(offset)!;
     this.require(nacks <= MAX_ATTEMPTS, `attempts: ${offset} has failed ${nacks} times`);
   }
@@ -509,14 +532,54 @@ export class GroupRun implements FakeKafka {
     else if (this.chance(0.5)) await sleep(this.chance(0.08) ? HANDLER_MS : 1);
     if (process.isDead) return never;
     process.running.delete(offset);
-    const failing = {
-      good: 0,
-      'fails once': 1,
-      'fails twice': 2,
-      bad: Infinity,
-      rejects: Infinity,
-    };
-    if (runs <= failing[kind!] && !this.isCalm) this.fail(process, offset);
+    if (this.isFailing(offset, runs)) this.fail(process, offset);
+    this.store(process, offset, source);
+  }
+
+  private async handleBatch(
+    process: Process,
+    ...[, messages, control, source]: Parameters<Session['handleBatch']>
+  ): Promise<void> {
+    if (process.isDead) return never;
+    const offsets = messages.map(({ offset }) => Number(offset));
+    const isRising = offsets.every((offset, at) => at === 0 || offset > offsets[at - 1]!);
+    this.require(isRising, `rising: the batch is ${offsets.join()}`);
+    this.require(offsets.length <= 12, `size: the batch is ${offsets.join()}`);
+    this.require(!process.session.paused, 'pause: a batch runs although the service has paused');
+    this.require(process.running.size === 0, 'overlap: two batches of a partition run');
+    const mustRise = this.conditions.isHealthy && offsets[0] !== this.handled.size;
+    this.require(!mustRise, `rising: ${offsets[0]} is not the next one`);
+    for (const offset of offsets)
+      this.begin(offset, `member ${process.session.generation} from ${source}`, offsets);
+    this.tally.batches += 1;
+    this.tally[source === 'kafka' ? 'fromKafka' : 'fromQueue'] += offsets.length;
+    if (source !== (this.lastSource ?? source)) this.tally.switches += 1;
+    this.lastSource = source;
+    if (offsets.some((offset) => this.kinds[offset] === 'kills')) {
+      this.cutOff(process, true);
+      return never;
+    }
+    for (const offset of offsets) process.running.add(offset);
+    await sleep(this.chance(0.08) ? HANDLER_MS : this.below(this.conditions.isHectic ? 900 : 2));
+    if (process.isDead) return never;
+    process.running.clear();
+    const bad = offsets.findIndex((offset) => {
+      const runs = this.runs.set(offset, (this.runs.get(offset) ?? 0) + 1).get(offset)!;
+      return this.isFailing(offset, runs);
+    });
+    for (const offset of bad < 0 ? offsets : offsets.slice(0, this.resolvesEach ? bad : 0)) {
+      this.store(process, offset, source);
+      if (this.resolvesEach) control.resolveOffset(String(offset));
+      if (this.resolvesEach && this.chance(0.2)) control.keepResolved();
+    }
+    if (bad >= 0) this.fail(process, offsets[bad]!);
+  }
+
+  private isFailing(offset: number, runs: number): boolean {
+    return runs <= FAILING_RUNS[this.kinds[offset]!] && !this.isCalm;
+  }
+
+  private store(process: Process, offset: number, source: string): void {
     if (source === 'kafka') this.successesOnKafka += 1;
     if (this.conditions.buffers) process.buffer.push(offset);
     else this.succeed(offset);
@@ -526,7 +589,8 @@ export class GroupRun implements FakeKafka {
     const isRejected = this.kinds[offset] === 'rejects';
     const count = failures.set(offset, (failures.get(offset) ?? 0) + 1).get(offset)!;
     this.note(`${offset} ${isRejected ? 'is rejected' : 'fails'}`);
-    const isExact = !this.conditions.hasFaults && !this.conditions.buffers;
+    const { hasFaults, buffers, takesBatches } = this.conditions;
+    const isExact = !hasFaults && !buffers && !takesBatches;
     // A failure in the service's own pause is no attempt.
     if (this.owner?.session.paused && !isRejected) failures.set(offset, count - 1);
     this.require(
@@ -536,7 +600,7 @@ export class GroupRun implements FakeKafka {
     throw isRejected ? new RejectMessage('Never.') : new Error('It is bad.');
   }
 
-  private begin(offset: number, by: string): void {
+  private begin(offset: number, by: string, batch: readonly number[] = []): void {
     const { buffers, losesCommits } = this.conditions;
     const key = this.keys[offset];
     this.note(`${by} begins ${offset} of ${key}`);
@@ -547,7 +611,7 @@ export class GroupRun implements FakeKafka {
     this.require(own < this.concurrency, `concurrency: ${offset} runs beside ${own} others`);
     if (buffers || losesCommits) return;
     const earlier = this.keys.findIndex(
-      (each, at) => at < offset && each === key && !this.isFinished(at),
+      (each, at) => at < offset && each === key && !this.isFinished(at) && !batch.includes(at),
     );
     this.require(earlier < 0, `order: ${offset} runs before ${earlier}`);
   }
@@ -589,6 +653,8 @@ export class GroupRun implements FakeKafka {
     this.require(lost().length === 0, `lost: ${lost().join()} never ran`);
     this.require(isCommitted(), `stuck: the commit stays at ${this.stored.offset}`);
     this.require(isIdle(), `stuck: the source is ${this.source}, or the queue does not follow`);
+    const good = this.kinds.findIndex((kind, at) => kind === 'good' && this.queue.isDead(at));
+    this.require(!this.conditions.takesBatches || good < 0, `blame: ${good} is good, but dead`);
     const { counted } = this.queue;
     const isCounted = hasFaults || hasKillers || counted === this.successesOnKafka;
     this.require(isCounted, `counts: ${counted} of ${this.successesOnKafka} successes`);

@@ -15,7 +15,7 @@ const hasFaults = true;
 
 /** @returns the sum of all runs */
 async function runSeeds(count: number, conditions: Conditions): Promise<Tally> {
-  const sum = { repeats: 0, fromKafka: 0, fromQueue: 0, switches: 0 };
+  const sum = { repeats: 0, fromKafka: 0, fromQueue: 0, switches: 0, batches: 0 };
   for (let number = 0; number < count; number += 1) {
     const seed = SEED * 100_000 + number;
     const run = new GroupRun(seed, conditions);
@@ -71,6 +71,32 @@ describe('the members of a consumer group, with their queue', () => {
     ['if the commits expire', { hasFaults, losesCommits: true }],
   ])('keep their promises through faults %s', async (_, conditions) => {
     expect((await runSeeds(cases(20), conditions)).switches).toBeGreaterThan(0);
+  });
+});
+
+describe('members with eachBatch', () => {
+  const takesBatches = true;
+
+  it.each([false, true])(
+    'get rising batches on a good day (from the queue: %s)',
+    async (staysOnQueue) => {
+      const tally = await runSeeds(cases(3), { takesBatches, isHealthy: true, staysOnQueue });
+      expect(tally).toMatchObject({ [staysOnQueue ? 'fromKafka' : 'fromQueue']: 0, repeats: 0 });
+      expect(tally.fromKafka + tally.fromQueue).toBeGreaterThan(tally.batches * 1.5);
+    },
+  );
+
+  it.each<[string, Conditions]>([
+    ['and repeat no success in deployments', {}],
+    ['and repeat no success on a hectic day', { isHectic: true }],
+    ['beside records that kill their process', { hasKillers: true }],
+    ['through faults', { hasFaults, isHectic: true }],
+    ['beside the old version, and in pauses', { hasFaults, hasOldVersion: true }],
+    ['in resets and replays', { hasFaults, hasReplays: true }],
+    ['if the service buffers', { hasFaults, buffers: true }],
+  ])('blame no good record, keep their promises %s', async (_, conditions) => {
+    const { switches } = await runSeeds(cases(8), { ...conditions, takesBatches });
+    expect(switches).toBeGreaterThan(0);
   });
 });
 

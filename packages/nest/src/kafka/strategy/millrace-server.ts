@@ -70,7 +70,7 @@ export class MillraceServer extends ServerKafka {
 
   /** For a health check: whether the topics come from their queues. It makes no request. */
   millraceStatus(): MillraceStatus {
-    return this.#control?.status() ?? { ok: true, topics: [] };
+    return this.#control?.status() ?? { ok: true, topics: [], withoutQueue: [] };
   }
 
   /** Nest calls it once, for the function that kafkajs gives each record to. */

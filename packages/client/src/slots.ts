@@ -1,4 +1,4 @@
-/** Limits how many requests run at once. They start in their order. */
+/** Limits how many tasks run at once. They start in their order. */
 export class Slots {
   readonly #waiting: (() => void)[] = [];
   #free: number;

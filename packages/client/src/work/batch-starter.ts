@@ -1,0 +1,207 @@
+import { messageOf, requireThat, type MillraceError } from '../errors.js';
+import { onAbort, sleep } from '../signals.js';
+import type { BatchContext, BatchHandler } from './batch-handler.js';
+import { causedByAbort, settlementFor } from './failure.js';
+import type { QueueMessage } from './handler.js';
+import type { HeldJobs } from './held-jobs.js';
+import { Halving, Isolation } from './isolation.js';
+import type { Job } from './job.js';
+import type { BatchCall, BatchEnd } from './membership.js';
+import { BREAKER_OPEN } from './options.js';
+import { DEFAULT_TIMEOUT_SECONDS, type Runner, type Task } from './runner.js';
+import type { Settlement } from './settler.js';
+import type { WorkerState } from './worker-state.js';
+
+/** After so many failures in a row, the other jobs go back, and the circuit breaker takes over. */
+const MOST_IN_A_ROW = 5;
+const EXTENSION_POLL_MS = 10;
+
+/** The warning for a failed batch. Its error may never come again, so it must be logged now. */
+export const halvingText = (count: number, of: string, error: unknown): string =>
+  `A batch of ${count} from ${of} has failed, and comes again in halves: ${messageOf(error)}`;
+
+/** Runs leased jobs in batches, and isolates those that make a batch fail. */
+export class BatchStarter<Data> {
+  readonly isolation: Isolation;
+  /** The job that may succeed only after another one has. */
+  readonly #followers = new WeakMap<Job<Data>, Job<Data>>();
+
+  /** @param handler undefined for the member of a consumer group, which has its own */
+  constructor(
+    private readonly state: WorkerState<Data>,
+    private readonly jobs: HeldJobs<Data>,
+    private readonly runner: Runner,
+    private readonly maxSize: number,
+    private readonly handler: BatchHandler<QueueMessage<Data>> | undefined,
+  ) {
+    this.isolation = state.membership?.batches?.isolation ?? new Isolation();
+  }
+
+  /** Runs the jobs in one slot. Resolves when each has its result. */
+  async run(leased: Job<Data>[]): Promise<void> {
+    const { membership } = this.state;
+    for (const [at, job] of leased.entries())
+      if (job.message.follows) this.#followers.set(leased[at - 1]!, job);
+    if (!membership) return this.#runInTurn(leased);
+    // As on Kafka, a batch has one partition and rising offsets, and a partition one call at a time.
+    for (const [partition, own] of Map.groupBy(leased, ({ message }) => message.partition)) {
+      const turns = membership.batches!.turnsOf(partition);
+      await turns.take();
+      try {
+        own.sort((one, other) => one.message.offset - other.message.offset);
+        for (const job of own) {
+          const takenOver = this.jobs.isOpen(job) && membership.takeOver(job.message, job.lease);
+          const result = takenOver && (await takenOver);
+          if (result) this.#finish(job, result);
+          else if (this.jobs.isOpen(job) && membership.batches!.skips(job.message))
+            this.#finish(job, { verb: 'ack' });
+        }
+        await this.#runInTurn(own);
+      } finally {
+        turns.give();
+      }
+    }
+  }
+
+  async #runInTurn(waiting: Job<Data>[]): Promise<void> {
+    const { state, jobs, isolation } = this;
+    const halving = new Halving(isolation);
+    for (let hasCalled = false; waiting.length > 0; hasCalled = true) {
+      // A handler that has blocked the event loop has also held up the extensions.
+      const awaitExtensions = (now = performance.now()): boolean =>
+        waiting.filter(({ lease }) => lease.extendIfDue(now)).length > 0;
+      while (awaitExtensions() && !state.isStopping) await sleep(EXTENSION_POLL_MS);
+      await new Promise<void>((resolve) =>
+        this.runner.whenFree(() => {
+          const isOver = state.isStopping || (hasCalled && isolation.inARow >= MOST_IN_A_ROW);
+          for (const job of waiting)
+            if (isOver || job.lease.isLost || job.lease.revokedBy) this.#finish(job);
+          const next = waiting.filter((job) => jobs.isOpen(job)).slice(0, this.maxSize);
+          if (next.length === 0) return resolve();
+          const size = halving.sizeOf(next.map(({ message }) => message));
+          this.#call(next.slice(0, size), halving, resolve);
+        }),
+      );
+      waiting = waiting.filter((job) => jobs.isOpen(job));
+    }
+  }
+
+  #call(batch: Job<Data>[], halving: Halving, onEnd: () => void): void {
+    const { state, isolation } = this;
+    const { lease, receiver } = batch.at(-1)!;
+    const [startedAt, aborter] = [isolation.begin(), new AbortController()];
+    let [hasEnded, done, unlisten] = [false, 0, undefined as (() => void) | undefined];
+    const settle = (at: number, settlement: Settlement): void => {
+      if (settlement.verb === 'ack' && this.jobs.isOpen(batch[at]!)) done += 1;
+      this.#finish(batch[at]!, settlement);
+    };
+    const context = {
+      queue: receiver.queue.id,
+      stopping: lease.stopping.signal,
+      get signal() {
+        // The leases end together. But a job that is cancelled must not stop the others.
+        unlisten ??= onAbort(lease.signal, () => {
+          if (lease.isLost || state.isPastGrace) aborter.abort(lease.revokedBy);
+        });
+        return aborter.signal;
+      },
+    };
+    const end = (failure?: BatchEnd): void => {
+      if (hasEnded) return;
+      hasEnded = true;
+      unlisten?.();
+      for (const job of batch) job.isRunning = false;
+      own?.end(failure);
+      isolation.succeeded(done, startedAt);
+      if (done > 0 && state.stallReasons.get(context.queue) === BREAKER_OPEN)
+        state.stallReasons.delete(context.queue);
+      const open = batch.filter((job) => this.jobs.isOpen(job));
+      const isShared = failure && this.#failed(open, batch.length, failure, halving);
+      halving.ended(done, isShared ? open.length : 0);
+      if (!isShared) for (const job of open) this.#finish(job);
+      onEnd();
+    };
+    const task: Task = {
+      timeoutSeconds:
+        state.options.timeoutSeconds ??
+        Math.max(DEFAULT_TIMEOUT_SECONDS, batch[0]!.message.leaseSeconds),
+      deadline: Infinity,
+      call: () => own!.call(),
+      returned: () => end(),
+      threw: (error) => end({ error }),
+      timedOut: (error) => {
+        end({ error, isTimeout: true });
+        aborter.abort(error);
+      },
+    };
+    const messages = batch.map(({ message }) => message);
+    const own = state.membership
+      ? state.membership.batches!.begin(messages, task, context, settle)
+      : this.#callOf(messages, context, settle);
+    if (own === undefined) return end();
+    for (const job of batch) job.isRunning = true;
+    this.runner.run(task);
+  }
+
+  #callOf(
+    messages: QueueMessage<Data>[],
+    context: Omit<BatchContext, 'fail'>,
+    settle: (at: number, settlement: Settlement) => void,
+  ): BatchCall {
+    const errors = new Map<QueueMessage, unknown>();
+    let given: Set<QueueMessage> | undefined;
+    const fail = (job: QueueMessage, error: unknown): void => {
+      const isGiven = (given ??= new Set(messages)).has(job);
+      requireThat(isGiven, 'Pass fail a job of this batch, before the handler ends.');
+      errors.set(job, error);
+    };
+    return {
+      call: () => this.handler!(messages.slice(), Object.assign(context, { fail })),
+      end: (failure) => {
+        given = new Set();
+        for (const [at, message] of messages.entries()) {
+          if (!errors.has(message)) {
+            if (!failure) settle(at, { verb: 'ack' });
+            continue;
+          }
+          const settlement = settlementFor(errors.get(message));
+          if (settlement.verb !== 'release') this.state.notify(errors.get(message), message);
+          settle(at, settlement);
+        }
+      },
+    };
+  }
+
+  /** Deals with a call's error. @returns whether its open jobs come again in halves */
+  #failed(open: Job<Data>[], size: number, failure: BatchEnd, halving: Halving): boolean {
+    const { state } = this;
+    const { error, isTimeout } = failure;
+    if (open.length === 0) return false;
+    const { lease, message, receiver } = open.at(-1)!;
+    // The stack of a timeout shows nothing but the runner's timer.
+    const settlement = settlementFor(isTimeout ? (error as MillraceError).message : error);
+    const isStop = state.isPastGrace || causedByAbort(error, lease.stopping.signal);
+    if (isStop && !(size === 1 && settlement.verb === 'reject')) return false;
+    // A delay that the handler has chosen is about its dependency, so it holds for all.
+    if (size > 1 && !('delaySeconds' in settlement)) {
+      if (!halving.isSearching)
+        state.connection.logger.warn(halvingText(size, `the queue "${receiver.queue.id}"`, error));
+      return true;
+    }
+    if (settlement.verb !== 'release') state.notify(error, message);
+    const ofAll = settlement.verb === 'nack' ? { ...settlement, mayBeOutage: true } : settlement;
+    const isKnown = message.attempts > 1;
+    const result = size > 1 ? ofAll : this.isolation.failedAlone(message, settlement, isKnown);
+    for (const job of open) this.#finish(job, result);
+    return false;
+  }
+
+  /** Ends a job, by default with a release. Unless it has succeeded, its followers go back too. */
+  #finish(job: Job<Data>, settlement: Settlement = { verb: 'release' }): void {
+    if (!this.jobs.isOpen(job)) return;
+    if (settlement.verb !== 'ack' || job.lease.isLost)
+      for (let next = this.#followers.get(job); next; next = this.#followers.get(next))
+        this.jobs.finish(next);
+    this.jobs.finish(job, { ...settlement });
+  }
+}
