@@ -1,6 +1,6 @@
 /**
  * `npm run generate` generates this file from the OpenAPI document. Do not edit it.
- * Source: 1f98f5cfa1458e94cd5c864e11b136ad79556147a061b12cd1538c5b06a36a2c
+ * Source: b7e499f88cf2f4a234849a079f903b1b113fe8f023381156a311449951e37fc6
  */
 export interface paths {
     "/livez": {
@@ -4144,6 +4144,8 @@ export interface components {
             receipts: string[];
             /** @description How long the messages wait, within 7 days and their retention. For `nack`, the default is their backoff. For `release`, it is a snooze, and a longer one makes dead letters. */
             delaySeconds?: number;
+            /** @description For `nack`: the failure uses up no attempt until a message that started after the first such `nack` has succeeded. It changes nothing for a message that has used an attempt, or was a dead letter. */
+            mayBeOutage?: boolean;
             /** @description For `nack`, `reject` and `unhandledSeconds`: why the messages failed. Attempts, jobs and dead letters show it. */
             reason?: string;
             /** @description For `nack` and `reject`: the error's stack trace. Attempts and dead letters show its first 4000 characters to the operator. */

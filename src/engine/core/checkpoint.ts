@@ -100,6 +100,8 @@ export interface LeaseId {
   readonly stopping?: true;
   /** Since when the workers have had no handler for the event. Only set in a pending record. */
   readonly unhandledSince?: number | undefined;
+  /** When a nack first said that the failure may be an outage. Only set in a pending record. */
+  readonly inDoubtSince?: number | undefined;
 }
 
 /**

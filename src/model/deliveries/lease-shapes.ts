@@ -203,6 +203,8 @@ export type Settlement =
       readonly verb: 'nack';
       /** Set if the worker has no handler: the event waits this long for one, without an attempt. */
       readonly unhandledMs?: number;
+      /** The nack uses up no attempt unless the job is known to be bad. */
+      readonly mayBeOutage?: true | undefined;
       readonly delayMs: number | null;
       readonly reason?: string | undefined;
       readonly stack?: string | undefined;

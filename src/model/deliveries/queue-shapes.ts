@@ -91,6 +91,11 @@ export const settleFields = {
       'For `extend`: the worker is stopping. If these leases run out, the messages return at once, and lose neither a lease nor an attempt.',
     ),
   ),
+  mayBeOutage: s.optional(
+    s.boolean(
+      'For `nack`: the failure uses up no attempt until a message that started after the first such `nack` has succeeded. It changes nothing for a message that has used an attempt, or was a dead letter.',
+    ),
+  ),
   unhandledSeconds: optionalInteger(
     queueLimits.delaySeconds,
     'For `release`: the worker has no handler for the messages. They return after a pause. If their first such release is this long ago, they become dead letters with `reason`.',
@@ -131,6 +136,7 @@ export interface SettleRequest {
   readonly delaySeconds?: number | null;
   readonly leaseSeconds?: number | null;
   readonly stopping?: boolean | null;
+  readonly mayBeOutage?: boolean | null;
   readonly unhandledSeconds?: number | null;
   readonly reason?: string | null;
   readonly stack?: string | null;

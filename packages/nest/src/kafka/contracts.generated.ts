@@ -582,6 +582,8 @@ export interface components {
                     readonly leaseSeconds?: number;
                     /** @description For `extend`: the worker is stopping. If these leases run out, the messages return at once, and lose neither a lease nor an attempt. */
                     readonly stopping?: boolean;
+                    /** @description For `nack`: the failure uses up no attempt until a message that started after the first such `nack` has succeeded. It changes nothing for a message that has used an attempt, or was a dead letter. */
+                    readonly mayBeOutage?: boolean;
                     /** @description For `release`: the worker has no handler for the messages. They return after a pause. If their first such release is this long ago, they become dead letters with `reason`. */
                     readonly unhandledSeconds?: number;
                     /** @description For `nack`, `reject` and `unhandledSeconds`: why the messages failed. Attempts, jobs and dead letters show it. */

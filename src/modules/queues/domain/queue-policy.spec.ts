@@ -1,6 +1,12 @@
 import type { CloudEvent } from '#model/events/cloud-event.js';
 import type { QueueSettings } from '#model/subscriptions/queue-settings.js';
-import { ackDelayMsOf, checkedSnooze, backoffProblem, queuePolicy } from './queue-policy.js';
+import {
+  ackDelayMsOf,
+  checkedSnooze,
+  backoffProblem,
+  ownSettlementsOf,
+  queuePolicy,
+} from './queue-policy.js';
 
 const settings = { delaySeconds: 60, retry: { backoffSeconds: [] } } as unknown as QueueSettings;
 
@@ -110,4 +116,19 @@ describe('a snooze', () => {
       expect(checkedSnooze(snooze, age * 1_000, retention).verb).toBe(verb);
     },
   );
+});
+
+describe('mayBeOutage', () => {
+  const request = { receipts: ['a', 'b'], reasons: ['one', 'two'], mayBeOutage: true };
+
+  it('applies to each job of a nack with several reasons', () => {
+    expect(ownSettlementsOf({ ...request, verb: 'nack' })).toMatchObject([
+      { reason: 'one', mayBeOutage: true },
+      { reason: 'two', mayBeOutage: true },
+    ]);
+  });
+
+  it('is refused with another verb', () => {
+    expect(() => ownSettlementsOf({ ...request, verb: 'reject' })).toThrow('Only `nack`');
+  });
 });

@@ -162,11 +162,13 @@ export function settlementOf({
   delaySeconds,
   leaseSeconds,
   stopping,
+  mayBeOutage,
   reason,
   stack,
   unhandledSeconds,
 }: SettleRequest): Settlement {
   const report = { stack: keptStack(stack), progress: progressOf(progress) };
+  if (mayBeOutage && verb !== 'nack') throw new RequestInvalid('Only `nack` takes `mayBeOutage`.');
   if (unhandledSeconds != null) {
     if (verb !== 'release') throw new RequestInvalid('Only `release` takes `unhandledSeconds`.');
     if (delaySeconds != null)
@@ -176,7 +178,13 @@ export function settlementOf({
     return { verb: 'nack', delayMs: null, reason: reason ?? undefined, unhandledMs, ...report };
   }
   if (verb === 'nack')
-    return { verb, delayMs: millisecondsOf(delaySeconds), reason: reason ?? undefined, ...report };
+    return {
+      verb,
+      delayMs: millisecondsOf(delaySeconds),
+      reason: reason ?? undefined,
+      mayBeOutage: mayBeOutage || undefined,
+      ...report,
+    };
   if (verb === 'extend')
     return {
       verb,

@@ -74,7 +74,12 @@ export class ReceiptsBody extends bulkBodyOf({
 }) {}
 
 /** Body of POST /v1/queues/{id}/nack. */
-export class NackBody extends bulkBodyOf({ receipts, delaySeconds, ...failure }) {}
+export class NackBody extends bulkBodyOf({
+  receipts,
+  delaySeconds,
+  mayBeOutage: settleFields.mayBeOutage,
+  ...failure,
+}) {}
 
 /** Body of POST /v1/queues/{id}/extend. */
 export class ExtendBody extends bulkBodyOf({

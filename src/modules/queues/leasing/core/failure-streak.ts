@@ -20,6 +20,8 @@ export interface StoredStreak {
   readonly succeededAt: number;
   /** The latest start of a job that has succeeded. */
   readonly workedAt: number;
+  /** The latest `inDoubtSince` of any job. Missing: there has been none. */
+  readonly doubtedAt?: number;
   readonly jobs: readonly FailedJob[];
   /** Set if it has opened the breaker: its first failure, and the threshold that it has reached. */
   readonly outage: { readonly since: number; readonly threshold: number } | null;
@@ -33,7 +35,8 @@ export interface StoredStreak {
  */
 export class FailureStreak {
   succeededAt = 0;
-  private workedAt = 0;
+  workedAt = 0;
+  doubtedAt = 0;
   private readonly jobs = new Map<string, FailedJob>();
   private readonly ofTenants = new Map<string, number>();
   /** How many of `jobs` count towards the threshold. */
@@ -90,7 +93,8 @@ export class FailureStreak {
   }
 
   /** Adds what other processes, or an earlier run of this one, have seen. */
-  merge({ succeededAt, workedAt, jobs, outage, lastFailure }: StoredStreak): void {
+  merge({ succeededAt, workedAt, doubtedAt = 0, jobs, outage, lastFailure }: StoredStreak): void {
+    this.doubtedAt = Math.max(this.doubtedAt, doubtedAt);
     this.succeededAt = Math.max(this.succeededAt, succeededAt);
     this.workedAt = Math.max(this.workedAt, workedAt);
     for (const job of jobs) if (job.at >= (this.jobs.get(job.name)?.at ?? 0)) this.add(job);
@@ -102,11 +106,19 @@ export class FailureStreak {
   }
 
   toStored(): StoredStreak {
-    const { succeededAt, workedAt, outage, lastFailure } = this;
+    const { succeededAt, workedAt, doubtedAt, outage, lastFailure } = this;
     const newestFirst = [...this.jobs.values()].sort(
       (one, other) => other.at - one.at || (one.name < other.name ? -1 : 1),
     );
-    return { succeededAt, workedAt, jobs: newestFirst.slice(0, SHARED_JOBS), outage, lastFailure };
+    const jobs = newestFirst.slice(0, SHARED_JOBS);
+    return {
+      succeededAt,
+      workedAt,
+      ...(doubtedAt > 0 && { doubtedAt }),
+      jobs,
+      outage,
+      lastFailure,
+    };
   }
 
   /** One tenant's jobs make up at most half of an outage, so it cannot stop the other tenants. */

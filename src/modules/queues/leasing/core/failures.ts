@@ -52,6 +52,8 @@ const REJECTED = 'QUEUES.REJECTED';
 export interface Failure {
   readonly error: AttemptFault;
   readonly stack?: string | undefined;
+  /** The worker cannot tell whether the job is at fault. See `QueueBreaker.excuses`. */
+  readonly mayBeOutage?: true | undefined;
 }
 
 /** The failure that a worker reports. */
@@ -60,5 +62,9 @@ export const failureOf = (settlement: Settlement & { verb: 'nack' | 'reject' }):
   if (settlement.verb === 'reject')
     return { error: { code: settlement.ownCode ?? REJECTED, message: settlement.reason }, stack };
   const fault = settlement.unhandledMs === undefined ? RETURNED : NO_HANDLER;
-  return { error: reason ? { ...fault, message: reason } : fault, stack };
+  return {
+    error: reason ? { ...fault, message: reason } : fault,
+    stack,
+    mayBeOutage: settlement.mayBeOutage,
+  };
 };

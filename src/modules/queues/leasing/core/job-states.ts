@@ -57,7 +57,9 @@ export class JobStates implements LaneRule {
     if (state !== 'scheduled' && !isBlocked(delivery)) return undefined;
     if ((due ?? 0) <= (backoff === null ? now : retryClock(this.parts, now))) return 'waiting';
     // Jobs that are only in Postgres count by the same rule.
-    return delivery.hasFailed || delivery.error !== null ? 'retrying' : 'delayed';
+    return delivery.hasFailed || delivery.error !== null || backoff !== null
+      ? 'retrying'
+      : 'delayed';
   }
 
   /**

@@ -18,6 +18,10 @@ const DOWN_AFTER_MS = 1_000;
 const SHARE_SUCCESS_MS = 5_000;
 const OUTDATED_AFTER_MS = 2_000;
 
+/** Whether a job in doubt may still wait for the success that shows it to be bad. */
+const awaitsSuccess = (workedAt: number, doubtedAt = 0): boolean =>
+  doubtedAt > 0 && doubtedAt >= workedAt;
+
 /**
  * A queue's circuit breaker in one process. It is open while `FailureStreak` sees an outage. Workers
  * then get only single jobs, the probes, which a webhook's `Breaker` paces. Pure.
@@ -84,6 +88,20 @@ export class QueueBreaker {
     this.follow(mono);
   }
 
+  /**
+   * Whether a nack with `mayBeOutage` is free. That ends once a job that started after the first such
+   * nack has succeeded. A job that has used an attempt, or was a dead letter, is known to be bad.
+   */
+  excuses(job: QueueDelivery, now: number): boolean {
+    if (job.attempts > 0) return false;
+    if (job.inDoubtSince !== undefined) return job.inDoubtSince >= this.streak.workedAt;
+    if (job.operationId !== null && !job.isResend) return false;
+    // Another process's clock may be ahead, but the successes that are known now came earlier.
+    job.inDoubtSince = Math.max(now, this.streak.workedAt);
+    this.streak.doubtedAt = Math.max(this.streak.doubtedAt, job.inDoubtSince);
+    return true;
+  }
+
   succeeded({ startedAt }: Delivery, { now, mono }: Moment): void {
     this.streak.succeeded(now, now - (mono - startedAt));
     this.follow(mono);
@@ -97,10 +115,9 @@ export class QueueBreaker {
 
   /** Whether it should be compared with the stored streak. Otherwise that would change nothing. */
   needsSharing(now: number): boolean {
-    const { error, succeededAt } = this.streak;
-    return (
-      this.mergedAt === -Infinity || error !== undefined || now - succeededAt < SHARE_SUCCESS_MS
-    );
+    const { error, succeededAt, workedAt, doubtedAt } = this.streak;
+    if (this.mergedAt === -Infinity || awaitsSuccess(workedAt, doubtedAt)) return true;
+    return error !== undefined || now - succeededAt < SHARE_SUCCESS_MS;
   }
 
   /** Whether another process may have opened it meanwhile. */
@@ -120,7 +137,8 @@ export class QueueBreaker {
     this.follow(mono);
     const own = this.streak.toStored();
     // A working queue costs no writes.
-    if (!own.lastFailure && !stored?.lastFailure) return undefined;
+    const isNeeded = awaitsSuccess(stored?.workedAt ?? 0, own.doubtedAt);
+    if (!own.lastFailure && !stored?.lastFailure && !isNeeded) return undefined;
     return isDeepStrictEqual(own, stored) ? undefined : own;
   }
 

@@ -62,6 +62,8 @@ export class QueueDelivery extends Delivery {
   private thrown: { readonly error: AttemptFault; readonly frame?: string } | undefined = undefined;
   /** Since when workers have been returning the job for lack of a handler, in Unix milliseconds. */
   unhandledSince: number | undefined = undefined;
+  /** When a nack first said that its failure may be an outage, in Unix milliseconds. */
+  inDoubtSince: number | undefined = undefined;
   /** When it first failed, in Unix milliseconds. Its row has only the start of that attempt. */
   firstFailedAt: number | undefined = undefined;
   /** The end of the backoff that its running attempt has cut short. See `JobOutcomes.retryEarly`. */
@@ -109,8 +111,9 @@ export class QueueDelivery extends Delivery {
   }
 
   private toStore(id: LeaseId): LeaseId {
-    const { unhandledSince } = this;
-    return id.unhandledSince === unhandledSince ? id : { ...id, unhandledSince };
+    const { unhandledSince, inDoubtSince } = this;
+    const isSame = id.unhandledSince === unhandledSince && id.inDoubtSince === inDoubtSince;
+    return isSame ? id : { ...id, unhandledSince, inDoubtSince };
   }
 
   override restore(stored: PendingRecord, rowHasRecord: boolean): void {
@@ -118,19 +121,23 @@ export class QueueDelivery extends Delivery {
     if (stored.state !== 'requested' || stored.attempts > 0)
       this.expiredLeases = stored.expiredLeases ?? 0;
     this.firstDeliveredAt = stored.firstDeliveredAt ?? null;
-    this.firstFailedAt = stored.backoff ? (stored.firstDeliveredAt ?? 0) : undefined;
     this.progress = stored.progress;
-    this.retry = (stored.lease ?? stored.endedLease?.id)?.retry;
+    const last = stored.lease ?? stored.endedLease?.id;
+    this.retry = last?.retry;
     this.endedLease = stored.endedLease ?? null;
-    if (stored.state !== 'requested')
-      this.unhandledSince = (stored.lease ?? stored.endedLease?.id)?.unhandledSince;
+    if (stored.state !== 'requested') {
+      this.unhandledSince = last?.unhandledSince;
+      this.inDoubtSince = last?.inDoubtSince;
+    }
+    this.firstFailedAt =
+      this.inDoubtSince ?? (stored.backoff ? (stored.firstDeliveredAt ?? 0) : undefined);
     if (stored.state === 'deferred') this.lastLease = this.endedLease?.id ?? null;
   }
 
   override resetAttempts(): void {
     super.resetAttempts();
     this.expiredLeases = 0;
-    this.unhandledSince = this.firstFailedAt = this.backoffEnd = undefined;
+    this.unhandledSince = this.inDoubtSince = this.firstFailedAt = this.backoffEnd = undefined;
   }
 
   acknowledge(): void {

@@ -24,6 +24,9 @@ export interface RedeliveryRules {
 /** One expired lease is not a sign of a bad job: every worker that is killed causes one. */
 const EXPIRIES_BEFORE_ALONE = 2;
 
+/** How long a job in doubt may leave the end of an outage unnoticed. */
+const LONGEST_IN_DOUBT_MS = 30_000;
+
 type Job = Pick<QueueDelivery, 'attempts' | 'expiredLeases'> &
   Partial<Pick<QueueDelivery, 'retry'>>;
 
@@ -62,6 +65,10 @@ export function backoffOf(
   const wanted = retry?.backoffSeconds ? backoffIn(retry.backoffSeconds) * 1_000 : ofQueue;
   return Math.round(Math.max(wanted, retry?.isCapped ? ofQueue : 0) * (1 + jitter * random));
 }
+
+/** The backoff of a job in doubt uses no attempts to grow by, so it grows with the time. */
+export const backoffInDoubt = (firstBackoffMs: number, inDoubtMs: number): number =>
+  Math.max(firstBackoffMs, Math.min(inDoubtMs, LONGEST_IN_DOUBT_MS));
 
 /**
  * Whether a job is suspected of crashing workers, and so is the only job in its response. On its

@@ -19,6 +19,7 @@ import { momentOf, type Moment } from '../core/moment.js';
 import type { QueueBreaker } from '../core/queue-breaker.js';
 import type { QueueDelivery } from '../core/queue-delivery.js';
 import {
+  backoffInDoubt,
   backoffOf,
   comesAlone,
   isLastAttempt,
@@ -275,7 +276,8 @@ export class LaneLeases {
 
   /**
    * Counts a failed attempt. The job waits for its retry, or becomes a dead letter. A nack uses up
-   * no attempt while the circuit breaker is open, nor if an outage has made the attempt early.
+   * no attempt while the circuit breaker is open, nor if an outage has made the attempt early, nor
+   * while the breaker `excuses` it.
    * @param isLogged whether the attempt log and the metrics have this failure already
    */
   fail(
@@ -290,10 +292,15 @@ export class LaneLeases {
     const policy = this.policy();
     const leftMs = (delivery.backoffEnd ?? 0) - moment.now;
     delivery.backoffEnd = undefined;
-    const isFree = (this.breaker.isOpen || leftMs > 0) && mayFailFreely(delivery, policy);
+    const isInDoubt = failure.mayBeOutage === true && this.breaker.excuses(delivery, moment.now);
+    const isProbe =
+      (this.breaker.isOpen || leftMs > 0) && (isInDoubt || mayFailFreely(delivery, policy));
+    const isFree = isInDoubt || isProbe;
     if (!isFree && isLastAttempt(delivery, policy)) return this.deadLetter(delivery, failure);
-    const backoffMs = isFree && leftMs > 0 ? leftMs : backoffOf(delivery, policy, Math.random());
-    if (!isLogged) this.recordFailure(delivery, failure, moment, isFree);
+    let backoffMs = backoffOf(delivery, policy, Math.random());
+    if (isFree && leftMs > 0) backoffMs = leftMs;
+    else if (isInDoubt) backoffMs = backoffInDoubt(backoffMs, moment.now - delivery.inDoubtSince!);
+    if (!isLogged) this.recordFailure(delivery, failure, moment, isProbe);
     delivery.noteFrame(failure);
     const isChosen = delayMs !== null;
     this.lane.jobs.retryAfter(

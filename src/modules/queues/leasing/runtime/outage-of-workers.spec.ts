@@ -238,6 +238,100 @@ describe("an outage of a queue's workers", () => {
   });
 });
 
+describe('a nack that may be an outage', () => {
+  const DOUBT: Settlement = { ...NACK, mayBeOutage: true };
+  const only = (good: number) => (offset: number) => (offset === good ? ACK : DOUBT);
+
+  it.each([
+    ['its backoff', DOUBT],
+    ['a delay', { ...DOUBT, delayMs: 25_000 }],
+  ])(
+    'uses no attempt with %s until a later job has succeeded, through restarts',
+    async (_, nack) => {
+      const one = await start('ab', { maxAttempts: 1 });
+      // This job has started before the first failure, so it proves nothing.
+      one.handle = (offset) => (offset === 0 ? nack : ACK);
+      await pass(2 * MINUTE_MS);
+      await one.restart();
+      await pass(2 * MINUTE_MS);
+      expect(one.succeeded).toEqual([1]);
+      const error = { message: NACK.reason };
+      expect(one.rows).toMatchObject([{ offset: 0, attempts: 0, error }]);
+      one.publish('c');
+      await pass(2_000);
+      await one.restart();
+      const before = one.tried.length;
+      await pass(MINUTE_MS);
+      expect([one.tried.slice(before), one.dead]).toEqual([[0], [0]]);
+    },
+  );
+
+  it('keeps the time of its first failure while it is only in Postgres', async () => {
+    const one = await start(distinct(4), { maxAttempts: 1, backoffSeconds: [600] });
+    one.handle = only(3);
+    await pass(MINUTE_MS);
+    expect(one.rows.map(({ state }) => state)).toContain('deferred');
+    await pass(15 * MINUTE_MS, 10_000);
+    expect([one.tried.length, one.dead]).toEqual([7, []]);
+    one.handle = only(4);
+    one.publish('a');
+    await pass(15 * MINUTE_MS, 10_000);
+    expect(one.dead.toSorted()).toEqual([0, 1, 2]);
+  });
+
+  it('learns of a success in another instance, also after one that proved nothing', async () => {
+    const settings = { maxAttempts: 1, backoffSeconds: [20] };
+    const [failing, working] = [await start('ab', settings), await start([], settings)];
+    [failing.handle, working.handle] = [only(1), () => ACK];
+    await pass(8_000);
+    working.publish('c');
+    await pass(MINUTE_MS);
+    expect([failing.tried, failing.dead]).toEqual([[0, 1, 0], [0]]);
+    const { writes } = streaks;
+    working.publish('de');
+    await pass(3_000);
+    working.publish('f');
+    await pass(3_000);
+    expect(streaks.writes - writes).toBeLessThanOrEqual(1);
+  });
+
+  it.each([
+    [2, [2, 2, 4, 8, 16, 30, 30]],
+    [40, [40, 40]],
+  ])('waits for the first backoff of %i s, and longer as time passes', async (first, pauses) => {
+    const one = await start('a', { backoffSeconds: [first, 3_600] });
+    one.queue.policy = {
+      ...one.queue.policy,
+      schedule: { ...one.queue.policy.schedule, jitter: 0 },
+    };
+    one.queue.owner.subscriber.update(one.queue.state);
+    const times: number[] = [];
+    one.handle = () => (times.push(one.queue.now / 1_000), DOUBT);
+    await pass(2 * MINUTE_MS);
+    expect(times.slice(1).map((time, at) => time - times[at]!)).toEqual(pauses);
+  });
+
+  it('counts towards the circuit breaker', async () => {
+    const one = await start('abcde', { maxAttempts: 1 });
+    one.handle = () => DOUBT;
+    await pass(MINUTE_MS);
+    expect([one.breaker.isOpen, one.dead]).toEqual([true, []]);
+  });
+
+  it('changes nothing for a job that has used an attempt, or was a dead letter', async () => {
+    const one = await start('a', { maxAttempts: 2 });
+    one.handle = () => (one.tried.length === 0 ? NACK : DOUBT);
+    await pass(10_000);
+    expect([one.tried, one.dead]).toEqual([[0, 0], [0]]);
+    const { model } = one.queue.store;
+    model.retryDead(one.rows[0]!, 'operation', one.queue.now);
+    model.takeManualRetries();
+    await one.restart();
+    await pass(10_000);
+    expect([one.tried, one.dead]).toEqual([[0, 0, 0, 0], [0]]);
+  });
+});
+
 describe("a queue's circuit breaker", () => {
   it('ignores rejections, which stay final while it is open', async () => {
     const one = await start(distinct(9));

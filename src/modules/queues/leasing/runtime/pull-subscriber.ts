@@ -438,9 +438,11 @@ export class PullSubscriber extends Subscriber {
       this.reading.readFor(0);
     const settle = () => this.settling.settle(runs, settlement);
     const isOutdated = this.breaker.mayBeOutdated(this.services.clock.monotonicMs());
-    if (settlement.verb !== 'nack' || !isOutdated || !runs.some((run) => this.hasLastAttempt(run)))
+    if (settlement.verb !== 'nack' || !isOutdated) return this.all.keepAwake(settle);
+    if (!settlement.mayBeOutage && !runs.some((run) => this.hasLastAttempt(run)))
       return this.all.keepAwake(settle);
-    // A job must not die of an outage that only another process, or an earlier one, has seen.
+    // The job's fate may depend on an outage or a success that only another process, or an earlier
+    // one, has seen.
     return this.all.keepAwake(() => shareBreakers(this.services.streaks, [this]).then(settle));
   }
 
