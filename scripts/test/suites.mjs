@@ -29,10 +29,10 @@ export const dependsOnLayout = (path) => path.startsWith('test/e2e/core/');
 
 /** Whether the gate runs a file again on Apache Kafka. */
 export const dependsOnBroker = (path) =>
-  /^test\/e2e\/(core\/|broker\/|kafka-consumers\.)/.test(path);
+  /^test\/e2e\/(core\/|broker\/|kafka-(consumers|batches)\.)/.test(path);
 
 /** These keep a Millrace busy, so with more than three at once they starve each other. */
-const makesLoad = (path) => /^test\/(crash\/|docs\/|e2e\/kafka-consumers\.)/.test(path);
+const makesLoad = (path) => /^test\/(crash\/|docs\/|e2e\/kafka-(consumers|batches)\.)/.test(path);
 
 const isAlone = (path) => path.endsWith('.alone.test.ts');
 

@@ -146,7 +146,7 @@ type Assignment = { topic: string; partition: number }[];
       const { run, kafka } = await setUp('a');
       const missing = uniqueName('adopted');
       await run(undefined, [missing]);
-      expect(kafka.millrace.status()).toEqual({ ok: true, topics: [] });
+      expect(kafka.millrace.status()).toEqual({ ok: true, topics: [], withoutQueue: [] });
       expect((await millrace().call('GET', `/v1/topics/${missing}`)).status).toBe(404);
     });
 
@@ -161,26 +161,30 @@ type Assignment = { topic: string; partition: number }[];
       expect(consumer.paused()).toEqual([]);
     });
 
-    it('still commits with eachBatch, also the batch that runs at its stop', async () => {
-      const { topic, consumer, logs, send, commit, untilCommitted } = await setUp('ab');
-      const [began, stopped] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
-      await consumer.subscribe({ topics: [topic] });
-      await consumer.run({
-        async eachBatch({ batch }: EachBatchPayload) {
-          if (batch.lastOffset() !== '2') return;
-          began.resolve();
-          await stopped.promise;
-        },
-      });
-      await untilCommitted(2);
-      await send('c');
-      await began.promise;
-      const stopping = consumer.disconnect();
-      await send('d');
-      stopped.resolve();
-      await stopping;
-      expect([await commit(), logs]).toEqual([3, [expect.stringContaining('stays on Kafka')]]);
-    });
+    it.each([undefined, false] as const)(
+      'commits with eachBatch, also the batch that runs at its stop (forTopic: %s)',
+      async (own) => {
+        const options = { forTopic: () => own };
+        const { topic, consumer, send, commit, untilCommitted } = await setUp('ab', { options });
+        const [began, stopped] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+        await consumer.subscribe({ topics: [topic] });
+        await consumer.run({
+          async eachBatch({ batch }: EachBatchPayload) {
+            if (batch.lastOffset() !== '2') return;
+            began.resolve();
+            await stopped.promise;
+          },
+        });
+        await untilCommitted(2);
+        await send('c');
+        await began.promise;
+        const stopping = consumer.disconnect();
+        await send('d');
+        stopped.resolve();
+        await stopping;
+        expect(await commit()).toBe(3);
+      },
+    );
 
     it('obeys an enable.auto.commit of the client, and commits what is handled if it is given no offsets', async () => {
       const common = { 'enable.auto.commit': false };

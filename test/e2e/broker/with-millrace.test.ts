@@ -4,6 +4,7 @@ import {
   Partitioners,
   type Consumer,
   type ConsumerRunConfig,
+  type EachBatchPayload,
   type EachMessagePayload,
 } from 'kafkajs';
 import { once } from 'node:events';
@@ -146,14 +147,103 @@ describe('code that worked on kafkajs, under withMillrace', () => {
     await untilSeen('ABC');
   });
 
-  it('stays on Kafka with eachBatch, and creates no queue', async () => {
-    const { topic, groupId, logs, run, untilCommitted } = await setUp('ab');
-    await run(undefined, { eachBatch: async () => {} });
-    await untilCommitted(2);
-    expect(logs).toEqual([expect.stringContaining('stays on Kafka')]);
-    expect((await millrace().call('GET', `/v1/subscriptions/${groupId}.${topic}`)).status).toBe(
-      404,
+  describe('with eachBatch', () => {
+    /** Runs the handler, and notes each batch's values. */
+    async function setUpBatches(
+      letters: string,
+      handle: (payload: EachBatchPayload) => unknown,
+      more: ConsumerRunConfig = {},
+      options: WithMillraceOptions = {},
+    ) {
+      const service = await setUp(letters, options);
+      const eachBatch = async (payload: EachBatchPayload) => {
+        service.seen.push(`${payload.batch.messages.map(({ value }) => value).join('')} `);
+        await handle(payload);
+      };
+      await service.run(undefined, { eachBatch, ...more });
+      return service;
+    }
+    const SOURCES: [string, WithMillraceOptions][] = [
+      ['Kafka', {}],
+      ['the queue', { queue: { concurrency: 5_000 } }],
+      ['a topic without a queue', { forTopic: () => false }],
+    ];
+
+    it.concurrent.each(SOURCES)('gets what is not resolved again, from %s', async (_, options) => {
+      const lags: string[] = [];
+      const handle = ({ batch, resolveOffset, isRunning, isStale }: EachBatchPayload) => {
+        lags.push(`${batch.highWatermark} ${batch.offsetLagLow()} ${isRunning()} ${isStale()}`);
+        resolveOffset(batch.firstOffset()!);
+      };
+      const more = { eachBatchAutoResolve: false };
+      const { untilSeen, untilCommitted } = await setUpBatches('abc', handle, more, options);
+      await untilSeen('abc bc c ');
+      await untilCommitted(3);
+      expect(lags).toEqual(['3 2 true false', '3 1 true false', '3 0 true false']);
+    });
+
+    it.concurrent.each(SOURCES)(
+      'commits by hand only what it has resolved, from %s',
+      async (_, options) => {
+        const handle = async ({ batch, resolveOffset, ...commits }: EachBatchPayload) => {
+          if (batch.firstOffset() !== '0') return;
+          resolveOffset('1');
+          await commits.commitOffsetsIfNecessary(commits.uncommittedOffsets());
+        };
+        const service = await setUpBatches('abc', handle, { autoCommit: false }, options);
+        await service.send('d');
+        await eventually(
+          () => service.seen.join(''),
+          (all) => all.includes('d'),
+        );
+        await service.consumer.disconnect();
+        await service.untilCommitted(2);
+      },
     );
+
+    it.concurrent('commits in the middle of a long batch, if it has a threshold', async () => {
+      const rest = Promise.withResolvers<void>();
+      const handle = async ({ resolveOffset, commitOffsetsIfNecessary }: EachBatchPayload) => {
+        resolveOffset('0');
+        await commitOffsetsIfNecessary();
+        await rest.promise;
+      };
+      const { seen, untilCommitted } = await setUpBatches('abc', handle, {
+        autoCommitThreshold: 1,
+      });
+      await untilCommitted(1).finally(rest.resolve);
+      await untilCommitted(3);
+      expect(seen).toEqual(['abc ']);
+    });
+
+    it.concurrent('pauses and throws without a failure', async () => {
+      let hasPaused = false;
+      const { logs, untilSeen } = await setUpBatches('abc', ({ pause, resolveOffset }) => {
+        if (hasPaused) return;
+        hasPaused = true;
+        resolveOffset('0');
+        void sleep(10).then(pause());
+        throw new Error('Later.');
+      });
+      await untilSeen('abc bc ');
+      expect(logs.join()).not.toContain('Later');
+    });
+
+    it('says in its status that it stays on Kafka after a seek', async () => {
+      const stale: boolean[] = [];
+      const service = await setUp('abc');
+      const { topic, groupId, kafka, consumer, run, untilCommitted } = service;
+      const eachBatch = async ({ isStale }: EachBatchPayload) => {
+        if (stale.length === 0) consumer.seek({ topic, partition: 0, offset: '0' });
+        stale.push(isStale());
+      };
+      await run(undefined, { eachBatch });
+      await untilCommitted(3);
+      expect([stale, kafka.millrace.status().withoutQueue]).toEqual([
+        [true, false],
+        [{ groupId, topic: null, reason: 'it seeks' }],
+      ]);
+    });
   });
 
   it.concurrent('returns to Kafka when it seeks, and skips no record that waits for its retry', async () => {

@@ -11,7 +11,7 @@ import { jobOf, withMillrace } from '@millrace/client/kafka';
 import kafkajs from 'kafkajs';
 
 const { name, brokers, group, topic, file, millrace, ...options } = JSON.parse(process.argv[2]);
-const { fromBeginning = true, commitEvery, hasOwnAssigner, confluent } = options;
+const { fromBeginning = true, commitEvery, hasOwnAssigner, takesBatches, confluent } = options;
 const note = (what, more) =>
   appendFileSync(file, `${JSON.stringify({ what, by: name, ...more })}\n`);
 const log = (level) => (text) => note('log', { level, text: String(text) });
@@ -95,12 +95,26 @@ async function eachMessage(payload) {
   }
 }
 
+/** Like a bulk insert, it stores all records of a batch or none. */
+async function eachBatch({ batch: { partition, messages } }) {
+  const has = (does) => messages.some(({ value }) => String(value) === does);
+  note('batch', { partition, offset: Number(messages[0].offset), size: messages.length });
+  await sleep(5);
+  if (has('kills')) process.kill(process.pid, 'SIGKILL');
+  if (existsSync(`${file}.down`)) throw new Error('The database is down.');
+  if (has('fails') && !existsSync(`${file}.mended`)) throw new Error('It is bad.');
+  const { ok: isServed } = kafka.millrace?.status() ?? {};
+  for (const { offset, key } of messages)
+    note('handled', { partition, offset: Number(offset), key: String(key), isServed });
+}
+
 process.once('SIGTERM', () => void consumer.disconnect().then(() => process.disconnect()));
 process.once('disconnect', () => process.exit());
 process.on('message', () => process.send(kafka.millrace.status()));
 await consumer.connect();
 await consumer.subscribe({ topics: [topic], ...toSubscribe });
-await consumer.run({ eachMessage, ...toRun }).catch(async (error) => {
+const handler = takesBatches ? { eachBatch } : { eachMessage };
+await consumer.run({ ...handler, ...toRun }).catch(async (error) => {
   note('log', { level: 'fatal', text: error.message });
   await consumer.disconnect();
   process.exit(1);

@@ -21,11 +21,13 @@ const WITHIN_SECONDS = 120;
 
 /** One line that a service has written. */
 export interface Line {
-  readonly what: 'began' | 'handled' | 'failed' | 'joined' | 'log' | 'ended';
+  readonly what: 'began' | 'batch' | 'handled' | 'failed' | 'joined' | 'log' | 'ended';
   readonly by: string;
   readonly partition: number;
   readonly offset: number;
   readonly key: string;
+  /** Of a batch. */
+  readonly size: number;
   /** Whether the record comes from the queue. */
   readonly isJob: boolean;
   /** Whether the service's status says that all is well, from whichever source it comes. */
@@ -42,6 +44,8 @@ interface ServiceOptions {
   /** It sets `autoCommit: false`, and its handler commits after so many offsets. */
   readonly commitEvery?: number;
   readonly hasOwnAssigner?: boolean;
+  /** It has `eachBatch`, whose records only work, fail or kill. */
+  readonly takesBatches?: boolean;
 }
 
 /** The Kafka client of a group's services. Without `confluent`, it is kafkajs. */
@@ -170,6 +174,22 @@ export class WatchedGroup {
     }
   }
 
+  /** Writes records to the first partition in one request. A record without a key has null. */
+  async sendAll(records: readonly (readonly [value: string, key: string | null])[]): Promise<void> {
+    const messages = records.map(([value, key]) => ({ value, key, partition: 0 }));
+    const [result] = await this.producer.send({ topic: this.topic, messages });
+    for (const [at, [value]] of records.entries())
+      if (value === 'works')
+        this.sent.add(nameOf({ partition: 0, offset: Number(result!.baseOffset) + at }));
+  }
+
+  /** While `meanwhile` runs, every batch fails. */
+  async withoutDatabase(meanwhile: () => Promise<void>): Promise<void> {
+    writeFileSync(`${this.file}.down`, '');
+    await meanwhile();
+    rmSync(`${this.file}.down`);
+  }
+
   /** Goes on writing records until `finish`. @param share how many of them fail once or twice */
   keepSending(share = 0): void {
     const stop = new AbortController();
@@ -245,6 +265,7 @@ export class WatchedGroup {
     const [repeats, faults, handled] = [[] as string[], [] as string[], new Map<string, string>()];
     const [running, highest] = [new Map<string, Line>(), new Map<string, number>()];
     const [overtakers, reverted] = [new Set<string>(), new Set<string>()];
+    const hasOld = this.services.some(({ name }) => name.startsWith('old'));
     for (const line of this.lines()) {
       const { what, key, offset, by } = line;
       if (what === 'began' && running.has(key)) faults.push(`${nameOf(line)} overlaps`);
@@ -254,7 +275,7 @@ export class WatchedGroup {
         for (const [each, run] of running) if (run.by === by) running.delete(each);
       if (what !== 'handled') continue;
       const former = handled.get(nameOf(line));
-      for (const name of former ? [] : handled.keys())
+      for (const name of former || !hasOld ? [] : handled.keys())
         if (name.startsWith(`${line.partition}/`) && Number(name.split('/')[1]) > offset)
           overtakers.add(name);
       for (const name of by.startsWith('old') ? overtakers : [])

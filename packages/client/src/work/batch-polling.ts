@@ -6,8 +6,8 @@ import type { Job } from './job.js';
 import { WAIT_SECONDS } from './receiver.js';
 import type { WorkerState } from './worker-state.js';
 
-/** The pause between two requests in the last moments of a batch's wait, too short for a long poll. */
-const PAUSE_MS = 100;
+/** Between two requests that cannot be long polls. */
+const LONGEST_PAUSE_MS = 100;
 
 /**
  * Leases the jobs of one queue in batches and starts them, until the worker stops. Acks take their own
@@ -20,12 +20,22 @@ export async function pollBatches<Data>(
   { maxSize, maxWaitSeconds }: Required<BatchLimits>,
 ): Promise<void> {
   const receiver = state.receivers[0]!;
+  /** The partitions of each running batch. */
+  const running = new Set<Set<number>>();
+  const own = state.membership && Object.entries(state.membership.partitions);
+  /** While a partition's batch runs, its next jobs could only come out of order. */
+  const isFree = ([number]: [string, number]): boolean =>
+    !running.values().some((partitions) => partitions.has(Number(number)));
   // With followers, a response may have twice the size.
   const hasRoom = (): boolean =>
-    jobs.freeSlots > 0 && jobs.all.size <= jobs.concurrency * maxSize * 2;
+    jobs.freeSlots > 0 &&
+    jobs.all.size <= jobs.concurrency * maxSize * 2 &&
+    own?.some(isFree) !== false;
+  let pauseMs = 0;
   for (let failures = 0; ;) {
     await state.until(() => hasRoom() || state.isStopping);
     if (state.isStopping) return;
+    receiver.partitions = own && Object.fromEntries(own.filter(isFree));
     const gathered: Job<Data>[] = [];
     try {
       const alone = await gather(gathered).finally(() => start(gathered));
@@ -45,7 +55,8 @@ export async function pollBatches<Data>(
     const size = Math.min(maxSize, starter.isolation.limit);
     for (let endsAt = Infinity; ;) {
       const [askedAt, room] = [performance.now(), size - gathered.length];
-      const mayWait = endsAt - askedAt > WAIT_SECONDS * 1000;
+      // A long poll would go on without a partition whose batch has ended.
+      const mayWait = endsAt - askedAt > WAIT_SECONDS * 1000 && !(own && running.size > 0);
       const received = await (mayWait
         ? receiver.receive(room, room, false, room - 1)
         : receiver.take(room, room - 1));
@@ -55,15 +66,18 @@ export async function pollBatches<Data>(
       gathered.push(...leased);
       const now = performance.now();
       endsAt = Math.min(endsAt, now + maxWaitSeconds * 1000);
-      if (gathered.length === 0 || gathered.length >= size || now >= endsAt) return undefined;
-      if (leased.length === 0 && !mayWait) await sleep(Math.min(PAUSE_MS, endsAt - now));
-      if (state.isStopping) return undefined;
+      const isOver = gathered.length > 0 && (gathered.length >= size || now >= endsAt);
+      pauseMs = Math.min(pauseMs * 2 + 1, LONGEST_PAUSE_MS);
+      if (!isOver && leased.length === 0 && !mayWait) await sleep(pauseMs);
+      if (isOver || gathered.length === 0 || state.isStopping) return undefined;
     }
   }
 
   function start(batch: Job<Data>[]): void {
     if (batch.length === 0) return;
     jobs.freeSlots -= 1;
+    const partitions = new Set(batch.map(({ message }) => message.partition));
+    running.add(partitions);
     void starter
       .run(batch)
       .catch((error: unknown) => {
@@ -72,6 +86,8 @@ export async function pollBatches<Data>(
       })
       .then(() => {
         jobs.freeSlots += 1;
+        running.delete(partitions);
+        pauseMs = 0;
         state.wake();
       });
   }

@@ -8,7 +8,7 @@ import { Alarm } from './alarm.js';
 import { binaryJobsOver } from './binary-jobs.js';
 import type { QueueMessage } from './handler.js';
 import type { Membership } from './membership.js';
-import type { QueueStall, WorkOptions } from './options.js';
+import type { PartitionEpochs, QueueStall, WorkOptions } from './options.js';
 import { Prefetch } from './prefetch.js';
 import type { WorkQueue } from './queue-list.js';
 import {
@@ -89,13 +89,15 @@ export class Receiver<Data> {
   readonly prefetch: Prefetch;
   /** Whether the last response with jobs allowed prefetch. */
   mayPrefetch = false;
+  /** For a member of a consumer group: the partitions whose jobs it asks for. */
+  partitions: PartitionEpochs | undefined;
   readonly #connection: Connection;
   readonly #signal: AbortSignal | undefined;
   readonly #leaseSeconds: number | undefined;
   readonly #alarm = new Alarm(() => this.#endDelay());
   readonly #kept: Pending[] = [];
   readonly #workerName: string | undefined;
-  readonly #membership: Membership | undefined;
+  readonly #inOrder: true | undefined;
   #keptSince = 0;
   /** The characters of the return values and errors among the kept acks. */
   #keptLength = 0;
@@ -134,7 +136,8 @@ export class Receiver<Data> {
     this.prefetch = new Prefetch(onPause, prefetch);
     this.#leaseSeconds = leaseSeconds;
     this.#workerName = workerName;
-    this.#membership = membership;
+    this.partitions = membership?.partitions;
+    this.#inOrder = membership?.inOrder || undefined;
   }
 
   /** The number of acks that wait for the next `receive`. */
@@ -342,8 +345,7 @@ export class Receiver<Data> {
     const ack = acks.length > 0 ? acks.map(({ receipt }) => receipt) : undefined;
     const nack = nacks.length > 0 ? nacks.map(nackOf) : undefined;
     const worker = this.#workerName;
-    const partitions = this.#membership?.partitions;
-    const inOrder = this.#membership?.inOrder || undefined;
+    const [{ partitions }, inOrder] = [this, this.#inOrder];
     let body = stringify({ max, ...fields, leaseSeconds, ack, nack, worker, partitions, inOrder });
     if (acks.some(({ entry }) => entry))
       body = `${body.slice(0, -1)},"results":[${acks.map(({ entry = '{}' }) => entry)}]}`;

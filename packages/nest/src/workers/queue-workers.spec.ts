@@ -1,6 +1,7 @@
 import {
   Millrace,
   SnoozeMessage,
+  type BatchContext,
   type Queue,
   type QueueMessage,
   type WorkContext,
@@ -508,5 +509,38 @@ describe('a job that only goes back', () => {
     await app!.close();
     expect(server.requests).toContain('imports release');
     expect([steps, log.lines]).toEqual([['wraps'], []]);
+  });
+});
+
+describe('@QueueWorker with batch', () => {
+  it('gets lists of jobs, and its error hook the one that has failed', async () => {
+    @Injectable()
+    class Rows {
+      @QueueWorker('rows', { batch: { maxSize: 4 } })
+      insert(jobs: QueueMessage[], { fail }: BatchContext): void {
+        steps.push(jobs.map(({ id }) => id).join());
+        fail(jobs[1]!, new Error('No row.'));
+      }
+      @OnWorkerError('rows')
+      note(error: Error, { id }: QueueMessage): void {
+        steps.push(`${id}: ${error.message}`);
+      }
+    }
+    server.waiting.push('a', 'b', 'c');
+    await start([Rows]);
+    await until(() => server.acked.length === 2);
+    expect([steps, server.acked]).toEqual([
+      ['a,b,c', 'b: No row.'],
+      ['a', 'c'],
+    ]);
+  });
+
+  it('refuses a type', async () => {
+    @Injectable()
+    class Rows {
+      @QueueWorker('rows', { batch: {}, type: 'row' })
+      insert(): void {}
+    }
+    await expect(start([Rows])).rejects.toThrow('one queue and no `type`');
   });
 });

@@ -79,8 +79,8 @@ export class SimulatedQueue extends QueueSimulation {
   }
 
   heartbeat(report: MemberReport): Promise<Heartbeat> {
-    const ends = new Map([[0, this.records.length]]);
-    const admin = { describeTopic: async () => ({ id: TOPIC_ID }), offsets: async () => ends };
+    const offsets = async () => new Map([[0, this.records.length]]);
+    const admin = { describeTopic: async () => ({ id: TOPIC_ID }), offsets, knownOffsets: offsets };
     const requireServed = async (_: string, [work]: KafkaWork[]) =>
       this.owner.subscriber.followMember(work!);
     const answer = new AnswerHeartbeat(
@@ -92,7 +92,7 @@ export class SimulatedQueue extends QueueSimulation {
       { execute: () => (this.counted += report.counts?.succeeded ?? 0) } as never,
       new Map() as never,
     );
-    return answer.execute({} as never, 'queue', { partitions: [report] });
+    return answer.execute({} as never, 'queue', { partitions: [report] }, () => false);
   }
 
   /** Asks for a user's seek, or with `keptUntil` for a move. */
