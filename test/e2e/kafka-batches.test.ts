@@ -52,17 +52,15 @@ describe.each(Object.entries(CLIENTS))('eachBatch under withMillrace (%s)', (_, 
       expect(group.lines('batch').length - before).toBeLessThan(100);
       expect(group.lines('handled').filter(({ key }) => key === 'bad')).toEqual([]);
 
-      const retryNow = () =>
-        group.client.must('POST', `/v1/subscriptions/${group.queue}/retry-now`, { json: {} });
+      const retry = (state: string) =>
+ group.client.must('POST', `/v1/subscriptions/${group.queue}/retry`, { json: { state } });
       const dead = await eventually(
-        () => retryNow().then(() => group.deadLetters()),
+        () => retry('retrying').then(() => group.deadLetters()),
         ({ length }) => length > 0,
       );
       expect([dead, await group.finish()]).toMatchObject([[{ offset: 200, attempts: 2 }], EXACT]);
       group.mend();
-      await group.client.must('POST', `/v1/subscriptions/${group.queue}/dead-letters/retry`, {
-        json: { ids: [dead[0]!.id] },
-      });
+      await retry('dead');
       await group.until('handled', ({ offset }) => offset === 200);
     },
   );

@@ -131,7 +131,9 @@ export class GroupRun implements FakeKafka {
   private downUntil = 0;
   private lastSource: string | undefined;
   private lastMove: (() => unknown) | undefined;
-  private successesOnKafka = 0;
+  private readonly succeededOnKafka = new Set<number>();
+  /** The acks of those records, which have succeeded too late for a move. */
+  private lateAcks = 0;
   private broken: Broken | undefined;
   /** These differ from run to run. */
   private readonly concurrency: number;
@@ -493,6 +495,7 @@ export class GroupRun implements FakeKafka {
   private onSettled(offset: number, settlement: Settlement, result: string): void {
     const { verb } = settlement;
     this.note(`${verb} ${offset}: ${result}`);
+    if (verb === 'ack' && this.succeededOnKafka.has(offset)) this.lateAcks += 1;
     if (verb !== 'nack' || result !== 'done' || this.conditions.hasReplays) return;
     this.require(this.kinds[offset] !== 'good', `blame: ${offset} is good, but has failed`);
     if ('mayBeOutage' in settlement && settlement.mayBeOutage) return;
@@ -580,7 +583,7 @@ export class GroupRun implements FakeKafka {
   }
 
   private store(process: Process, offset: number, source: string): void {
-    if (source === 'kafka') this.successesOnKafka += 1;
+    if (source === 'kafka') this.succeededOnKafka.add(offset);
     if (this.conditions.buffers) process.buffer.push(offset);
     else this.succeed(offset);
   }
@@ -655,9 +658,9 @@ export class GroupRun implements FakeKafka {
     this.require(isIdle(), `stuck: the source is ${this.source}, or the queue does not follow`);
     const good = this.kinds.findIndex((kind, at) => kind === 'good' && this.queue.isDead(at));
     this.require(!this.conditions.takesBatches || good < 0, `blame: ${good} is good, but dead`);
-    const { counted } = this.queue;
-    const isCounted = hasFaults || hasKillers || counted === this.successesOnKafka;
-    this.require(isCounted, `counts: ${counted} of ${this.successesOnKafka} successes`);
+    const [{ counted }, { size }] = [this.queue, this.succeededOnKafka];
+    const isCounted = hasFaults || hasKillers || (counted <= size && counted + this.lateAcks >= size);
+    this.require(isCounted, `counts: ${counted} of ${size} successes`);
     for (const [key, last] of buffers || losesCommits ? [] : this.lastOfKey) {
       const isLive = (at: number) => this.kinds[at] === 'good' && !this.queue.isDead(at);
       const newest = this.keys.findLastIndex((each, at) => each === key && isLive(at));
