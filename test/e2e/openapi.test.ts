@@ -78,6 +78,7 @@ const ROUTES = [
   'POST /v1/queues/{id}/purge',
   'GET /v1/queues/{id}/jobs/{jobId}',
   'POST /v1/queues/{id}/jobs/{jobId}/cancel',
+  'POST /v1/queues/{id}/jobs/{jobId}/reject',
   'POST /v1/queues/{id}/jobs/{jobId}/tokens',
   'GET /v1/queues/{id}/peek',
   'GET /v1/queues/{id}/jobs',

@@ -318,6 +318,7 @@ export const routes: Readonly<Record<string, Route>> = {
   'GET /v1/queues/{id}/jobs': { scope: consume, orManage: true, limit: 'subscription' },
   'GET /v1/queues/{id}/jobs/{jobId}': { scope: consume, orManage: true, limit: 'subscription' },
   'POST /v1/queues/{id}/jobs/{jobId}/cancel': { scope: consume, limit: 'subscription' },
+  'POST /v1/queues/{id}/jobs/{jobId}/reject': { scope: consume, limit: 'subscription' },
   'POST /v1/queues/{id}/jobs/{jobId}/tokens': { scope: consume, limit: 'subscription' },
   'POST /v1/queues/{id}/waits': {
     scope: consume,

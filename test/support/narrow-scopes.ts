@@ -78,6 +78,7 @@ export const openedBy: Readonly<Record<NarrowScope | 'none', readonly string[]>>
     'POST /v1/subscriptions/{id}/retry',
     'POST /v1/subscriptions/{id}/resend',
     'POST /v1/queues/{id}/jobs/{jobId}/cancel',
+    'POST /v1/queues/{id}/jobs/{jobId}/reject',
     'POST /v1/batch-jobs/{id}/retry',
     'POST /v1/batch-jobs/{id}/cancel',
     'scheduler.event.cancel.v1',

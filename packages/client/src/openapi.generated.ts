@@ -1,6 +1,6 @@
 /**
  * `npm run generate` generates this file from the OpenAPI document. Do not edit it.
- * Source: b7e499f88cf2f4a234849a079f903b1b113fe8f023381156a311449951e37fc6
+ * Source: 59a682cd189b6315df829d323ede7ffb4999344c258789fccfef02bb8f44bf17
  */
 export interface paths {
     "/livez": {
@@ -2635,6 +2635,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/queues/{id}/jobs/{jobId}/reject": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Reject a job
+         * @description Makes a waiting job a dead letter, so that the next job of its key goes on. The response is 409 if the job has ended otherwise, is still unread, or stays running for three seconds.
+         */
+        post: operations["QueueJobsController_reject"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/queues/{id}/jobs/{jobId}/tokens": {
         parameters: {
             query?: never;
@@ -4233,6 +4253,10 @@ export interface components {
             /** @description The member's Kafka. Millrace refuses another one. */
             clusterId?: string;
         };
+        RejectJobBody: {
+            /** @description The dead letter's error. Default: the job keeps its last one. */
+            reason?: string;
+        };
         PurgeJobsBody: {
             states: ("waiting" | "delayed" | "retrying")[];
             /** @description Only jobs of this type. */
@@ -5742,7 +5766,7 @@ export interface components {
             /** Format: date-time */
             at: string;
             /** @enum {string} */
-            action: "key.created" | "key.revoked" | "key.confirmed" | "sign-in.started" | "sign-in.ended" | "tenant.created" | "tenant.changed" | "tenant.deleted" | "tenant.released" | "portal-link.created" | "portal-link.used" | "encryption-key.rotated" | "encryption-key.retired" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "schema.deleted" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "dead-letters.deleted" | "dead-letters.expired" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "message.cancelled" | "secret.read" | "secret.rotated" | "payloads.read" | "schedule.created" | "schedule.changed" | "schedule.deleted" | "schedule.paused" | "schedule.resumed" | "source.created" | "source.changed" | "source.deleted" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted" | "scheduled-event.retried" | "scheduled-event.deleted" | "scheduled-events.expired" | "group.muted" | "group.unmuted" | "database.failed-over" | "change.lost";
+            action: "key.created" | "key.revoked" | "key.confirmed" | "sign-in.started" | "sign-in.ended" | "tenant.created" | "tenant.changed" | "tenant.deleted" | "tenant.released" | "portal-link.created" | "portal-link.used" | "encryption-key.rotated" | "encryption-key.retired" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "schema.deleted" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "dead-letters.deleted" | "dead-letters.expired" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "message.cancelled" | "message.rejected" | "secret.read" | "secret.rotated" | "payloads.read" | "schedule.created" | "schedule.changed" | "schedule.deleted" | "schedule.paused" | "schedule.resumed" | "source.created" | "source.changed" | "source.deleted" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted" | "scheduled-event.retried" | "scheduled-event.deleted" | "scheduled-events.expired" | "group.muted" | "group.unmuted" | "database.failed-over" | "change.lost";
             /** @description Null for a tenant's key, if the operator has acted. */
             actor: {
                 /** @description `admin` for the installation's admin key; `(portal)` for a customer. */
@@ -14574,7 +14598,7 @@ export interface operations {
                 limit?: number;
                 /** @description `nextCursor` of the previous page. */
                 cursor?: string;
-                action?: "key.created" | "key.revoked" | "key.confirmed" | "sign-in.started" | "sign-in.ended" | "tenant.created" | "tenant.changed" | "tenant.deleted" | "tenant.released" | "portal-link.created" | "portal-link.used" | "encryption-key.rotated" | "encryption-key.retired" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "schema.deleted" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "dead-letters.deleted" | "dead-letters.expired" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "message.cancelled" | "secret.read" | "secret.rotated" | "payloads.read" | "schedule.created" | "schedule.changed" | "schedule.deleted" | "schedule.paused" | "schedule.resumed" | "source.created" | "source.changed" | "source.deleted" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted" | "scheduled-event.retried" | "scheduled-event.deleted" | "scheduled-events.expired" | "group.muted" | "group.unmuted" | "database.failed-over" | "change.lost";
+                action?: "key.created" | "key.revoked" | "key.confirmed" | "sign-in.started" | "sign-in.ended" | "tenant.created" | "tenant.changed" | "tenant.deleted" | "tenant.released" | "portal-link.created" | "portal-link.used" | "encryption-key.rotated" | "encryption-key.retired" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "schema.deleted" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "dead-letters.deleted" | "dead-letters.expired" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "message.cancelled" | "message.rejected" | "secret.read" | "secret.rotated" | "payloads.read" | "schedule.created" | "schedule.changed" | "schedule.deleted" | "schedule.paused" | "schedule.resumed" | "source.created" | "source.changed" | "source.deleted" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted" | "scheduled-event.retried" | "scheduled-event.deleted" | "scheduled-events.expired" | "group.muted" | "group.unmuted" | "database.failed-over" | "change.lost";
                 /** @description Only what this key has done. */
                 keyId?: string;
                 /** @description Only what the person with this name has done. */
@@ -18513,7 +18537,7 @@ export interface operations {
                 tenant?: string;
                 /** @description See `offset`. */
                 partition?: number;
-                /** @description From publishing, with `partition`. It replaces the search, `source` and `tenant`. */
+                /** @description From publishing, with `partition`. It replaces the search, `source` and `tenant`. The id `-` then stands for any. */
                 offset?: number;
                 /** @description Waits for the end. */
                 waitSeconds?: number;
@@ -18587,7 +18611,7 @@ export interface operations {
                 tenant?: string;
                 /** @description See `offset`. */
                 partition?: number;
-                /** @description From publishing, with `partition`. It replaces the search, `source` and `tenant`. */
+                /** @description From publishing, with `partition`. It replaces the search, `source` and `tenant`. The id `-` then stands for any. */
                 offset?: number;
             };
             header?: never;
@@ -18647,6 +18671,87 @@ export interface operations {
             };
         };
     };
+    QueueJobsController_reject: {
+        parameters: {
+            query?: {
+                /** @description The event's source. Default: /topics/{topic}. */
+                source?: string;
+                /** @description The event's tenant. Default: that of the queue, or none. */
+                tenant?: string;
+                /** @description See `offset`. */
+                partition?: number;
+                /** @description From publishing, with `partition`. It replaces the search, `source` and `tenant`. The id `-` then stands for any. */
+                offset?: number;
+            };
+            header?: never;
+            path: {
+                /** @example payments */
+                id: string;
+                /** @example msg_4kq5vx2mt7bn6cr3slw3zpa2de */
+                jobId: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                /**
+                 * @example {
+                 *       "reason": "The order has no customer."
+                 *     }
+                 */
+                "application/json": components["schemas"]["RejectJobBody"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "id": "msg_4kq5vx2mt7bn6cr3slw3zpa2de",
+                     *       "eventId": "order-1042",
+                     *       "source": "/topics/orders",
+                     *       "tenant": null,
+                     *       "type": "order.created",
+                     *       "key": null,
+                     *       "topic": "orders",
+                     *       "partition": 0,
+                     *       "offset": 41,
+                     *       "data": {
+                     *         "orderId": "1042",
+                     *         "total": 59.9
+                     *       },
+                     *       "state": "dead",
+                     *       "reason": null,
+                     *       "attempts": 1,
+                     *       "maxAttempts": 10,
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "startedAt": "2026-03-02T09:30:30.000Z",
+                     *       "finishedAt": "2026-03-02T09:30:30.000Z",
+                     *       "nextAttemptAt": null,
+                     *       "error": {
+                     *         "code": "QUEUES.REJECTED",
+                     *         "message": "The order has no customer."
+                     *       },
+                     *       "resultKept": false
+                     *     }
+                     */
+                    "application/json": components["schemas"]["JobView"];
+                };
+            };
+            /** @description An error; docs/reference/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     QueueJobsController_token: {
         parameters: {
             query?: {
@@ -18656,7 +18761,7 @@ export interface operations {
                 tenant?: string;
                 /** @description See `offset`. */
                 partition?: number;
-                /** @description From publishing, with `partition`. It replaces the search, `source` and `tenant`. */
+                /** @description From publishing, with `partition`. It replaces the search, `source` and `tenant`. The id `-` then stands for any. */
                 offset?: number;
             };
             header?: never;

@@ -17,7 +17,7 @@ export const auditActions = [
   ...(['subscription.sought', 'subscription.purged', 'dead-letter.deleted'] as const),
   ...(['dead-letters.deleted', 'dead-letters.expired'] as const),
   ...(['subscription.redriven', 'subscription.resent', 'subscription.retried'] as const),
-  ...(['subscription.flushed', 'message.cancelled'] as const),
+  ...(['subscription.flushed', 'message.cancelled', 'message.rejected'] as const),
   ...(['secret.read', 'secret.rotated', 'payloads.read'] as const),
   ...(['schedule.created', 'schedule.changed', 'schedule.deleted'] as const),
   ...(['schedule.paused', 'schedule.resumed'] as const),

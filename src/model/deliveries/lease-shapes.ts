@@ -1,5 +1,6 @@
 /** Data types about leases, which the processes of a module send each other. */
 
+import type { AttemptFault } from './delivery-shapes.js';
 import type { PublicState } from './public-state.js';
 import type { StallReason } from './stall.js';
 
@@ -243,6 +244,13 @@ export type SettleResult =
   | 'elsewhere'
   | 'not-saved';
 
+/** Why an operator declares a job dead. Without a `reason`, it keeps its last error. */
+export interface Rejection {
+  readonly reason?: string | undefined;
+  /** The stored error, which the owner's memory lacks after a restart. */
+  readonly lastError?: AttemptFault | undefined;
+}
+
 /** An event to cancel. */
 export interface Cancellation extends JobPosition {
   /** The number of the newest filter with which the event was found to match. */
@@ -251,17 +259,21 @@ export interface Cancellation extends JobPosition {
   readonly uniqueOrderKey?: string | undefined;
   /** Set by a purge: the job is left alone if it is leased, or has had more attempts than these. */
   readonly seenAttempts?: number;
+  /** If set, the job becomes a dead letter instead. */
+  readonly rejection?: Rejection | undefined;
 }
 
 /**
  * `cancelled`: the job has ended. `cancelling`: it ends with its lease. Both are saved.
  * `absent`: it is finished, or the owner cannot reach it at this moment. `crowded`: only for a purge, see
- * `PurgeTooFar`. Others: see `SettleResult`.
+ * `PurgeTooFar`. `running` and `unread`: why a rejection has changed nothing. Others: see `SettleResult`.
  */
 export type CancelResult =
   | 'cancelled'
   | 'cancelling'
   | 'absent'
   | 'crowded'
+  | 'running'
+  | 'unread'
   | 'elsewhere'
   | 'not-saved';

@@ -325,6 +325,39 @@ describe('the token of a message', () => {
   });
 });
 
+describe('rejecting, through a process that does not own the queue', () => {
+  const reject = async (id: string, body = {}, query = '') =>
+    (await other.ask(queue, `jobs/${id}/reject${query}`, body)).body;
+
+  it('frees the key of a failing job, which keeps its error, and audits that once', async () => {
+    know(await owner.createQueue(queue.topic, { ordering: 'key', retry: { maxAttempts: 1 } }));
+    await publish('ab');
+    const failure = { reason: 'It is down.', mayBeOutage: true, delaySeconds: 600 };
+    await other.settle(queue, 'nack', await other.receive(queue, 1), failure);
+    const { state, partition, offset } = await get('a');
+    expect(state).toBe('retrying');
+    const { unitOfWork } = other.app.get(TransportRegistry, { strict: false }).find('queues')!;
+    const written = jest.spyOn(unitOfWork['messages'], 'event');
+    const dead = { eventId: 'a', state: 'dead', error: { message: 'It is down.' } };
+    expect(await reject('-', {}, `?partition=${partition}&offset=${offset}`)).toMatchObject(dead);
+    expect(await reject('a', { reason: 'Again.' })).toMatchObject(dead);
+    const entries = written.mock.calls.filter(([contract]) => contract === actionRecorded);
+    expect(entries.map((call) => call[2])).toMatchObject([{ action: 'message.rejected' }]);
+    expect(await other.poll(queue)).toMatchObject([{ event: { id: 'b' } }]);
+  });
+
+  it('takes a reason, and refuses a job that is running or has ended otherwise', async () => {
+    await publish('ab');
+    const running = await other.receive(queue, 1);
+    const error = { code: 'QUEUES.REJECTED', message: 'It is bad.' };
+    expect(await reject('b', { reason: error.message })).toMatchObject({ state: 'dead', error });
+    expect(await reject('a')).toMatchObject({ code: 'JOBS.RUNNING' });
+    expect(await other.settle(queue, 'ack', running)).toEqual(['ok']);
+    expect(await reject('a')).toMatchObject({ code: 'JOBS.FINISHED' });
+    expect(await reject('-')).toMatchObject({ code: 'JOBS.NOT_FOUND' });
+  });
+});
+
 describe('cancelling, through a process that does not own the queue', () => {
   const cancel = async (id: string) => (await other.ask(queue, `jobs/${id}/cancel`, {})).body;
   const CANCELLED = { state: 'cancelled' };

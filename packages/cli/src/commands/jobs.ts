@@ -14,8 +14,10 @@ const STATES = 'waiting, delayed, running, retrying, completed, dead, cancelled 
 export function addJobs(program: Command, session: () => Session): void {
   const jobs = program
     .command('jobs')
-    .summary('list the jobs of a queue, or find or cancel one')
-    .description('Name a job by its message id, or by the id that its event was published with.')
+    .summary('list the jobs of a queue, or find, cancel or reject one')
+    .description(
+      'Name a job by its message id, by the id that its event was published with, or by --partition and --offset.',
+    )
     .addHelpText('after', examples('jobs show exports export-7 --tenant acme'));
   jobs
     .command('list <queue>')
@@ -29,13 +31,23 @@ export function addJobs(program: Command, session: () => Session): void {
     .action((id, options) => list(session(), id, options));
   const add = (name: string, description: string, run: typeof show) =>
     jobs
-      .command(`${name} <queue> <id>`)
+      .command(`${name} <queue> [id]`)
       .description(description)
       .option('--tenant <tenant>', "the event's tenant, if it has one")
       .option('--source <uri>', "the event's source, if you gave it one")
-      .action((id, jobId, query) => run(session(), { id, jobId }, query));
+      .option('--partition <number>', 'with --offset: where the event is', atLeast(0))
+      .option('--offset <number>', 'with --partition, it replaces the id', atLeast(0))
+      .action((id, jobId, query, command: Command) => {
+        if (jobId === undefined && query.offset === undefined)
+          command.error('error: name the job by its id, or by --partition and --offset');
+        return run(session(), { id, jobId: jobId ?? '-' }, query);
+      });
   add('show', 'show its state, data, attempts, times, and result or last error', show);
   add('cancel', 'cancel it if it is waiting, or tell its worker to stop', cancel);
+  add('reject', 'make it a dead letter if it is waiting', reject).option(
+    '--reason <text>',
+    "the dead letter's error, instead of the job's last one",
+  );
 }
 
 function list(session: Session, queue: string, options: { limit: number }) {
@@ -94,4 +106,13 @@ async function cancel(session: Session, params: { id: string; jobId: string }, q
   const job = await session.request('POST', `${PATH}/cancel`, { params, query });
   const rest = job.reason === 'cancelling' ? ' Its worker has not stopped yet.' : '';
   await session.show(job, `The job is cancelled.${rest}`);
+}
+
+async function reject(
+  session: Session,
+  params: { id: string; jobId: string },
+  { reason, ...query }: { reason?: string },
+) {
+  const job = await session.request('POST', `${PATH}/reject`, { params, query, body: { reason } });
+  await session.show(job, 'The job is a dead letter.');
 }

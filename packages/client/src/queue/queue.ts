@@ -170,6 +170,17 @@ export class Queue<Jobs = AnyEvents> extends Handle<Job<Jobs>, Filter> {
     return this.call('POST', `${JOB}/cancel`, options, { ...addressOf(ref), retry: true });
   }
 
+  /**
+   * Makes a waiting job a dead letter, and returns it. Without a `reason`, it keeps its last error.
+   * @throws MillraceError JOBS.RUNNING, JOBS.UNREAD, JOBS.FINISHED or JOBS.NOT_FOUND
+   */
+  async reject(
+    ref: Ref,
+    { signal, ...body }: CallOptions & { readonly reason?: string } = {},
+  ): Promise<Job<Jobs>> {
+    return this.call('POST', `${JOB}/reject`, { signal }, { ...addressOf(ref), body, retry: true });
+  }
+
   /** Yields the job now and after each change, until it has ended or the signal aborts. */
   follow(ref: Ref, options: FollowOptions = {}): AsyncGenerator<Job<Jobs>, void> {
     return followJob(this.#connection, this.id, ref, options);

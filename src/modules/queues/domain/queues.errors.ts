@@ -154,12 +154,33 @@ export class DeadLetterLoop extends errorClass('QUEUES.DEAD_LETTER_LOOP', 'inval
 export class OutcomeTopicInvalid extends errorClass('QUEUES.OUTCOME_TOPIC_INVALID', 'invalid') {}
 
 /**
- * It is too late to [cancel the message](docs/jobs/manage.md). `state` says how it has ended.
+ * It is too late to [cancel or reject the message](docs/jobs/manage.md). `state` says how it has ended.
  * @remedy Undo its work in your application, if it has run.
  */
 export class JobFinished extends errorClass('JOBS.FINISHED', 'conflict') {
-  constructor(state: string) {
-    super(`It is too late to cancel the job. Its state is "${state}".`, { state });
+  constructor(state: string, verb: 'cancel' | 'reject' = 'cancel') {
+    super(`It is too late to ${verb} the job. Its state is "${state}".`, { state });
+  }
+}
+
+/**
+ * The job cannot be [rejected](docs/reference/jobs.md#reject-a-job), because a worker has it.
+ * @remedy Repeat the request when its attempt has ended, or cancel the job.
+ */
+export class JobRunning extends errorClass('JOBS.RUNNING', 'conflict') {
+  constructor() {
+    super('A worker has the job. Reject it when its attempt has ended, or cancel it.');
+  }
+}
+
+/**
+ * The job cannot be [rejected](docs/reference/jobs.md#reject-a-job), because it still waits in the
+ * topic: behind a backlog, or in a partition that its consumer group reads from Kafka.
+ * @remedy Repeat the request when the queue has got to the job, or cancel it.
+ */
+export class JobUnread extends errorClass('JOBS.UNREAD', 'conflict') {
+  constructor() {
+    super('The queue has not read the job from its topic yet. Reject it later, or cancel it.');
   }
 }
 

@@ -28,7 +28,7 @@ import { FindJob } from '../use-cases/find-job.js';
 import { FollowJob } from '../use-cases/follow-job.js';
 import { IssueJobToken } from '../use-cases/issue-job-token.js';
 import { ListJobs } from '../use-cases/list-jobs.js';
-import { FollowQuery, JobQuery, ListQuery } from './jobs.dto.js';
+import { FollowQuery, JobQuery, ListQuery, RejectJobBody } from './jobs.dto.js';
 
 const example: JobView = {
   id: sample.messageId,
@@ -137,6 +137,36 @@ export class QueueJobsController {
     @Res() reply: FastifyReply,
   ): Promise<void> {
     send(reply, await this.cancelJob.execute(principal, id, { ...query, jobId }, gone));
+  }
+
+  @Post(':jobId/reject')
+  @RequireScope('consume')
+  @OpenTo('operate', viewOf('job'))
+  @ShowsPayloads()
+  @Explain({
+    summary: 'Reject a job',
+    description:
+      'Makes a waiting job a dead letter, so that the next job of its key goes on. The response is 409 if the job has ended otherwise, is still unread, or stays running for three seconds.',
+    request: { reason: 'The order has no customer.' },
+    response: {
+      ...example,
+      state: 'dead',
+      finishedAt: sample.later,
+      error: { code: 'QUEUES.REJECTED', message: 'The order has no customer.' },
+    },
+  })
+  @ApiBody({ type: RejectJobBody, required: false })
+  @Responds({ status: 200, schema: jobSchema })
+  async reject(
+    @CurrentPrincipal() principal: Principal,
+    @ClientGone() gone: AbortSignal,
+    @Param('id') id: string,
+    @Param('jobId') jobId: string,
+    @Query() query: JobQuery,
+    @Body() { reason }: RejectJobBody,
+    @Res() reply: FastifyReply,
+  ): Promise<void> {
+    send(reply, await this.cancelJob.reject(principal, id, { ...query, jobId }, reason, gone));
   }
 
   @Post(':jobId/tokens')

@@ -9,6 +9,7 @@ import { groupIdSchema } from '#model/deliveries/delivery-shapes.js';
 import { publicStates, type PublicState } from '#model/deliveries/public-state.js';
 import { priorities, type Priority } from '#model/events/priority.js';
 import { MAX_PARTITION } from '#model/log/log-record.js';
+import { queueLimits } from '#model/subscriptions/queue-settings.js';
 import { jobSchema } from '../domain/job-view.js';
 import { purgeStates } from '../domain/purge-cursor.js';
 
@@ -53,7 +54,7 @@ export class JobQuery {
   @QueryInteger({
     minimum: 0,
     description:
-      'From publishing, with `partition`. It replaces the search, `source` and `tenant`.',
+      'From publishing, with `partition`. It replaces the search, `source` and `tenant`. The id `-` then stands for any.',
   })
   readonly offset?: number;
 }
@@ -71,6 +72,16 @@ export class FollowQuery extends JobQuery {
   @OptionalText(64, 'The `version` of the last response. Any change then ends the wait.')
   readonly after?: string;
 }
+
+/** Body of POST /v1/queues/{id}/jobs/{jobId}/reject. */
+export class RejectJobBody extends bodyOf({
+  reason: s.optional(
+    s.string({
+      maxLength: queueLimits.reasonLength,
+      description: "The dead letter's error. Default: the job keeps its last one.",
+    }),
+  ),
+}) {}
 
 /** Body of POST /v1/queues/{id}/waits. */
 export class JobWaitsBody extends bulkBodyOf({

@@ -11,22 +11,30 @@ import { auditEntry, subjectOf } from '#kits/telemetry/audit/audit-entry.js';
 import { recordAction } from '#kits/telemetry/audit/record-action.js';
 import { batched, GroupCommit } from '#lib/async/group-commit.js';
 import { sleep } from '#lib/async/wait.js';
-import type { CancelResult } from '#model/deliveries/lease-shapes.js';
+import type { CancelResult, Rejection } from '#model/deliveries/lease-shapes.js';
 import { isUnfinished } from '#model/deliveries/public-state.js';
-import { JobFinished, JobNotFound, ResultsNotSaved } from '../domain/queues.errors.js';
+import {
+  JobFinished,
+  JobNotFound,
+  JobRunning,
+  JobUnread,
+  ResultsNotSaved,
+} from '../domain/queues.errors.js';
 import { QueueOwners } from '../leasing/owners/queue-owners.js';
 import type { JobName } from './find-job.js';
 import { FindRelatedJobs } from './find-related-jobs.js';
 import { FollowJob } from './follow-job.js';
 
 const ASK_AGAIN_MS = 200;
+/** A job that keeps failing is often running, so a rejection waits this long for the attempt's end. */
+const AWAIT_ATTEMPT_MS = 3_000;
 
 type Job = Awaited<ReturnType<FollowJob['readerOf']>>;
 
 /**
- * Cancels one job of a queue, with the copies that a lost response has caused. A unique job that was
- * merged stands for its successor. The answer is saved, and a repeat changes nothing. Concurrent
- * cancellations share each of their reads and writes.
+ * Cancels one job of a queue, with the copies that a lost response has caused, or rejects it. A
+ * unique job that was merged stands for its successor. The answer is saved, and a repeat changes
+ * nothing. Concurrent cancellations share each of their reads and writes.
  */
 @Injectable()
 export class CancelJob {
@@ -87,17 +95,38 @@ export class CancelJob {
     return job.show(status);
   }
 
+  /**
+   * Makes a waiting job a dead letter.
+   * @returns the JSON of the dead job
+   * @throws JobRunning, JobUnread, JobFinished if it has ended otherwise, and like `execute`
+   */
+  async reject(
+    principal: Principal,
+    id: string,
+    name: JobName,
+    reason: string | undefined,
+    gone: AbortSignal,
+  ): Promise<string> {
+    const open = (other: JobName): Promise<Job> => this.follow.readerOf(principal, id, other, gone);
+    const { job, status } = await this.cancelOrFollow(principal, await open(name), open, gone, {
+      reason,
+    });
+    if (status.state !== 'dead') throw new JobFinished(status.state, 'reject');
+    return job.show(status);
+  }
+
   /** @returns the job or its successor, with its status afterwards */
   private async cancelOrFollow(
     principal: Principal,
     first: Job,
     open: (name: JobName) => Promise<Job>,
     gone: AbortSignal,
+    rejection?: Rejection,
   ) {
     for (let job = first; ;) {
       let status = await job.read();
       if (isUnfinished(status.state)) {
-        await this.cancel(principal, job, gone);
+        await this.cancel(principal, job, gone, rejection);
         status = await job.read();
       }
       const successor =
@@ -109,17 +138,30 @@ export class CancelJob {
   }
 
   /** Asks the owner, until it has cancelled the job or the job has ended. */
-  private async cancel(principal: Principal, job: Job, gone: AbortSignal): Promise<void> {
+  private async cancel(
+    principal: Principal,
+    job: Job,
+    gone: AbortSignal,
+    rejection?: Rejection,
+  ): Promise<void> {
     // The owner's checkpoint makes the change. The entry comes first, so that no crash loses it.
     const messageId = job.names.id;
     const subject = subjectOf('subscription', job.queue);
-    const entry = auditEntry(principal, 'message.cancelled', subject, { messageId });
+    const action = rejection ? 'message.rejected' : 'message.cancelled';
+    const entry = auditEntry(principal, action, subject, { messageId });
     await this.audit.run(entry, 1);
     let tries = 0;
+    const waitsUntil = performance.now() + AWAIT_ATTEMPT_MS;
     await this.owners.of(job.queue.uid).with(job.position.partition, async (owner) => {
       // Since the last try, a truncated log may have given the offset to another event.
       const { queue, position, uniqueOrderKey } = tries++ === 0 ? job : await job.findAgain();
-      const message = { ...position, filterRevision: newestRevision(queue), uniqueOrderKey };
+      rejection &&= { ...rejection, lastError: (await job.read()).error };
+      const message = {
+        ...position,
+        filterRevision: newestRevision(queue),
+        uniqueOrderKey,
+        rejection,
+      };
       const hasManualRetry = await this.hurry(queue.uid, { queue, position });
       const result = await ('send' in owner
         ? owner.send<CancelResult>({ name: 'cancel', message })
@@ -129,10 +171,12 @@ export class CancelJob {
         throw (await this.owners.lacks(queue.uid, position.partition))
           ? new JobNotFound()
           : new OwnerUnavailable();
+      if (result === 'unread' && !hasManualRetry) throw new JobUnread();
+      if (result === 'running' && performance.now() >= waitsUntil) throw new JobRunning();
       // After a seek, a copy from a manual retry may wait beside the job itself.
-      if (!hasManualRetry && (result !== 'absent' || !isUnfinished((await job.read()).state)))
-        return;
-      // The owner has yet to learn of a manual retry, a seek or a new filter, so it is asked again.
+      const mustWait = hasManualRetry || result === 'running';
+      if (!mustWait && (result !== 'absent' || !isUnfinished((await job.read()).state))) return;
+      // An attempt has yet to end, or the owner to learn of a manual retry, a seek or a new filter.
       await sleep(ASK_AGAIN_MS, gone);
       throw new OwnerUnavailable();
     });

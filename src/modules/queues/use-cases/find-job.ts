@@ -63,11 +63,15 @@ export interface FoundJob extends JobEvent {
 const hasId = (event: CloudEvent, id: string): boolean =>
   event.id === id || (event.id.startsWith(id) && event.extensions['scheduledid'] === id);
 
+/** With a position, the id `-` names whichever job is there. A Kafka consumer knows no other name. */
+const isAnyId = ({ jobId, offset }: JobName): boolean => jobId === '-' && offset !== undefined;
+
 /** A message id or a position needs neither source nor tenant, but must fit those that are given. */
-function hasName(read: ReadEvent, { jobId, source, tenant, offset }: JobName): boolean {
+function hasName(read: ReadEvent, name: JobName): boolean {
+  const { jobId, source, tenant, offset } = name;
   const { event } = read;
   const isExact = isMessageId(jobId);
-  if (isExact ? read.messageId !== jobId : !hasId(event, jobId)) return false;
+  if (isExact ? read.messageId !== jobId : !hasId(event, jobId) && !isAnyId(name)) return false;
   const fitsAny = tenant === undefined && (isExact || offset !== undefined);
   return event.source === (source ?? event.source) && (fitsAny || event.tenant === tenant);
 }
@@ -177,7 +181,7 @@ export class FindJob {
       const isInLog = record && (await this.isWanted(queue, record, wanted));
       const read = isInLog ? fromLog(record) : await this.kept(queue, wanted, given);
       if (read) return hasName(read, wanted) ? this.describe(queue, read) : undefined;
-      if (!topic || !at || record) return undefined;
+      if (!topic || !at || record || isAnyId(wanted)) return undefined;
       const lost = lostJob(queue, topic.id, at, wanted, grant?.message?.messageId);
       const isAccepted = mayBeLost && (await this.isInPast(topic, at));
       return isAccepted || (await this.isInGap(lost)) ? lost : undefined;

@@ -52,6 +52,7 @@ const ACTIONS: Record<Entry['action'], string> = {
   'dead-letters.deleted': 'Deleted dead jobs or deliveries',
   'dead-letters.expired': 'Deleted expired dead jobs or deliveries',
   'message.cancelled': 'Cancelled a job',
+  'message.rejected': 'Rejected a job',
   'secret.read': 'Read a secret',
   'secret.rotated': 'Rotated a secret',
   'payloads.read': 'Read payloads',

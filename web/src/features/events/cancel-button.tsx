@@ -43,6 +43,27 @@ export function CancelJob({ queue, job, label = 'Cancel', onResult }: Props) {
   );
 }
 
+/** Makes a queue's waiting job a dead letter, after a question. It is absent if the key may not. */
+export function RejectJob({
+  queue,
+  job: { id: jobId, partition, offset },
+}: Pick<Props, 'queue' | 'job'>) {
+  if (!useSession().can('cancelJobs')) return null;
+  const call = { params: { id: queue, jobId }, query: { partition, offset }, body: {} };
+  const send = () => api('POST', '/v1/queues/{id}/jobs/{jobId}/reject', call);
+  const words = { title: `Reject this job in ${queue}?`, action: 'Reject 1 job' };
+  const ask = (close: () => void) => (
+    <ConfirmRequest danger {...words} send={send} changes="delivery" onClose={close}>
+      <p>The job becomes a dead letter, which you can retry. The next job of its key goes on.</p>
+    </ConfirmRequest>
+  );
+  return (
+    <DialogButton small dialog={ask}>
+      Reject
+    </DialogButton>
+  );
+}
+
 /** Offers `CancelJob` beside an unfinished delivery, and shows the result. */
 export function CancelButton({ row, position }: { row: EventDelivery; position: EventPosition }) {
   const { stored } = useStoredEvent(position);

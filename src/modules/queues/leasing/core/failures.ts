@@ -1,6 +1,6 @@
 /** The ways in which a queue's delivery fails. Pure. */
 import type { AttemptFault } from '#model/deliveries/delivery-shapes.js';
-import type { Settlement } from '#model/deliveries/lease-shapes.js';
+import type { Rejection, Settlement } from '#model/deliveries/lease-shapes.js';
 
 /**
  * In dead letters. The worker did not settle the job before its lease ended. The error's
@@ -43,7 +43,7 @@ export const RETURNED: AttemptFault = {
   message: 'The worker returned the message.',
 };
 /**
- * In dead letters. The worker rejected the job; the text is its `reason`.
+ * In dead letters. The worker or an operator rejected the job; the text is the `reason`.
  * @remedy Fix the cause and retry it, or delete it.
  */
 const REJECTED = 'QUEUES.REJECTED';
@@ -54,6 +54,12 @@ export interface Failure {
   readonly stack?: string | undefined;
   /** The worker cannot tell whether the job is at fault. See `QueueBreaker.excuses`. */
   readonly mayBeOutage?: true | undefined;
+}
+
+/** The error of a job that an operator declares dead. @param own its last one, if that is in memory */
+export function faultOf({ reason, lastError }: Rejection, own: AttemptFault | null): AttemptFault {
+  const kept = reason ? undefined : (own ?? lastError);
+  return kept ?? { code: REJECTED, message: reason || 'An operator rejected the job.' };
 }
 
 /** The failure that a worker reports. */

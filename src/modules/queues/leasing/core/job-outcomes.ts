@@ -102,12 +102,12 @@ export class JobOutcomes {
 
   /**
    * Makes a waiting or `running` job a dead letter before a worker gets it, for example because
-   * its delay is invalid. That does not count as an attempt, and gives its tenant and key their
+   * its delay is invalid, or an operator rejects it. That does not count as an attempt, and gives its tenant and key their
    * rate-limit tokens back.
    * @param record the event's record, which the dead letter stores
    */
   refuse(delivery: QueueDelivery, record: KeptRecord, fault: AttemptFault): void {
-    if (!delivery.isActive) return;
+    if (!delivery.isActive && !delivery.isMoving) return;
     this.parts.order.limits.stop(delivery, true);
     this.leases.withdraw(delivery);
     delivery.load(record);

@@ -1,4 +1,4 @@
-import type { PendingRecord } from '#engine/core/checkpoint.js';
+import type { KeptRecord, PendingRecord } from '#engine/core/checkpoint.js';
 import { topicIdOf } from '#engine/core/delivery.js';
 import type { GroupedEvent } from '#engine/core/order-key.js';
 import type { DelayedEvents } from '#engine/runtime/delayed-events.js';
@@ -6,6 +6,7 @@ import { RecordMissing } from '#engine/runtime/record-loader.js';
 import type { SubscriberServices } from '#engine/runtime/subscriber.js';
 import { batched } from '#lib/async/group-commit.js';
 import type { Cancellation, CancelResult } from '#model/deliveries/lease-shapes.js';
+import { faultOf } from '../core/failures.js';
 import { ofQueue, type QueueDelivery } from '../core/queue-delivery.js';
 import type { DeferredDuplicates } from './deferred-duplicates.js';
 import { leasedJobs } from './describe-ends.js';
@@ -19,6 +20,11 @@ import type { ReadDemand } from './read-demand.js';
  */
 const MOST_AHEAD = 50_000;
 
+/** A rejection comes with the job's record, which the dead letter stores. */
+interface Ending extends Cancellation {
+  readonly record?: KeptRecord | undefined;
+}
+
 /** A job that may exist only as a `deferred` row. */
 interface RowCancellation extends Cancellation {
   end(row: PendingRecord | undefined): void;
@@ -26,6 +32,7 @@ interface RowCancellation extends Cancellation {
 
 /**
  * Cancels a queue's jobs, wherever they wait: in memory, unread in the log, or in a `deferred` row.
+ * It rejects them in the same way, once they are read.
  */
 export class Cancellations {
   private readonly withRow = batched(async (jobs: readonly RowCancellation[]) => {
@@ -92,22 +99,25 @@ export class Cancellations {
     return jobs.map((_, at) => results[at] ?? failure ?? 'not-saved');
   }
 
-  private async cancel(job: Cancellation): Promise<CancelResult> {
+  private async cancel(job: Ending): Promise<CancelResult> {
     // Let the partition's reader get to the event now, because it notices a truncation only of
     // offsets that it has read. After an unnoticed one, a new event could get the cancelled offset.
     this.queue.lanes.resume(job.partition);
-    const { uniqueOrderKey } = job;
+    const { uniqueOrderKey, rejection } = job;
     // Read and merge a unique job's duplicates first. Otherwise one of them would run instead of
     // it.
-    if (uniqueOrderKey !== undefined) await this.reading.readAll();
+    if (uniqueOrderKey !== undefined || rejection) await this.reading.readAll();
     const leases = this.queue.lanes.wake(job.partition);
     if (leases && uniqueOrderKey !== undefined)
       if (!(await this.duplicates.mergeKey(leases, uniqueOrderKey))) return 'not-saved';
     const event = leases && (await this.groupsOf(leases, job));
     if (leases) await loadJobs(leases, job);
+    if (leases && rejection) job = { ...job, record: await this.recordOf(leases, job) };
     if (leases === undefined || !this.owns(leases, job)) return 'elsewhere';
     const ofCopies = setAsideCopiesOf(leases, job).map((copy) => cancelRead(leases, copy, job));
-    const delivery = leases.lane.find(job) ?? leases.lane.unique.successorOf(job);
+    // A successor has another record, so the caller names it in a rejection of its own.
+    const delivery =
+      leases.lane.find(job) ?? (rejection ? undefined : leases.lane.unique.successorOf(job));
     const direct = delivery ? cancelRead(leases, delivery, job) : cancelUnread(leases, job, event);
     leases.owned.deliveryEnded();
     const result = direct === 'absent' ? await this.cancelRow(leases, job) : direct;
@@ -116,7 +126,19 @@ export class Cancellations {
     // If the lane was closed meanwhile, the checkpoint may not have stored the cancellation.
     if (!this.owns(leases, job)) return 'elsewhere';
     const isEnded = result === 'cancelled' || result === 'absent';
-    return isEnded && ofCopies.includes('cancelling') ? 'cancelling' : result;
+    const ofLeased = ofCopies.find((each) => each === 'cancelling' || each === 'running');
+    return isEnded ? (ofLeased ?? result) : result;
+  }
+
+  /** Reads a job's record from its row, or else from the log. Returns undefined if neither has it. */
+  private async recordOf({ owned }: LaneLeases, job: Cancellation) {
+    for (const source of ['fromRow', 'fromLog'] as const)
+      try {
+        return await this.services.records[source](owned, job);
+      } catch (error) {
+        if (!(error instanceof RecordMissing)) throw error;
+      }
+    return undefined;
   }
 
   /**
@@ -144,7 +166,7 @@ export class Cancellations {
     );
   }
 
-  private async cancelRow(leases: LaneLeases, message: Cancellation): Promise<CancelResult> {
+  private async cancelRow(leases: LaneLeases, message: Ending): Promise<CancelResult> {
     let result: CancelResult = 'not-saved';
     const end = await this.rowEnd(leases, message);
     await this.withRow('', { ...message, end: (row) => (result = end(row)) });
@@ -152,19 +174,20 @@ export class Cancellations {
   }
 
   /** Returns a function that cancels a job in memory or in its row. Call that within `withRows`. */
-  private async rowEnd(leases: LaneLeases, message: Cancellation) {
+  private async rowEnd(leases: LaneLeases, message: Ending) {
     const job = leases.policy().hasOutcomes ? await leases.results.jobInRow(message) : undefined;
     return (row: PendingRecord | undefined): CancelResult => {
       if (!this.owns(leases, message)) return 'elsewhere';
       const { lane, owned } = leases;
       // A job that is spared must stay in its row. In memory, it could pass an earlier one of its key.
+      if (message.rejection && !message.record) return 'absent';
       if (row && !hasRunSince(row, message)) lane.recall(row, this.services.clock.monotonicMs());
       const delivery = lane.find(message);
       if (delivery === undefined) return 'absent';
       if (job) leasedJobs.set(delivery, job);
       let result: CancelResult = 'absent';
       if (!delivery.isMoving) result = cancelRead(leases, delivery, message);
-      else if (!hasRunSince(delivery, message)) result = lane.jobs.cancel(delivery);
+      else if (!hasRunSince(delivery, message)) result = endJob(leases, delivery, message);
       owned.deliveryEnded();
       return result;
     };
@@ -202,12 +225,20 @@ const hasRunSince = (
   { seenAttempts }: Cancellation,
 ): boolean => seenAttempts !== undefined && (state === 'running' || attempts > seenAttempts);
 
-function cancelRead(leases: LaneLeases, delivery: QueueDelivery, job: Cancellation): CancelResult {
+function cancelRead(leases: LaneLeases, delivery: QueueDelivery, job: Ending): CancelResult {
   if (hasRunSince(delivery, job)) return 'absent';
   // A delivery that is moving between memory and a `deferred` row must end in `cancelRow`. Otherwise
   // a running search for due rows could revive it.
   if (delivery.isMoving || hasEnded(leases, delivery)) return 'absent';
-  return leases.lane.jobs.cancel(delivery);
+  return endJob(leases, delivery, job);
+}
+
+function endJob({ lane }: LaneLeases, delivery: QueueDelivery, job: Ending): CancelResult {
+  if (!job.rejection) return lane.jobs.cancel(delivery);
+  if (delivery.state === 'running') return 'running';
+  if (!job.record) return 'absent';
+  lane.jobs.refuse(delivery, job.record, faultOf(job.rejection, delivery.error));
+  return 'cancelled';
 }
 
 function cancelUnread(
@@ -216,6 +247,7 @@ function cancelUnread(
   event?: GroupedEvent,
 ): CancelResult {
   if (!lane.unread.waitsInLog(job, owned.owner.liveOffset, event)) return 'absent';
+  if (job.rejection) return 'unread';
   // The lane's filter is outdated, so `MissedEvents` would bring the cancelled job back.
   if (lane.position.filterRevision < job.filterRevision) return 'absent';
   if (job.seenAttempts !== undefined && lane.unread.count >= MOST_AHEAD) return 'crowded';

@@ -1,3 +1,4 @@
+import { TOPIC_ID } from '#engine/runtime/testing/engine-simulation.js';
 import type { Settlement } from '#model/deliveries/lease-shapes.js';
 import type { QueueSettings } from '#model/subscriptions/queue-settings.js';
 import { eventually } from '../../../../../test/support/eventually.js';
@@ -85,6 +86,13 @@ class Instance {
     for (const [settlement, jobs] of bySettlement)
       if (jobs.length > 0) await subscriber.settle(runsOf(jobs), settlement);
     return runs.length;
+  }
+
+  /** Rejects a job as an operator does. */
+  reject(offset: number) {
+    const lastError = { code: 'QUEUES.RETURNED', message: 'It is stored.' };
+    const job = { topicId: TOPIC_ID, partition: 0, offset, filterRevision: 0 };
+    return this.queue.owner.subscriber.cancellations.apply({ ...job, rejection: { lastError } });
   }
 
   async restart(): Promise<void> {
@@ -329,6 +337,44 @@ describe('a nack that may be an outage', () => {
     await one.restart();
     await pass(10_000);
     expect([one.tried, one.dead]).toEqual([[0, 0, 0, 0], [0]]);
+  });
+});
+
+describe("an operator's rejection", () => {
+  it.each([
+    ['in memory', 1, 'active', NACK.reason],
+    ['only in Postgres', 600, 'deferred', 'It is stored.'],
+  ])(
+    'makes dead letters of jobs %s, and keeps the order of the rest',
+    async (_, backoff, state, message) => {
+      // The simulation keeps one retry in memory, which is that of the other key.
+      const one = await start('baaaa', { backoffSeconds: [backoff], breakerThreshold: 100 });
+      one.handle = () => ({ ...NACK, mayBeOutage: true });
+      await pass(state === 'active' ? 2_000 : MINUTE_MS);
+      const rowOf = (offset: number) => one.queue.store.model.row(TOPIC_ID, offset);
+      expect(rowOf(1)).toMatchObject({ state });
+      one.handle = () => ACK;
+      expect(await one.reject(3)).toBe('cancelled');
+      expect(await one.work()).toBe(0);
+      expect([await one.reject(1), await one.reject(1)]).toEqual(['cancelled', 'absent']);
+      expect(rowOf(1)).toMatchObject({ state: 'dead', attempts: 0, error: { message } });
+      await pass(1_000);
+      expect(one.succeeded.filter((offset) => offset > 0)).toEqual([2, 4]);
+      one.queue.erased.add(1);
+      one.queue.store.model.retryDead(rowOf(1)!, 'operation', one.queue.now);
+      one.queue.store.model.takeManualRetries();
+      await one.restart();
+      await pass(1_000);
+      expect([one.succeeded.filter((offset) => offset > 0), one.dead]).toEqual([[2, 4, 1], [3]]);
+    },
+  );
+
+  it('leaves a job alone that is leased, or not read yet', async () => {
+    const one = await start(distinct(9_000));
+    [one.demand, one.handle] = [{}, () => undefined];
+    await eventually(() => one.work(), Boolean);
+    expect([await one.reject(0), await one.reject(8_999)]).toEqual(['running', 'unread']);
+    expect(one.dead).toEqual([]);
   });
 });
 

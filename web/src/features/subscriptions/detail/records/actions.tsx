@@ -1,6 +1,6 @@
 import { api } from '../../../../api/client';
 import { Button, ConfirmRequest, DialogButton, Failure } from '../../../../components';
-import { CancelJob } from '../../../events/cancel-button';
+import { CancelJob, RejectJob } from '../../../events/cancel-button';
 import { IfAble } from '../../../session/needs-scope';
 import type { WorkRecord } from '../../deliveries/record';
 import { retryNow, useOperation } from '../actions/use-operation';
@@ -74,6 +74,7 @@ export function RowActions({ record }: { record: WorkRecord }) {
       {isKeptDead(record) && <DeadActions {...row} />}
       {state === 'retrying' && <RunNow label="Retry now" {...row} />}
       {state === 'delayed' && <RunNow label="Run now" {...row} />}
+      {isJob('retrying') && <RejectJob queue={id} job={record} />}
       {isJob('waiting', 'delayed', 'running', 'retrying') && <CancelJob queue={id} job={record} />}
       {isJob('completed', 'cancelled', 'skipped') && reason !== 'superseded' && (
         <RunAgain job={record} />
