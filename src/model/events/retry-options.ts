@@ -25,6 +25,7 @@ export interface RetryOptions {
 }
 
 const wholeNumberIn = (text: string): number => (/^ *\d+ *$/.test(text) ? Number(text) : NaN);
+const secondsIn = (text: string): number => (/^ *\d+(?:\.\d+)? *$/.test(text) ? Number(text) : NaN);
 
 function attemptsIn({ extensions }: CloudEvent): number | undefined {
   const attempts = wholeNumberIn(String(extensions[MAX_ATTEMPTS]));
@@ -36,9 +37,9 @@ function backoffsIn({ extensions }: CloudEvent, retentionSeconds?: number): numb
   const most = retryLimits.backoffs;
   const backoffs = String(extensions[BACKOFF_SECONDS])
     .split(',', most + 1)
-    .map(wholeNumberIn);
+    .map(secondsIn);
   if (backoffs.length > most || backoffs.some(Number.isNaN))
-    return `must be 1 to ${most} whole numbers of seconds, such as 5 or 1,2,4.`;
+    return `must be 1 to ${most} numbers of seconds, such as 5 or 0.5,1,2.`;
   return delayProblem(Math.max(...backoffs), retentionSeconds) ?? backoffs;
 }
 

@@ -48,7 +48,7 @@ const isRunAt = (text: string): boolean =>
 const isMaxAttempts = (text: string): boolean => /^[1-9]\d*$/.test(text) && Number(text) <= 1000;
 
 const isBackoff = (text: string): boolean =>
-  /^\d+(?:,\d+){0,31}$/.test(text) && text.split(',').every(isDelay);
+  /^[\d.]+(?:,[\d.]+){0,31}$/.test(text) && text.split(',').every(isDelay);
 
 type Rule = readonly [description: string, holds: (text: string) => boolean];
 
@@ -69,7 +69,7 @@ const RULES = new Map<string, Rule>([
   ['maxattempts', ['a whole number from 1 to 1000', isMaxAttempts]],
   [
     'backoffseconds',
-    [`up to 32 whole numbers of seconds, each from 0 to ${MAX_DELAY_SECONDS}`, isBackoff],
+    [`up to 32 numbers of seconds, each from 0 to ${MAX_DELAY_SECONDS}`, isBackoff],
   ],
 ]);
 

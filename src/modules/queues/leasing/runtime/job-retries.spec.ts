@@ -102,6 +102,15 @@ describe('a snoozed job', () => {
 });
 
 describe("a job's own options", () => {
+  it('may have a backoff below a second', async () => {
+    await start({}, [{ extensions: { maxattempts: 3, backoffseconds: '0.05,1.5' } }]);
+    await settle(await next(), NACK);
+    expect(rowOf(0)?.due).toBe(queue.now + 50);
+    queue.now += 50;
+    await settle(await next(), NACK);
+    expect(rowOf(0)?.due).toBe(queue.now + 1_500);
+  });
+
   it('apply to a lease that ends at a new owner, which lacks the record', async () => {
     const extensions = { maxattempts: 3, backoffseconds: '60,120' };
     await start({}, [{ extensions, bytes: 5_000, isUnique: true }]);
