@@ -53,7 +53,7 @@ describe.each(Object.entries(CLIENTS))('eachBatch under withMillrace (%s)', (_, 
       expect(group.lines('handled').filter(({ key }) => key === 'bad')).toEqual([]);
 
       const retry = (state: string) =>
- group.client.must('POST', `/v1/subscriptions/${group.queue}/retry`, { json: { state } });
+        group.client.must('POST', `/v1/subscriptions/${group.queue}/retry`, { json: { state } });
       const dead = await eventually(
         () => retry('retrying').then(() => group.deadLetters()),
         ({ length }) => length > 0,

@@ -158,6 +158,12 @@ export const receiveFields = {
       "With `partitions`, for a member with one handler: while none of a partition's messages has failed, it gets them by offset. All but the first then have `follows`, whatever their keys.",
     ),
   ),
+  asBatch: s.optional(
+    s.nullable(
+      s.boolean(),
+      'For a worker that handles the messages together, and acknowledges them without `results`. Followers then fill the response up to `max`, in place of `prefetch` and `followers`.',
+    ),
+  ),
 };
 export type ReceiveRequest = s.ObjectOf<typeof receiveFields>;
 

@@ -164,6 +164,8 @@ export interface Demand {
   readonly followers?: number;
   /** From a member with one handler. See `takeInOrder`. */
   readonly inOrder?: boolean | undefined;
+  /** Whether followers count towards `maxEvents`. */
+  readonly asBatch?: boolean | undefined;
   readonly maxBytes: number;
   /** Whether the worker accepts payloads as bytes, apart from the JSON. */
   readonly isBinary?: boolean;

@@ -1,15 +1,17 @@
 import { sleep } from '../signals.js';
+import type { Isolation } from '../work/isolation.js';
 import type { Runner } from '../work/runner.js';
+import { BatchReader } from './batch-reader.js';
 import type { FetchBudget } from './fetch-budget.js';
-import { KafkaReader, type ReaderHost } from './kafka-reader.js';
+import type { BatchSize } from './fetched-records.js';
+import type { KafkaReader, ReaderHost } from './kafka-reader.js';
+import { MessageReader } from './message-reader.js';
 import type { MemberLogger } from './options.js';
 import { Partition, type Assigned, type PartitionRules } from './partition.js';
 import { Pulse } from './pulse.js';
 import { QueueWorkers } from './queue-workers.js';
 import type { Session } from './session.js';
 import { explain, type TopicQueue } from './topic-queue.js';
-import type { Isolation } from '../work/isolation.js';
-import type { BatchSize } from './fetched-records.js';
 
 /** A member that gives its partitions up waits this long for its last acks, and for its last heartbeat. */
 const LAST_REQUEST_MS = 3_000;
@@ -96,7 +98,8 @@ export class AssignedTopic {
     const partition = new Partition(assigned, { ...rules, mustWait, ordering, onPassed });
     if (queue.failure) partition.failed(queue.failure.how);
     this.partitions.set(assigned.partition, partition);
-    this.readers.set(assigned.partition, new KafkaReader(partition, this.topic, this.#host));
+    const Reader = this.topic.batches ? BatchReader : MessageReader;
+    this.readers.set(assigned.partition, new Reader(partition, this.topic, this.#host));
     this.#heartbeats.soon();
   }
 

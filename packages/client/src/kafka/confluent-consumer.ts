@@ -2,6 +2,7 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
 import { requireThat } from '../errors.js';
+import type { Batch } from './batch-payload.js';
 import { ConfluentSession, type Partitions, type SessionConsumer } from './confluent-session.js';
 import {
   QueuedConsumer,
@@ -10,7 +11,6 @@ import {
   type Shared,
 } from './queued-consumer.js';
 import { nameOf, type BatchControl, type MessagePayload, type TopicPartition } from './session.js';
-import type { Batch } from './batch-payload.js';
 
 /** librdkafka's code for the callback that assigns partitions. */
 const ASSIGN_PARTITIONS = -175;

@@ -7,6 +7,8 @@ import { promisify, types } from 'node:util';
 
 import { messageOf } from '../errors.js';
 import { sleep } from '../signals.js';
+import { Slots } from '../slots.js';
+import { batchOf, LogEnds, type Batch } from './batch-payload.js';
 import type { MemberLogger } from './options.js';
 import type { PartitionOffset } from './queued-consumer.js';
 import {
@@ -18,8 +20,6 @@ import {
   type BatchControl,
   type KafkaMessage,
 } from './session.js';
-import { Slots } from '../slots.js';
-import { batchOf, LogEnds, type Batch } from './batch-payload.js';
 
 const REQUEST_MS = 5_000;
 /** A commit that is not there after the last of these waits counts as refused. */

@@ -1,7 +1,7 @@
 /** The records that Kafka has fetched for one partition, and the order in which they may run. Pure. */
+import type { Place } from '../work/isolation.js';
 import { hashOf, type Position } from './mark.js';
 import type { KafkaMessage } from './session.js';
-import type { Place } from '../work/isolation.js';
 
 /** A queue's setting `ordering`. */
 export type Ordering = 'none' | 'key' | 'key-or-partition' | 'partition';

@@ -13,6 +13,8 @@ import type {
 } from 'kafkajs';
 
 import { argumentInvalid, messageOf, requireThat } from '../errors.js';
+import { batchOf, LogEnds } from './batch-payload.js';
+import { KafkaJsBatches, type BatchCommits } from './kafkajs-batches.js';
 import type { Member } from './member.js';
 import { rebalanceGraceOf, type Subscription } from './queued-consumer.js';
 import {
@@ -22,8 +24,6 @@ import {
   type Session,
   type TopicPartition,
 } from './session.js';
-import { batchOf, LogEnds } from './batch-payload.js';
-import { KafkaJsBatches, type BatchCommits } from './kafkajs-batches.js';
 
 interface Partitions<Partition = number> {
   readonly topic: string;

@@ -1,6 +1,5 @@
 import type { MillraceError } from '../errors.js';
-import type { BatchEnd } from '../work/membership.js';
-import { DEFAULT_TIMEOUT_SECONDS, type Task } from '../work/runner.js';
+import { DEFAULT_TIMEOUT_SECONDS, type Task, type CallFailure } from '../work/runner.js';
 import type { Fetched } from './fetched-records.js';
 import type { Caller } from './local-call.js';
 import { LocalLease } from './local-job.js';
@@ -12,7 +11,7 @@ import { copyOf } from './payload.js';
 interface Listener {
   onDone(done: readonly Fetched[]): void;
   /** Called once. @param failure undefined if the handler has returned */
-  onEnd(failure?: BatchEnd): void;
+  onEnd(failure?: CallFailure): void;
 }
 
 /** One call of `eachBatch` with records from Kafka. */
@@ -58,7 +57,7 @@ export class LocalBatch implements Task {
     this.lease.abort(error);
   }
 
-  #end(failure?: BatchEnd): void {
+  #end(failure?: CallFailure): void {
     if (this.#hasEnded) return;
     this.#hasEnded = true;
     this.batch.end(failure);

@@ -2,19 +2,16 @@ import type { MillraceError } from '../errors.js';
 import { inCauseScope } from '../events/cause.js';
 import type { Cause } from '../events/events.js';
 import { inTraceOf } from '../events/trace.js';
-import { DEFAULT_TIMEOUT_SECONDS, type Task } from '../work/runner.js';
+import { DEFAULT_TIMEOUT_SECONDS, type Task, type CallFailure } from '../work/runner.js';
 import type { FetchedRecords, Line } from './fetched-records.js';
 import { LocalJob, LocalLease, type Origin } from './local-job.js';
 import type { Run } from './partition.js';
 import { copyOf, heartbeatFor } from './payload.js';
 import type { Session } from './session.js';
-import type { BatchEnd } from '../work/membership.js';
 
 /** What the calls of one partition share. */
 export interface Caller extends Origin {
   readonly session: Session;
-  /** Called once for each call. @param failure undefined after a success */
-  onEnd(call: LocalCall, failure?: BatchEnd): void;
 }
 
 /** One call of the handler with a record from Kafka: the first one of `line`. */
@@ -33,6 +30,8 @@ export class LocalCall implements Task {
     readonly run: Run,
     readonly attempt: number,
     readonly startedAt: number,
+    /** Called once, without a failure after a success. */
+    private readonly onEnd: (call: LocalCall, failure?: CallFailure) => void,
   ) {
     this.timeoutSeconds = caller.queue.options.timeoutSeconds ?? DEFAULT_TIMEOUT_SECONDS;
     this.lease = new LocalLease(caller);
@@ -71,10 +70,10 @@ export class LocalCall implements Task {
     this.lease.abort(error);
   }
 
-  #end(failure?: BatchEnd): void {
+  #end(failure?: CallFailure): void {
     if (this.#hasEnded) return;
     this.#hasEnded = true;
-    this.caller.onEnd(this, failure);
+    this.onEnd(this, failure);
     this.#ended?.resolve();
   }
 }

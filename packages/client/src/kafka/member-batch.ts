@@ -1,6 +1,5 @@
 import { sleep } from '../signals.js';
-import type { BatchEnd } from '../work/membership.js';
-import type { Task } from '../work/runner.js';
+import type { Task, CallFailure } from '../work/runner.js';
 import type { Caller } from './local-call.js';
 import type { Partition, Run } from './partition.js';
 import { heartbeatOf } from './payload.js';
@@ -61,7 +60,7 @@ export class MemberBatch {
   }
 
   /** Call it once. After a timeout, the handler may still be storing what it has resolved. */
-  end(failure?: BatchEnd): void {
+  end(failure?: CallFailure): void {
     if (!failure?.isTimeout) this.#keep();
     this.#hasEnded = true;
     this.partition.endBatch(this.#runs);

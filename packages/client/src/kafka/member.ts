@@ -1,4 +1,6 @@
+import type { Place } from '../work/isolation.js';
 import { AssignedTopic, atMost, type QueuedTopic } from './assigned-topic.js';
+import { BatchReader } from './batch-reader.js';
 import { encodeHandover } from './handover.js';
 import { decodeMark } from './mark.js';
 import type { MemberLogger } from './options.js';
@@ -13,7 +15,6 @@ import {
   type TopicPartition,
 } from './session.js';
 import { explain } from './topic-queue.js';
-import type { Place } from '../work/isolation.js';
 
 /** The last commit of a session may take this long. */
 const LAST_COMMIT_MS = 5_000;
@@ -206,9 +207,10 @@ export class Member {
     this.#assignment?.topics.get(topic)?.readers.get(partition)?.add(messages, until, from);
   }
 
-  /** See `KafkaReader.whenIdle`. */
+  /** See `BatchReader.whenIdle`. */
   whenIdle({ topic, partition }: TopicPartition): Promise<void> | undefined {
-    return this.#assignment?.topics.get(topic)?.readers.get(partition)?.whenIdle();
+    const reader = this.#assignment?.topics.get(topic)?.readers.get(partition);
+    return reader instanceof BatchReader ? reader.whenIdle() : undefined;
   }
 
   /** Takes one fetched record of any topic. @throws the handler's error, for a topic without a queue */

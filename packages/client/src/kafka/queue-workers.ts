@@ -1,5 +1,6 @@
 import { MillraceError } from '../errors.js';
 import { outsideContext } from '../runtime.js';
+import { Slots } from '../slots.js';
 import type { QueueMessage, RunningWorker } from '../work/handler.js';
 import type { BatchCall, MemberBatches, MemberCall } from '../work/membership.js';
 import {
@@ -13,11 +14,10 @@ import { MAX_MESSAGES, type Settlement } from '../work/settler.js';
 import { Worker } from '../work/worker.js';
 import type { QueuedTopic } from './assigned-topic.js';
 import type { KafkaReader, ReaderHost } from './kafka-reader.js';
+import { MemberBatch } from './member-batch.js';
 import type { Partition } from './partition.js';
 import { bytesOf, heartbeatFor, messageOf } from './payload.js';
 import { explain } from './topic-queue.js';
-import { Slots } from '../slots.js';
-import { MemberBatch } from './member-batch.js';
 
 /** What the workers need of their topic. */
 interface Host extends ReaderHost {

@@ -1,5 +1,6 @@
 import { hostname } from 'node:os';
 
+import { Isolation } from '../work/isolation.js';
 import { Runner } from '../work/runner.js';
 import type { BatchRules, QueuedTopic } from './assigned-topic.js';
 import { FetchBudget } from './fetch-budget.js';
@@ -8,7 +9,6 @@ import { checkHandlerOptions, type MemberLogger, type WithMillraceOptions } from
 import { looksRandom, queueIdOf } from './queue-id.js';
 import { nameOf, type TopicPartition } from './session.js';
 import { TopicQueue, type QueueLink } from './topic-queue.js';
-import { Isolation } from '../work/isolation.js';
 
 const DEFAULT_START_CHECK_SECONDS = 5;
 /** See `PartitionRules.fenceMs`. It must end well before the group can give a partition away. */

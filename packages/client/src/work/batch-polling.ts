@@ -26,10 +26,10 @@ export async function pollBatches<Data>(
   /** While a partition's batch runs, its next jobs could only come out of order. */
   const isFree = ([number]: [string, number]): boolean =>
     !running.values().some((partitions) => partitions.has(Number(number)));
-  // With followers, a response may have twice the size.
+  // Each slot may have one batch whose acks are not saved yet.
   const hasRoom = (): boolean =>
     jobs.freeSlots > 0 &&
-    jobs.all.size <= jobs.concurrency * maxSize * 2 &&
+    jobs.all.size <= (2 * jobs.concurrency - 1) * maxSize &&
     own?.some(isFree) !== false;
   let pauseMs = 0;
   for (let failures = 0; ;) {
@@ -57,10 +57,7 @@ export async function pollBatches<Data>(
       const [askedAt, room] = [performance.now(), size - gathered.length];
       // A long poll would go on without a partition whose batch has ended.
       const mayWait = endsAt - askedAt > WAIT_SECONDS * 1000 && !(own && running.size > 0);
-      const received = await (mayWait
-        ? receiver.receive(room, room, false, room - 1)
-        : receiver.take(room, room - 1));
-      receiver.flush();
+      const received = await receiver.batch(room, mayWait);
       const leased = jobs.acceptAll(receiver, received, askedAt);
       if (leased[0]?.message.alone) return leased[0];
       gathered.push(...leased);

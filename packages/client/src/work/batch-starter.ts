@@ -6,9 +6,9 @@ import type { QueueMessage } from './handler.js';
 import type { HeldJobs } from './held-jobs.js';
 import { Halving, Isolation } from './isolation.js';
 import type { Job } from './job.js';
-import type { BatchCall, BatchEnd } from './membership.js';
+import type { BatchCall } from './membership.js';
 import { BREAKER_OPEN } from './options.js';
-import { DEFAULT_TIMEOUT_SECONDS, type Runner, type Task } from './runner.js';
+import { DEFAULT_TIMEOUT_SECONDS, type Runner, type Task, type CallFailure } from './runner.js';
 import type { Settlement } from './settler.js';
 import type { WorkerState } from './worker-state.js';
 
@@ -31,7 +31,6 @@ export class BatchStarter<Data> {
     private readonly state: WorkerState<Data>,
     private readonly jobs: HeldJobs<Data>,
     private readonly runner: Runner,
-    private readonly maxSize: number,
     private readonly handler: BatchHandler<QueueMessage<Data>> | undefined,
   ) {
     this.isolation = state.membership?.batches?.isolation ?? new Isolation();
@@ -76,7 +75,7 @@ export class BatchStarter<Data> {
           const isOver = state.isStopping || (hasCalled && isolation.inARow >= MOST_IN_A_ROW);
           for (const job of waiting)
             if (isOver || job.lease.isLost || job.lease.revokedBy) this.#finish(job);
-          const next = waiting.filter((job) => jobs.isOpen(job)).slice(0, this.maxSize);
+          const next = waiting.filter((job) => jobs.isOpen(job));
           if (next.length === 0) return resolve();
           const size = halving.sizeOf(next.map(({ message }) => message));
           this.#call(next.slice(0, size), halving, resolve);
@@ -106,7 +105,7 @@ export class BatchStarter<Data> {
         return aborter.signal;
       },
     };
-    const end = (failure?: BatchEnd): void => {
+    const end = (failure?: CallFailure): void => {
       if (hasEnded) return;
       hasEnded = true;
       unlisten?.();
@@ -173,7 +172,7 @@ export class BatchStarter<Data> {
   }
 
   /** Deals with a call's error. @returns whether its open jobs come again in halves */
-  #failed(open: Job<Data>[], size: number, failure: BatchEnd, halving: Halving): boolean {
+  #failed(open: Job<Data>[], size: number, failure: CallFailure, halving: Halving): boolean {
     const { state } = this;
     const { error, isTimeout } = failure;
     if (open.length === 0) return false;

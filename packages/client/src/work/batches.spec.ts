@@ -26,7 +26,7 @@ async function run(queue: Queue, handle: BatchHandler, options: BatchOptions = {
   const settled: Record<number, string[]> = {};
   const leased = new Set<number>();
   async function fetch(url: string, init: RequestInit) {
-    const { receipts, max, followers = 0, mayBeOutage } = JSON.parse(`${init.body}`);
+    const { receipts, max, mayBeOutage } = JSON.parse(`${init.body}`);
     const verb = url.split('/').at(-1)!;
     await sleep(5);
     if (verb !== 'receive') {
@@ -39,7 +39,7 @@ async function run(queue: Queue, handle: BatchHandler, options: BatchOptions = {
       }
       return respond({ results: receipts.map(() => ({})) });
     }
-    const room = !queue.isOrdered ? max : leased.size > 0 ? 0 : 1 + followers;
+    const room = queue.isOrdered && leased.size > 0 ? 0 : max;
     const at = queue.waiting.indexOf(queue.alone!);
     const messages = queue.waiting.splice(0, at < 0 ? room : at || 1).map((offset, index) => {
       leased.add(offset);

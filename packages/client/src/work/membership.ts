@@ -1,11 +1,11 @@
-import type { QueueMessage, WorkHandler } from './handler.js';
-import type { Lease } from './lease.js';
-import type { PartitionEpochs } from './options.js';
-import type { Runner, Task } from './runner.js';
-import type { Settlement } from './settler.js';
 import type { Slots } from '../slots.js';
 import type { BatchContext } from './batch-handler.js';
+import type { QueueMessage, WorkHandler } from './handler.js';
 import type { Isolation } from './isolation.js';
+import type { Lease } from './lease.js';
+import type { PartitionEpochs } from './options.js';
+import type { Runner, Task, CallFailure } from './runner.js';
+import type { Settlement } from './settler.js';
 
 /** A member's call of its handler for one job. */
 export interface MemberCall {
@@ -14,17 +14,11 @@ export interface MemberCall {
   end(settlement: Settlement): Settlement;
 }
 
-/** Why a call has failed. */
-export interface BatchEnd {
-  readonly error: unknown;
-  readonly isTimeout?: true;
-}
-
 /** One call of a handler with several jobs. */
 export interface BatchCall {
   call(): unknown;
   /** Called once, at the handler's end or timeout. Jobs that it does not settle share the failure. */
-  end(failure?: BatchEnd): void;
+  end(failure?: CallFailure): void;
 }
 
 /** What a member with `eachBatch` adds to a worker. */

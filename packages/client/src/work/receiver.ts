@@ -235,7 +235,7 @@ export class Receiver<Data> {
    * Sends one `receive` request that carries the kept acks and does not wait for jobs.
    * @throws MillraceError
    */
-  async take(max: number, followers = 0): Promise<Received<Data>> {
+  async take(max: number): Promise<Received<Data>> {
     const acks = this.#takeKept();
     const sendOpen = (): void => {
       for (const pending of acks) if (pending.isOpen) this.#sendAlone(pending);
@@ -245,10 +245,7 @@ export class Receiver<Data> {
     // to Kafka.
     const wait = acks.length > 0 ? WAIT : { waitSeconds: 0 };
     try {
-      return await this.#request(Math.min(MAX_MESSAGES, max), acks, {
-        ...wait,
-        followers: followers || undefined,
-      });
+      return await this.#request(Math.min(MAX_MESSAGES, max), acks, wait);
     } catch (error) {
       if (acks.every(isPlain)) throw error;
       return this.#unlessAcksRefused(acks, error);
@@ -256,6 +253,11 @@ export class Receiver<Data> {
       cancel();
       sendOpen();
     }
+  }
+
+  /** Asks for a batch. It carries no acks, so that they are saved meanwhile. @throws MillraceError */
+  batch(max: number, mayWait: boolean): Promise<Received<Data>> {
+    return this.#request(max, [], { waitSeconds: mayWait ? WAIT_SECONDS : 0, asBatch: true });
   }
 
   /** Sends the kept acks, and lets the following ones wait a moment for `take`. */

@@ -7,6 +7,12 @@ export const DEFAULT_TIMEOUT_SECONDS = 900;
 /** Handlers that never wait start back to back for this long. Then commits and requests get a turn. */
 const TURN_MS = 10;
 
+/** Why a call has failed. */
+export interface CallFailure {
+  readonly error: unknown;
+  readonly isTimeout?: true;
+}
+
 /** One call of a handler. */
 export interface Task {
   readonly timeoutSeconds: number;

@@ -1,6 +1,9 @@
 import { requireThat } from '../errors.js';
 import type { Connection } from '../http/connection.js';
 import { after, onAbort } from '../signals.js';
+import { limitsOf, type BatchHandler, type BatchOptions } from './batch-handler.js';
+import { pollBatches } from './batch-polling.js';
+import { BatchStarter } from './batch-starter.js';
 import type { QueueMessage, RunningWorker } from './handler.js';
 import { AFTER_GRACE_SECONDS, HeldJobs } from './held-jobs.js';
 import { JobStarter } from './job-starter.js';
@@ -14,9 +17,6 @@ import { Router, type Handlers } from './router.js';
 import { Runner } from './runner.js';
 import { Settler } from './settler.js';
 import { WorkerState } from './worker-state.js';
-import { limitsOf, type BatchHandler, type BatchOptions } from './batch-handler.js';
-import { pollBatches } from './batch-polling.js';
-import { BatchStarter } from './batch-starter.js';
 
 /**
  * Starts and stops one call of `Millrace.work` (docs/design/node-client.md). A stopping worker
@@ -113,12 +113,7 @@ export class Worker<Data> {
     const runner = membership?.runner ?? new Runner();
     const handler = handlers as BatchHandler<QueueMessage<Data>> | undefined;
     const polling = limits
-      ? pollBatches(
-          state,
-          jobs,
-          new BatchStarter(state, jobs, runner, limits.maxSize, handler),
-          limits,
-        )
+      ? pollBatches(state, jobs, new BatchStarter(state, jobs, runner, handler), limits)
       : poll(state, jobs, new JobStarter(state, jobs, runner, this.client));
     await polling.catch(state.fail);
     state.flush();

@@ -226,12 +226,14 @@ export class ReceiveJobs {
     const { max, waitSeconds, leaseSeconds } = request;
     const until = performance.now() + (max === 0 ? 0 : waitMsOf(request));
     const maxEvents = max ?? receiveDefaults.max;
-    const prefetch = Math.min(request.prefetch ?? 0, queueLimits.messages.maximum - maxEvents);
+    const asBatch = request.asBatch || undefined;
+    const room = queueLimits.messages.maximum - maxEvents;
+    const prefetch = asBatch ? 0 : Math.min(request.prefetch ?? 0, room);
     // Acks with results may reach the owner in another order than their jobs have run. And a
     // transform that fails would take a job out of the middle of a line.
-    const hasNone = keepsResults(queue) || queue.transform != null;
-    const room = hasNone ? 0 : queueLimits.messages.maximum - maxEvents - prefetch;
-    const followers = Math.min(request.followers ?? 0, room);
+    const hasNone = (keepsResults(queue) && !asBatch) || queue.transform != null;
+    const wanted = asBatch ? maxEvents - 1 : Math.min(request.followers ?? 0, room - prefetch);
+    const followers = hasNone ? 0 : Math.max(0, wanted);
     const leaseMs = millisecondsOf(leaseSeconds);
     // Postgres cannot look into a stored lease whose JSON has a NUL or half a surrogate pair.
     const worker = request.worker?.replaceAll(/[\p{Cc}\p{Cs}]/gu, '\uFFFD');
@@ -243,6 +245,7 @@ export class ReceiveJobs {
         maxEvents,
         prefetch,
         followers,
+        asBatch,
         maxBytes,
         isBinary,
         leaseMs,

@@ -15,6 +15,7 @@ export interface Body {
   readonly prefetch?: number;
   readonly followers?: number;
   readonly inOrder?: boolean;
+  readonly asBatch?: boolean;
   readonly ack?: string[];
   readonly nack?: { receipt: string }[];
   readonly receipts: string[];
@@ -45,7 +46,8 @@ export class FakeRoutes {
     partitions,
     max,
     prefetch,
-    followers,
+    asBatch,
+    followers = asBatch ? max - 1 : 0,
     inOrder,
     ack = [],
     nack = [],
@@ -58,7 +60,15 @@ export class FakeRoutes {
     const { subscriber } = this.queue.owner;
     if (max === 0 && !prefetch)
       return { results, messages: [], ready: await subscriber.whenReady(0, partitions) };
-    const demand = { maxEvents: max, prefetch, followers, inOrder, partitions, maxBytes: 10_000 };
+    const demand = {
+      maxEvents: max,
+      prefetch,
+      followers,
+      asBatch,
+      inOrder,
+      partitions,
+      maxBytes: 10_000,
+    };
     const events = eventsOf(await subscriber.receive({ ...demand, waitMs: 0, leaseMs: null }));
     const messages = events.map((event) => ({
       receipt: String(this.leased.push(event) - 1),

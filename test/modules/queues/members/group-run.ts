@@ -659,7 +659,8 @@ export class GroupRun implements FakeKafka {
     const good = this.kinds.findIndex((kind, at) => kind === 'good' && this.queue.isDead(at));
     this.require(!this.conditions.takesBatches || good < 0, `blame: ${good} is good, but dead`);
     const [{ counted }, { size }] = [this.queue, this.succeededOnKafka];
-    const isCounted = hasFaults || hasKillers || (counted <= size && counted + this.lateAcks >= size);
+    const isCounted =
+      hasFaults || hasKillers || (counted <= size && counted + this.lateAcks >= size);
     this.require(isCounted, `counts: ${counted} of ${size} successes`);
     for (const [key, last] of buffers || losesCommits ? [] : this.lastOfKey) {
       const isLive = (at: number) => this.kinds[at] === 'good' && !this.queue.isDead(at);

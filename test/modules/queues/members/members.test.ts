@@ -3,7 +3,7 @@ import { jest } from '@jest/globals';
 import { Calm } from '../../../../packages/client/src/kafka/calm.js';
 import { FetchedRecords } from '../../../../packages/client/src/kafka/fetched-records.js';
 import type { Handover } from '../../../../packages/client/src/kafka/handover.js';
-import { KafkaReader } from '../../../../packages/client/src/kafka/kafka-reader.js';
+import { MessageReader } from '../../../../packages/client/src/kafka/message-reader.js';
 import { LocalFailures } from '../../../../packages/client/src/kafka/local-failures.js';
 import { Partition } from '../../../../packages/client/src/kafka/partition.js';
 import { cases, SEED } from '../../../support/property-cases.js';
@@ -153,7 +153,7 @@ describe('the simulation of members', () => {
       'a job that does not wait for the record of its key from Kafka',
       {},
       /: (overlap|order|repeat|attempts)/,
-      () => jest.spyOn(KafkaReader.prototype, 'takeOver').mockReturnValue(undefined),
+      () => jest.spyOn(MessageReader.prototype, 'takeOver').mockReturnValue(undefined),
     ],
     [
       'a failure on Kafka that the queue never hears of',

@@ -132,6 +132,7 @@ export class JobChooser {
     // available. Like prefetching, they leave half of all leases to other workers.
     // They are probably of the same size as the chosen jobs.
     const fitting = Math.floor((maxBytes - bytes) / Math.max(1, bytes / count));
+    if (demand.asBatch) followers = Math.min(followers, maxEvents - count);
     const room = Math.min(followers, fitting, Math.floor(queue.ownPart / 2) - busy - count);
     const mayAdd = room > 0 && count < most;
     return mayAdd ? this.addFollowers(taken, room, now, mono) : taken;
