@@ -1,6 +1,6 @@
 /**
  * `npm run generate` generates this file from the OpenAPI document. Do not edit it.
- * Source: 59a682cd189b6315df829d323ede7ffb4999344c258789fccfef02bb8f44bf17
+ * Source: 294addb42a2ae8b16027ac77a2c1c7c04867cc725631870656c5eadc2792e2fd
  */
 export interface paths {
     "/livez": {
@@ -4145,6 +4145,8 @@ export interface components {
             };
             /** @description With `partitions`, for a member with one handler: while none of a partition's messages has failed, it gets them by offset. All but the first then have `follows`, whatever their keys. */
             inOrder?: boolean | null;
+            /** @description For a worker that handles the messages together, and acknowledges them without `results`. Followers then fill the response up to `max`, in place of `prefetch` and `followers`. */
+            asBatch?: boolean | null;
         };
         AckBody: {
             receipts: string[];

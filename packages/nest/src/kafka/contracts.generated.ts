@@ -450,6 +450,8 @@ export interface components {
                     };
                     /** @description With `partitions`, for a member with one handler: while none of a partition's messages has failed, it gets them by offset. All but the first then have `follows`, whatever their keys. */
                     readonly inOrder?: boolean | null;
+                    /** @description For a worker that handles the messages together, and acknowledges them without `results`. Followers then fill the response up to `max`, in place of `prefetch` and `followers`. */
+                    readonly asBatch?: boolean | null;
                 };
                 readonly reply: {
                     readonly messages: readonly {
