@@ -34,10 +34,10 @@ beforeAll(async () => void (installation = await startInstallation('together')))
 afterAll(() => installation.stop());
 
 describe.each(Object.entries(CLIENTS))('eachBatch under withMillrace (%s)', (_, client) => {
-  const withGroup = (name: string, use: (group: WatchedGroup) => Promise<void>) =>
+  const withEach = (name: string, use: (group: WatchedGroup) => Promise<void>) =>
     it.concurrent(`${name}`, () => WatchedGroup.with(installation, 1, client, use), 400_000);
 
-  withGroup(
+  withEach(
     'holds only the key of a bad record, whose dead letter can be retried',
     async (group) => {
       await group.sendAll([...records(200), ['fails', 'bad'], ['works', 'bad'], ...records(200)]);
@@ -65,7 +65,7 @@ describe.each(Object.entries(CLIENTS))('eachBatch under withMillrace (%s)', (_, 
     },
   );
 
-  withGroup('makes no dead letters in an outage, even with one attempt', async (group) => {
+  withEach('makes no dead letters in an outage, even with one attempt', async (group) => {
     const { status } = await group.start(retrying(1, 1));
     await group.withoutDatabase(async () => {
       await group.sendAll(records(300));
@@ -76,7 +76,7 @@ describe.each(Object.entries(CLIENTS))('eachBatch under withMillrace (%s)', (_, 
     await untilMatches(status, { ok: true });
   });
 
-  withGroup('lets an operator declare a record dead that no other can pass', async (group) => {
+  withEach('lets an operator declare a record dead that no other can pass', async (group) => {
     await group.sendAll([
       ['works', null],
       ['fails', null],
@@ -95,7 +95,7 @@ describe.each(Object.entries(CLIENTS))('eachBatch under withMillrace (%s)', (_, 
     await untilMatches(status, { ok: true });
   });
 
-  withGroup('gets past a run of bad records', async (group) => {
+  withEach('gets past a run of bad records', async (group) => {
     await group.sendAll([...records(200, 'fails', (at) => `bad ${at}`), ...records(100)]);
     await group.start(retrying(1, 1));
     group.keepSending();
@@ -104,7 +104,7 @@ describe.each(Object.entries(CLIENTS))('eachBatch under withMillrace (%s)', (_, 
     expect(await group.finish()).toEqual(EXACT);
   });
 
-  withGroup('makes a dead letter of only the record that kills the process', async (group) => {
+  withEach('makes a dead letter of only the record that kills the process', async (group) => {
     await group.sendAll([...records(10), ['kills', 'bad'], ...records(10)]);
     const options = service({ leaseSeconds: 5, retry: { maxAttempts: 3, backoffSeconds: [0] } });
     const isPast = group.untilCommitted(21).then(() => true);
@@ -115,7 +115,7 @@ describe.each(Object.entries(CLIENTS))('eachBatch under withMillrace (%s)', (_, 
     ]);
   });
 
-  withGroup('goes on without Millrace, and a revert loses nothing', async (group) => {
+  withEach('goes on without Millrace, and a revert loses nothing', async (group) => {
     await group.withoutMillrace('refuses', async () => {
       const moved = await group.start({ takesBatches: true, millrace: {} });
       await group.sendAll([...records(20), ['fails', 'bad'], ...records(20)]);

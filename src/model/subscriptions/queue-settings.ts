@@ -45,10 +45,10 @@ export const queueRetrySchema = s.named('QueueRetryView', {
     10,
   ),
   backoffSeconds: s.defaulted(
-    s.array(s.integer(queueLimits.delaySeconds), {
+    s.array(s.number(queueLimits.delaySeconds), {
       maxItems: queueLimits.backoffEntries.maximum,
       description:
-        'The pause after the first, second, … failed attempt. The last one repeats. Empty: no pause. Millrace adds up to a fifth at random.',
+        'The pause after the first, second, … failed attempt, such as 0.05 or 60. The last one repeats. Empty: no pause. Millrace adds up to a fifth at random.',
     }),
     [1, 5, 15, 30, 60, 120, 300],
   ),

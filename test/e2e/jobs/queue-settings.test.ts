@@ -97,6 +97,11 @@ describe('the settings of a queue', () => {
     expect(limitOf(await put(id, {}))).toBe(10);
   });
 
+  it('take a backoff below a second', async () => {
+    const settings = { queue: { retry: { backoffSeconds: [0.05, 1.5] } } };
+    expect((await put(uniqueName('queue'), settings)).body).toMatchObject(settings);
+  });
+
   it('count lost leases as attempts with null, until a request names a number', async () => {
     const id = uniqueName('queue');
     const limit = (maxLostLeases: number | null) => ({ queue: { retry: { maxLostLeases } } });
@@ -120,7 +125,6 @@ describe('the settings of a queue', () => {
     [{ maxPerSecond: 0 }, 'REQUEST.INVALID'],
     [{ retry: { backoffSeconds: [null] } }, 'REQUEST.INVALID'],
     [{ retry: { backoffSeconds: [-1] } }, 'REQUEST.INVALID'],
-    [{ retry: { backoffSeconds: [0.5] } }, 'REQUEST.INVALID'],
     [{ retry: { backoffSeconds: Array(33).fill(1) } }, 'REQUEST.INVALID'],
     [{ visibilityTimeout: 1 }, 'REQUEST.UNKNOWN_FIELD'],
     [{ backoffSeconds: [1] }, 'REQUEST.UNKNOWN_FIELD'],

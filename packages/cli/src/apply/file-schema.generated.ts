@@ -544,7 +544,7 @@ export const fileSchema: object = {
                       "null"
                     ],
                     "items": {
-                      "type": "integer",
+                      "type": "number",
                       "minimum": 0,
                       "maximum": 604800
                     },

@@ -9,6 +9,11 @@ describe('an exponential backoff', () => {
     expect(exponentialBackoff({ factor: 1.01 })).toHaveLength(32);
   });
 
+  it('keeps the fractions below a second', () => {
+    const options = { firstSeconds: 0.05, factor: 3, maxSeconds: 4 };
+    expect(exponentialBackoff(options)).toEqual([0.05, 0.15, 0.45, 2, 4]);
+  });
+
   it.each([
     { firstSeconds: 0 },
     { factor: 1 },

@@ -16,7 +16,7 @@ export interface BackoffOptions {
 
 /**
  * Returns a `backoffSeconds` for a queue or a job whose pauses grow, such as `[1, 2, 4, …, 3600]`.
- * Each is rounded up to whole seconds, and there are at most 32.
+ * Those above a second are rounded up to whole seconds, and there are at most 32.
  * @throws MillraceError CLIENT.ARGUMENT_INVALID
  */
 export function exponentialBackoff(options: BackoffOptions = {}): number[] {
@@ -31,7 +31,8 @@ export function exponentialBackoff(options: BackoffOptions = {}): number[] {
   );
   const pauses: number[] = [];
   for (let seconds = firstSeconds; pauses.length < MOST_PAUSES; seconds *= factor) {
-    pauses.push(Math.ceil(Math.min(seconds, maxSeconds)));
+    const pause = Math.min(seconds, maxSeconds);
+    pauses.push(pause < 1 ? Number(pause.toFixed(3)) : Math.ceil(pause));
     if (seconds >= maxSeconds) break;
   }
   return pauses;

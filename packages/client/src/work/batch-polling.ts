@@ -38,12 +38,12 @@ export async function pollBatches<Data>(
     receiver.partitions = own && Object.fromEntries(own.filter(isFree));
     const gathered: Job<Data>[] = [];
     try {
-      const alone = await gather(gathered).finally(() => start(gathered));
+      const alone = await gather(gathered).finally(() => void start(gathered));
       failures = 0;
       if (alone === undefined) continue;
       // It may end the process, so the results of all other jobs must be saved first.
       await state.until(() => jobs.all.size <= 1 || state.isStopping);
-      start([alone]);
+      void start([alone]);
       await state.until(() => jobs.all.size === 0);
     } catch (error) {
       await state.connection.backOff(error, ++failures, state.stopping.signal);
@@ -70,22 +70,18 @@ export async function pollBatches<Data>(
     }
   }
 
-  function start(batch: Job<Data>[]): void {
+  async function start(batch: Job<Data>[]): Promise<void> {
     if (batch.length === 0) return;
-    jobs.freeSlots -= 1;
     const partitions = new Set(batch.map(({ message }) => message.partition));
+    jobs.freeSlots -= 1;
     running.add(partitions);
-    void starter
-      .run(batch)
-      .catch((error: unknown) => {
-        for (const job of batch) jobs.finish(job);
-        state.fail(error);
-      })
-      .then(() => {
-        jobs.freeSlots += 1;
-        running.delete(partitions);
-        pauseMs = 0;
-        state.wake();
-      });
+    await starter.run(batch).catch((error: unknown) => {
+      for (const job of batch) jobs.finish(job);
+      state.fail(error);
+    });
+    jobs.freeSlots += 1;
+    running.delete(partitions);
+    pauseMs = 0;
+    state.wake();
   }
 }

@@ -940,7 +940,7 @@ export interface components {
                             readonly retry?: {
                                 /** @description After this many failed attempts, a job is dead. 1: no retry. Null: no limit, also in a patch. */
                                 readonly maxAttempts?: number | null;
-                                /** @description The pause after the first, second, … failed attempt. The last one repeats. Empty: no pause. Millrace adds up to a fifth at random. */
+                                /** @description The pause after the first, second, … failed attempt, such as 0.05 or 60. The last one repeats. Empty: no pause. Millrace adds up to a fifth at random. */
                                 readonly backoffSeconds?: readonly number[] | null;
                                 /** @description After this many expired leases, the last of them alone, a job is dead. They use no attempt. Null, also in a patch: each is a failed attempt instead. A queue keeps null until a request names a number. */
                                 readonly maxLostLeases?: number | null;
@@ -1202,7 +1202,7 @@ export interface components {
                         readonly retry: {
                             /** @description After this many failed attempts, a job is dead. 1: no retry. Null: no limit, also in a patch. */
                             readonly maxAttempts: number | null;
-                            /** @description The pause after the first, second, … failed attempt. The last one repeats. Empty: no pause. Millrace adds up to a fifth at random. */
+                            /** @description The pause after the first, second, … failed attempt, such as 0.05 or 60. The last one repeats. Empty: no pause. Millrace adds up to a fifth at random. */
                             readonly backoffSeconds: readonly number[];
                             /** @description After this many expired leases, the last of them alone, a job is dead. They use no attempt. Null, also in a patch: each is a failed attempt instead. A queue keeps null until a request names a number. */
                             readonly maxLostLeases: number | null;
@@ -1604,7 +1604,7 @@ export interface components {
                             readonly retry: {
                                 /** @description After this many failed attempts, a job is dead. 1: no retry. Null: no limit, also in a patch. */
                                 readonly maxAttempts: number | null;
-                                /** @description The pause after the first, second, … failed attempt. The last one repeats. Empty: no pause. Millrace adds up to a fifth at random. */
+                                /** @description The pause after the first, second, … failed attempt, such as 0.05 or 60. The last one repeats. Empty: no pause. Millrace adds up to a fifth at random. */
                                 readonly backoffSeconds: readonly number[];
                                 /** @description After this many expired leases, the last of them alone, a job is dead. They use no attempt. Null, also in a patch: each is a failed attempt instead. A queue keeps null until a request names a number. */
                                 readonly maxLostLeases: number | null;
@@ -1998,7 +1998,7 @@ export interface components {
                             readonly retry?: {
                                 /** @description After this many failed attempts, a job is dead. 1: no retry. Null: no limit, also in a patch. */
                                 readonly maxAttempts?: number | null;
-                                /** @description The pause after the first, second, … failed attempt. The last one repeats. Empty: no pause. Millrace adds up to a fifth at random. */
+                                /** @description The pause after the first, second, … failed attempt, such as 0.05 or 60. The last one repeats. Empty: no pause. Millrace adds up to a fifth at random. */
                                 readonly backoffSeconds?: readonly number[] | null;
                                 /** @description After this many expired leases, the last of them alone, a job is dead. They use no attempt. Null, also in a patch: each is a failed attempt instead. A queue keeps null until a request names a number. */
                                 readonly maxLostLeases?: number | null;
@@ -2312,7 +2312,7 @@ export interface components {
                             readonly retry?: {
                                 /** @description After this many failed attempts, a job is dead. 1: no retry. Null: no limit, also in a patch. */
                                 readonly maxAttempts?: number | null;
-                                /** @description The pause after the first, second, … failed attempt. The last one repeats. Empty: no pause. Millrace adds up to a fifth at random. */
+                                /** @description The pause after the first, second, … failed attempt, such as 0.05 or 60. The last one repeats. Empty: no pause. Millrace adds up to a fifth at random. */
                                 readonly backoffSeconds?: readonly number[] | null;
                                 /** @description After this many expired leases, the last of them alone, a job is dead. They use no attempt. Null, also in a patch: each is a failed attempt instead. A queue keeps null until a request names a number. */
                                 readonly maxLostLeases?: number | null;
