@@ -1,6 +1,6 @@
 /**
  * `npm run generate` generates this file from the OpenAPI document. Do not edit it.
- * Source: 294addb42a2ae8b16027ac77a2c1c7c04867cc725631870656c5eadc2792e2fd
+ * Source: 83c8678f591a3d21ffba57f9416f5d023cf9e889d3276321da0a64b53533e666
  */
 export interface paths {
     "/livez": {
@@ -3331,7 +3331,7 @@ export interface components {
              */
             maxAttempts?: number | null;
             /**
-             * @description The pause after the first, second, … failed attempt. The last one repeats. Empty: no pause. Millrace adds up to a fifth at random.
+             * @description The pause after the first, second, … failed attempt, such as 0.05 or 60. The last one repeats. Empty: no pause. Millrace adds up to a fifth at random.
              * @default [
              *       1,
              *       5,
@@ -5098,7 +5098,7 @@ export interface components {
         QueueRetryView: {
             /** @description After this many failed attempts, a job is dead. 1: no retry. Null: no limit, also in a patch. */
             maxAttempts: number | null;
-            /** @description The pause after the first, second, … failed attempt. The last one repeats. Empty: no pause. Millrace adds up to a fifth at random. */
+            /** @description The pause after the first, second, … failed attempt, such as 0.05 or 60. The last one repeats. Empty: no pause. Millrace adds up to a fifth at random. */
             backoffSeconds: number[];
             /** @description After this many expired leases, the last of them alone, a job is dead. They use no attempt. Null, also in a patch: each is a failed attempt instead. A queue keeps null until a request names a number. */
             maxLostLeases: number | null;
