@@ -93,7 +93,7 @@ const ROUTES = [
   'POST GET /v1/batch-jobs',
   'GET DELETE /v1/batch-jobs/{id}',
   ...['slices', 'files', 'events'].map((list) => `GET /v1/batch-jobs/{id}/${list}`),
-  ...['claim', 'progress', 'complete', 'fail', 'retry', 'cancel'].map(
+  ...['claim', 'progress', 'complete', 'release', 'fail', 'retry', 'cancel'].map(
     (verb) => `POST /v1/batch-jobs/{id}/${verb}`,
   ),
   'POST GET DELETE /v1/session',

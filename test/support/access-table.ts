@@ -372,6 +372,7 @@ export const routes: Readonly<Record<string, Route>> = {
   'GET /v1/batch-jobs/{id}/events': { ...withLease, request: () => ({ query: '?lease=none' }) },
   'POST /v1/batch-jobs/{id}/progress': withLease,
   'POST /v1/batch-jobs/{id}/complete': withLease,
+  'POST /v1/batch-jobs/{id}/release': withLease,
   'POST /v1/batch-jobs/{id}/fail': withLease,
 
   'POST /v1/session': { scope: 'any', limit: 'none' },

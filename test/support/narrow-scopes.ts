@@ -136,6 +136,7 @@ export const openedBy: Readonly<Record<NarrowScope | 'none', readonly string[]>>
     'GET /v1/batch-jobs/{id}/events',
     'POST /v1/batch-jobs/{id}/progress',
     'POST /v1/batch-jobs/{id}/complete',
+    'POST /v1/batch-jobs/{id}/release',
     'POST /v1/batch-jobs/{id}/fail',
     'POST /v1/session',
     'catalog.topic.delete.v1',

@@ -4,6 +4,7 @@ import { createRequire } from 'node:module';
 import { addApply } from './commands/apply.js';
 import { addAudit } from './commands/audit.js';
 import { addBackup } from './commands/backup.js';
+import { addBatchJobs } from './commands/batch-jobs.js';
 import { addCluster } from './commands/cluster.js';
 import { addConfirmRestore } from './commands/confirm-restore.js';
 import { addCopy } from './commands/copy.js';
@@ -54,6 +55,7 @@ const commands = [
   addSources,
   addApply,
   addJobs,
+  addBatchJobs,
   addTimeline,
   addGroups,
   addMap,

@@ -1,3 +1,6 @@
+export type { Night, Nightly, NightlySettings, NightlyWorkOptions } from './batch-jobs/nightly.js';
+export type { BatchJobDefinition, BatchJobOptions } from './batch-jobs/run-batch-job.js';
+export type { PageHandler } from './batch-jobs/slice-worker.js';
 export { currentCause, withCause, withChain } from './events/cause.js';
 export type { Retry } from './http/connection.js';
 export type { ReadOptions } from './streams/control.js';

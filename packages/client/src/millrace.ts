@@ -1,3 +1,10 @@
+import { Nightly, type NightlySettings } from './batch-jobs/nightly.js';
+import {
+  runBatchJob,
+  type BatchJobDefinition,
+  type BatchJobOptions,
+} from './batch-jobs/run-batch-job.js';
+import type { PageHandler } from './batch-jobs/slice-worker.js';
 import type {
   AnyEvents,
   Expected,
@@ -86,6 +93,8 @@ export class Millrace<Events = AnyEvents> {
   declare readonly schedules: Management['schedules'];
   /** The events that `schedule` has stored for later, by topic and id. */
   declare readonly scheduledEvents: Management['scheduledEvents'];
+  /** Work on a fixed range of a topic. See `runBatchJob`. */
+  declare readonly batchJobs: Management['batchJobs'];
   /** Your customers. */
   declare readonly tenants: Management['tenants'];
   /** API keys. */
@@ -196,6 +205,31 @@ export class Millrace<Events = AnyEvents> {
     options: WorkOptions = {},
   ): RunningWorker {
     return new Worker(this.connection, options, this).start(queues, handler);
+  }
+
+  /**
+   * Runs a handler over a range of a topic, page by page, with a checkpoint after each. Calls with
+   * the same id share the work, and resume what a stopped or failed one has left. Once the job is
+   * done, they only return its results. The key needs the scopes `manage` and `consume`.
+   * @returns the handler's last value for each slice that has one
+   * @throws MillraceError CLIENT.BATCH_JOB_FAILED if the handler has thrown,
+   *   CLIENT.BATCH_JOB_INCOMPLETE, BATCH_JOBS.CANCELLED or BATCH_JOBS.ID_TAKEN; the signal's reason
+   */
+  runBatchJob<Result>(
+    job: BatchJobDefinition,
+    handler: PageHandler<Result, MessageOf<Events>>,
+    options: BatchJobOptions = {},
+  ): Promise<Result[]> {
+    return runBatchJob(this.connection, job, handler as PageHandler<Result>, options);
+  }
+
+  /**
+   * Returns the handle of a job that processes each day's events in the following night. The key
+   * needs the scopes `manage`, `publish` and `consume`, and no tenant.
+   * @throws MillraceError CLIENT.ARGUMENT_INVALID
+   */
+  nightly(name: string, settings: NightlySettings): Nightly<Events> {
+    return new Nightly(this.connection, this.publisher, name, settings);
   }
 
   /**

@@ -1,6 +1,6 @@
 /**
  * `npm run generate` generates this file from the OpenAPI document. Do not edit it.
- * Source: 1f98f5cfa1458e94cd5c864e11b136ad79556147a061b12cd1538c5b06a36a2c
+ * Source: e8ab2b1ee8af068e740555d539709a8ff1ec0f32687f2c490a30e81797035ca4
  */
 export interface paths {
     "/livez": {
@@ -2923,6 +2923,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/batch-jobs/{id}/release": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Release a slice
+         * @description Frees the slice for another worker, at its saved progress. The lease does not count as an attempt.
+         */
+        post: operations["JobWorkersController_release"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/batch-jobs/{id}/fail": {
         parameters: {
             query?: never;
@@ -4335,6 +4355,10 @@ export interface components {
             lease: string;
             /** @description Any JSON of up to 16384 bytes. Default: the saved result. */
             result?: unknown;
+        };
+        LeaseBody: {
+            /** @description As `claim` returned it. */
+            lease: string;
         };
         FailSliceBody: {
             /** @description As `claim` returned it. */
@@ -19706,6 +19730,62 @@ export interface operations {
                      *       "result": {
                      *         "revenue": 1198
                      *       },
+                     *       "error": null,
+                     *       "gaps": []
+                     *     }
+                     */
+                    "application/json": components["schemas"]["SliceView"];
+                };
+            };
+            /** @description An error; docs/reference/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    JobWorkersController_release: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example revenue */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "lease": "MDE5…"
+                 *     }
+                 */
+                "application/json": components["schemas"]["LeaseBody"];
+            };
+        };
+        responses: {
+            /** @description The slice is free. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "number": 0,
+                     *       "status": "pending",
+                     *       "partition": 0,
+                     *       "fromOffset": 0,
+                     *       "toOffset": 42,
+                     *       "nextOffset": 0,
+                     *       "epoch": 1,
+                     *       "leaseExpiresAt": null,
+                     *       "result": null,
                      *       "error": null,
                      *       "gaps": []
                      *     }

@@ -1,6 +1,7 @@
 import { Inject, Module, Optional, type OnModuleDestroy } from '@nestjs/common';
 import { ModulesContainer } from '@nestjs/core';
 
+import { NightlyJobs } from './nightly/nightly-jobs.js';
 import { MillraceOutbox } from './outbox/outbox.js';
 import { QueueWorkers } from './workers/queue-workers.js';
 
@@ -15,6 +16,7 @@ export class EarlyStopModule {
     @Inject(ModulesContainer) modules: ModulesContainer,
     // An application's test may have replaced either with a fake that has no hooks.
     @Inject(QueueWorkers) private readonly workers: Partial<OnModuleDestroy>,
+    @Inject(NightlyJobs) private readonly nightly: NightlyJobs,
     @Optional() @Inject(MillraceOutbox) private readonly outbox?: Partial<OnModuleDestroy>,
   ) {
     for (const module of modules.values())
@@ -22,7 +24,7 @@ export class EarlyStopModule {
   }
 
   async onModuleDestroy(): Promise<void> {
-    await this.workers.onModuleDestroy?.();
+    await Promise.all([this.workers.onModuleDestroy?.(), this.nightly.onModuleDestroy()]);
     await this.outbox?.onModuleDestroy?.();
   }
 }

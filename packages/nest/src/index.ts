@@ -2,6 +2,7 @@
 export type { Transaction } from '@millrace/client/outbox';
 export { MillraceInbox, MillraceInboxModule, type InboxModuleOptions } from './inbox.js';
 export { MillraceModule } from './millrace.module.js';
+export { NightlyJob } from './nightly/nightly-job.decorator.js';
 export type { MillraceModuleOptions, WebhookSettings } from './options.js';
 export { MillraceOutbox, type OutboxOptions } from './outbox/outbox.js';
 export { MillraceOutboxModule } from './outbox/outbox.module.js';

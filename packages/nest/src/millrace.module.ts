@@ -5,6 +5,7 @@ import { ModulesContainer } from '@nestjs/core';
 import { EarlyStopModule } from './early-stop.module.js';
 import { explain, stackOf } from './errors.js';
 import { DISTANCES, startLastAndStopFirst } from './hook-order.js';
+import { NightlyJobs } from './nightly/nightly-jobs.js';
 import { ConfigurableModuleClass, OPTIONS, type MillraceModuleOptions } from './options.js';
 import { queueModule } from './queues.js';
 import { WebhookSetup } from './webhooks/webhook-setup.js';
@@ -32,8 +33,8 @@ function createClient(options: MillraceModuleOptions): Millrace {
 }
 
 /**
- * Provides the client `Millrace` to all modules, runs each `@QueueWorker`, and holds the secrets of
- * `@VerifyWebhook`. Import it once, with `forRoot` or `forRootAsync`.
+ * Provides the client `Millrace` to all modules, runs each `@QueueWorker` and `@NightlyJob`, and
+ * holds the secrets of `@VerifyWebhook`. Import it once, with `forRoot` or `forRootAsync`.
  */
 @Global()
 @Module({
@@ -41,9 +42,10 @@ function createClient(options: MillraceModuleOptions): Millrace {
   providers: [
     { provide: Millrace, inject: [OPTIONS], useFactory: createClient },
     QueueWorkers,
+    NightlyJobs,
     WebhookSetup,
   ],
-  exports: [Millrace, QueueWorkers, OPTIONS],
+  exports: [Millrace, QueueWorkers, NightlyJobs, OPTIONS],
 })
 export class MillraceModule extends ConfigurableModuleClass {
   constructor(@Inject(ModulesContainer) modules: ModulesContainer) {

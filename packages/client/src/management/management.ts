@@ -1,5 +1,5 @@
 import type { Connection } from '../http/connection.js';
-import { STREAM, SUBSCRIPTION, TOPIC } from '../http/paths.js';
+import { BATCH_JOB, STREAM, SUBSCRIPTION, TOPIC } from '../http/paths.js';
 import { NO_QUERY, routesOf, type Options } from '../http/routes.js';
 import type { Scheduled } from '../publish/publisher.js';
 
@@ -78,6 +78,20 @@ export function managementOf(connection: Connection) {
       move: withBody('PATCH', SCHEDULED_EVENT) as Move,
       /** Cancels an event. It rejects once Millrace has begun to publish the event. */
       cancel: route('DELETE', SCHEDULED_EVENT),
+    },
+    batchJobs: {
+      /** Creates a batch job or an export. `runBatchJob` creates its own. */
+      create: withBody('POST', '/v1/batch-jobs', NO_QUERY),
+      /** Returns its progress, with an estimate of the time left. */
+      get: route('GET', BATCH_JOB, NO_QUERY),
+      list: list('/v1/batch-jobs'),
+      /** Lists its slices with their results, errors and gaps. */
+      slices: list(`${BATCH_JOB}/slices`),
+      /** Frees its failed slices, which workers then resume at their checkpoints. */
+      retry: route('POST', `${BATCH_JOB}/retry`, NO_QUERY),
+      cancel: route('POST', `${BATCH_JOB}/cancel`, NO_QUERY),
+      /** Also deletes its results, so that its id can run again. */
+      delete: route('DELETE', BATCH_JOB, NO_QUERY),
     },
     tenants: {
       /** Registers or replaces a tenant. A limit that you leave out is removed. */

@@ -70,13 +70,14 @@ export const eventPageSchema = s.object({
 const offset = { minimum: 0, maximum: Number.MAX_SAFE_INTEGER };
 const DEFAULT_LIMIT = 1_000;
 
-class WithLease {
+/** Names a lease. It is the body of POST /v1/batch-jobs/{id}/release. */
+export class LeaseBody {
   @Field(s.string('As `claim` returned it.'))
   readonly lease!: string;
 }
 
 /** Query of GET /v1/batch-jobs/{id}/events. */
-export class SliceEventsQuery extends WithLease {
+export class SliceEventsQuery extends LeaseBody {
   // An empty text would become offset 0, and the worker would count saved events again.
   @Type(() => String)
   @Transform(({ value }) => (value === '' ? undefined : Number(value)))
@@ -93,7 +94,7 @@ export class SliceEventsQuery extends WithLease {
 }
 
 /** Body of POST /v1/batch-jobs/{id}/complete. */
-export class CompleteSliceBody extends WithLease {
+export class CompleteSliceBody extends LeaseBody {
   @OptionalField(
     s.oneOf([{}], `Any JSON of up to ${MAX_RESULT_BYTES} bytes. Default: the saved result.`),
   )
@@ -113,7 +114,7 @@ export class SliceProgressBody extends CompleteSliceBody {
 }
 
 /** Body of POST /v1/batch-jobs/{id}/fail. */
-export class FailSliceBody extends WithLease {
+export class FailSliceBody extends LeaseBody {
   @OptionalText(4096, 'The reason, for the list of slices.')
   readonly error?: string;
 }

@@ -33,6 +33,7 @@ import {
   eventPageSchema,
   FailSliceBody,
   gapView,
+  LeaseBody,
   SliceEventsQuery,
   sliceExample,
   SliceProgressBody,
@@ -168,6 +169,24 @@ export class JobWorkersController {
     @Body(keepResult(CompleteSliceBody)) body: Readonly<CompleteSliceBody>,
   ): Promise<SliceView> {
     return sliceView(await this.work.complete(principal, id, body));
+  }
+
+  @Post('release')
+  @RequireScope('consume')
+  @Explain({
+    summary: 'Release a slice',
+    description:
+      'Frees the slice for another worker, at its saved progress. The lease does not count as an attempt.',
+    request: { lease },
+    response: { ...sliceExample, status: 'pending', leaseExpiresAt: null },
+  })
+  @Responds({ status: 200, schema: sliceSchema, description: 'The slice is free.' })
+  async release(
+    @CurrentPrincipal() principal: Principal,
+    @Param('id') id: string,
+    @Body() body: LeaseBody,
+  ): Promise<SliceView> {
+    return sliceView(await this.work.release(principal, id, body.lease));
   }
 
   @Post('fail')

@@ -10,6 +10,7 @@ import {
   excused,
   failed,
   parseLease,
+  released,
   requireWithin,
   withGaps,
   type Slice,
@@ -84,6 +85,12 @@ export class WorkOnSlice {
     const job = await this.requireJob(principal, id);
     const rule = (slice: Slice): Slice => completed(slice, result);
     return this.slices.change(job, parseLease(lease), rule, { repeats: 'done' });
+  }
+
+  /** Frees a slice, for a worker that stops. */
+  async release(principal: Principal, id: string, lease: string): Promise<Slice> {
+    const job = await this.requireJob(principal, id);
+    return this.slices.change(job, parseLease(lease), released, { repeats: 'pending' });
   }
 
   /** Fails a slice. A repeat keeps the first error. */
