@@ -92,8 +92,13 @@ export class DeliveryProcess implements OnApplicationBootstrap, OnModuleDestroy 
   carryOut(subscriptionUid: string, operation: OperationState | undefined): OperationState {
     if (operation?.subscriptionUid !== subscriptionUid)
       throw new SubscriptionNotFound(subscriptionUid);
-    this.engine.wake();
+    this.wake();
     return operation;
+  }
+
+  /** Makes this process look for users' requests now, instead of at its next poll. */
+  wake(): void {
+    this.engine.wake();
   }
 
   /**

@@ -29,6 +29,7 @@ import { NewDeadLetters } from './persistence/new-dead-letters.js';
 import { PendingTotals } from './persistence/pending-totals.js';
 import { AVOID_TABLE_SCANS } from './persistence/plans.js';
 import { ProgressQueries } from './persistence/progress-queries.js';
+import { RangeResendStore } from './persistence/range-resend.store.js';
 import { RateBucketStore } from './persistence/rate-buckets.js';
 import { ReplayedLetters } from './persistence/replayed-letters.js';
 import { RequestedRetryStore } from './persistence/requested-retries.js';
@@ -46,6 +47,7 @@ import { EndReplayedLetters } from './use-cases/end-replayed-letters.js';
 import { ListFailureGroups } from './use-cases/list-failure-groups.js';
 import { ListWaitingEvents } from './use-cases/list-waiting-events.js';
 import { ManageDeadLetters } from './use-cases/manage-dead-letters.js';
+import { ResendRange } from './use-cases/resend-range.js';
 import { SweepExpired } from './use-cases/sweep-expired.js';
 import { SweepRows } from './use-cases/sweep-rows.js';
 
@@ -60,6 +62,7 @@ const stores = [
   NewDeadLetters,
   PendingTotals,
   ProgressQueries,
+  RangeResendStore,
   RateBucketStore,
   ManualRetryStore,
   ReplayedLetters,
@@ -110,6 +113,7 @@ export class DeliveryModule {
         EngineFactory,
         ListWaitingEvents,
         DeliverAgain,
+        ResendRange,
         EndReplayedLetters,
         SweepExpired,
         SweepRows,

@@ -407,6 +407,20 @@ describe('subscription page: actions', () => {
     });
   });
 
+  it('resends a period to a queue after a preview', async () => {
+    const id = await harness.millrace.createQueue(topic, { start: 'latest' });
+    const page = await harness.open(`/subscriptions/${id}`);
+    await chooseAction(page, 'Resend a period');
+    await fillTime(page, 'Until', '2099');
+    await press(page, 'Preview');
+    await expectText(page, 'This resends 3 events.');
+    await expectGoodLooks(page, 'subscription-resend');
+    await press(page, 'Resend these events');
+    const worker = new QueueWorker(harness.millrace, id);
+    await worker.settle('ack', await worker.lease(3));
+    await expectText(page, '3 of 3 jobs completed.');
+  });
+
   it('explains, purges and deletes a queue', async () => {
     const id = await harness.millrace.createQueue(topic, { start });
     const worker = new QueueWorker(harness.millrace, id);

@@ -46,6 +46,7 @@ const ROUTES = [
   'POST /v1/subscriptions/{id}/pause',
   'POST /v1/subscriptions/{id}/resume',
   'POST /v1/subscriptions/{id}/resend',
+  'POST /v1/subscriptions/{id}/resend-range',
   'POST /v1/subscriptions/{id}/test',
   'POST /v1/subscriptions/{id}/test/{type}',
   'GET /v1/subscriptions/{id}/secret',

@@ -106,6 +106,7 @@ export const openedBy: Readonly<Record<NarrowScope | 'none', readonly string[]>>
     'PUT /v1/subscriptions/{id}',
     'PATCH /v1/subscriptions/{id}',
     'DELETE /v1/subscriptions/{id}',
+    'POST /v1/subscriptions/{id}/resend-range',
     'POST /v1/subscriptions/{id}/seek',
     'POST /v1/subscriptions/{id}/flush',
     'GET /v1/subscriptions/{id}/secret',

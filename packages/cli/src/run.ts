@@ -23,6 +23,7 @@ import { addListen } from './commands/listen.js';
 import { addMap } from './commands/map.js';
 import { addMigrate } from './commands/migrate.js';
 import { addPublish } from './commands/publish.js';
+import { addResend } from './commands/resend.js';
 import { addScheduledEvents } from './commands/scheduled-events.js';
 import { addSchedules } from './commands/schedules.js';
 import { addSeek } from './commands/seek.js';
@@ -62,6 +63,7 @@ const commands = [
   addDeliveries,
   addDeadLetters,
   addSeek,
+  addResend,
   addKeys,
   addConfirmRestore,
   addTenants,

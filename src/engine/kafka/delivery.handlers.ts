@@ -2,6 +2,7 @@ import { Controller, type Type } from '@nestjs/common';
 import { Payload } from '@nestjs/microservices';
 import type {
   AboutSubscription,
+  CountRangeRequest,
   DeadLetterDeletion,
   DeadLetterPage,
   DeadLetterRequest,
@@ -10,6 +11,8 @@ import type {
   LetterChoice,
   OperationRequest,
   PageRequest,
+  RangeCount,
+  ResendRangeRequest,
   RetryDeadRequest,
   ResendRequest,
   RetryRequest,
@@ -28,6 +31,7 @@ import { DeliverAgain } from '../use-cases/deliver-again.js';
 import { ListFailureGroups } from '../use-cases/list-failure-groups.js';
 import { ListWaitingEvents } from '../use-cases/list-waiting-events.js';
 import { ManageDeadLetters } from '../use-cases/manage-dead-letters.js';
+import { ResendRange } from '../use-cases/resend-range.js';
 
 /**
  * Creates the controller that answers requests about dead letters and waiting events. They arrive
@@ -43,6 +47,7 @@ export function deliveryHandlers(requests: DeliveryRequests): Type {
       private readonly deliverAgain: DeliverAgain,
       private readonly listFailureGroups: ListFailureGroups,
       private readonly deletions: DeleteDeadLetters,
+      private readonly ranges: ResendRange,
     ) {}
 
     @HandlesRequest(requests.waiting)
@@ -99,6 +104,16 @@ export function deliveryHandlers(requests: DeliveryRequests): Type {
     @HandlesRequest(requests.resend)
     resend(@Payload() request: ResendRequest): Promise<OperationState> {
       return this.deliverAgain.resend(request);
+    }
+
+    @HandlesRequest(requests.countRange)
+    countRange(@Payload() request: CountRangeRequest): Promise<RangeCount> {
+      return this.ranges.count(request);
+    }
+
+    @HandlesRequest(requests.resendRange)
+    resendRange(@Payload() request: ResendRangeRequest): Promise<OperationState> {
+      return this.ranges.start(request);
     }
 
     @HandlesRequest(requests.retry)

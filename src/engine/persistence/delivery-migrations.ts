@@ -6,6 +6,7 @@ import { KeepOneLetter1798588800232 } from './migrations/1798588800232-keep-one-
 import { ConvertEarlyRows1798588800234 } from './migrations/1798588800234-convert-early-rows.js';
 import { StoreLaneOrder1798588800250 } from './migrations/1798588800250-store-lane-order.js';
 import { CarryHandledOffsets1798588800260 } from './migrations/1798588800260-carry-handled-offsets.js';
+import { ResendRanges1798588800280 } from './migrations/1798588800280-resend-ranges.js';
 
 /** The migrations of the engine's tables. */
 export const deliveryMigrations = [
@@ -17,4 +18,5 @@ export const deliveryMigrations = [
   ConvertEarlyRows1798588800234,
   StoreLaneOrder1798588800250,
   CarryHandledOffsets1798588800260,
+  ResendRanges1798588800280,
 ];

@@ -130,6 +130,20 @@ const ENDS_FROM_TARGET = `early_ends x
     AND (key::bigint < history.sought_offset OR x.seek = coalesce(
       (SELECT seek FROM lanes WHERE (subscription_uid, partition, topic) = ($1, $3, $4)), 0))`;
 
+/** The offsets from `from` on and before `to` whose events were cancelled or superseded. */
+export async function earlyEndsWithin(
+  manager: EntityManager,
+  range: Omit<PendingName, 'offset'> & PartitionName & Readonly<{ from: number; to: number }>,
+): Promise<ReadonlySet<number>> {
+  const { subscriptionUid, topicId, partition, topic, from, to } = range;
+  const rows = await manager.query<{ offset: number }[]>(
+    `SELECT key::float8 AS "offset" FROM ${ENDS_FROM_TARGET}
+       AND key::bigint < $6 AND block BETWEEN $7 AND $8`,
+    [subscriptionUid, topicId, partition, topic, from, to, blockOf(from), blockOf(to)],
+  );
+  return new Set(rows.map(({ offset }) => offset));
+}
+
 /**
  * Finds the early ends that must outlast a seek: cancelled events, including those that a worker
  * still has leased, and the events that these have superseded, which would otherwise run instead.

@@ -28,6 +28,7 @@ const SMALL_TABLES = [
   'group_partitions',
   'dead_letter_announcements',
   'dead_letter_deletions',
+  'range_resends',
   'new_dead_letters',
   'stalls',
   'limit_reports',

@@ -157,10 +157,7 @@ export class ManualRetryStore {
     );
     return runOnce(this.dataSource, operation, async (manager) => {
       await shareFloors(manager, chosen);
-      let total = 0;
-      for (const part of statementParts(chosen))
-        total += await insertManualRetries(manager, operation, part);
-      return total;
+      return insertResends(manager, operation, chosen);
     });
   }
 
@@ -281,9 +278,19 @@ export async function reviveChosen(
  * them without waiting for free capacity, before it reads their events from the log.
  * @returns how many events were not already going to be sent
  */
-async function insertManualRetries(
+export async function insertResends(
   manager: EntityManager,
-  { id, subscriptionUid }: NewOperation,
+  operation: Pick<NewOperation, 'id' | 'subscriptionUid'>,
+  records: readonly ChosenRecord[],
+): Promise<number> {
+  let total = 0;
+  for (const part of statementParts(records)) total += await insertPart(manager, operation, part);
+  return total;
+}
+
+async function insertPart(
+  manager: EntityManager,
+  { id, subscriptionUid }: Pick<NewOperation, 'id' | 'subscriptionUid'>,
   records: readonly ChosenRecord[],
 ): Promise<number> {
   const rows = await manager.query<unknown[]>(

@@ -30,6 +30,8 @@ export interface DeliveryPolicy extends ConcurrencySettings, OrderRules {
   readonly allowsUniqueJobs?: boolean;
   /** Whether the subscription has an `outcomeTopic`. */
   readonly hasOutcomes?: boolean;
+  /** A queue's delay of an event, from its timestamp on, or why that cannot be obeyed. */
+  delayMsOf?(event: CloudEvent, timestamp: () => number): number | object;
 }
 
 /** Provides the delivery policy of each subscription. */

@@ -1,6 +1,7 @@
 import * as s from '#lib/json/schema.js';
 import { activityReportSchema } from '#model/deliveries/attempt-report.js';
 import { positionFields, topicField } from '#model/deliveries/delivery-shapes.js';
+import { subscriptionKinds } from '#model/subscriptions/subscription-state.js';
 import { defineReport, defineRequest } from './contract.js';
 import { naturalNumber } from './request-schemas.js';
 import { statusNoteRequest } from './status-waits.js';
@@ -51,6 +52,35 @@ export const locateDeliveries = defineRequest({
   timeoutMs: 30_000,
   // A search may be long. The quota limits searches, and is fair to tenants.
   concurrency: 1_000,
+});
+
+/** Who gets the events that a subscription's handlers publish, directly or through others. */
+export const downstreamSchema = s.object({
+  consumers: s.array(
+    s.object({
+      kind: s.choice([...subscriptionKinds, 'group']),
+      name: s.nullable(s.string(), 'Its id. Null: it stands for `count` of its kind.'),
+      count: s.integer(),
+      topic: s.string('The topic through which the new events reach it.'),
+    }),
+    'Those that the map knows, the nearest first.',
+  ),
+  omissions: s.array(s.string(), 'Sentences on what may be missing, and why.'),
+});
+export type Downstream = s.Infer<typeof downstreamSchema>;
+
+/** The sender has checked that its caller may see the map, and passes on the key's limits. */
+export const findDownstream = defineRequest({
+  name: 'activity.downstream.find.v1',
+  owner: 'activity',
+  description: 'Returns the consumers that the map shows after a subscription.',
+  schema: s.closed({
+    subscriptionUid: s.string(),
+    topics: s.nullable(s.array(s.string())),
+    subscriptionTopics: s.nullable(s.array(s.string())),
+  }),
+  replySchema: downstreamSchema,
+  timeoutMs: 10_000,
 });
 
 /** Status and times are those of the newest attempt. Null: the log has no attempt. */

@@ -135,6 +135,38 @@ const resendRequest = s.closed({
 });
 export type ResendRequest = s.Infer<typeof resendRequest>;
 
+/** What the resend of a range has to do. It is stored while the resend runs. */
+const rangePlan = s.closed({
+  topic: s.string(),
+  topicId: s.string("Kafka's id of the topic that the offsets belong to."),
+  ranges: s.array(
+    s.closed({
+      partition: naturalNumber,
+      from: naturalNumber,
+      to: naturalNumber,
+      leaderEpoch: s.integer(),
+    }),
+  ),
+  subscribedOnly: s.boolean('Leaves out the periods in which the webhook did not have the topic.'),
+  total: s.integer('The events that a count has found.'),
+  hasGaps: s.boolean('Whether events were gone when it came to them.'),
+});
+export type RangePlan = s.Infer<typeof rangePlan>;
+
+const countRangeRequest = aboutSubscription({ plan: rangePlan });
+export type CountRangeRequest = s.Infer<typeof countRangeRequest>;
+
+/** The events that the resend of a range would send. */
+export const rangeCountSchema = s.object({
+  total: s.integer('The events that the subscription matches in the range.'),
+  isExact: s.boolean('False: the range is too large to read now, so `total` is an estimate.'),
+  hasGaps: s.boolean('Whether it has found that events of the range are no longer in the topic.'),
+});
+export type RangeCount = s.Infer<typeof rangeCountSchema>;
+
+const resendRangeRequest = s.closed({ ...operationRequest.properties, plan: rangePlan });
+export type ResendRangeRequest = s.Infer<typeof resendRangeRequest>;
+
 /** Selects waiting events; null: all. */
 const retryRequest = s.closed({
   ...operationRequest.properties,
@@ -368,6 +400,18 @@ export function deliveryRequests(owner: ModuleName, kind: string) {
       'events.resend',
       `Delivers chosen events to a ${kind} subscription again`,
       resendRequest,
+    ),
+    countRange: request<CountRangeRequest, RangeCount>(
+      'range.count',
+      `Counts the events of a range that a ${kind} subscription would get again.`,
+      countRangeRequest,
+      rangeCountSchema,
+      OPERATION_TIMEOUT_MS,
+    ),
+    resendRange: operation(
+      'range.resend',
+      `Delivers the events of a range to a ${kind} subscription again`,
+      resendRangeRequest,
     ),
     retry: operation(
       'events.retry',

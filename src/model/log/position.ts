@@ -74,3 +74,12 @@ export function reconcile(position: Position, log: LogState, knownEnd = 0): Reco
     };
   return { position };
 }
+
+/** Offsets of a partition, from `from` (inclusive) to `to` (exclusive). */
+export interface PartitionRange {
+  readonly partition: number;
+  readonly from: number;
+  readonly to: number;
+  /** No record of the range has a higher leader epoch; -1: unknown. */
+  readonly leaderEpoch: number;
+}

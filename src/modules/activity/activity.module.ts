@@ -85,6 +85,7 @@ import { BuildFilters } from './lookups/use-cases/build-filters.js';
 import { ExcludeBlocks } from './lookups/use-cases/exclude-blocks.js';
 import { FilterPartition } from './lookups/use-cases/filter-partition.js';
 import { MapController } from './map/http/map.controller.js';
+import { MapHandlers } from './map/kafka/map.handlers.js';
 import { TopicPublishers } from './map/reading/topic-publishers.js';
 import { DrawMap } from './map/use-cases/draw-map.js';
 import { IncidentsHandlers } from './notifications/kafka/incidents.handlers.js';
@@ -140,6 +141,7 @@ import { SurveyChains } from './timelines/use-cases/survey-chains.js';
     TimelinesController,
     WebhookDeliveriesController,
     DeliveriesHandlers,
+    MapHandlers,
     statusNoteHandlers(noteActivityStatuses),
     tenantDeletionHandlers(clearActivity, CounterStore),
   ],

@@ -59,6 +59,7 @@ import { pauseAfterFailover } from './use-cases/pause-after-failover.js';
 import { ReadSubscriptions } from './use-cases/read-subscriptions.js';
 import { ReencryptSubscriptions } from './use-cases/reencrypt-subscriptions.js';
 import { ResendDeliveries } from './use-cases/resend-deliveries.js';
+import { ResendRange } from './use-cases/resend-range.js';
 import { RetryFailures } from './use-cases/retry-failures.js';
 import { SeekSubscription } from './use-cases/seek-subscription.js';
 import { SendAgain } from './use-cases/send-again.js';
@@ -79,6 +80,7 @@ const useCases = [
   ReencryptSubscriptions,
   SeekSubscription,
   ResendDeliveries,
+  ResendRange,
   RetryFailures,
   SendAgain,
 ];

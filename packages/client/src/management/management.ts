@@ -51,6 +51,8 @@ export function managementOf(connection: Connection) {
       stats: route('GET', `${SUBSCRIPTION}/stats`, NO_QUERY),
       /** Starts an operation that replays or skips events. It never acts twice. */
       seek: withBody('POST', `${SUBSCRIPTION}/seek`, NO_QUERY),
+      /** Starts an operation that sends a queue or a webhook a range again. It never acts twice. */
+      resendRange: withBody('POST', `${SUBSCRIPTION}/resend-range`, NO_QUERY),
       /** Lists retries and dead letters by their cause, the largest group first. */
       failureGroups: list(`${SUBSCRIPTION}/failure-groups`),
       /** Starts an operation that retries `{ ids }`, or all in a state: `retry(id, { state: 'dead' })`. */

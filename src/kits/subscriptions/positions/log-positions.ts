@@ -4,6 +4,7 @@ import { EVENT_LOG, type EventLog, type OffsetAt } from '#kafka/client/event-log
 import { LogTopicGone } from '#kafka/client/log.errors.js';
 import { GroupCommits } from '#lib/async/group-commit.js';
 import { TopicNotFound } from '#model/events/topic.errors.js';
+import type { PartitionRange } from '#model/log/position.js';
 import type { LeaderEpochs, PartitionOffsets } from '#model/subscriptions/subscription-state.js';
 import {
   explicitStart,
@@ -40,6 +41,32 @@ export class LogPositions {
    */
   fixStart(topic: string, start: StartPosition): Promise<FixedStart> {
     return this.lookups.run(JSON.stringify([topic, start]), [topic, start], 1);
+  }
+
+  /**
+   * Converts both ends of a range to offsets. A partition that offsets do not name begins at its
+   * oldest event, and ends after its newest.
+   * @throws the errors of `fixStart`
+   */
+  async fixRange(
+    topic: string,
+    from: StartPosition,
+    to: StartPosition,
+  ): Promise<{ topicId: string; ranges: PartitionRange[] }> {
+    const start = await this.fixStart(topic, from);
+    const named = typeof to === 'object' && 'offsets' in to ? to.offsets : undefined;
+    const end = await this.fixStart(
+      topic,
+      named ? { offsets: { ...(await this.fixStart(topic, 'latest')).offsets, ...named } } : to,
+    );
+    if (end.kafkaTopicId !== start.kafkaTopicId) throw new TopicNotFound(topic);
+    const ranges = Object.entries(end.leaderEpochs).map(([partition, leaderEpoch]) => ({
+      partition: Number(partition),
+      leaderEpoch,
+      from: start.offsets[partition] ?? 0,
+      to: end.offsets[partition] ?? 0,
+    }));
+    return { topicId: end.kafkaTopicId, ranges };
   }
 
   private async lookUp(topic: string, start: StartPosition): Promise<FixedStart> {

@@ -3,16 +3,19 @@ import { ApiBody, ApiResponse, ApiTags } from '@nestjs/swagger';
 import type { FastifyReply } from 'fastify';
 
 import { CurrentPrincipal } from '#kits/auth/current-principal.decorator.js';
+import { holderOf } from '#kits/auth/holder.js';
 import { OpenTo, pageOf, viewOf } from '#kits/auth/narrow-scopes/open-to.decorator.js';
 import { withVisibleDebugInfo } from '#kits/auth/permissions.js';
 import type { Principal } from '#kits/auth/principal.js';
 import { RequireScope } from '#kits/auth/require-scope.decorator.js';
 import { accepted, acceptedHeaders } from '#kits/subscriptions/http/operation.dto.js';
 import { ExactNumbers, KeepDigits } from '#lib/http/body-parsers.js';
+import { ClientGone } from '#lib/http/client-gone.decorator.js';
 import { PageQuery } from '#lib/http/page-query.js';
 import * as s from '#lib/json/schema.js';
 import { Explain, PathExamples } from '#lib/openapi/explain.decorator.js';
 import { Responds } from '#lib/openapi/responds.decorator.js';
+import { Quotas } from '#lib/quota/quotas.js';
 import {
   failureGroupSchema,
   operationSchema,
@@ -23,10 +26,14 @@ import {
 import * as sample from '#model/samples.js';
 import { AskDelivery } from '../use-cases/ask-delivery.js';
 import { ResendDeliveries } from '../use-cases/resend-deliveries.js';
+import { ResendRange } from '../use-cases/resend-range.js';
 import { RetryFailures } from '../use-cases/retry-failures.js';
 import {
   failedExample,
   ResendBody,
+  resendPreviewSchema,
+  type ResendPreviewView,
+  ResendRangeBody,
   RetryChoiceBody,
   deadLetterCountSchema,
   type DeadLetterCountView,
@@ -44,6 +51,8 @@ export class DeliveriesController {
     private readonly askDelivery: AskDelivery,
     private readonly retryFailures: RetryFailures,
     private readonly resendDeliveries: ResendDeliveries,
+    private readonly ranges: ResendRange,
+    private readonly quotas: Quotas,
   ) {}
 
   @Get('failure-groups')
@@ -119,6 +128,40 @@ export class DeliveriesController {
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<OperationState> {
     return accepted(reply, await this.resendDeliveries.execute(principal, id, body));
+  }
+
+  @Post('resend-range')
+  @RequireScope('manage')
+  @Explain({
+    summary: 'Send a range again',
+    description:
+      'Sends a queue or a webhook the events that it matches in a range of time or offsets again, while its live work goes on. `dryRun` counts them, names the consumers downstream, and returns a `confirmation` that resends exactly that range.',
+    request: { from: { time: sample.at }, to: 'latest' },
+    response: sample.operation('resend'),
+    variants: {
+      200: {
+        total: 1,
+        isExact: true,
+        hasGaps: false,
+        partitions: [{ partition: 0, from: 41, to: 42 }],
+        downstream: { consumers: [], omissions: [] },
+        ...sample.confirmable,
+      },
+    },
+  })
+  @Responds({ status: 200, schema: resendPreviewSchema, description: 'With `dryRun`.' })
+  @ApiResponse({ status: 202, schema: operationSchema, headers: acceptedHeaders })
+  async resendRange(
+    @CurrentPrincipal() principal: Principal,
+    @ClientGone() gone: AbortSignal,
+    @Param('id') id: string,
+    @Body() body: ResendRangeBody,
+    @Res({ passthrough: true }) reply: FastifyReply,
+  ): Promise<OperationState | ResendPreviewView> {
+    const resend = await this.quotas.scan(holderOf(principal), gone, () =>
+      this.ranges.execute(principal, id, body),
+    );
+    return 'id' in resend ? accepted(reply.code(202), resend) : resend;
   }
 
   @Post('test')

@@ -9,6 +9,8 @@ import {
   ValidateNested,
 } from 'class-validator';
 
+import { downstreamSchema } from '#kafka/contracts/activity.contracts.js';
+import { rangeCountSchema } from '#kafka/contracts/delivery-requests.js';
 import { bodyOf, OptionalField, QueryInteger } from '#lib/http/fields.js';
 import * as s from '#lib/json/schema.js';
 import {
@@ -148,6 +150,25 @@ export class ResendBody extends bodyOf({
   readonly events?: ChosenEventBody[];
 }
 
+/** Body of POST …/resend-range. It needs `from` and `to`, or `confirmation`. */
+export class ResendRangeBody extends TwoStepBody {
+  @ApiPropertyOptional({
+    ...startSchema,
+    description: 'Inclusive. With offsets, the range has only the partitions that they name.',
+  })
+  @ValidateIf(({ confirmation }: ResendRangeBody) => confirmation === undefined)
+  @IsDefined()
+  readonly from?: unknown;
+
+  @ApiPropertyOptional({ ...startSchema, description: 'Exclusive.' })
+  @ValidateIf(({ confirmation }: ResendRangeBody) => confirmation === undefined)
+  @IsDefined()
+  readonly to?: unknown;
+
+  @OptionalField(topicSchema)
+  readonly topic?: string;
+}
+
 /** Body of POST …/seek. It needs `to` or `confirmation`. */
 export class SeekBody extends TwoStepBody {
   @ApiPropertyOptional({
@@ -195,6 +216,20 @@ export const deadLetterCountSchema = s.named('DeadLetterCountView', {
   total: s.integer('Number of the selected dead letters.'),
 });
 export type DeadLetterCountView = s.Infer<typeof deadLetterCountSchema>;
+
+/** The dry run of the resend of a range. */
+export const resendPreviewSchema = s.named('ResendPreviewView', {
+  ...rangeCountSchema.properties,
+  partitions: s.optional(
+    s.array(
+      s.object({ partition: s.integer(), from: s.integer(), to: s.integer('Exclusive.') }),
+      "The range as offsets. Not for a tenant's key.",
+    ),
+  ),
+  downstream: downstreamSchema,
+  ...confirmableFields,
+});
+export type ResendPreviewView = s.Infer<typeof resendPreviewSchema>;
 
 /** The dry run of a seek. */
 export const seekPreviewSchema = s.named('SeekPreviewView', {

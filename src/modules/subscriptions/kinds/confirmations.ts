@@ -1,6 +1,10 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import type { DeletionRequest, SeekRequest } from '#kafka/contracts/delivery-requests.js';
+import type {
+  DeletionRequest,
+  ResendRangeRequest,
+  SeekRequest,
+} from '#kafka/contracts/delivery-requests.js';
 import { Cipher } from '#lib/encryption/cipher.js';
 import { CLOCK, type Clock } from '#lib/time/clock.js';
 import type { SeekPositions } from '#model/deliveries/delivery-shapes.js';
@@ -12,6 +16,7 @@ const VALID_MS = 15 * 60_000;
 interface Plans {
   readonly retry: { readonly operationId: string };
   readonly deletion: Pick<DeletionRequest, 'operationId' | 'letters'>;
+  readonly resend: Pick<ResendRangeRequest, 'operationId' | 'plan'>;
   readonly seek: SeekPositions &
     Pick<SeekRequest, 'operationId' | 'topic' | 'topicId' | 'leaderEpochs'>;
 }

@@ -63,6 +63,8 @@ const subjects: Readonly<Record<KindRequest, string>> = {
   countRetryDead: 'dead letters',
   confirmRetryDead: 'dead letters',
   resend: 'deliveries to resend',
+  countRange: 'deliveries to resend',
+  resendRange: 'deliveries to resend',
   retry: 'waiting events',
   waiting: 'waiting events',
   test: 'deliveries to test',

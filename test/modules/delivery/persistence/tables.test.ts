@@ -65,6 +65,7 @@ describe("delivery's tables", () => {
     'partition_floors',
     'pending_counts',
     'pending_records',
+    'range_resends',
     'rate_buckets',
     'registry_waits',
     'request_places',

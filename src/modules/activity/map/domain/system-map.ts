@@ -1,4 +1,5 @@
 /** The map of who publishes to which topic, and who reads it. Pure. */
+import type { Downstream } from '#kafka/contracts/activity.contracts.js';
 import * as s from '#lib/json/schema.js';
 import { healthStates } from '#model/subscriptions/health.js';
 import {
@@ -69,6 +70,24 @@ const sum = (one: number | null, other: number | null): number | null =>
 /** How much a box needs attention. */
 export const rankOf = ({ state }: Pick<MapNode, 'state'>): number =>
   state === null ? -1 : SEVERITY.indexOf(state);
+
+/** The readers that the arrows lead to from a box, the nearest first. */
+export function consumersAfter({ nodes, edges }: SystemMap, id: string): Downstream['consumers'] {
+  const byId = new Map(nodes.map((node) => [node.id, node]));
+  const arrows = Map.groupBy(edges, ({ from }) => from);
+  const consumers: Downstream['consumers'][number][] = [];
+  // The loop also visits the boxes that it adds.
+  const reached = new Set([id]);
+  for (const from of reached)
+    for (const { to } of arrows.get(from) ?? []) {
+      if (reached.has(to)) continue;
+      reached.add(to);
+      const { kind, name, count } = byId.get(to)!;
+      if (kind !== 'topic' && kind !== 'source' && kind !== 'schedule')
+        consumers.push({ kind, name, count, topic: byId.get(from)!.name! });
+    }
+  return consumers;
+}
 
 /** Collects boxes and arrows. Those with the same id, or the same ends, add up to one. */
 export class MapDrawing {

@@ -1,5 +1,6 @@
 import { Injectable, Logger } from '@nestjs/common';
 
+import type { Downstream } from '#kafka/contracts/activity.contracts.js';
 import {
   listSchedulePublishers,
   listSourcePublishers,
@@ -33,7 +34,14 @@ import { isTrouble } from '../../groups/domain/group-progress.js';
 import type { GroupTopicView } from '../../groups/domain/group-view.js';
 import { ShowGroups, type ShownGroups } from '../../groups/use-cases/show-groups.js';
 import { firstsOf, type Alike } from '../../reading/visible-subscriptions.js';
-import { MapDrawing, rankOf, topicId, type MapNode, type SystemMap } from '../domain/system-map.js';
+import {
+  consumersAfter,
+  MapDrawing,
+  rankOf,
+  topicId,
+  type MapNode,
+  type SystemMap,
+} from '../domain/system-map.js';
 import { TopicPublishers, type PublisherSample } from '../reading/topic-publishers.js';
 
 /** The busiest topics come first. */
@@ -128,6 +136,13 @@ export class DrawMap {
       omissions.push(`The map has only the ${MAX_TOPICS} busiest of ${topics.length} topics.`);
     return { since: rates.since, ...canvas.drawing.finish(), omissions };
   }
+
+  /** Who gets what a subscription's handlers publish. @throws the errors of `execute` */
+  async downstream(principal: Principal, uid: string): Promise<Downstream> {
+    const map = await this.execute(principal);
+    const box = boxOf(this.select.execute(principal).subscriptions, uid);
+    return { consumers: box ? consumersAfter(map, box) : [], omissions: map.omissions };
+  }
 }
 
 const SINGLE = { count: 1, forTenants: false, deadLetters: 0 };
@@ -149,6 +164,12 @@ function sharedBoxOf({ first, members }: Alike): string | undefined {
 function ownBoxOf(subscription: SubscriptionState): string {
   const group = consumerGroupOf(subscription);
   return group === undefined ? `${subscription.kind}:${subscription.id}` : `group:${group}`;
+}
+
+/** The id of a subscription's box; undefined: it is none of these. */
+function boxOf(subscriptions: readonly Alike[], uid: string): string | undefined {
+  const alike = subscriptions.find(({ members }) => members.has(uid));
+  return alike && (sharedBoxOf(alike) ?? ownBoxOf(alike.members.get(uid)!));
 }
 
 function drawOutputs(drawing: MapDrawing, from: string, some: readonly SubscriptionState[]): void {
@@ -228,9 +249,8 @@ function drawClaims(
 ): void {
   for (const [topic, rate] of published)
     for (const [uid, { share }] of samples.get(topic)?.subscriptions ?? []) {
-      const alike = subscriptions.find(({ members }) => members.has(uid));
-      if (alike === undefined) continue;
-      const from = sharedBoxOf(alike) ?? ownBoxOf(alike.members.get(uid)!);
+      const from = boxOf(subscriptions, uid);
+      if (from === undefined) continue;
       drawing.addEdge({ from, to: topicId(topic), perSecond: share * rate, learntFrom: 'events' });
     }
 }

@@ -1,6 +1,6 @@
 import { FieldInvalid } from '#lib/http/request-errors.js';
 import { PositionInvalid } from '#model/events/topic.errors.js';
-import type { Gap } from '#model/log/position.js';
+import type { Gap, PartitionRange } from '#model/log/position.js';
 import {
   JobCancelled,
   LeaseLost,
@@ -11,15 +11,6 @@ import {
 import type { Job } from './job.js';
 
 export const MAX_SLICES = 10_000;
-
-/** Offsets of a partition, from `from` (inclusive) to `to` (exclusive). */
-export interface PartitionRange {
-  readonly partition: number;
-  readonly from: number;
-  readonly to: number;
-  /** No record of the range has a higher leader epoch; -1: unknown. */
-  readonly leaderEpoch: number;
-}
 
 /**
  * Cuts ranges into slices of at most `size` offsets. Partitions take turns, so workers spread over

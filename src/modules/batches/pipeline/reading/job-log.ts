@@ -2,6 +2,7 @@ import { Inject, Injectable } from '@nestjs/common';
 
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import { LogUnavailable } from '#kafka/client/log.errors.js';
+import { readRange, type RangePart } from '#kafka/client/read-range.js';
 import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
@@ -13,12 +14,10 @@ import type { CloudEvent } from '#model/events/cloud-event.js';
 import { positionOf, writeEnvelope } from '#model/events/event-envelope.js';
 import { compileMightPass } from '#model/events/filter/compile-filter.js';
 import type { LogRecord } from '#model/log/log-record.js';
-import type { Gap } from '#model/log/position.js';
+import type { Gap, PartitionRange } from '#model/log/position.js';
 import type { TopicState } from '#model/topics/topic-state.js';
 import { matcherOf, type Job } from '../../domain/jobs/job.js';
-import type { PartitionRange } from '../../domain/jobs/slice.js';
 import type { FileEvent } from '../../domain/ports.js';
-import { readRange, type RangePart } from './read-range.js';
 import { decoderFor, resolveRecords, selectEvents, type Resolved } from './select-events.js';
 
 /** A part of a range, with the events that belong to the job. */

@@ -5,10 +5,10 @@ import {
   type PositionLost,
   type ReadFrom,
 } from '#kafka/client/partition-loop.js';
+import { SLICE_BYTES } from '#kafka/client/read-range.js';
 import type { Permit } from '#lib/async/semaphore.js';
 import { sleep } from '#lib/async/wait.js';
 import { messageOf } from '#lib/errors/message-of.js';
-import { SLICE_BYTES } from '../reading/read-range.js';
 import { BatchBuilder } from './batch-builder.js';
 import type { OwnedPartition } from './owned-partition.js';
 import { WriterTimers } from './writer-timers.js';

@@ -7,6 +7,7 @@ import { randomBytes } from 'node:crypto';
 
 import { LogError } from '#kafka/client/log.errors.js';
 import { FRESH_MS } from '#kafka/client/read/chunk-cache.js';
+import { readRange } from '#kafka/client/read-range.js';
 import { SubscriptionMatcher } from '#kits/subscriptions/domain/subscription-matcher.js';
 import { sleep } from '#lib/async/wait.js';
 import type { Gap } from '#model/log/position.js';
@@ -16,7 +17,6 @@ import type { Draft, LocalFile } from '../../domain/ports.js';
 import { contentOf, withContent, type EpochPosition, type Seal } from '../../domain/progress.js';
 import { spoolHolderOf } from '../../domain/store-holder.js';
 import { faultOf } from '../../domain/writer.errors.js';
-import { readRange } from '../reading/read-range.js';
 import { FileOffsets, matchingEvents, startFileAttempt } from './file-events.js';
 import type { OwnedPartition } from './owned-partition.js';
 

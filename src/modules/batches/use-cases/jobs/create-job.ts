@@ -25,7 +25,7 @@ import { TopicNotFound } from '#model/events/topic.errors.js';
 import { usesRegistry, type TopicState } from '#model/topics/topic-state.js';
 import { JobIdTaken } from '../../domain/jobs/job.errors.js';
 import { jobLimits, type JobDefinition, type JobProgress } from '../../domain/jobs/job.js';
-import { planSlices, type PartitionRange } from '../../domain/jobs/slice.js';
+import { planSlices } from '../../domain/jobs/slice.js';
 import { JobStore } from '../../persistence/jobs/job.store.js';
 import { ExportRunner } from '../../pipeline/exporting/export-runner.js';
 
@@ -106,7 +106,11 @@ export class CreateJob {
     requireAudience(definition, topic);
     if (definition.files !== null && isForCustomers(topic))
       requireNamedAudience(definition, topic.name);
-    const { topicId, ranges } = await this.fixRange(definition);
+    const { topicId, ranges } = await this.positions.fixRange(
+      topic.name,
+      definition.from,
+      definition.to,
+    );
     const slices = planSlices(ranges, definition.sliceEvents);
     const subject = subjectOf('job', { ...definition, uid, id });
     const audit = auditEntry(principal, 'job.created', subject, {
@@ -118,30 +122,6 @@ export class CreateJob {
       slices,
       audit,
     );
-  }
-
-  /** Converts `from` and `to` to offsets. */
-  private async fixRange({
-    topic,
-    from,
-    to,
-  }: JobDefinition): Promise<{ topicId: string; ranges: PartitionRange[] }> {
-    const start = await this.positions.fixStart(topic, from);
-    const named = typeof to === 'object' && 'offsets' in to ? to.offsets : undefined;
-    const end = await this.positions.fixStart(
-      topic,
-      named
-        ? { offsets: { ...(await this.positions.fixStart(topic, 'latest')).offsets, ...named } }
-        : to,
-    );
-    if (end.kafkaTopicId !== start.kafkaTopicId) throw new TopicNotFound(topic);
-    const ranges = Object.entries(end.leaderEpochs).map(([partition, leaderEpoch]) => ({
-      partition: Number(partition),
-      leaderEpoch,
-      from: start.offsets[partition] ?? 0,
-      to: end.offsets[partition] ?? 0,
-    }));
-    return { topicId: end.kafkaTopicId, ranges };
   }
 
   private async design(principal: Principal, uid: string, input: JobInput): Promise<JobDefinition> {

@@ -7,6 +7,7 @@ import { useSession } from '../../../session/session';
 import { subscriptionQuery } from '../../queries';
 import { useSubscription } from '../use-subscription';
 import { DeleteDialog, FlushDialog, PurgeDialog } from './questions';
+import { ResendDialog } from './resend-dialog';
 import { SeekDialog } from './seek-dialog';
 import { TestDialog } from './test-dialog';
 
@@ -24,6 +25,11 @@ const REPLAY: Action = {
   label: 'Replay',
   icon: 'replay',
   dialog: (close) => <SeekDialog onClose={close} />,
+};
+const RESEND: Action = {
+  label: 'Resend a period',
+  icon: 'send',
+  dialog: (close) => <ResendDialog onClose={close} />,
 };
 const PURGE: Action = {
   label: 'Purge',
@@ -59,6 +65,7 @@ function useActions(change: (verb: 'pause' | 'resume') => void): Action[] {
     kind !== 'queue' && REPLAY,
     { label: 'Edit', icon: 'edit', onAction: edit },
     kind === 'queue' ? REPLAY : pause,
+    (kind === 'queue' || kind === 'webhook') && RESEND,
     kind === 'queue' && can('purge') && PURGE,
     DELETE,
   ];

@@ -1,14 +1,8 @@
-import type { EventLog, LogAdmin } from '#kafka/client/event-log.js';
-import {
-  LogOffsetOutOfRange,
-  LogTopicGone,
-  LogUnavailable,
-  LogUnreadable,
-} from '#kafka/client/log.errors.js';
-import { skippedAfter } from '#kafka/client/skipped-after.js';
+import type { EventLog, LogAdmin } from './event-log.js';
+import { LogOffsetOutOfRange, LogTopicGone, LogUnavailable, LogUnreadable } from './log.errors.js';
+import { skippedAfter } from './skipped-after.js';
 import type { LogRecord } from '#model/log/log-record.js';
-import type { Gap } from '#model/log/position.js';
-import type { PartitionRange } from '../../domain/jobs/slice.js';
+import type { Gap, PartitionRange } from '#model/log/position.js';
 
 /** Small, because a hundred partitions may each hold a slice. */
 export const SLICE_BYTES = 128 * 1024;
