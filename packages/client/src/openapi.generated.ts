@@ -1,6 +1,6 @@
 /**
  * `npm run generate` generates this file from the OpenAPI document. Do not edit it.
- * Source: 0ba1a4c267e439d68d04fd350271fda565cdb6ddb2839bc56ded08a62f3836d1
+ * Source: 616a16afe8772ddd6a94483c852bbfc3feae37e8413a91e302580cf5f7c145f4
  */
 export interface paths {
     "/livez": {
@@ -2655,6 +2655,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/queues/{id}/jobs/{jobId}/reject": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Reject a job
+         * @description Makes a waiting job a dead letter, so that the next job of its key goes on. The response is 409 if the job has ended otherwise, is still unread, or stays running for three seconds.
+         */
+        post: operations["QueueJobsController_reject"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/queues/{id}/jobs/{jobId}/tokens": {
         parameters: {
             query?: never;
@@ -4210,6 +4230,8 @@ export interface components {
             receipts: string[];
             /** @description How long the messages wait, within 7 days and their retention. For `nack`, the default is their backoff. For `release`, it is a snooze, and a longer one makes dead letters. */
             delaySeconds?: number;
+            /** @description For `nack`: the failure uses up no attempt until a message that started after the first such `nack` has succeeded. It changes nothing for a message that has used an attempt, or was a dead letter. */
+            mayBeOutage?: boolean;
             /** @description For `nack`, `reject` and `unhandledSeconds`: why the messages failed. Attempts, jobs and dead letters show it. */
             reason?: string;
             /** @description For `nack` and `reject`: the error's stack trace. Attempts and dead letters show its first 4000 characters to the operator. */
@@ -4296,6 +4318,10 @@ export interface components {
             }[];
             /** @description The member's Kafka. Millrace refuses another one. */
             clusterId?: string;
+        };
+        RejectJobBody: {
+            /** @description The dead letter's error. Default: the job keeps its last one. */
+            reason?: string;
         };
         PurgeJobsBody: {
             states: ("waiting" | "delayed" | "retrying")[];
@@ -5846,7 +5872,7 @@ export interface components {
             /** Format: date-time */
             at: string;
             /** @enum {string} */
-            action: "key.created" | "key.revoked" | "key.confirmed" | "sign-in.started" | "sign-in.ended" | "tenant.created" | "tenant.changed" | "tenant.deleted" | "tenant.released" | "portal-link.created" | "portal-link.used" | "encryption-key.rotated" | "encryption-key.retired" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "schema.deleted" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "dead-letters.deleted" | "dead-letters.expired" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "message.cancelled" | "secret.read" | "secret.rotated" | "payloads.read" | "schedule.created" | "schedule.changed" | "schedule.deleted" | "schedule.paused" | "schedule.resumed" | "source.created" | "source.changed" | "source.deleted" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted" | "scheduled-event.retried" | "scheduled-event.deleted" | "scheduled-events.expired" | "group.muted" | "group.unmuted" | "database.failed-over" | "change.lost";
+            action: "key.created" | "key.revoked" | "key.confirmed" | "sign-in.started" | "sign-in.ended" | "tenant.created" | "tenant.changed" | "tenant.deleted" | "tenant.released" | "portal-link.created" | "portal-link.used" | "encryption-key.rotated" | "encryption-key.retired" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "schema.deleted" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "dead-letters.deleted" | "dead-letters.expired" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "message.cancelled" | "message.rejected" | "secret.read" | "secret.rotated" | "payloads.read" | "schedule.created" | "schedule.changed" | "schedule.deleted" | "schedule.paused" | "schedule.resumed" | "source.created" | "source.changed" | "source.deleted" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted" | "scheduled-event.retried" | "scheduled-event.deleted" | "scheduled-events.expired" | "group.muted" | "group.unmuted" | "database.failed-over" | "change.lost";
             /** @description Null for a tenant's key, if the operator has acted. */
             actor: {
                 /** @description `admin` for the installation's admin key; `(portal)` for a customer. */
@@ -14765,7 +14791,7 @@ export interface operations {
                 limit?: number;
                 /** @description `nextCursor` of the previous page. */
                 cursor?: string;
-                action?: "key.created" | "key.revoked" | "key.confirmed" | "sign-in.started" | "sign-in.ended" | "tenant.created" | "tenant.changed" | "tenant.deleted" | "tenant.released" | "portal-link.created" | "portal-link.used" | "encryption-key.rotated" | "encryption-key.retired" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "schema.deleted" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "dead-letters.deleted" | "dead-letters.expired" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "message.cancelled" | "secret.read" | "secret.rotated" | "payloads.read" | "schedule.created" | "schedule.changed" | "schedule.deleted" | "schedule.paused" | "schedule.resumed" | "source.created" | "source.changed" | "source.deleted" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted" | "scheduled-event.retried" | "scheduled-event.deleted" | "scheduled-events.expired" | "group.muted" | "group.unmuted" | "database.failed-over" | "change.lost";
+                action?: "key.created" | "key.revoked" | "key.confirmed" | "sign-in.started" | "sign-in.ended" | "tenant.created" | "tenant.changed" | "tenant.deleted" | "tenant.released" | "portal-link.created" | "portal-link.used" | "encryption-key.rotated" | "encryption-key.retired" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "schema.deleted" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "dead-letters.deleted" | "dead-letters.expired" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "message.cancelled" | "message.rejected" | "secret.read" | "secret.rotated" | "payloads.read" | "schedule.created" | "schedule.changed" | "schedule.deleted" | "schedule.paused" | "schedule.resumed" | "source.created" | "source.changed" | "source.deleted" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted" | "scheduled-event.retried" | "scheduled-event.deleted" | "scheduled-events.expired" | "group.muted" | "group.unmuted" | "database.failed-over" | "change.lost";
                 /** @description Only what this key has done. */
                 keyId?: string;
                 /** @description Only what the person with this name has done. */
@@ -18704,7 +18730,7 @@ export interface operations {
                 tenant?: string;
                 /** @description See `offset`. */
                 partition?: number;
-                /** @description From publishing, with `partition`. It replaces the search, `source` and `tenant`. */
+                /** @description From publishing, with `partition`. It replaces the search, `source` and `tenant`. The id `-` then stands for any. */
                 offset?: number;
                 /** @description Waits for the end. */
                 waitSeconds?: number;
@@ -18778,7 +18804,7 @@ export interface operations {
                 tenant?: string;
                 /** @description See `offset`. */
                 partition?: number;
-                /** @description From publishing, with `partition`. It replaces the search, `source` and `tenant`. */
+                /** @description From publishing, with `partition`. It replaces the search, `source` and `tenant`. The id `-` then stands for any. */
                 offset?: number;
             };
             header?: never;
@@ -18838,6 +18864,87 @@ export interface operations {
             };
         };
     };
+    QueueJobsController_reject: {
+        parameters: {
+            query?: {
+                /** @description The event's source. Default: /topics/{topic}. */
+                source?: string;
+                /** @description The event's tenant. Default: that of the queue, or none. */
+                tenant?: string;
+                /** @description See `offset`. */
+                partition?: number;
+                /** @description From publishing, with `partition`. It replaces the search, `source` and `tenant`. The id `-` then stands for any. */
+                offset?: number;
+            };
+            header?: never;
+            path: {
+                /** @example payments */
+                id: string;
+                /** @example msg_4kq5vx2mt7bn6cr3slw3zpa2de */
+                jobId: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                /**
+                 * @example {
+                 *       "reason": "The order has no customer."
+                 *     }
+                 */
+                "application/json": components["schemas"]["RejectJobBody"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "id": "msg_4kq5vx2mt7bn6cr3slw3zpa2de",
+                     *       "eventId": "order-1042",
+                     *       "source": "/topics/orders",
+                     *       "tenant": null,
+                     *       "type": "order.created",
+                     *       "key": null,
+                     *       "topic": "orders",
+                     *       "partition": 0,
+                     *       "offset": 41,
+                     *       "data": {
+                     *         "orderId": "1042",
+                     *         "total": 59.9
+                     *       },
+                     *       "state": "dead",
+                     *       "reason": null,
+                     *       "attempts": 1,
+                     *       "maxAttempts": 10,
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "startedAt": "2026-03-02T09:30:30.000Z",
+                     *       "finishedAt": "2026-03-02T09:30:30.000Z",
+                     *       "nextAttemptAt": null,
+                     *       "error": {
+                     *         "code": "QUEUES.REJECTED",
+                     *         "message": "The order has no customer."
+                     *       },
+                     *       "resultKept": false
+                     *     }
+                     */
+                    "application/json": components["schemas"]["JobView"];
+                };
+            };
+            /** @description An error; docs/reference/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     QueueJobsController_token: {
         parameters: {
             query?: {
@@ -18847,7 +18954,7 @@ export interface operations {
                 tenant?: string;
                 /** @description See `offset`. */
                 partition?: number;
-                /** @description From publishing, with `partition`. It replaces the search, `source` and `tenant`. */
+                /** @description From publishing, with `partition`. It replaces the search, `source` and `tenant`. The id `-` then stands for any. */
                 offset?: number;
             };
             header?: never;

@@ -17,6 +17,7 @@ import { followJob, JOB, type FollowOptions } from './follow-job.js';
 import { endOf, valueOf, type FinishedJob } from './job-result.js';
 import { eventOfJob, type Job, type JobOptions, type JobType } from './job.js';
 import { shared } from './shared.js';
+import type { BatchHandler, BatchOptions } from '../work/batch-handler.js';
 
 /** A job that Millrace has stored. */
 export interface AddedJob {
@@ -130,6 +131,17 @@ export class Queue<Jobs = AnyEvents> extends Handle<Job<Jobs>, Filter> {
   }
 
   /**
+   * Like `work`, but the handler gets many jobs at once, such as for a bulk insert. They are completed
+   * when it returns. When it throws, they come again in halves, and only the bad job is retried.
+   */
+  workBatches(
+    handler: BatchHandler<QueueMessageOf<Jobs>>,
+    options: BatchOptions = {},
+  ): RunningWorker {
+    return Worker.startBatches(this.#connection, this.#publisher, this, handler, options);
+  }
+
+  /**
    * Waits for the job's end, through its retries, and returns its handler's value. If a job with a
    * `uniqueKey` is superseded, it returns the value of the job that ran instead. A debounced job
    * without one ends as `skipped` if superseded, so it throws. By default it waits without a limit.
@@ -168,6 +180,17 @@ export class Queue<Jobs = AnyEvents> extends Handle<Job<Jobs>, Filter> {
    */
   async cancel(ref: Ref, options?: CallOptions): Promise<Job<Jobs>> {
     return this.call('POST', `${JOB}/cancel`, options, { ...addressOf(ref), retry: true });
+  }
+
+  /**
+   * Makes a waiting job a dead letter, and returns it. Without a `reason`, it keeps its last error.
+   * @throws MillraceError JOBS.RUNNING, JOBS.UNREAD, JOBS.FINISHED or JOBS.NOT_FOUND
+   */
+  async reject(
+    ref: Ref,
+    { signal, ...body }: CallOptions & { readonly reason?: string } = {},
+  ): Promise<Job<Jobs>> {
+    return this.call('POST', `${JOB}/reject`, { signal }, { ...addressOf(ref), body, retry: true });
   }
 
   /** Yields the job now and after each change, until it has ended or the signal aborts. */

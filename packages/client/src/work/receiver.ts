@@ -8,7 +8,7 @@ import { Alarm } from './alarm.js';
 import { binaryJobsOver } from './binary-jobs.js';
 import type { QueueMessage } from './handler.js';
 import type { Membership } from './membership.js';
-import type { QueueStall, WorkOptions } from './options.js';
+import type { PartitionEpochs, QueueStall, WorkOptions } from './options.js';
 import { Prefetch } from './prefetch.js';
 import type { WorkQueue } from './queue-list.js';
 import {
@@ -25,7 +25,7 @@ import {
  * How long a poll waits for jobs. It is short because a stopping worker must let its poll finish: a
  * cancelled response may contain leases.
  */
-const WAIT_SECONDS = 2;
+export const WAIT_SECONDS = 2;
 /**
  * How long a watch waits, which is the most that Millrace allows. A watch is a long poll that
  * leases nothing, so a stopping worker can cancel it.
@@ -89,13 +89,15 @@ export class Receiver<Data> {
   readonly prefetch: Prefetch;
   /** Whether the last response with jobs allowed prefetch. */
   mayPrefetch = false;
+  /** For a member of a consumer group: the partitions whose jobs it asks for. */
+  partitions: PartitionEpochs | undefined;
   readonly #connection: Connection;
   readonly #signal: AbortSignal | undefined;
   readonly #leaseSeconds: number | undefined;
   readonly #alarm = new Alarm(() => this.#endDelay());
   readonly #kept: Pending[] = [];
   readonly #workerName: string | undefined;
-  readonly #membership: Membership | undefined;
+  readonly #inOrder: true | undefined;
   #keptSince = 0;
   /** The characters of the return values and errors among the kept acks. */
   #keptLength = 0;
@@ -134,7 +136,8 @@ export class Receiver<Data> {
     this.prefetch = new Prefetch(onPause, prefetch);
     this.#leaseSeconds = leaseSeconds;
     this.#workerName = workerName;
-    this.#membership = membership;
+    this.partitions = membership?.partitions;
+    this.#inOrder = membership?.inOrder || undefined;
   }
 
   /** The number of acks that wait for the next `receive`. */
@@ -232,7 +235,7 @@ export class Receiver<Data> {
    * Sends one `receive` request that carries the kept acks and does not wait for jobs.
    * @throws MillraceError
    */
-  async take(max: number): Promise<Received<Data>> {
+  async take(max: number, followers = 0): Promise<Received<Data>> {
     const acks = this.#takeKept();
     const sendOpen = (): void => {
       for (const pending of acks) if (pending.isOpen) this.#sendAlone(pending);
@@ -242,7 +245,10 @@ export class Receiver<Data> {
     // to Kafka.
     const wait = acks.length > 0 ? WAIT : { waitSeconds: 0 };
     try {
-      return await this.#request(Math.min(MAX_MESSAGES, max), acks, wait);
+      return await this.#request(Math.min(MAX_MESSAGES, max), acks, {
+        ...wait,
+        followers: followers || undefined,
+      });
     } catch (error) {
       if (acks.every(isPlain)) throw error;
       return this.#unlessAcksRefused(acks, error);
@@ -339,8 +345,7 @@ export class Receiver<Data> {
     const ack = acks.length > 0 ? acks.map(({ receipt }) => receipt) : undefined;
     const nack = nacks.length > 0 ? nacks.map(nackOf) : undefined;
     const worker = this.#workerName;
-    const partitions = this.#membership?.partitions;
-    const inOrder = this.#membership?.inOrder || undefined;
+    const [{ partitions }, inOrder] = [this, this.#inOrder];
     let body = stringify({ max, ...fields, leaseSeconds, ack, nack, worker, partitions, inOrder });
     if (acks.some(({ entry }) => entry))
       body = `${body.slice(0, -1)},"results":[${acks.map(({ entry = '{}' }) => entry)}]}`;

@@ -1,3 +1,4 @@
+import { TOPIC_ID } from '#engine/runtime/testing/engine-simulation.js';
 import type { Settlement } from '#model/deliveries/lease-shapes.js';
 import type { QueueSettings } from '#model/subscriptions/queue-settings.js';
 import { eventually } from '../../../../../test/support/eventually.js';
@@ -85,6 +86,13 @@ class Instance {
     for (const [settlement, jobs] of bySettlement)
       if (jobs.length > 0) await subscriber.settle(runsOf(jobs), settlement);
     return runs.length;
+  }
+
+  /** Rejects a job as an operator does. */
+  reject(offset: number) {
+    const lastError = { code: 'QUEUES.RETURNED', message: 'It is stored.' };
+    const job = { topicId: TOPIC_ID, partition: 0, offset, filterRevision: 0 };
+    return this.queue.owner.subscriber.cancellations.apply({ ...job, rejection: { lastError } });
   }
 
   async restart(): Promise<void> {
@@ -235,6 +243,138 @@ describe("an outage of a queue's workers", () => {
     one.queue.owner.subscriber.update(one.queue.state);
     await pass(30_000);
     expect([outage(), one.dead.length]).toEqual([null, 5]);
+  });
+});
+
+describe('a nack that may be an outage', () => {
+  const DOUBT: Settlement = { ...NACK, mayBeOutage: true };
+  const only = (good: number) => (offset: number) => (offset === good ? ACK : DOUBT);
+
+  it.each([
+    ['its backoff', DOUBT],
+    ['a delay', { ...DOUBT, delayMs: 25_000 }],
+  ])(
+    'uses no attempt with %s until a later job has succeeded, through restarts',
+    async (_, nack) => {
+      const one = await start('ab', { maxAttempts: 1 });
+      // This job has started before the first failure, so it proves nothing.
+      one.handle = (offset) => (offset === 0 ? nack : ACK);
+      await pass(2 * MINUTE_MS);
+      await one.restart();
+      await pass(2 * MINUTE_MS);
+      expect(one.succeeded).toEqual([1]);
+      const error = { message: NACK.reason };
+      expect(one.rows).toMatchObject([{ offset: 0, attempts: 0, error }]);
+      one.publish('c');
+      await pass(2_000);
+      await one.restart();
+      const before = one.tried.length;
+      await pass(MINUTE_MS);
+      expect([one.tried.slice(before), one.dead]).toEqual([[0], [0]]);
+    },
+  );
+
+  it('keeps the time of its first failure while it is only in Postgres', async () => {
+    const one = await start(distinct(4), { maxAttempts: 1, backoffSeconds: [600] });
+    one.handle = only(3);
+    await pass(MINUTE_MS);
+    expect(one.rows.map(({ state }) => state)).toContain('deferred');
+    await pass(15 * MINUTE_MS, 10_000);
+    expect([one.tried.length, one.dead]).toEqual([7, []]);
+    one.handle = only(4);
+    one.publish('a');
+    await pass(15 * MINUTE_MS, 10_000);
+    expect(one.dead.toSorted()).toEqual([0, 1, 2]);
+  });
+
+  it('learns of a success in another instance, also after one that proved nothing', async () => {
+    const settings = { maxAttempts: 1, backoffSeconds: [20] };
+    const [failing, working] = [await start('ab', settings), await start([], settings)];
+    [failing.handle, working.handle] = [only(1), () => ACK];
+    await pass(8_000);
+    working.publish('c');
+    await pass(MINUTE_MS);
+    expect([failing.tried, failing.dead]).toEqual([[0, 1, 0], [0]]);
+    const { writes } = streaks;
+    working.publish('de');
+    await pass(3_000);
+    working.publish('f');
+    await pass(3_000);
+    expect(streaks.writes - writes).toBeLessThanOrEqual(1);
+  });
+
+  it.each([
+    [2, [2, 2, 4, 8, 16, 30, 30]],
+    [40, [40, 40]],
+  ])('waits for the first backoff of %i s, and longer as time passes', async (first, pauses) => {
+    const one = await start('a', { backoffSeconds: [first, 3_600] });
+    one.queue.policy = {
+      ...one.queue.policy,
+      schedule: { ...one.queue.policy.schedule, jitter: 0 },
+    };
+    one.queue.owner.subscriber.update(one.queue.state);
+    const times: number[] = [];
+    one.handle = () => (times.push(one.queue.now / 1_000), DOUBT);
+    await pass(2 * MINUTE_MS);
+    expect(times.slice(1).map((time, at) => time - times[at]!)).toEqual(pauses);
+  });
+
+  it('counts towards the circuit breaker', async () => {
+    const one = await start('abcde', { maxAttempts: 1 });
+    one.handle = () => DOUBT;
+    await pass(MINUTE_MS);
+    expect([one.breaker.isOpen, one.dead]).toEqual([true, []]);
+  });
+
+  it('changes nothing for a job that has used an attempt, or was a dead letter', async () => {
+    const one = await start('a', { maxAttempts: 2 });
+    one.handle = () => (one.tried.length === 0 ? NACK : DOUBT);
+    await pass(10_000);
+    expect([one.tried, one.dead]).toEqual([[0, 0], [0]]);
+    const { model } = one.queue.store;
+    model.retryDead(one.rows[0]!, 'operation', one.queue.now);
+    model.takeManualRetries();
+    await one.restart();
+    await pass(10_000);
+    expect([one.tried, one.dead]).toEqual([[0, 0, 0, 0], [0]]);
+  });
+});
+
+describe("an operator's rejection", () => {
+  it.each([
+    ['in memory', 1, 'active', NACK.reason],
+    ['only in Postgres', 600, 'deferred', 'It is stored.'],
+  ])(
+    'makes dead letters of jobs %s, and keeps the order of the rest',
+    async (_, backoff, state, message) => {
+      // The simulation keeps one retry in memory, which is that of the other key.
+      const one = await start('baaaa', { backoffSeconds: [backoff], breakerThreshold: 100 });
+      one.handle = () => ({ ...NACK, mayBeOutage: true });
+      await pass(state === 'active' ? 2_000 : MINUTE_MS);
+      const rowOf = (offset: number) => one.queue.store.model.row(TOPIC_ID, offset);
+      expect(rowOf(1)).toMatchObject({ state });
+      one.handle = () => ACK;
+      expect(await one.reject(3)).toBe('cancelled');
+      expect(await one.work()).toBe(0);
+      expect([await one.reject(1), await one.reject(1)]).toEqual(['cancelled', 'absent']);
+      expect(rowOf(1)).toMatchObject({ state: 'dead', attempts: 0, error: { message } });
+      await pass(1_000);
+      expect(one.succeeded.filter((offset) => offset > 0)).toEqual([2, 4]);
+      one.queue.erased.add(1);
+      one.queue.store.model.retryDead(rowOf(1)!, 'operation', one.queue.now);
+      one.queue.store.model.takeManualRetries();
+      await one.restart();
+      await pass(1_000);
+      expect([one.succeeded.filter((offset) => offset > 0), one.dead]).toEqual([[2, 4, 1], [3]]);
+    },
+  );
+
+  it('leaves a job alone that is leased, or not read yet', async () => {
+    const one = await start(distinct(9_000));
+    [one.demand, one.handle] = [{}, () => undefined];
+    await eventually(() => one.work(), Boolean);
+    expect([await one.reject(0), await one.reject(8_999)]).toEqual(['running', 'unread']);
+    expect(one.dead).toEqual([]);
   });
 });
 
