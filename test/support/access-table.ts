@@ -268,7 +268,11 @@ export const routes: Readonly<Record<string, Route>> = {
     limit: 'subscription',
     request: json({ events: [{ partition: 0, offset: 999 }] }),
   },
-  'POST /v1/subscriptions/{id}/resend-range': { scope: manage, limit: 'subscription' },
+  'POST /v1/subscriptions/{id}/resend-range': {
+    scope: manage,
+    limit: 'subscription',
+    request: json({ from: 'latest', to: 'latest' }),
+  },
   'GET /v1/subscriptions/{id}/failure-groups': { scope: manage, limit: 'subscription' },
   'POST /v1/subscriptions/{id}/dead-letters/delete': { scope: manage, limit: 'subscription' },
   'GET /v1/subscriptions/{id}/dead-letters': { scope: manage, limit: 'subscription' },

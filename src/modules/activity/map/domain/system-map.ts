@@ -1,5 +1,4 @@
 /** The map of who publishes to which topic, and who reads it. Pure. */
-import type { Downstream } from '#kafka/contracts/activity.contracts.js';
 import * as s from '#lib/json/schema.js';
 import { healthStates } from '#model/subscriptions/health.js';
 import {
@@ -71,11 +70,17 @@ const sum = (one: number | null, other: number | null): number | null =>
 export const rankOf = ({ state }: Pick<MapNode, 'state'>): number =>
   state === null ? -1 : SEVERITY.indexOf(state);
 
+/** A box that reads a topic. */
+export interface Consumer extends Pick<MapNode, 'name' | 'count'> {
+  readonly kind: Exclude<MapNode['kind'], 'topic' | 'source' | 'schedule'>;
+  readonly topic: string;
+}
+
 /** The readers that the arrows lead to from a box, the nearest first. */
-export function consumersAfter({ nodes, edges }: SystemMap, id: string): Downstream['consumers'] {
+export function consumersAfter({ nodes, edges }: SystemMap, id: string): Consumer[] {
   const byId = new Map(nodes.map((node) => [node.id, node]));
   const arrows = Map.groupBy(edges, ({ from }) => from);
-  const consumers: Downstream['consumers'][number][] = [];
+  const consumers: Consumer[] = [];
   // The loop also visits the boxes that it adds.
   const reached = new Set([id]);
   for (const from of reached)
