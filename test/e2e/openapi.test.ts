@@ -46,6 +46,7 @@ const ROUTES = [
   'POST /v1/subscriptions/{id}/pause',
   'POST /v1/subscriptions/{id}/resume',
   'POST /v1/subscriptions/{id}/resend',
+  'POST /v1/subscriptions/{id}/resend-range',
   'POST /v1/subscriptions/{id}/test',
   'POST /v1/subscriptions/{id}/test/{type}',
   'GET /v1/subscriptions/{id}/secret',
@@ -94,7 +95,7 @@ const ROUTES = [
   'POST GET /v1/batch-jobs',
   'GET DELETE /v1/batch-jobs/{id}',
   ...['slices', 'files', 'events'].map((list) => `GET /v1/batch-jobs/{id}/${list}`),
-  ...['claim', 'progress', 'complete', 'fail', 'retry', 'cancel'].map(
+  ...['claim', 'progress', 'complete', 'release', 'fail', 'retry', 'cancel'].map(
     (verb) => `POST /v1/batch-jobs/{id}/${verb}`,
   ),
   'POST GET DELETE /v1/session',

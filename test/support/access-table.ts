@@ -268,6 +268,11 @@ export const routes: Readonly<Record<string, Route>> = {
     limit: 'subscription',
     request: json({ events: [{ partition: 0, offset: 999 }] }),
   },
+  'POST /v1/subscriptions/{id}/resend-range': {
+    scope: manage,
+    limit: 'subscription',
+    request: json({ from: 'latest', to: 'latest' }),
+  },
   'GET /v1/subscriptions/{id}/failure-groups': { scope: manage, limit: 'subscription' },
   'POST /v1/subscriptions/{id}/dead-letters/delete': { scope: manage, limit: 'subscription' },
   'GET /v1/subscriptions/{id}/dead-letters': { scope: manage, limit: 'subscription' },
@@ -373,6 +378,7 @@ export const routes: Readonly<Record<string, Route>> = {
   'GET /v1/batch-jobs/{id}/events': { ...withLease, request: () => ({ query: '?lease=none' }) },
   'POST /v1/batch-jobs/{id}/progress': withLease,
   'POST /v1/batch-jobs/{id}/complete': withLease,
+  'POST /v1/batch-jobs/{id}/release': withLease,
   'POST /v1/batch-jobs/{id}/fail': withLease,
 
   'POST /v1/session': { scope: 'any', limit: 'none' },

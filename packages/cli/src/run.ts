@@ -4,6 +4,7 @@ import { createRequire } from 'node:module';
 import { addApply } from './commands/apply.js';
 import { addAudit } from './commands/audit.js';
 import { addBackup } from './commands/backup.js';
+import { addBatchJobs } from './commands/batch-jobs.js';
 import { addCluster } from './commands/cluster.js';
 import { addConfirmRestore } from './commands/confirm-restore.js';
 import { addCopy } from './commands/copy.js';
@@ -22,6 +23,7 @@ import { addListen } from './commands/listen.js';
 import { addMap } from './commands/map.js';
 import { addMigrate } from './commands/migrate.js';
 import { addPublish } from './commands/publish.js';
+import { addResend } from './commands/resend.js';
 import { addScheduledEvents } from './commands/scheduled-events.js';
 import { addSchedules } from './commands/schedules.js';
 import { addSeek } from './commands/seek.js';
@@ -54,12 +56,14 @@ const commands = [
   addSources,
   addApply,
   addJobs,
+  addBatchJobs,
   addTimeline,
   addGroups,
   addMap,
   addDeliveries,
   addDeadLetters,
   addSeek,
+  addResend,
   addKeys,
   addConfirmRestore,
   addTenants,

@@ -1,36 +1,17 @@
 import { sleep } from '../signals.js';
-import type { Isolation } from '../work/isolation.js';
-import type { Runner } from '../work/runner.js';
 import { BatchReader } from './batch-reader.js';
-import type { FetchBudget } from './fetch-budget.js';
-import type { BatchSize } from './fetched-records.js';
 import type { KafkaReader, ReaderHost } from './kafka-reader.js';
 import { MessageReader } from './message-reader.js';
 import type { MemberLogger } from './options.js';
-import { Partition, type Assigned, type PartitionRules } from './partition.js';
+import { Partition, type Assigned } from './partition.js';
 import { Pulse } from './pulse.js';
 import { QueueWorkers } from './queue-workers.js';
 import type { Session } from './session.js';
-import { explain, type TopicQueue } from './topic-queue.js';
+import { explain } from './topic-queue.js';
+import type { QueuedTopic } from './queued-topic.js';
 
 /** A member that gives its partitions up waits this long for its last acks, and for its last heartbeat. */
 const LAST_REQUEST_MS = 3_000;
-
-/** A topic with a queue, as it is the same in all sessions of a consumer. */
-export interface QueuedTopic {
-  readonly queue: TopicQueue;
-  readonly runner: Runner;
-  readonly budget: FetchBudget;
-  readonly rules: Omit<PartitionRules, 'mustWait' | 'ordering' | 'onPassed'>;
-  /** Set if the service has `eachBatch`. */
-  readonly batches?: (BatchRules & { readonly isolation: Isolation }) | undefined;
-}
-
-/** How a service wants its batches. */
-export interface BatchRules extends BatchSize {
-  /** Its `eachBatchAutoResolve`. */
-  readonly autoResolves: boolean;
-}
 
 /** What a topic needs of the rest of its member. */
 interface Surroundings {

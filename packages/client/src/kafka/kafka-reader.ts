@@ -5,7 +5,7 @@ import type { QueueMessage } from '../work/handler.js';
 import type { Lease } from '../work/lease.js';
 import type { CallFailure } from '../work/runner.js';
 import type { Settlement } from '../work/settler.js';
-import type { QueuedTopic } from './assigned-topic.js';
+import type { QueuedTopic } from './queued-topic.js';
 import type { FetchedRecords, Line } from './fetched-records.js';
 import type { Caller } from './local-call.js';
 import { LocalFailures } from './local-failures.js';

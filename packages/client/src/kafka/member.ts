@@ -1,5 +1,5 @@
 import type { Place } from '../work/isolation.js';
-import { AssignedTopic, atMost, type QueuedTopic } from './assigned-topic.js';
+import { AssignedTopic, atMost } from './assigned-topic.js';
 import { BatchReader } from './batch-reader.js';
 import { encodeHandover } from './handover.js';
 import { decodeMark } from './mark.js';
@@ -15,6 +15,7 @@ import {
   type TopicPartition,
 } from './session.js';
 import { explain } from './topic-queue.js';
+import type { QueuedTopic } from './queued-topic.js';
 
 /** The last commit of a session may take this long. */
 const LAST_COMMIT_MS = 5_000;

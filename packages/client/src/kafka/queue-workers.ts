@@ -12,7 +12,7 @@ import {
 import type { Task } from '../work/runner.js';
 import { MAX_MESSAGES, type Settlement } from '../work/settler.js';
 import { Worker } from '../work/worker.js';
-import type { QueuedTopic } from './assigned-topic.js';
+import type { QueuedTopic } from './queued-topic.js';
 import type { KafkaReader, ReaderHost } from './kafka-reader.js';
 import { MemberBatch } from './member-batch.js';
 import type { Partition } from './partition.js';

@@ -2,7 +2,7 @@ import { hostname } from 'node:os';
 
 import { Isolation } from '../work/isolation.js';
 import { Runner } from '../work/runner.js';
-import type { BatchRules, QueuedTopic } from './assigned-topic.js';
+import type { BatchRules, QueuedTopic } from './queued-topic.js';
 import { FetchBudget } from './fetch-budget.js';
 import { Member, type TopicStatus } from './member.js';
 import { checkHandlerOptions, type MemberLogger, type WithMillraceOptions } from './options.js';

@@ -1,5 +1,5 @@
 import type { Connection } from '../http/connection.js';
-import { STREAM, SUBSCRIPTION, TOPIC } from '../http/paths.js';
+import { BATCH_JOB, STREAM, SUBSCRIPTION, TOPIC } from '../http/paths.js';
 import { NO_QUERY, routesOf, type Options } from '../http/routes.js';
 import type { Scheduled } from '../publish/publisher.js';
 
@@ -51,6 +51,8 @@ export function managementOf(connection: Connection) {
       stats: route('GET', `${SUBSCRIPTION}/stats`, NO_QUERY),
       /** Starts an operation that replays or skips events. It never acts twice. */
       seek: withBody('POST', `${SUBSCRIPTION}/seek`, NO_QUERY),
+      /** Starts an operation that sends a queue or a webhook a range again. It never acts twice. */
+      resendRange: withBody('POST', `${SUBSCRIPTION}/resend-range`, NO_QUERY),
       /** Lists retries and dead letters by their cause, the largest group first. */
       failureGroups: list(`${SUBSCRIPTION}/failure-groups`),
       /** Starts an operation that retries `{ ids }`, or all in a state: `retry(id, { state: 'dead' })`. */
@@ -78,6 +80,20 @@ export function managementOf(connection: Connection) {
       move: withBody('PATCH', SCHEDULED_EVENT) as Move,
       /** Cancels an event. It rejects once Millrace has begun to publish the event. */
       cancel: route('DELETE', SCHEDULED_EVENT),
+    },
+    batchJobs: {
+      /** Creates a batch job or an export. `runBatchJob` creates its own. */
+      create: withBody('POST', '/v1/batch-jobs', NO_QUERY),
+      /** Returns its progress, with an estimate of the time left. */
+      get: route('GET', BATCH_JOB, NO_QUERY),
+      list: list('/v1/batch-jobs'),
+      /** Lists its slices with their results, errors and gaps. */
+      slices: list(`${BATCH_JOB}/slices`),
+      /** Frees its failed slices, which workers then resume at their checkpoints. */
+      retry: route('POST', `${BATCH_JOB}/retry`, NO_QUERY),
+      cancel: route('POST', `${BATCH_JOB}/cancel`, NO_QUERY),
+      /** Also deletes its results, so that its id can run again. */
+      delete: route('DELETE', BATCH_JOB, NO_QUERY),
     },
     tenants: {
       /** Registers or replaces a tenant. A limit that you leave out is removed. */

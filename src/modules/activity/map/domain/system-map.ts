@@ -70,6 +70,30 @@ const sum = (one: number | null, other: number | null): number | null =>
 export const rankOf = ({ state }: Pick<MapNode, 'state'>): number =>
   state === null ? -1 : SEVERITY.indexOf(state);
 
+/** A box that reads a topic. */
+export interface Consumer extends Pick<MapNode, 'name' | 'count'> {
+  readonly kind: Exclude<MapNode['kind'], 'topic' | 'source' | 'schedule'>;
+  readonly topic: string;
+}
+
+/** The readers that the arrows lead to from a box, the nearest first. */
+export function consumersAfter({ nodes, edges }: SystemMap, id: string): Consumer[] {
+  const byId = new Map(nodes.map((node) => [node.id, node]));
+  const arrows = Map.groupBy(edges, ({ from }) => from);
+  const consumers: Consumer[] = [];
+  // The loop also visits the boxes that it adds.
+  const reached = new Set([id]);
+  for (const from of reached)
+    for (const { to } of arrows.get(from) ?? []) {
+      if (reached.has(to)) continue;
+      reached.add(to);
+      const { kind, name, count } = byId.get(to)!;
+      if (kind !== 'topic' && kind !== 'source' && kind !== 'schedule')
+        consumers.push({ kind, name, count, topic: byId.get(from)!.name! });
+    }
+  return consumers;
+}
+
 /** Collects boxes and arrows. Those with the same id, or the same ends, add up to one. */
 export class MapDrawing {
   private readonly nodes = new Map<string, MapNode>();
