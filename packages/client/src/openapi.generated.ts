@@ -1,6 +1,6 @@
 /**
  * `npm run generate` generates this file from the OpenAPI document. Do not edit it.
- * Source: 83c8678f591a3d21ffba57f9416f5d023cf9e889d3276321da0a64b53533e666
+ * Source: 564b031817dd15aacb02e7b2ee6bd7f38607a0d1bc776668523af62daed15fca
  */
 export interface paths {
     "/livez": {
@@ -1591,6 +1591,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/subscriptions/{id}/resend-range": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Send a range again
+         * @description Sends a queue or a webhook the events that it matches in a range of time or offsets again, while its live work goes on. `dryRun` counts them, names the consumers downstream, and returns a `confirmation` that resends exactly that range.
+         */
+        post: operations["DeliveriesController_resendRange"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/subscriptions/{id}/test": {
         parameters: {
             query?: never;
@@ -2943,6 +2963,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/batch-jobs/{id}/release": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Release a slice
+         * @description Frees the slice for another worker, at its saved progress. The lease does not count as an attempt.
+         */
+        post: operations["JobWorkersController_release"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/batch-jobs/{id}/fail": {
         parameters: {
             query?: never;
@@ -4040,6 +4080,32 @@ export interface components {
             /** @description Instead of `ids`: any events of the topic, also those that the filter rejects. */
             events?: components["schemas"]["ChosenEventBody"][];
         };
+        ResendRangeBody: {
+            /** @description Change nothing. Return what would happen, and a `confirmation`. */
+            dryRun?: boolean | null;
+            /** @description Carries out a dry run. Send it without other fields. */
+            confirmation?: string;
+            /** @description Inclusive. With offsets, the range has only the partitions that they name. */
+            from?: ("earliest" | "latest") | {
+                /** Format: date-time */
+                time: string;
+            } | {
+                offsets: {
+                    [key: string]: number;
+                };
+            };
+            /** @description Exclusive. */
+            to?: ("earliest" | "latest") | {
+                /** Format: date-time */
+                time: string;
+            } | {
+                offsets: {
+                    [key: string]: number;
+                };
+            };
+            /** @description Required for a webhook with several topics. */
+            topic?: string;
+        };
         TestBody: {
             /** @description A CloudEvent in JSON format; `specversion`, `id`, `source`, `type` and `time` are optional. Default: an event of type `millrace.test`. */
             event?: {
@@ -4363,6 +4429,10 @@ export interface components {
             lease: string;
             /** @description Any JSON of up to 16384 bytes. Default: the saved result. */
             result?: unknown;
+        };
+        LeaseBody: {
+            /** @description As `claim` returned it. */
+            lease: string;
         };
         FailSliceBody: {
             /** @description As `claim` returned it. */
@@ -5659,6 +5729,42 @@ export interface components {
         FailureGroupPageView: {
             data: components["schemas"]["FailureGroupView"][];
             nextCursor: string | null;
+        };
+        ResendPreviewView: {
+            /** @description The events that the subscription matches in the range. */
+            total: number;
+            /** @description False: the range is too large to read now, so `total` is an estimate. */
+            isExact: boolean;
+            /** @description Whether it has found that events of the range are no longer in the topic. */
+            hasGaps: boolean;
+            /** @description The range as offsets. Not for a tenant's key. */
+            partitions?: {
+                partition: number;
+                from: number;
+                /** @description Exclusive. */
+                to: number;
+            }[];
+            downstream: {
+                /** @description Those that the map knows, the nearest first. */
+                consumers: {
+                    /** @enum {string} */
+                    kind: "stream" | "queue" | "webhook" | "batch" | "group";
+                    /** @description Its id. Null: it stands for `count` of its kind. */
+                    name: string | null;
+                    count: number;
+                    /** @description The topic through which the new events reach it. */
+                    topic: string;
+                }[];
+                /** @description Sentences on what may be missing, and why. */
+                omissions: string[];
+            };
+            /** @description Send it to the same route to carry out this dry run. */
+            confirmation: string;
+            /**
+             * Format: date-time
+             * @description When the confirmation expires.
+             */
+            expiresAt: string;
         };
         ReadTokenView: {
             /**
@@ -13345,6 +13451,93 @@ export interface operations {
             };
         };
     };
+    DeliveriesController_resendRange: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example mail */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "from": {
+                 *         "time": "2026-03-02T09:30:00.000Z"
+                 *       },
+                 *       "to": "latest"
+                 *     }
+                 */
+                "application/json": components["schemas"]["ResendRangeBody"];
+            };
+        };
+        responses: {
+            /** @description With `dryRun`. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "total": 1,
+                     *       "isExact": true,
+                     *       "hasGaps": false,
+                     *       "partitions": [
+                     *         {
+                     *           "partition": 0,
+                     *           "from": 41,
+                     *           "to": 42
+                     *         }
+                     *       ],
+                     *       "downstream": {
+                     *         "consumers": [],
+                     *         "omissions": []
+                     *       },
+                     *       "confirmation": "v1.…",
+                     *       "expiresAt": "2026-03-02T09:30:30.000Z"
+                     *     }
+                     */
+                    "application/json": components["schemas"]["ResendPreviewView"];
+                };
+            };
+            202: {
+                headers: {
+                    /** @description URL of the operation, relative to the request's URL. */
+                    location?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "id": "op-webhook-019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "subscriptionUid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "type": "resend",
+                     *       "status": "running",
+                     *       "total": 1,
+                     *       "delivered": 0,
+                     *       "failed": 0,
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "finishedAt": null
+                     *     }
+                     */
+                    "application/json": components["schemas"]["OperationView"];
+                };
+            };
+            /** @description An error; docs/reference/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     DeliveriesController_test: {
         parameters: {
             query?: never;
@@ -19815,6 +20008,62 @@ export interface operations {
                      *       "result": {
                      *         "revenue": 1198
                      *       },
+                     *       "error": null,
+                     *       "gaps": []
+                     *     }
+                     */
+                    "application/json": components["schemas"]["SliceView"];
+                };
+            };
+            /** @description An error; docs/reference/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    JobWorkersController_release: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example revenue */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "lease": "MDE5…"
+                 *     }
+                 */
+                "application/json": components["schemas"]["LeaseBody"];
+            };
+        };
+        responses: {
+            /** @description The slice is free. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "number": 0,
+                     *       "status": "pending",
+                     *       "partition": 0,
+                     *       "fromOffset": 0,
+                     *       "toOffset": 42,
+                     *       "nextOffset": 0,
+                     *       "epoch": 1,
+                     *       "leaseExpiresAt": null,
+                     *       "result": null,
                      *       "error": null,
                      *       "gaps": []
                      *     }
