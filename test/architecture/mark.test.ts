@@ -1,15 +1,19 @@
-/** The client defines the mark. The server is built without the client, so it gets a copy. */
+/** The client defines what both sides must agree on. The server is built without the client, so it gets copies. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-const SOURCE = 'packages/client/src/kafka/mark.ts';
 const root = join(import.meta.dirname, '../..');
-const target = join(root, 'src/model/deliveries/mark.generated.ts');
 
-describe("the server's format and hash of a mark", () => {
-  it("are the client's; `npm run generate` updates them", () => {
-    const generated = `/** \`npm run generate\` copies this file from ${SOURCE}. Do not edit it. */\n${readFileSync(join(root, SOURCE), 'utf8')}`;
-    if (process.env['UPDATE_SNAPSHOT']) writeFileSync(target, generated);
-    expect(readFileSync(target, 'utf8')).toBe(generated);
+describe.each([
+  ['packages/client/src/kafka/mark.ts', 'src/model/deliveries/mark.generated.ts'],
+  [
+    'packages/client/src/kafka/record-attributes.ts',
+    'src/model/topics/record-attributes.generated.ts',
+  ],
+])("the server's copy of %s", (source, copy) => {
+  it("equals the client's; `npm run generate` updates it", () => {
+    const generated = `/** \`npm run generate\` copies this file from ${source}. Do not edit it. */\n${readFileSync(join(root, source), 'utf8')}`;
+    if (process.env['UPDATE_SNAPSHOT']) writeFileSync(join(root, copy), generated);
+    expect(readFileSync(join(root, copy), 'utf8')).toBe(generated);
   });
 });

@@ -3,6 +3,8 @@ import * as fc from 'fast-check';
 
 import { fromRecord } from '#model/events/codec/kafka-binding.js';
 import { messageId } from '#model/events/message-id.js';
+import { addedHeaders } from '#model/topics/attribute-sources.js';
+import { attributesByRules } from '#model/topics/record-attributes.generated.js';
 import { eventOf, messageIdOf } from '../../packages/client/src/kafka/record-event.js';
 import { cases } from '../support/property-cases.js';
 
@@ -51,47 +53,63 @@ const header = fc.oneof(
   ),
 );
 
+const rule = fc
+  .record({ offset: fc.constantFrom(9, 10) })
+  .chain((start) => fc.constantFrom({ header: 'other', ...start }, { field: 'id', ...start }));
+const someRules = fc.option(fc.record({ tenant: rule, type: rule }, { requiredKeys: [] }), {
+  nil: undefined,
+  freq: 2,
+});
+
 it("gives a record from Kafka Millrace's message id, type, key, tenant and chain", () => {
   const key = fc.constantFrom(null, Buffer.from('k'), Buffer.from([0, 255]));
   const name = { topic: 'orders', partition: 2 };
   return fc.assert(
-    fc.property(key, value, fc.array(header, { maxLength: 3 }), (keyBytes, bytes, pairs) => {
-      const headers = pairs.map(([own, content]) => ({ name: own, value: Buffer.from(content) }));
-      const record = { key: keyBytes, value: bytes };
-      const theirs = fromRecord({
-        ...name,
-        ...record,
-        headers,
-        topicId: 'T',
-        offset: 9,
-        leaderEpoch: 4,
-        timestamp: 1,
-      });
-      const byName = Object.entries(Object.groupBy(headers, (each) => each.name)).map(
-        ([own, all]) => [own, all!.map((each) => each.value)],
-      );
-      const message = {
-        ...record,
-        headers: Object.fromEntries(byName),
-        offset: '9',
-        leaderEpoch: 4,
-        timestamp: '1',
-      };
-      const ours = eventOf(name, message, { topicId: 'T', ignoresHeaders: false });
-      expect([
-        messageIdOf('orders', ours),
-        ours.type,
-        ours.partitionkey,
-        ours.tenant,
-        ours.correlationid,
-      ]).toEqual([
-        messageId('orders', theirs),
-        theirs.type,
-        theirs.partitionkey,
-        theirs.tenant,
-        theirs.extensions['correlationid'],
-      ]);
-    }),
+    fc.property(
+      key,
+      value,
+      fc.array(header, { maxLength: 3 }),
+      someRules,
+      (keyBytes, bytes, pairs, rules) => {
+        const headers = pairs.map(([own, content]) => ({ name: own, value: Buffer.from(content) }));
+        const record = { key: keyBytes, value: bytes };
+        const found =
+          rules && attributesByRules(rules, { offset: 9, leaderEpoch: 4, value: bytes }, headers);
+        const theirs = fromRecord({
+          ...name,
+          ...record,
+          headers: found ? [...addedHeaders('orders', found), ...headers] : headers,
+          topicId: 'T',
+          offset: 9,
+          leaderEpoch: 4,
+          timestamp: 1,
+        });
+        const byName = Object.entries(Object.groupBy(headers, (each) => each.name)).map(
+          ([own, all]) => [own, all!.map((each) => each.value)],
+        );
+        const message = {
+          ...record,
+          headers: Object.fromEntries(byName),
+          offset: '9',
+          leaderEpoch: 4,
+          timestamp: '1',
+        };
+        const ours = eventOf(name, message, { topicId: 'T', ignoresHeaders: false, rules });
+        expect([
+          messageIdOf('orders', ours),
+          ours.type,
+          ours.partitionkey,
+          ours.tenant,
+          ours.correlationid,
+        ]).toEqual([
+          messageId('orders', theirs),
+          theirs.type,
+          theirs.partitionkey,
+          theirs.tenant,
+          theirs.extensions['correlationid'],
+        ]);
+      },
+    ),
     { numRuns: cases(5_000) },
   );
 });

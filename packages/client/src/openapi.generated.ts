@@ -1,6 +1,6 @@
 /**
  * `npm run generate` generates this file from the OpenAPI document. Do not edit it.
- * Source: 564b031817dd15aacb02e7b2ee6bd7f38607a0d1bc776668523af62daed15fca
+ * Source: 3c08bbc46c8057000c904832cc9d4a904bfdc306638aab76b2c0222ed03b3eac
  */
 export interface paths {
     "/livez": {
@@ -3166,6 +3166,20 @@ export interface components {
              * @enum {string}
              */
             cloudEventsHeaders?: "check" | "trust" | "ignore";
+            /** @description The header or the field that holds the tenant of records without CloudEvents headers. It applies to records that are written after the change. Null: none, as in a new topic. A tenant's key always reads null. */
+            tenantFrom?: {
+                /** @description Its exact name. */
+                header?: string;
+                /** @description A path into the JSON value, with dots. */
+                field?: string;
+            } | null;
+            /** @description The header or the field that holds the type of records without CloudEvents headers. It applies to records that are written after the change. Null: none, as in a new topic. A tenant's key always reads null. */
+            typeFrom?: {
+                /** @description Its exact name. */
+                header?: string;
+                /** @description A path into the JSON value, with dots. */
+                field?: string;
+            } | null;
             /**
              * @description Maximum size of an event's key, headers and data together.
              * @default 1000000
@@ -4812,6 +4826,20 @@ export interface components {
                 /** Format: date-time */
                 foundAt: string;
             } | null;
+            /** @description The header or the field that holds the tenant of records without CloudEvents headers. It applies to records that are written after the change. Null: none, as in a new topic. A tenant's key always reads null. */
+            tenantFrom: {
+                /** @description Its exact name. */
+                header?: string;
+                /** @description A path into the JSON value, with dots. */
+                field?: string;
+            } | null;
+            /** @description The header or the field that holds the type of records without CloudEvents headers. It applies to records that are written after the change. Null: none, as in a new topic. A tenant's key always reads null. */
+            typeFrom: {
+                /** @description Its exact name. */
+                header?: string;
+                /** @description A path into the JSON value, with dots. */
+                field?: string;
+            } | null;
             maxEventBytes: number;
             /** @description 0: repeated events are stored again. */
             deduplicationSeconds: number;
@@ -5393,6 +5421,8 @@ export interface components {
             storageWarning?: string;
             /** @description Only if it is ordered by key, and got events without one in the last day. */
             orderWarning?: string;
+            /** @description Only in a subscription's own view, if it matches none of a topic's sampled plain records for lack of a tenant or a type. */
+            matchWarning?: string;
         };
         SubscriptionView: {
             uid: string;
@@ -6365,6 +6395,46 @@ export interface components {
                 offset: number;
                 /** Format: date-time */
                 foundAt: string;
+            } | null;
+            /** @description The header or the field that holds the tenant of records without CloudEvents headers. It applies to records that are written after the change. Null: none, as in a new topic. A tenant's key always reads null. */
+            tenantFrom?: {
+                /** @description Its exact name. */
+                header?: string;
+                /** @description A path into the JSON value, with dots. */
+                field?: string;
+            } | null;
+            /** @description The header or the field that holds the type of records without CloudEvents headers. It applies to records that are written after the change. Null: none, as in a new topic. A tenant's key always reads null. */
+            typeFrom?: {
+                /** @description Its exact name. */
+                header?: string;
+                /** @description A path into the JSON value, with dots. */
+                field?: string;
+            } | null;
+            /** @description Where the topic ended when `tenantFrom` and `typeFrom` last changed. */
+            attributesSince?: {
+                tenant?: {
+                    kafkaTopicId: string;
+                    offsets: {
+                        [key: string]: number;
+                    };
+                    leaderEpochs: {
+                        [key: string]: number;
+                    };
+                };
+                type?: {
+                    kafkaTopicId: string;
+                    offsets: {
+                        [key: string]: number;
+                    };
+                    leaderEpochs: {
+                        [key: string]: number;
+                    };
+                };
+            } | null;
+            /** @description Whether any sampled plain record had these. Null: no sample had a plain record. */
+            sampledAttributes?: {
+                tenant: boolean;
+                type: boolean;
             } | null;
             /** @description Of key, headers and data together. */
             maxEventBytes: number;
@@ -8304,6 +8374,8 @@ export interface operations {
                      *           "decode": "none",
                      *           "cloudEventsHeaders": "check",
                      *           "copiedHeaders": null,
+                     *           "tenantFrom": null,
+                     *           "typeFrom": null,
                      *           "replicationFactor": 1,
                      *           "retentionBytes": -1,
                      *           "maxEventBytes": 1000000,
@@ -8364,6 +8436,8 @@ export interface operations {
                      *       "decode": "none",
                      *       "cloudEventsHeaders": "check",
                      *       "copiedHeaders": null,
+                     *       "tenantFrom": null,
+                     *       "typeFrom": null,
                      *       "replicationFactor": 1,
                      *       "retentionBytes": -1,
                      *       "maxEventBytes": 1000000,
@@ -8439,6 +8513,8 @@ export interface operations {
                      *       "decode": "none",
                      *       "cloudEventsHeaders": "check",
                      *       "copiedHeaders": null,
+                     *       "tenantFrom": null,
+                     *       "typeFrom": null,
                      *       "replicationFactor": 1,
                      *       "retentionBytes": -1,
                      *       "maxEventBytes": 1000000,
@@ -8474,6 +8550,8 @@ export interface operations {
                      *       "decode": "none",
                      *       "cloudEventsHeaders": "check",
                      *       "copiedHeaders": null,
+                     *       "tenantFrom": null,
+                     *       "typeFrom": null,
                      *       "replicationFactor": 1,
                      *       "retentionBytes": -1,
                      *       "maxEventBytes": 1000000,
@@ -18405,6 +18483,25 @@ export interface operations {
                             startOffset: number;
                             /** @description Kafka's id of the topic. It is part of a plain record's message id. */
                             topicId: string;
+                            /** @description The topic's `tenantFrom` and `typeFrom`, if it has one. */
+                            attributeRules?: {
+                                tenant?: {
+                                    header?: string;
+                                    field?: string;
+                                    /** @description The first offset to which it applies. */
+                                    offset: number;
+                                    /** @description It also applies to the records of later leaders. */
+                                    leaderEpoch?: number;
+                                };
+                                type?: {
+                                    header?: string;
+                                    field?: string;
+                                    /** @description The first offset to which it applies. */
+                                    offset: number;
+                                    /** @description It also applies to the records of later leaders. */
+                                    leaderEpoch?: number;
+                                };
+                            };
                             /** @description Whether a job needs the queue: it has failed, has a long lease or was sent again, or a cancelled or dead one lies ahead. */
                             isTroubled: boolean;
                             /** @description Messages whose leases have run for more than about a second. */

@@ -12,6 +12,7 @@ import type {
   TopicOffsets,
   TopicPartition,
 } from '#model/log/log-record.js';
+import type { AttributeSources } from '#model/topics/attribute-sources.js';
 import type { HeaderMode } from '#model/topics/topic-state.js';
 import type { LogError } from './log.errors.js';
 
@@ -334,8 +335,11 @@ export interface EventLog {
   /**
    * Says what the records that are fetched from now on make of their CloudEvents headers. With
    * `ignore`, they lack them (ADR 293). With `check`, they have `checksKey`.
+   * @param sources plain records get headers with the attributes that these name
    */
-  setHeaderMode(topic: string, mode: HeaderMode): void;
+  setHeaderMode(topic: string, mode: HeaderMode, sources?: AttributeSources): void;
+  /** The last sources that a topic got. */
+  attributeSourcesOf(topic: string): AttributeSources | undefined;
   /** The last mode that a topic got; at first `check`. */
   headerModeOf(topic: string): HeaderMode;
   /**

@@ -1,3 +1,4 @@
+import type { AttributeSources } from '#model/topics/attribute-sources.js';
 import type { HeaderMode } from '#model/topics/topic-state.js';
 import { KafkaAdmin } from './admin/kafka-admin.js';
 import { OffsetLookup } from './admin/offset-lookup.js';
@@ -84,8 +85,12 @@ export class KafkaEventLog implements EventLog {
     return this.readers.open(options);
   }
 
-  setHeaderMode(topic: string, mode: HeaderMode): void {
-    this.readers.setHeaderMode(topic, mode);
+  setHeaderMode(topic: string, mode: HeaderMode, sources?: AttributeSources): void {
+    this.readers.setHeaderMode(topic, mode, sources);
+  }
+
+  attributeSourcesOf(topic: string): AttributeSources | undefined {
+    return this.readers.attributeSourcesOf(topic);
   }
 
   headerModeOf(topic: string): HeaderMode {

@@ -1,6 +1,7 @@
 import * as s from '#lib/json/schema.js';
 import * as sample from '#model/samples.js';
 import {
+  attributePlaces,
   copiedHeaders,
   customerTransform,
   decodeModes,
@@ -78,6 +79,7 @@ export const topicSchema = s.named('TopicView', {
   decode: s.choice(decodeModes),
   cloudEventsHeaders: s.choice(headerModes),
   copiedHeaders,
+  ...attributePlaces,
   maxEventBytes: s.integer(),
   deduplicationSeconds: s.integer('0: repeated events are stored again.'),
   createdAt: s.time(),
@@ -104,6 +106,8 @@ export const topicExample: TopicView = {
   decode: 'none',
   cloudEventsHeaders: 'check',
   copiedHeaders: null,
+  tenantFrom: null,
+  typeFrom: null,
   replicationFactor: 1,
   retentionBytes: -1,
   maxEventBytes: 1_000_000,

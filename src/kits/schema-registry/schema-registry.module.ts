@@ -14,6 +14,7 @@ import {
   MetricsRegistry,
   type Sample,
 } from '#lib/metrics/metrics-registry.js';
+import { headerRulesOf } from '#model/topics/attribute-sources.js';
 import { type TopicState } from '#model/topics/topic-state.js';
 import { decodeErrors } from './decoded-event.js';
 import { RecordDecoder } from './record-decoder.js';
@@ -38,7 +39,7 @@ const outcomes = ['decoded', ...decodeErrors] as const;
 
 /**
  * Puts the decoder together, and shows its state in the metrics and in `/readyz`. It also passes
- * each topic's `cloudEventsHeaders` to the log, because every module that reads events imports it.
+ * each topic's rules for headers to the log, because every module that reads events imports it.
  */
 @Injectable()
 class Decoding {
@@ -60,7 +61,7 @@ class Decoding {
     });
     metrics.addCollector(() => (this.isInUse ? this.samples() : []));
     const applyHeaders = (topic: TopicState): void =>
-      log.setHeaderMode(topic.name, topic.cloudEventsHeaders ?? 'check');
+      log.setHeaderMode(topic.name, ...headerRulesOf(topic));
     for (const topic of topics.values()) applyHeaders(topic);
     // A deleted topic keeps its rule, because its readers may end later.
     topics.onChange((_, topic) => topic && applyHeaders(topic));

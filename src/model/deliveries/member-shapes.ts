@@ -67,6 +67,12 @@ export const heartbeatFields = {
 };
 export type HeartbeatRequest = s.ObjectOf<typeof heartbeatFields>;
 
+const attributeRule = s.object({
+  ...s.partial({ header: s.string(), field: s.string() }),
+  offset: s.integer('The first offset to which it applies.'),
+  leaderEpoch: s.optional(s.integer('It also applies to the records of later leaders.')),
+});
+
 const progressSchema = s.object({
   partition: s.integer(),
   epoch: s.integer('It changes with each seek, purge and move.'),
@@ -82,6 +88,12 @@ const progressSchema = s.object({
   ),
   startOffset: s.integer('The lowest offset to which the member may move the queue.'),
   topicId: s.string("Kafka's id of the topic. It is part of a plain record's message id."),
+  attributeRules: s.optional(
+    s.object(
+      s.partial({ tenant: attributeRule, type: attributeRule }),
+      "The topic's `tenantFrom` and `typeFrom`, if it has one.",
+    ),
+  ),
   isTroubled: s.boolean(
     'Whether a job needs the queue: it has failed, has a long lease or was sent again, or a cancelled or dead one lies ahead.',
   ),

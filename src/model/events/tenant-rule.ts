@@ -48,8 +48,9 @@ export function requireAudience(
 
 /** Whether a topic's settings say that it has events of customers. */
 export const isForCustomers = (
-  topic: Pick<TopicState, 'portal' | 'openToTenants' | 'customerTransform'>,
-): boolean => Boolean(topic.portal || topic.openToTenants || topic.customerTransform);
+  topic: Pick<TopicState, 'portal' | 'openToTenants' | 'customerTransform' | 'tenantFrom'>,
+): boolean =>
+  Boolean(topic.portal || topic.openToTenants || topic.customerTransform || topic.tenantFrom);
 
 /**
  * Requires that a subscription or export which sends events away says whose, if a topic has customers. A

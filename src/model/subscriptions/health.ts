@@ -50,6 +50,11 @@ const healthFields = {
 export const healthSchema = s.named('HealthView', {
   state: s.choice(healthStates),
   ...healthFields,
+  matchWarning: s.optional(
+    s.string(
+      "Only in a subscription's own view, if it matches none of a topic's sampled plain records for lack of a tenant or a type.",
+    ),
+  ),
 });
 export type Health = s.Infer<typeof healthSchema>;
 

@@ -57,6 +57,22 @@ export const customerTransform = s.nullable(
 );
 export type CustomerTransform = s.ObjectOf<typeof cutFields>;
 
+const placeOf = (attribute: string) =>
+  s.nullable(
+    s.object(
+      {
+        header: s.optional(s.string('Its exact name.')),
+        field: s.optional(s.string('A path into the JSON value, with dots.')),
+      },
+      { additionalProperties: false, minProperties: 1, maxProperties: 1 },
+    ),
+    `The header or the field that holds the ${attribute} of records without CloudEvents headers. It applies to records that are written after the change. Null: none, as in a new topic. A tenant's key always reads null.`,
+  );
+
+/** The settings that say where a plain record's tenant and type stand. */
+export const attributePlaces = { tenantFrom: placeOf('tenant'), typeFrom: placeOf('type') };
+export type AttributePlace = NonNullable<s.Infer<typeof attributePlaces.tenantFrom>>;
+
 /** A topic of the catalog. */
 export const topicStateSchema = s.object({
   uid: s.string(),
@@ -75,6 +91,19 @@ export const topicStateSchema = s.object({
   decode: s.optional(s.choice(decodeModes)),
   cloudEventsHeaders: s.optional(s.choice(headerModes)),
   copiedHeaders: s.optional(copiedHeaders),
+  ...s.partial(attributePlaces),
+  attributesSince: s.optional(
+    s.nullable(
+      s.object(s.partial({ tenant: portalBoundarySchema, type: portalBoundarySchema })),
+      'Where the topic ended when `tenantFrom` and `typeFrom` last changed.',
+    ),
+  ),
+  sampledAttributes: s.optional(
+    s.nullable(
+      s.object({ tenant: s.boolean(), type: s.boolean() }),
+      'Whether any sampled plain record had these. Null: no sample had a plain record.',
+    ),
+  ),
   maxEventBytes: s.integer({ minimum: 1, description: 'Of key, headers and data together.' }),
   deduplicationSeconds: s.optional(s.integer('How long a repeated event is dropped; 0: never.')),
   retentionSeconds: s.optional(s.integer('How long Kafka keeps events; -1: forever.')),
@@ -170,6 +199,7 @@ export const topicInputSchema = s.closed({
       "`check`: use the records' `ce_` headers, warn if they look copied from other events, and withhold a record from tenants if its key is not its `ce_partitionkey`. `trust`: use them as they are. `ignore`: for a stream processor's results; id and key come from the record, events have no tenant, and Millrace refuses to publish here. `check` in a new topic.",
     ),
   ),
+  ...s.partial(attributePlaces),
   maxEventBytes: range(
     1_024,
     67_108_864,

@@ -22,6 +22,7 @@ import { TopicsController } from './http/topics.controller.js';
 import { TopicsHandlers } from './kafka/topics.handlers.js';
 import { CreateCatalog1798588800011 } from './persistence/migrations/1798588800011-create-catalog.js';
 import { KeepDigitsOfExamples1798588800233 } from './persistence/migrations/1798588800233-keep-digits-of-examples.js';
+import { AddAttributeSources1798588800300 } from './persistence/migrations/1798588800300-add-attribute-sources.js';
 import { SchemaSubjectEntity } from './persistence/schema-subject.entity.js';
 import { SchemaVersionEntity } from './persistence/schema-version.entity.js';
 import { SchemaStore, withSchema } from './persistence/schema.store.js';
@@ -39,6 +40,7 @@ import { DeleteTopic } from './use-cases/delete-topic.js';
 import { FindCopiedHeaders } from './use-cases/find-copied-headers.js';
 import { InspectTopics } from './use-cases/inspect-topics.js';
 import { ManageSchemas } from './use-cases/manage-schemas.js';
+import { NoteSampledAttributes } from './use-cases/note-sampled-attributes.js';
 import { PutSchema } from './use-cases/put-schema.js';
 import { PutTopic } from './use-cases/put-topic.js';
 import { ReconcileTopics } from './use-cases/reconcile-topics.js';
@@ -56,6 +58,7 @@ import { WarnOfCopiedHeaders } from './use-cases/warn-of-copied-headers.js';
         CreateTransport1798588800001,
         CreateCatalog1798588800011,
         KeepDigitsOfExamples1798588800233,
+        AddAttributeSources1798588800300,
       ],
     }),
     TransportModule.forModule({ module: 'catalog', sendsRequests: true }),
@@ -77,6 +80,7 @@ import { WarnOfCopiedHeaders } from './use-cases/warn-of-copied-headers.js';
     ManageSchemas,
     DeleteTopic,
     FindCopiedHeaders,
+    NoteSampledAttributes,
     InspectTopics,
     KafkaTopics,
     LogPositions,

@@ -133,6 +133,40 @@ export const fileSchema: object = {
               "ignore"
             ]
           },
+          "tenantFrom": {
+            "type": [
+              "object",
+              "null"
+            ],
+            "additionalProperties": false,
+            "minProperties": 1,
+            "maxProperties": 1,
+            "properties": {
+              "header": {
+                "type": "string"
+              },
+              "field": {
+                "type": "string"
+              }
+            }
+          },
+          "typeFrom": {
+            "type": [
+              "object",
+              "null"
+            ],
+            "additionalProperties": false,
+            "minProperties": 1,
+            "maxProperties": 1,
+            "properties": {
+              "header": {
+                "type": "string"
+              },
+              "field": {
+                "type": "string"
+              }
+            }
+          },
           "maxEventBytes": {
             "type": "integer",
             "minimum": 1024,

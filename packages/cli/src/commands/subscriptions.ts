@@ -136,6 +136,7 @@ async function show(session: Session, id: string) {
       certificateExpiresAt: health.certificateExpiresAt,
       storageWarning: health.storageWarning,
       orderWarning: health.orderWarning,
+      matchWarning: health.matchWarning,
       undelivered,
       tenant,
       ...form,

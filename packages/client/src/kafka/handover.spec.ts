@@ -46,3 +46,9 @@ describe("a mark's end", () => {
     expect(encodeHandover(large).length).toBeLessThan(4_096 - 9);
   });
 });
+
+it("passes on a topic's rules for plain records, also before a random end", () => {
+  const rules = { tenant: { field: 'a b;c', offset: 3 } };
+  const ruled = { ...whole, naming: { topicId: 'T', ignoresHeaders: false, rules } };
+  expect(decodeHandover(70, `${encodeHandover(ruled)}0f3a`)?.naming).toEqual(ruled.naming);
+});

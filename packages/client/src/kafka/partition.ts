@@ -318,12 +318,13 @@ export class Partition {
   /** @param sent the report that this heartbeat has carried */
   answered(heartbeat: Heartbeat, progress: Progress, sent: Report, now: number): void {
     const queue = (this.#queue = { name: queueOf(heartbeat), progress });
-    const { topicId, isTroubled, state } = progress;
+    const { topicId, isTroubled, state, attributeRules: rules } = progress;
     this.#heartbeats += 1;
     this.#reportedEpoch = sent.epoch;
     if (topicId && this.naming && this.naming.topicId !== topicId)
       this.#isOfFormerTopic = !this.#isAttached(queue);
-    if (topicId) this.naming = { topicId, ignoresHeaders: heartbeat.ignoresHeaders };
+    if (topicId)
+      this.naming = { topicId, ignoresHeaders: heartbeat.ignoresHeaders, ...(rules && { rules }) };
     if (sent.counts) this.counts.confirmed(sent.counts);
     this.#noteAdmitted(now);
     const isReordered = this.records && this.records.ordering !== this.rules.ordering();

@@ -4,6 +4,7 @@ import { hash } from 'node:crypto';
 
 import { NOT_TEXT, type CloudEvent } from '../events/events.js';
 import type { Naming } from './handover.js';
+import { attributesByRules } from './record-attributes.js';
 import type { KafkaMessage, TopicPartition } from './session.js';
 
 const BASE32 = 'abcdefghijklmnopqrstuvwxyz234567';
@@ -69,21 +70,25 @@ export function eventOf(
   const { key, value, offset, timestamp, headers = {} } = message;
   const [own, cause, trace]: [Attributes, Attributes, Attributes] = [{}, {}, {}];
   let [isBinary, contentType]: [boolean, string | undefined] = [false, undefined];
-  for (const [header, given] of Object.entries(headers))
-    for (const bytes of [given].flat().map((each) => Buffer.from(each ?? ''))) {
-      if (!isUtf8(bytes)) continue;
-      const [text, lower] = [bytes.toString(), header.toLowerCase()];
-      const link = CAUSE_HEADER.exec(lower)?.[1];
-      if (lower === 'content-type') contentType = text;
-      else if (lower === 'traceparent' || lower === 'tracestate') trace[lower] = text;
-      else if (link && isValid(link, text)) cause[link] = text;
-      if (!header.startsWith('ce_') || naming?.ignoresHeaders) continue;
-      isBinary = true;
-      if (isValid(header.slice(3), text)) own[header.slice(3)] = text;
-    }
-  const mayBeWhole = value && (!isBinary || EVENT_FORMAT.test(contentType ?? ''));
-  const attributes = { ...(mayBeWhole && envelopeOf(value, contentType)), ...own };
+  const all = Object.entries(headers).flatMap(([name, given]) =>
+    [given].flat().map((each) => ({ name, value: Buffer.from(each ?? '') })),
+  );
+  for (const { name: header, value: bytes } of all) {
+    if (!isUtf8(bytes)) continue;
+    const [text, lower] = [bytes.toString(), header.toLowerCase()];
+    const link = CAUSE_HEADER.exec(lower)?.[1];
+    if (lower === 'content-type') contentType = text;
+    else if (lower === 'traceparent' || lower === 'tracestate') trace[lower] = text;
+    else if (link && isValid(link, text)) cause[link] = text;
+    if (!header.startsWith('ce_') || naming?.ignoresHeaders) continue;
+    isBinary = true;
+    if (isValid(header.slice(3), text)) own[header.slice(3)] = text;
+  }
   const leaderEpoch = message.batchContext?.partitionLeaderEpoch ?? message.leaderEpoch ?? -1;
+  const record = { offset: Number(offset), leaderEpoch, value };
+  const mayBeWhole = value && (!isBinary || EVENT_FORMAT.test(contentType ?? ''));
+  const byRules = naming?.rules && attributesByRules(naming.rules, record, all);
+  const attributes = byRules ?? { ...(mayBeWhole && envelopeOf(value, contentType)), ...own };
   const keyText = key && isUtf8(key) && key.toString();
   const time = new Date(Number(timestamp));
   return {

@@ -138,6 +138,20 @@ export interface components {
                         /** Format: date-time */
                         readonly foundAt: string;
                     } | null;
+                    /** @description The header or the field that holds the tenant of records without CloudEvents headers. It applies to records that are written after the change. Null: none, as in a new topic. A tenant's key always reads null. */
+                    readonly tenantFrom: {
+                        /** @description Its exact name. */
+                        readonly header?: string;
+                        /** @description A path into the JSON value, with dots. */
+                        readonly field?: string;
+                    } | null;
+                    /** @description The header or the field that holds the type of records without CloudEvents headers. It applies to records that are written after the change. Null: none, as in a new topic. A tenant's key always reads null. */
+                    readonly typeFrom: {
+                        /** @description Its exact name. */
+                        readonly header?: string;
+                        /** @description A path into the JSON value, with dots. */
+                        readonly field?: string;
+                    } | null;
                     readonly maxEventBytes: number;
                     /** @description 0: repeated events are stored again. */
                     readonly deduplicationSeconds: number;
@@ -212,6 +226,20 @@ export interface components {
                             /** Format: date-time */
                             readonly foundAt: string;
                         } | null;
+                        /** @description The header or the field that holds the tenant of records without CloudEvents headers. It applies to records that are written after the change. Null: none, as in a new topic. A tenant's key always reads null. */
+                        readonly tenantFrom: {
+                            /** @description Its exact name. */
+                            readonly header?: string;
+                            /** @description A path into the JSON value, with dots. */
+                            readonly field?: string;
+                        } | null;
+                        /** @description The header or the field that holds the type of records without CloudEvents headers. It applies to records that are written after the change. Null: none, as in a new topic. A tenant's key always reads null. */
+                        readonly typeFrom: {
+                            /** @description Its exact name. */
+                            readonly header?: string;
+                            /** @description A path into the JSON value, with dots. */
+                            readonly field?: string;
+                        } | null;
                         readonly maxEventBytes: number;
                         /** @description 0: repeated events are stored again. */
                         readonly deduplicationSeconds: number;
@@ -267,6 +295,20 @@ export interface components {
                          * @enum {string}
                          */
                         readonly cloudEventsHeaders?: "check" | "trust" | "ignore";
+                        /** @description The header or the field that holds the tenant of records without CloudEvents headers. It applies to records that are written after the change. Null: none, as in a new topic. A tenant's key always reads null. */
+                        readonly tenantFrom?: {
+                            /** @description Its exact name. */
+                            readonly header?: string;
+                            /** @description A path into the JSON value, with dots. */
+                            readonly field?: string;
+                        } | null;
+                        /** @description The header or the field that holds the type of records without CloudEvents headers. It applies to records that are written after the change. Null: none, as in a new topic. A tenant's key always reads null. */
+                        readonly typeFrom?: {
+                            /** @description Its exact name. */
+                            readonly header?: string;
+                            /** @description A path into the JSON value, with dots. */
+                            readonly field?: string;
+                        } | null;
                         /**
                          * @description Maximum size of an event's key, headers and data together.
                          * @default 1000000
@@ -1451,6 +1493,8 @@ export interface components {
                         readonly storageWarning?: string;
                         /** @description Only if it is ordered by key, and got events without one in the last day. */
                         readonly orderWarning?: string;
+                        /** @description Only in a subscription's own view, if it matches none of a topic's sampled plain records for lack of a tenant or a type. */
+                        readonly matchWarning?: string;
                     };
                 };
             };
@@ -1853,6 +1897,8 @@ export interface components {
                             readonly storageWarning?: string;
                             /** @description Only if it is ordered by key, and got events without one in the last day. */
                             readonly orderWarning?: string;
+                            /** @description Only in a subscription's own view, if it matches none of a topic's sampled plain records for lack of a tenant or a type. */
+                            readonly matchWarning?: string;
                         };
                     }[];
                     readonly nextCursor: string | null;

@@ -15,6 +15,11 @@ import type { StoredRecord } from '#model/events/codec/record-bytes.js';
 import { withoutAttributes } from '#model/events/copied-headers.js';
 import type { DataForm } from '#model/events/event-data.js';
 import type { LogRecord, RecordHeader } from '#model/log/log-record.js';
+import { addedHeaders } from '#model/topics/attribute-sources.js';
+import {
+  attributesByRules,
+  type AttributeRules,
+} from '#model/topics/record-attributes.generated.js';
 import type { PartitionAddress } from './partition-address.js';
 
 const PAGE_BYTES = 8 * 1024;
@@ -71,6 +76,9 @@ const skipHeaders = (reader: RecordReader): void => {
   }
 };
 
+/** How a topic changes a record's headers. What the rules find takes their place at the first access. */
+type Rewrite = 'ignore' | AttributeRules | RecordHeader[];
+
 /**
  * A record that stores only the positions of its fields in the response, and decodes a field at
  * each access. A record may wait for a long time, and a dozen objects per record would cost more in
@@ -95,7 +103,7 @@ export class LazyRecord implements LogRecord, StoredRecord {
     private readonly address: PartitionAddress,
     header: BatchHeader,
     reader: RecordReader,
-    readonly ignoresAttributes: boolean,
+    private rewrite: Rewrite | undefined,
   ) {
     const length = reader.varint();
     this.#buffer = reader.bytes;
@@ -133,6 +141,10 @@ export class LazyRecord implements LogRecord, StoredRecord {
     return this.address.headerMode?.() === 'check';
   }
 
+  get hasOtherHeaders(): boolean {
+    return this.rewrite !== undefined;
+  }
+
   get buffer(): Buffer {
     return this.#buffer;
   }
@@ -151,7 +163,12 @@ export class LazyRecord implements LogRecord, StoredRecord {
 
   get headers(): readonly RecordHeader[] {
     const stored = readHeaders(new RecordReader(this.#buffer, this.start + this.headersAt));
-    return this.ignoresAttributes ? withoutAttributes(stored, this.topic) : stored;
+    if (this.rewrite === 'ignore') return withoutAttributes(stored, this.topic);
+    if (this.rewrite && !Array.isArray(this.rewrite)) {
+      const found = attributesByRules(this.rewrite, this, stored);
+      this.rewrite = found && addedHeaders(this.topic, found);
+    }
+    return this.rewrite ? [...this.rewrite, ...stored] : stored;
   }
 
   detach(): void {
@@ -215,10 +232,10 @@ export const decodeRecords = (
   const reader = new RecordReader(source);
   let bytes = 0;
   let left = header.recordCount;
-  const ignoresAttributes = address.headerMode?.() === 'ignore';
+  const rewrite = address.headerMode?.() === 'ignore' ? 'ignore' : address.attributeRules?.();
   try {
     for (; left > 0 && bytes < maxBytes; left -= 1) {
-      const record = new LazyRecord(address, header, reader, ignoresAttributes);
+      const record = new LazyRecord(address, header, reader, rewrite);
       if (record.offset < from) continue;
       records.push(record);
       bytes += RECORD_OVERHEAD_BYTES + (codec === 0 ? 0 : record.bytes);

@@ -1,4 +1,7 @@
+import { isDeepStrictEqual } from 'node:util';
+
 import { HAS_SMALL_MEMORY } from '#lib/quota/small-memory.js';
+import { attributeRulesOf, type AttributeSources } from '#model/topics/attribute-sources.js';
 import type { HeaderMode } from '#model/topics/topic-state.js';
 import type { OffsetLookup } from '../admin/offset-lookup.js';
 import type { LogAdmin, PartitionReader, PartitionReadOptions } from '../event-log.js';
@@ -25,6 +28,7 @@ export class ReaderPool implements ReaderHome {
   private readonly tails = new Map<number, TailFetcher>();
   private readonly leaders = new WeakMap<SharedPartition, Leader>();
   private readonly headerModes = new Map<string, HeaderMode>();
+  private readonly sources = new Map<string, AttributeSources | undefined>();
   private readonly directRead: DirectRead;
   private closed = false;
 
@@ -46,8 +50,14 @@ export class ReaderPool implements ReaderHome {
     return this.headerModes.get(topic) ?? 'check';
   }
 
-  setHeaderMode(topic: string, mode: HeaderMode): void {
-    if (mode === this.headerModeOf(topic)) return;
+  attributeSourcesOf(topic: string): AttributeSources | undefined {
+    return this.sources.get(topic);
+  }
+
+  setHeaderMode(topic: string, mode: HeaderMode, sources?: AttributeSources): void {
+    const isSame = isDeepStrictEqual(sources, this.sources.get(topic));
+    if (isSame && mode === this.headerModeOf(topic)) return;
+    this.sources.set(topic, sources);
     this.headerModes.set(topic, mode);
     // A fetched record never changes, so later readers must not find it in the cache.
     for (const { address, chunks } of this.partitions.values())
@@ -76,7 +86,8 @@ export class ReaderPool implements ReaderHome {
     const topicId = options.topicId ?? (await this.fetcher.topicId(topic));
     if (topicId === undefined) throw new LogTopicGone(`Topic ${topic} does not exist.`);
     const headerMode = () => this.headerModeOf(topic);
-    const address = { topic, topicId, partition, headerMode };
+    const attributeRules = () => attributeRulesOf(this.sources.get(topic), { topicId, partition });
+    const address = { topic, topicId, partition, headerMode, attributeRules };
     let shared = this.partitions.get(nameOf(address));
     // New readers check again whether the topic exists: the broker's information may have been old.
     if (shared === undefined || shared.gone !== undefined) {

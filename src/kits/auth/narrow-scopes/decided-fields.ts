@@ -16,7 +16,7 @@ const undelivered = fields('events isExact');
 const states = fields('healthy behind failing stalled paused disabled');
 const flow = fields('published delivered failed deadLettered');
 const health = fields(
-  'state reason message since losesAt certificateExpiresAt storageWarning orderWarning',
+  'state reason message since losesAt certificateExpiresAt storageWarning orderWarning matchWarning',
   {
     lastGap: fields('at reasons events'),
   },
@@ -28,6 +28,8 @@ const topic = fields(
    cloudEventsHeaders maxEventBytes deduplicationSeconds createdAt`,
   {
     customerTransform: fields('omit keep'),
+    tenantFrom: fields('header field'),
+    typeFrom: fields('header field'),
     copiedHeaders: fields('attribute partition offset foundAt'),
   },
 );

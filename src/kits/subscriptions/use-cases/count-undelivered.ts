@@ -142,6 +142,7 @@ export class CountUndelivered {
       decodesFor(this.decoder, state),
       state.hiddenFields?.get(state.topic),
       this.log.headerModeOf(state.topic),
+      ...[this.log.attributeSourcesOf(state.topic) ?? []].flat(),
     ];
     return { uid: state.uid, topic: state.topic, basis: JSON.stringify(basis) };
   }

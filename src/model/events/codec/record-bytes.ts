@@ -22,8 +22,8 @@ export interface StoredRecord extends Memory, DataMemo {
   /** Negative: null. */
   readonly valueLength: number;
   readonly headersAt: number;
-  /** Whether `headers` differs from the stored ones, because the topic ignores attributes. */
-  readonly ignoresAttributes: boolean;
+  /** Whether `headers` may differ from the stored ones, because the topic drops or adds attributes. */
+  readonly hasOtherHeaders: boolean;
   /** The position after its last byte. */
   readonly bytes: number;
 }
@@ -65,6 +65,6 @@ function encodeHeaders(headers: readonly KafkaHeader[]): Buffer {
  * length. Decoded headers are encoded again, so that one reader serves all records.
  */
 export const headersRange = (record: Pick<ReadRecord, 'headers'>): ByteRange =>
-  isStored(record) && !record.ignoresAttributes
+  isStored(record) && !record.hasOtherHeaders
     ? new ByteRange(record, record.headersAt, record.bytes - record.headersAt)
     : ByteRange.of(encodeHeaders(record.headers));

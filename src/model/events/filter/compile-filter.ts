@@ -85,3 +85,15 @@ export function compileMightPass(expression: unknown): EventPredicate {
     event.data?.isUndecodable === true &&
     (mayPass ??= predicateOf(withoutData(normaliseFilter(parseFilter(expression ?? [])))))(event);
 }
+
+/** Whether an event of this type could pass a filter that `compileFilter` accepts. */
+export function mayHaveType(expression: unknown, type: string): boolean {
+  const mayPass = (node: FilterNode): boolean => {
+    if (node.op === 'all') return node.of.every(mayPass);
+    if (node.op === 'any') return node.of.some(mayPass);
+    const test = node.op === 'not' ? node.of : node;
+    if (test.op !== 'attribute' || test.name !== 'type') return true;
+    return predicateOf(node)({ type } as CloudEvent);
+  };
+  return mayPass(normaliseFilter(parseFilter(expression ?? [])));
+}

@@ -72,6 +72,8 @@ export const newTopicSettings = (input: TopicInput) => ({
   customerTransform: input.customerTransform ?? null,
   decode: input.decode ?? 'none',
   cloudEventsHeaders: input.cloudEventsHeaders ?? 'check',
+  tenantFrom: input.tenantFrom ?? null,
+  typeFrom: input.typeFrom ?? null,
   maxEventBytes: input.maxEventBytes ?? DEFAULT_MAX_EVENT_BYTES,
   deduplicationSeconds: input.deduplicationSeconds ?? 0,
 });

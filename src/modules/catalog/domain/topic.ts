@@ -1,6 +1,7 @@
 import * as s from '#lib/json/schema.js';
 import {
   topicStateSchema,
+  type AttributePlace,
   type CopiedHeaders,
   type CustomerTransform,
   type DecodeMode,
@@ -38,7 +39,7 @@ export interface KafkaFacts {
  * A topic in the catalog. Id, partitions, replication and retention are copies from Kafka, which
  * each read refreshes. During the creation, null means Kafka's default.
  */
-export interface Topic {
+export interface Topic extends Pick<TopicState, 'attributesSince' | 'sampledAttributes'> {
   readonly uid: string;
   readonly name: string;
   readonly status: TopicStatus;
@@ -61,6 +62,8 @@ export interface Topic {
   readonly cloudEventsHeaders: HeaderMode;
   /** Only with `check`. */
   readonly copiedHeaders: CopiedHeaders | null;
+  readonly tenantFrom: AttributePlace | null;
+  readonly typeFrom: AttributePlace | null;
   readonly maxEventBytes: number;
   /** 0: repeated events are stored again. */
   readonly deduplicationSeconds: number;
@@ -76,6 +79,8 @@ export const topicStateOf = (topic: Topic): TopicState =>
     ...topic,
     kafkaTopicId: topic.kafkaTopicId ?? '',
     portalBoundary: topic.portalBoundary ?? null,
+    attributesSince: topic.attributesSince ?? null,
+    sampledAttributes: topic.sampledAttributes ?? null,
     retentionSeconds: topic.retentionSeconds ?? undefined,
     retentionBytes: topic.retentionBytes ?? undefined,
     createdAt: topic.createdAt.toISOString(),

@@ -2,6 +2,7 @@ import { Column, Entity, PrimaryColumn } from 'typeorm';
 
 import { asNumber } from '#lib/database/entities.js';
 import type {
+  AttributePlace,
   CopiedHeaders,
   CustomerTransform,
   DecodeMode,
@@ -33,6 +34,10 @@ export class TopicEntity implements Topic {
   @Column('text') decode!: DecodeMode;
   @Column('text') cloudEventsHeaders!: HeaderMode;
   @Column('json', { nullable: true }) copiedHeaders!: CopiedHeaders | null;
+  @Column('json', { nullable: true }) tenantFrom!: AttributePlace | null;
+  @Column('json', { nullable: true }) typeFrom!: AttributePlace | null;
+  @Column('json', { nullable: true }) attributesSince?: Topic['attributesSince'];
+  @Column('json', { nullable: true }) sampledAttributes?: Topic['sampledAttributes'];
   @Column('int') maxEventBytes!: number;
   @Column('int') deduplicationSeconds!: number;
   @Column('boolean') missing!: boolean;

@@ -21,7 +21,7 @@ import {
   TopicBusy,
   TopicMissingInKafka,
 } from '../domain/catalog.errors.js';
-import { requireUsableHeaders } from '../domain/header-mode.js';
+import { movedAttributes, requireUsableHeaders } from '../domain/header-mode.js';
 import { schemaSettings } from '../domain/schema-settings.js';
 import {
   changedFields,
@@ -93,7 +93,8 @@ export class ChangeTopic {
         changed.portal === topic.portal
           ? topic.portalBoundary
           : await this.positions.fixStart(topic.name, 'latest');
-      const stored = { ...changed, portalBoundary, version: topic.version + 1 };
+      const starts = await this.attributeStarts(topic, input);
+      const stored = { ...changed, ...starts, portalBoundary, version: topic.version + 1 };
       await this.topics.update(tx.manager, stored);
       tx.publishState(topicsState, uid, stored.version, topicStateOf(stored));
       return stored;
@@ -106,6 +107,15 @@ export class ChangeTopic {
       const [, after] = await this.plan(await this.lock(tx, uid, ifMatch), input);
       return after;
     });
+  }
+
+  /** A new place applies from the topic's end, so that it shows no older record to a tenant. */
+  private async attributeStarts(topic: Topic, input: TopicInput): Promise<Partial<Topic>> {
+    const moved = movedAttributes(topic, input);
+    if (moved.length === 0) return {};
+    const end = await this.positions.fixStart(topic.name, 'latest');
+    const starts = Object.fromEntries(moved.map((name) => [name, end]));
+    return { attributesSince: { ...topic.attributesSince, ...starts }, sampledAttributes: null };
   }
 
   private async lock(
@@ -193,6 +203,8 @@ const withOwnSettings = (topic: Topic, input: TopicInput): Topic => ({
   decode: input.decode ?? topic.decode,
   cloudEventsHeaders: input.cloudEventsHeaders ?? topic.cloudEventsHeaders,
   copiedHeaders: (input.cloudEventsHeaders ?? 'check') === 'check' ? topic.copiedHeaders : null,
+  tenantFrom: input.tenantFrom === undefined ? topic.tenantFrom : input.tenantFrom,
+  typeFrom: input.typeFrom === undefined ? topic.typeFrom : input.typeFrom,
   maxEventBytes: input.maxEventBytes ?? topic.maxEventBytes,
   deduplicationSeconds: input.deduplicationSeconds ?? topic.deduplicationSeconds,
 });

@@ -11,10 +11,12 @@ import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectRequestClient, InjectStateTable } from '#kafka/transport/tokens.js';
 import { notificationsConfig } from '#lib/config/notifications.config.js';
 import type { SourceState } from '#model/publishing/source-state.js';
+import { orderRulesOf } from '#model/subscriptions/flow-settings.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
 import { inTopic, readTopics } from '#model/subscriptions/subscription-topics.js';
 import { ignoresHeaders, type TopicInput } from '#model/topics/topic-state.js';
 import { HeadersInUse } from '../domain/catalog.errors.js';
+import { movedAttributes } from '../domain/header-mode.js';
 import type { Topic } from '../domain/topic.js';
 import { CheckTopicUsers } from './check-topic-users.js';
 
@@ -30,7 +32,14 @@ function requireNone(users: Record<string, readonly string[]>, fault: string, cu
   throw new HeadersInUse(`${fault} (${list}). ${cure}`, Object.fromEntries(named));
 }
 
-/** Checks that a topic may begin or cease to ignore its records' CloudEvents headers (ADR 293). */
+/** Whether the events of a key wait for each other only if they have the same tenant. */
+function ordersByTenant({ kind, settings }: SubscriptionState): boolean {
+  if (kind !== 'queue' && kind !== 'webhook') return false;
+  const isOrdered = settings.ordering !== 'none' || Boolean(settings.debounce);
+  return isOrdered && !orderRulesOf(settings).ordersByKafkaKey;
+}
+
+/** Checks that a topic may change where its records' attributes come from (ADR 293). */
 @Injectable()
 export class CheckHeaderChange {
   constructor(
@@ -49,13 +58,26 @@ export class CheckHeaderChange {
    */
   async execute(name: string, topic: Topic | undefined, input: TopicInput): Promise<void> {
     const ignores = ignoresHeaders(input);
-    if (!input.cloudEventsHeaders || ignores === ignoresHeaders(topic ?? {})) return;
+    const switches = input.cloudEventsHeaders && ignores !== ignoresHeaders(topic ?? {});
+    const moved = topic ? movedAttributes(topic, input) : [];
+    if (!switches && moved.length === 0) return;
     await this.users.catchUp();
-    if (ignores) this.requireNoPublishers(name);
+    if (switches && ignores) this.requireNoPublishers(name);
     if (topic === undefined) return;
+    // A first place changes no stored record. But new ones would overtake those without a tenant.
+    if (!switches && moved.every((each) => topic[`${each}From`] === null))
+      return requireNone(
+        {
+          subscriptions: moved.includes('tenant')
+            ? await this.withUndelivered(topic, ordersByTenant)
+            : [],
+        },
+        `Ordered events of "${name}" are under way, and those with a tenant would overtake them`,
+        'Stop the producers, and let these finish.',
+      );
     requireNone(
       { subscriptions: await this.withUndelivered(topic), jobs: await this.runningJobs(topic) },
-      `Events of "${name}" are under way, and the change would give them other ids`,
+      `Events of "${name}" are under way, and the change would give them other attributes`,
       'Stop the producers. Then let these finish, seek past the events, or cancel the jobs.',
     );
   }
@@ -81,9 +103,12 @@ export class CheckHeaderChange {
   }
 
   /** Dead letters do not count: their rows keep the headers with which they were delivered. */
-  private async withUndelivered({ name, uid }: Topic): Promise<string[]> {
+  private async withUndelivered(
+    { name, uid }: Topic,
+    counts: (each: SubscriptionState) => boolean = () => true,
+  ): Promise<string[]> {
     const readers = [...this.subscriptions.values()].filter(
-      (each) => inTopic(each, name)?.topicUid === uid,
+      (each) => inTopic(each, name)?.topicUid === uid && counts(each),
     );
     const byUid = new Map(readers.map((each) => [each.uid, each]));
     const ids: string[] = [];

@@ -8,7 +8,9 @@ import { InjectStateTable } from '#kafka/transport/tokens.js';
 import { TaskRunner } from '#lib/async/task-runner.js';
 import { messageOf } from '#lib/errors/message-of.js';
 import { signOfCopiedHeaders } from '#model/events/copied-headers.js';
-import type { TopicState } from '#model/topics/topic-state.js';
+import { headerRulesOf } from '#model/topics/attribute-sources.js';
+import { ignoresHeaders, type TopicState } from '#model/topics/topic-state.js';
+import { NoteSampledAttributes } from './note-sampled-attributes.js';
 import { WarnOfCopiedHeaders } from './warn-of-copied-headers.js';
 
 const EVERY_MS = 15_000;
@@ -28,6 +30,9 @@ interface Sample {
   readonly end: number;
 }
 
+const mayBeCopied = ({ cloudEventsHeaders = 'check', copiedHeaders }: TopicState): boolean =>
+  cloudEventsHeaders === 'check' && !copiedHeaders;
+
 /** Makes an entry the last one of its map. */
 function putLast<Key, Value>(map: Map<Key, Value>, key: Key, value: Value): void {
   map.delete(key);
@@ -35,9 +40,9 @@ function putLast<Key, Value>(map: Map<Key, Value>, key: Key, value: Value): void
 }
 
 /**
- * Samples the newest records of topics for signs of copied headers. It reads by itself, so it costs
- * deliveries nothing, and warns before a topic has its first subscription
- * (docs/design/topics.md#copied-headers).
+ * Samples the newest records of topics for signs of copied headers, and for the attributes of plain
+ * records. It reads by itself, so it costs deliveries nothing, and warns before a topic has its
+ * first subscription (docs/design/topics.md#copied-headers).
  */
 @Injectable()
 export class FindCopiedHeaders {
@@ -48,6 +53,7 @@ export class FindCopiedHeaders {
     @Inject(EVENT_LOG) private readonly log: EventLog,
     @InjectStateTable(topicsState) private readonly topics: StateTable<TopicState>,
     private readonly warn: WarnOfCopiedHeaders,
+    private readonly attributes: NoteSampledAttributes,
     tasks: TaskRunner,
   ) {
     topics.onChange((uid, topic) => topic ?? this.sampled.delete(uid));
@@ -76,10 +82,7 @@ export class FindCopiedHeaders {
       if (!this.sampled.has(uid)) this.sampled.set(uid, new Map());
     const checked = [...this.sampled.keys()]
       .flatMap((uid) => this.topics.get(uid) ?? [])
-      .filter(
-        ({ cloudEventsHeaders: mode = 'check', copiedHeaders }) =>
-          mode === 'check' && !copiedHeaders,
-      );
+      .filter((topic) => !ignoresHeaders(topic));
     if (checked.length === 0) return [];
     const names = checked.map(({ name }) => name);
     const ends = await this.log.admin.offsetsOfTopics(names, 'latest');
@@ -105,7 +108,9 @@ export class FindCopiedHeaders {
     putLast(this.sampled, topic.uid, sampled);
     putLast(sampled, partition, known);
     const from = Math.max(end - SAMPLE_RECORDS, known < end ? known : 0);
-    for (const record of await this.read(sample, from, stopped)) {
+    const records = await this.read(sample, from, stopped);
+    await this.attributes.execute(topic, records, records.length === SAMPLE_RECORDS);
+    for (const record of mayBeCopied(topic) ? records : []) {
       const attribute = signOfCopiedHeaders(record);
       if (attribute === undefined) continue;
       await this.warn.execute(topic.uid, { attribute, partition, offset: record.offset });
@@ -120,6 +125,11 @@ export class FindCopiedHeaders {
     const start = (await this.log.admin.offsets(name, 'earliest', [partition])).get(partition);
     const offset = Math.max(from, start ?? 0);
     if (offset >= end) return [];
+    // A process with only this module has nobody else who tells the log.
+    this.log.setHeaderMode(
+      name,
+      ...headerRulesOf(this.topics.get(sample.topic.uid) ?? sample.topic),
+    );
     const reader = this.log.read({ topic: name, topicId, partition, offset });
     try {
       const signal = AbortSignal.any([stopped, AbortSignal.timeout(READ_WITHIN_MS)]);

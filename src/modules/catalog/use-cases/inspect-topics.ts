@@ -19,7 +19,9 @@ const NONE_NEEDED: readonly number[] = [];
 
 /** A tenant does not learn the names of the hidden fields, nor of others' records. */
 const shownTo = ({ tenant }: Principal, topic: Topic): Topic =>
-  tenant === null ? topic : { ...topic, customerTransform: null, copiedHeaders: null };
+  tenant === null
+    ? topic
+    : { ...topic, customerTransform: null, copiedHeaders: null, tenantFrom: null, typeFrom: null };
 
 /** Reads the topics of the catalog, and those that it could adopt. */
 @Injectable()

@@ -11,6 +11,7 @@ import { TopicNotFound } from '#model/events/topic.errors.js';
 import { requireCustomerTransform } from '#model/events/transform/hidden-fields.js';
 import { usesRegistry, type TopicInput } from '#model/topics/topic-state.js';
 import { CatalogReadOnly } from '../domain/catalog.errors.js';
+import { requireAttributePlaces } from '../domain/header-mode.js';
 import { requireTopicName } from '../domain/topic-name.js';
 import type { Topic } from '../domain/topic.js';
 import { TopicStore } from '../persistence/topic.store.js';
@@ -76,6 +77,7 @@ export class PutTopic {
     requireTopicName(name, this.kafka.prefix);
     requireTopic(principal, name);
     if (principal.tenant !== null) throw new CatalogReadOnly();
+    requireAttributePlaces(input);
     if (usesRegistry(input) && this.registry.connection === undefined)
       throw new RegistryNotConfigured();
     if (adopt && (await this.kafkaTopics.facts(name)) === undefined) throw new TopicNotFound(name);

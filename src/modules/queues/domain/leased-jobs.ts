@@ -15,6 +15,7 @@ import type {
   SubscriptionState,
   SubscriptionStatus,
 } from '#model/subscriptions/subscription-state.js';
+import { writtenHeaders } from '#model/topics/attribute-sources.js';
 import type { LeasedRun } from '../leasing/runtime/lane-leases.js';
 import type { Receipts } from './receipt.js';
 import { MAX_RESPONSE_BYTES, ReceiveResponse } from './receive-response.js';
@@ -236,7 +237,7 @@ function writeRecord(response: ReceiveResponse, logged: LoggedEvent): void {
   json.fragment(VALUE);
   response.bytes(logged.value);
   json.fragment(HEADERS);
-  for (const [at, { name, value, isNull }] of logged.headers.entries()) {
+  for (const [at, { name, value, isNull }] of writtenHeaders(logged.headers).entries()) {
     json.ascii(at > 0 ? ',[' : '[');
     json.string(name);
     json.byte(COMMA);

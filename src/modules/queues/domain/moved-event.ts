@@ -12,6 +12,7 @@ import {
 } from '#model/events/dead-letter.js';
 import { JOB_EXTENSIONS } from '#model/events/job-options.js';
 import { messageId } from '#model/events/message-id.js';
+import { ADDED_HEADERS } from '#model/topics/attribute-sources.js';
 import type { TopicState } from '#model/topics/topic-state.js';
 
 /** A publisher may have set the count to anything. With nine digits, the sum is still an Integer. */
@@ -53,7 +54,9 @@ export function movedRecord(
   const header = (name: string, text: unknown) => ({ name, value: Buffer.from(String(text)) });
   const headers = [
     ...record.headers.filter(
-      ({ name }) => !name.startsWith(ORIGIN_PREFIX) && !CAUSE_HEADERS.has(name),
+      // The added headers are now written, so that the record keeps its tenant.
+      ({ name }) =>
+        name !== ADDED_HEADERS && !name.startsWith(ORIGIN_PREFIX) && !CAUSE_HEADERS.has(name),
     ),
     ...[...CORRELATION_EXTENSIONS, ...MOVE_EXTENSIONS].map((name) =>
       header(headerFor(name), moved.extensions[name]),

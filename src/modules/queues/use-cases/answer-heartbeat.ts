@@ -18,6 +18,7 @@ import type {
 } from '#model/deliveries/member-shapes.js';
 import { PositionInvalid } from '#model/events/topic.errors.js';
 import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
+import { attributeRulesOf } from '#model/topics/attribute-sources.js';
 import { ignoresHeaders, type TopicState } from '#model/topics/topic-state.js';
 import { requireMembership, termsOf } from '../domain/consumer-group.js';
 import { memberProgressOf } from '../leasing/core/member-progress.js';
@@ -75,7 +76,11 @@ export class AnswerHeartbeat {
     const moved = moves.length > 0 ? await this.move(queue, moves) : [];
     if (moves.length > 0 || news.some(({ progress }) => progress.state !== 'known'))
       found = await this.read(queue, numbers);
-    const partitions = found.map(({ progress }) => progress);
+    const topic = this.topics.get(queue.topicUid);
+    const partitions = found.map(({ progress }) => {
+      const attributeRules = attributeRulesOf(topic, progress);
+      return attributeRules ? { ...progress, attributeRules } : progress;
+    });
     const present = this.access.present(queue) as SubscriptionState & { kind: 'queue' };
     const isFailing = this.isFailing(queue, numbers);
     // Last, because a member sends its counts again after a failure.
@@ -83,7 +88,7 @@ export class AnswerHeartbeat {
     return {
       uid: queue.uid,
       ...termsOf(present),
-      ignoresHeaders: ignoresHeaders(this.topics.get(queue.topicUid) ?? {}),
+      ignoresHeaders: ignoresHeaders(topic ?? {}),
       isFailing,
       partitions,
       moved,

@@ -1,4 +1,5 @@
 /** A block of the log and its Bloom filter (ADR 281). The size and the hash are a stored format. */
+import { hash as digest } from 'node:crypto';
 
 /** With it, a row fills one page of Postgres. */
 const FILTER_BYTES = 8_000;
@@ -72,7 +73,13 @@ export function addTerm(block: Block, term: string): void {
 
 /**
  * The name under which a topic's filters are stored. A topic that ignores its headers has other ids
- * and keys, so its filters are another set.
+ * and keys, so its filters are another set. So are those of each `tenantFrom` and `typeFrom`.
  */
-export const filterSetOf = (kafkaTopicId: string, ignoresHeaders: boolean): string =>
-  ignoresHeaders ? `${kafkaTopicId}/without-headers` : kafkaTopicId;
+export function filterSetOf(
+  kafkaTopicId: string,
+  ignoresHeaders: boolean,
+  sources?: object,
+): string {
+  if (sources) return `${kafkaTopicId}/${digest('sha256', JSON.stringify(sources)).slice(0, 16)}`;
+  return ignoresHeaders ? `${kafkaTopicId}/without-headers` : kafkaTopicId;
+}

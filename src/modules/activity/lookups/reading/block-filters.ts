@@ -81,7 +81,11 @@ export class BlockFilters {
 
   /** The set of filters that fits the way in which this process now reads a topic. */
   setOf({ id, name }: Pick<TopicDescription, 'id' | 'name'>): string {
-    return filterSetOf(id, this.log.headerModeOf(name) === 'ignore');
+    return filterSetOf(
+      id,
+      this.log.headerModeOf(name) === 'ignore',
+      this.log.attributeSourcesOf(name),
+    );
   }
 
   /**

@@ -46,6 +46,7 @@ function Assessed({ stats }: { stats?: SubscriptionStats | null }) {
     certificateExpiresAt,
     storageWarning,
     orderWarning,
+    matchWarning,
   } = health;
   // The findings say the same, with more advice.
   const isTold =
@@ -82,6 +83,9 @@ function Assessed({ stats }: { stats?: SubscriptionStats | null }) {
       )}
       {orderWarning && (
         <Line tone="warn" title="Some events have no order." advice={orderWarning} />
+      )}
+      {matchWarning && (
+        <Line tone="warn" title="It misses plain Kafka records." advice={matchWarning} />
       )}
       {lastGap && (
         <Line
