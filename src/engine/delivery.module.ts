@@ -1,4 +1,6 @@
 import { Module, type DynamicModule } from '@nestjs/common';
+import { CompiledSchemas } from '#kits/publishing/compiled-schemas.js';
+import { RecordSchemas } from '#kits/publishing/record-schemas.js';
 import { SchemaRegistryModule } from '#kits/schema-registry/schema-registry.module.js';
 import { storeOf } from '#kits/subscriptions/persistence/kind.store.js';
 import { SubscriptionKitModule } from '#kits/subscriptions/subscription-kit.module.js';
@@ -111,6 +113,8 @@ export class DeliveryModule {
         ListFailureGroups,
         DeliveryProcess,
         EngineFactory,
+        CompiledSchemas,
+        RecordSchemas,
         ListWaitingEvents,
         DeliverAgain,
         ResendRange,

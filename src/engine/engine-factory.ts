@@ -1,6 +1,7 @@
 import { Inject, Injectable } from '@nestjs/common';
 import type { ConfigType } from '@nestjs/config';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
+import { RecordSchemas } from '#kits/publishing/record-schemas.js';
 import { RecordDecoder } from '#kits/schema-registry/record-decoder.js';
 import { DecodingReports } from '#kits/subscriptions/health/decoding-reports.js';
 import { SubscriptionDirectory } from '#kits/subscriptions/subscription-directory.js';
@@ -37,6 +38,7 @@ export class EngineFactory {
     private readonly decoder: RecordDecoder,
     private readonly decodingListener: DecodingReports,
     private readonly awaited: AwaitedEvents,
+    private readonly schemas: RecordSchemas,
   ) {}
 
   /** Returns an engine that has not started yet. */
@@ -58,6 +60,7 @@ export class EngineFactory {
       log,
       limits,
       awaited,
+      schemas: this.schemas,
     });
   }
 }

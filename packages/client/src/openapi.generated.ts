@@ -1,6 +1,6 @@
 /**
  * `npm run generate` generates this file from the OpenAPI document. Do not edit it.
- * Source: 3c08bbc46c8057000c904832cc9d4a904bfdc306638aab76b2c0222ed03b3eac
+ * Source: d2b00224f1a82fc1d31ababdc69a19c7a39291e4a221db5e7c1359f9df12e0c0
  */
 export interface paths {
     "/livez": {
@@ -776,7 +776,7 @@ export interface paths {
         };
         /**
          * Read a topic's schema faults
-         * @description Counts stored events that failed their schema check, by type, tenant and reason. Returns up to 1,000 groups, the most recent first. A tenant's key gets only its own.
+         * @description Counts stored events that failed their schema check, also the records of Kafka producers, by type, tenant and reason. Returns up to 1,000 groups, the most recent first. A tenant's key gets only its own.
          */
         get: operations["SchemaFaultsController_list"];
         put?: never;
@@ -3137,9 +3137,9 @@ export interface components {
             retentionSeconds?: number;
             /** @description How much Kafka keeps per partition; -1: unlimited. */
             retentionBytes?: number;
-            /** @description Count the schema faults of stored events. Off in a new topic. */
+            /** @description Count the schema faults of stored events, also of Kafka producers' records. Off in a new topic. */
             checkSchemas?: boolean;
-            /** @description Reject events that do not match their schema. Includes `checkSchemas`. */
+            /** @description Reject events that do not match their schema. A Kafka producer's record becomes a dead letter instead. Includes `checkSchemas`. */
             enforceSchemas?: boolean;
             /** @description Reject events whose type has no schema. Includes `enforceSchemas`. */
             requireSchemas?: boolean;
@@ -3465,6 +3465,11 @@ export interface components {
              * @default 65536
              */
             maxResultBytes?: number | null;
+            /**
+             * @description Whether a record that breaks a schema which its topic enforces becomes a dead letter. Null: yes, except with `consumerGroup`.
+             * @default null
+             */
+            enforceSchemas?: boolean | null;
             /**
              * @description `record`: workers get each Kafka record untouched, with all its headers, in place of the event's data. Not with a tenant or a transform.
              * @default event
@@ -5241,6 +5246,8 @@ export interface components {
             resultSeconds: number | null;
             /** @description The largest result that is kept, in bytes of JSON. */
             maxResultBytes: number;
+            /** @description Whether a record that breaks a schema which its topic enforces becomes a dead letter. Null: yes, except with `consumerGroup`. */
+            enforceSchemas: boolean | null;
             /**
              * @description `record`: workers get each Kafka record untouched, with all its headers, in place of the event's data. Not with a tenant or a transform.
              * @enum {string}
@@ -6422,6 +6429,36 @@ export interface components {
                     };
                 };
                 type?: {
+                    kafkaTopicId: string;
+                    offsets: {
+                        [key: string]: number;
+                    };
+                    leaderEpochs: {
+                        [key: string]: number;
+                    };
+                };
+            } | null;
+            /** @description Where the topic ended when each use of its schemas began. Readers judge only later records. */
+            schemasSince?: {
+                check?: {
+                    kafkaTopicId: string;
+                    offsets: {
+                        [key: string]: number;
+                    };
+                    leaderEpochs: {
+                        [key: string]: number;
+                    };
+                };
+                enforce?: {
+                    kafkaTopicId: string;
+                    offsets: {
+                        [key: string]: number;
+                    };
+                    leaderEpochs: {
+                        [key: string]: number;
+                    };
+                };
+                require?: {
                     kafkaTopicId: string;
                     offsets: {
                         [key: string]: number;
@@ -9380,6 +9417,11 @@ export interface operations {
                     /**
                      * @example {
                      *       "checking": "check",
+                     *       "health": {
+                     *         "state": "healthy",
+                     *         "message": null,
+                     *         "isSample": false
+                     *       },
                      *       "faults": [
                      *         {
                      *           "type": "order.created",
@@ -9392,7 +9434,8 @@ export interface operations {
                      *           "partition": 0,
                      *           "offset": 17
                      *         }
-                     *       ]
+                     *       ],
+                     *       "rejected": []
                      *     }
                      */
                     "application/json": {
@@ -9401,11 +9444,20 @@ export interface operations {
                          * @enum {string}
                          */
                         checking: "off" | "check" | "enforce" | "require";
+                        health: {
+                            /**
+                             * @description `faulty`: a fault or a rejection in the last hour.
+                             * @enum {string}
+                             */
+                            state: "healthy" | "faulty";
+                            /** @description The last one in words. */
+                            message: string | null;
+                            /** @description Whether some of the Kafka producers' records were not checked. */
+                            isSample: boolean;
+                        };
                         faults: {
                             type: string;
                             tenant: string | null;
-                            /** @enum {string} */
-                            reason: "mismatch" | "missing" | "unusable";
                             count: number;
                             /** Format: date-time */
                             firstAt: string;
@@ -9413,10 +9465,24 @@ export interface operations {
                             lastAt: string;
                             /** @description The first fault of the last event. */
                             detail: string;
+                            /** @enum {string} */
+                            reason: "mismatch" | "missing" | "unusable";
                             /** @description Of the last event. */
                             partition: number;
                             /** @description Of the last event. */
                             offset: number;
+                        }[];
+                        /** @description Events that a schema has rejected, such as an outbox's. Each attempt counts. */
+                        rejected: {
+                            type: string;
+                            tenant: string | null;
+                            count: number;
+                            /** Format: date-time */
+                            firstAt: string;
+                            /** Format: date-time */
+                            lastAt: string;
+                            /** @description The first fault of the last event. */
+                            detail: string;
                         }[];
                     };
                 };

@@ -19,13 +19,24 @@ import { known, noMore } from './options.js';
 import { checkEvent } from './outbox/check-event.js';
 import { checkOldTables } from './outbox/old-tables.js';
 import { claimTables } from './outbox/owner.js';
+import { rejectedEvents, type RejectedEvent, type RejectedEvents } from './outbox/rejected.js';
 import { relay, withTimeLimit, type RelayOptions } from './outbox/relay.js';
 import { cancellation, scheduling, type CancelOptions } from './outbox/reminders.js';
 import { statementsFor } from './outbox/sql.js';
 import { eventOfJob, type JobOptions, type JobType } from './queue/job.js';
 import type { Queue } from './queue/queue.js';
 
-export type { CancelOptions, Database, Queryable, RelayOptions, TableOptions, Timing, Transaction };
+export type {
+  CancelOptions,
+  Database,
+  Queryable,
+  RejectedEvent,
+  RejectedEvents,
+  RelayOptions,
+  TableOptions,
+  Timing,
+  Transaction,
+};
 
 /** An outbox in the application's Postgres. */
 export interface Outbox<Events = AnyEvents> {
@@ -73,6 +84,8 @@ export interface Outbox<Events = AnyEvents> {
     id: string,
     options?: CancelOptions,
   ): Promise<void>;
+  /** The events that the relay could not publish, for example because a schema rejects them. */
+  readonly rejected: RejectedEvents;
   /** Publishes committed events, in order per topic and key, until the signal aborts. */
   relay(options?: RelayOptions): Promise<void>;
 }
@@ -140,6 +153,7 @@ export function outbox<Client extends Pick<Millrace, 'publish'>>(
       noMore(surplus);
       await addReminder(transaction, cancellation(topic, id, options));
     },
+    rejected: rejectedEvents(limitedQuery, sql),
     relay: (options = {}) =>
       relay(limitedQuery, sql, millrace as Client & Millrace, options, { checkOld, claim }),
   };

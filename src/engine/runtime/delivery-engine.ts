@@ -28,7 +28,7 @@ import { finishAttempts } from './finish-attempts.js';
 import { KnownSubscriptions, type KnownSubscription } from './known-subscriptions.js';
 import { partitionCounts } from './partition-counts.js';
 import { PartitionOwner, type Ownership } from './partition-owner.js';
-import type { DeliveryLog, SubscriptionSource } from './ports.js';
+import type { DeliveryLog, SubscriptionSource, RecordJudge } from './ports.js';
 import { RecordLoader } from './record-loader.js';
 import type { DeliveryKind, Subscriber, SubscriberServices } from './subscriber.js';
 import { TopicSubscribers } from './topic-subscribers.js';
@@ -71,6 +71,7 @@ export interface DeliveryEngineOptions extends DecodingServices {
   readonly limits?: DeliveryLimits;
   readonly lookAhead: Quota;
   readonly awaited?: AwaitedEvents;
+  readonly schemas?: RecordJudge;
 }
 
 const COMMIT_EVERY_MS = 5_000;
@@ -184,6 +185,7 @@ export class DeliveryEngine implements PartitionGroupListener {
       bulk: new BulkPace(options.clock),
       decoder: options.decoder,
       decodingListener: options.decodingListener,
+      schemas: options.schemas,
       buckets: options.buckets,
       delayedRows: options.delayedRows,
       readRetriesAgain: () => void (this.retried = new Set()),

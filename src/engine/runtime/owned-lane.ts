@@ -95,7 +95,7 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
       liveOffset: owner.liveOffset,
       filterRevision: newestRevision(state),
     };
-    this.lane = subscriber.createLane(setup, owner.name.partition);
+    this.lane = subscriber.createLane(setup, owner.name.partition, state.topic);
     this.catchUp = new CatchUp(this, owner.behind);
     subscriber.attach(this);
   }
@@ -280,7 +280,7 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
     const priority = needsPriority ? priorityOf(read.event) : undefined;
     if (hasFlowControl) limitWatch.check(read);
     if (orderRules.ordering === 'key' && recordKey === null) limitWatch.lacksOrder(read);
-    const first = this.subscriber.firstDue(read);
+    const first = this.subscriber.refusalOf(read) ?? this.subscriber.firstDue(read);
     const due = typeof first === 'number' ? first : null;
     const fault = typeof first === 'number' ? undefined : (first ?? undefined);
     return { offset, recordKey, tenant, priority, record: read, due, fault };

@@ -1,4 +1,5 @@
 /** A delivery kind provides these interfaces to the engine. */
+import type { RecordSchemas } from '#kits/publishing/record-schemas.js';
 import type { RecordDecoder } from '#kits/schema-registry/record-decoder.js';
 import type { LogSubject } from '#kits/subscriptions/domain/log-subject.js';
 import type { DecodingReports } from '#kits/subscriptions/health/decoding-reports.js';
@@ -30,6 +31,8 @@ export interface DeliveryPolicy extends ConcurrencySettings, OrderRules {
   readonly allowsUniqueJobs?: boolean;
   /** Whether the subscription has an `outcomeTopic`. */
   readonly hasOutcomes?: boolean;
+  /** Whether it also gets the records that break a schema which their topic enforces. */
+  readonly ignoresSchemas?: boolean;
   /** A queue's delay of an event, from its timestamp on, or why that cannot be obeyed. */
   delayMsOf?(event: CloudEvent, timestamp: () => number): number | object;
 }
@@ -177,6 +180,9 @@ export type Decoder = Pick<
   RecordDecoder,
   'decodes' | 'resolveCached' | 'resolve' | 'eventOf' | 'errorOf'
 >;
+
+/** Finds the records that break a schema which their topic enforces. */
+export type RecordJudge = Pick<RecordSchemas, 'refusalOf'>;
 
 /** Is notified when a subscription waits for the registry, or meets an undecodable event. */
 export type DecodingListener = Omit<DecodingReports, 'report' | 'transformed' | 'unshaped'>;

@@ -19,7 +19,14 @@ import type { DecodingServices } from './decoding.js';
 import { DelayedEvents, type RecallServices } from './delayed-events.js';
 import type { LaneOwner } from './lane-owner.js';
 import { LimitWatch } from './limit-watch.js';
-import type { AttemptCounter, DeliverableEvent, LoggedEvent, DeliveryPolicy } from './ports.js';
+import type {
+  AttemptCounter,
+  DeliverableEvent,
+  LoggedEvent,
+  DeliveryPolicy,
+  RecordJudge,
+} from './ports.js';
+import type { ReadEvent } from './read-event.js';
 import type { LoadingLane, RecordLoader } from './record-loader.js';
 import { SharedRate, type RateBuckets } from './shared-rate.js';
 import { SubscriberTopic } from './subscriber-topic.js';
@@ -51,6 +58,7 @@ export interface SubscriberServices extends DecodingServices, Omit<RecallService
   readonly bulk: BulkPace;
   readonly buckets: RateBuckets;
   readonly records: RecordLoader;
+  readonly schemas?: RecordJudge | undefined;
   /** Writes the attempt log. Undefined if that log is switched off. */
   readonly recorder?: AttemptRecorder | undefined;
   readonly attemptCounter?: AttemptCounter;
@@ -372,6 +380,12 @@ export abstract class Subscriber {
     return null;
   }
 
+  /** Why a record from the log becomes a dead letter without an attempt. A manual retry is not asked. */
+  refusalOf({ record }: ReadEvent): AttemptFault | undefined {
+    if (this.policy.ignoresSchemas) return undefined;
+    return this.services.schemas?.refusalOf(record, this.current.tenant);
+  }
+
   /** Whether an event is published to the queue's `outcomeTopic` whenever one of its jobs ends. */
   get hasOutcomes(): boolean {
     return this.policy.hasOutcomes === true;
@@ -387,7 +401,7 @@ export abstract class Subscriber {
     if (this.services.countsOf) this.services.countsOf(topic).superseded += 1;
   }
 
-  createLane(options: LaneSetup, _partition: number): Lane {
+  createLane(options: LaneSetup, _partition: number, _topic: string): Lane {
     return new Lane(options);
   }
 

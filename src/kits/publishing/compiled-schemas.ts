@@ -6,6 +6,7 @@ import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
 import { boundedMap } from '#lib/collections/bounded-map.js';
 import { compileSchema, type SchemaValidator } from '#model/events/schema/compile-schema.js';
+import { versionAt, type RecordPlace } from '#model/topics/schema-history.js';
 import type { SchemaState } from '#model/topics/topic-state.js';
 import { SchemaUnusable } from './domain/admission.errors.js';
 
@@ -44,6 +45,21 @@ export class CompiledSchemas implements OnModuleDestroy {
   validatorOf(topicUid: string, type: string): SchemaValidator | undefined {
     const schema = this.stateOf(topicUid, type);
     return schema === undefined ? undefined : this.validator(schema);
+  }
+
+  /** Like `validatorOf`, with the schemas that a topic had when a record was written. */
+  validatorAt(topicUid: string, type: string, record: RecordPlace): SchemaValidator | undefined {
+    for (const name of [type, ANY_TYPE]) {
+      const state = this.index.get(keyOf(topicUid, name));
+      const found = state && versionAt(state, record);
+      if (!found) continue;
+      if (found === state) return this.validator(state);
+      const key = `${state.uid}/${found.version}`;
+      const validator = this.compiled.get(key) ?? this.compile({ ...state, ...found });
+      this.compiled.set(key, validator);
+      return validator;
+    }
+    return undefined;
   }
 
   /**

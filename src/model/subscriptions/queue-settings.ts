@@ -140,6 +140,13 @@ export const queueFields = {
     }),
     queueLimits.resultBytes,
   ),
+  enforceSchemas: s.defaulted(
+    s.nullable(
+      s.boolean(),
+      'Whether a record that breaks a schema which its topic enforces becomes a dead letter. Null: yes, except with `consumerGroup`.',
+    ),
+    null,
+  ),
   payload: s.defaulted(
     s.choice(
       ['event', 'record'],

@@ -98,6 +98,18 @@ export const topicStateSchema = s.object({
       'Where the topic ended when `tenantFrom` and `typeFrom` last changed.',
     ),
   ),
+  schemasSince: s.optional(
+    s.nullable(
+      s.object(
+        s.partial({
+          check: portalBoundarySchema,
+          enforce: portalBoundarySchema,
+          require: portalBoundarySchema,
+        }),
+      ),
+      'Where the topic ended when each use of its schemas began. Readers judge only later records.',
+    ),
+  ),
   sampledAttributes: s.optional(
     s.nullable(
       s.object({ tenant: s.boolean(), type: s.boolean() }),
@@ -139,15 +151,25 @@ export const compatibilityModes = [
 ] as const;
 export type CompatibilityMode = (typeof compatibilityModes)[number];
 
+const schemaInForce = {
+  version: s.integer({ minimum: 1 }),
+  schema: s.oneOf([s.anyObject(), s.boolean()]),
+  since: s.optional(
+    s.nullable(portalBoundarySchema, 'Where the topic ended when it was registered, if known.'),
+  ),
+};
+/** A version of a schema, and the first records to which it applies. */
+export type SchemaInForce = s.ObjectOf<typeof schemaInForce>;
+
 /** The newest schema of one (topic, event type). Type `*` covers types without their own schema. */
 export const schemaStateSchema = s.object({
   uid: s.string(),
   topicUid: s.string(),
   topic: s.string(),
   type: s.string(),
-  version: s.integer({ minimum: 1 }),
   compatibility: s.choice(compatibilityModes),
-  schema: s.oneOf([s.anyObject(), s.boolean()]),
+  ...schemaInForce,
+  earlier: s.optional(s.array(s.object(schemaInForce), 'Recent versions, the newest first.')),
 });
 export type SchemaState = s.Infer<typeof schemaStateSchema>;
 
@@ -174,8 +196,12 @@ export const topicInputSchema = s.closed({
     Number.MAX_SAFE_INTEGER,
     'How much Kafka keeps per partition; -1: unlimited.',
   ),
-  checkSchemas: flag('Count the schema faults of stored events. Off in a new topic.'),
-  enforceSchemas: flag('Reject events that do not match their schema. Includes `checkSchemas`.'),
+  checkSchemas: flag(
+    "Count the schema faults of stored events, also of Kafka producers' records. Off in a new topic.",
+  ),
+  enforceSchemas: flag(
+    "Reject events that do not match their schema. A Kafka producer's record becomes a dead letter instead. Includes `checkSchemas`.",
+  ),
   requireSchemas: flag('Reject events whose type has no schema. Includes `enforceSchemas`.'),
   requireTenant: flag(
     'Reject events without a tenant, and subscriptions and batch jobs that have neither `tenant` nor `allTenants`. Off in a new topic.',

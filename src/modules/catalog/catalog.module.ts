@@ -23,12 +23,14 @@ import { TopicsHandlers } from './kafka/topics.handlers.js';
 import { CreateCatalog1798588800011 } from './persistence/migrations/1798588800011-create-catalog.js';
 import { KeepDigitsOfExamples1798588800233 } from './persistence/migrations/1798588800233-keep-digits-of-examples.js';
 import { AddAttributeSources1798588800300 } from './persistence/migrations/1798588800300-add-attribute-sources.js';
+import { RememberSchemaStarts1798588800301 } from './persistence/migrations/1798588800301-remember-schema-starts.js';
 import { SchemaSubjectEntity } from './persistence/schema-subject.entity.js';
 import { SchemaVersionEntity } from './persistence/schema-version.entity.js';
 import { SchemaStore, withSchema } from './persistence/schema.store.js';
 import { TopicEntity } from './persistence/topic.entity.js';
 import { TopicStore } from './persistence/topic.store.js';
 import { KafkaTopics } from './provisioning/kafka-topics.js';
+import { SchemaStarts } from './provisioning/schema-starts.js';
 import { TopicIntents } from './provisioning/topic-intents.js';
 import { TopicReconciler } from './provisioning/topic-reconciler.js';
 import { ChangeTopic } from './use-cases/change-topic.js';
@@ -59,6 +61,7 @@ import { WarnOfCopiedHeaders } from './use-cases/warn-of-copied-headers.js';
         CreateCatalog1798588800011,
         KeepDigitsOfExamples1798588800233,
         AddAttributeSources1798588800300,
+        RememberSchemaStarts1798588800301,
       ],
     }),
     TransportModule.forModule({ module: 'catalog', sendsRequests: true }),
@@ -81,6 +84,7 @@ import { WarnOfCopiedHeaders } from './use-cases/warn-of-copied-headers.js';
     DeleteTopic,
     FindCopiedHeaders,
     NoteSampledAttributes,
+    SchemaStarts,
     InspectTopics,
     KafkaTopics,
     LogPositions,

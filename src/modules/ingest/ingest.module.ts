@@ -7,6 +7,7 @@ import { tenantDeletionHandlers } from '#kits/auth/tenant-fence/kafka/tenant-del
 import { CreateTenantFence1798588800004 } from '#kits/auth/tenant-fence/persistence/migrations/1798588800004-create-tenant-fence.js';
 import { CompiledSchemas } from '#kits/publishing/compiled-schemas.js';
 import { EventRoutes } from '#kits/publishing/event-routes.js';
+import { RecordSchemas } from '#kits/publishing/record-schemas.js';
 import { TopicRules } from '#kits/publishing/topic-rules.js';
 import { WritingModule } from '#kits/publishing/writing/writing.module.js';
 import { DatabaseModule } from '#lib/database/database.module.js';
@@ -15,10 +16,12 @@ import { SchemaFaultsController } from './http/schema-faults.controller.js';
 import { PublishHandlers } from './kafka/publish.handlers.js';
 import { StoreHandlers } from './kafka/store.handlers.js';
 import { CreateIngest1798588800012 } from './persistence/migrations/1798588800012-create-ingest.js';
+import { CheckRecords1798588800302 } from './persistence/migrations/1798588800302-check-records.js';
 import { PostgresReservationStore } from './persistence/reservation.store.js';
 import { SchemaFaultEntity } from './persistence/schema-fault.entity.js';
 import { SchemaFaultStore } from './persistence/schema-fault.store.js';
 import { TopicLogs } from './publishing/deduplication/topic-logs.js';
+import { CheckRecords } from './use-cases/check-records.js';
 import { CountSchemaFaults } from './use-cases/count-schema-faults.js';
 import { DropRepeatedCalls } from './use-cases/drop-repeated-calls.js';
 import { ExpireReservations } from './use-cases/expire-reservations.js';
@@ -40,6 +43,7 @@ import { StoreOnce } from './use-cases/store-once.js';
         CreateTransport1798588800001,
         CreateIngest1798588800012,
         CreateTenantFence1798588800004,
+        CheckRecords1798588800302,
       ],
     }),
     TransportModule.forModule({ module: 'ingest' }),
@@ -67,6 +71,8 @@ import { StoreOnce } from './use-cases/store-once.js';
     EventRoutes,
     PublishHttpRoute,
     CountSchemaFaults,
+    RecordSchemas,
+    CheckRecords,
     ListSchemaFaults,
     SchemaFaultStore,
   ],

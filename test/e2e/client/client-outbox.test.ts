@@ -128,6 +128,48 @@ describe("the client's outbox", () => {
     ]);
   });
 
+  it('shows an event that a schema rejects among the faults, and sends it again without SQL', async () => {
+    const path = `/v1/topics/${topic}`;
+    const schema = { type: 'object', properties: { cents: { type: 'integer' } } };
+    await millrace().must('PUT', `${path}/schemas/paid`, { json: { schema } });
+    await millrace().must('PUT', path, { json: { enforceSchemas: true } });
+    const bad = { type: 'paid', data: { cents: '12 EUR' } };
+    const library = millrace().library();
+    // Until the publishing process knows the setting.
+    await eventually(
+      () => library.publish(topic, { ...bad, id: 'probe' }).then(() => false, Boolean),
+      Boolean,
+    );
+    await commit(['a1', 'b1'], bad);
+    await commit(['a2', 'b2'], { type: 'paid', data: { cents: 1 } });
+    relay({ onError: () => {} });
+    const { rejected } = box();
+    const [a1, b1] = await eventually(
+      () => rejected.list(),
+      ({ length }) => length === 2,
+    );
+    expect(a1).toMatchObject({
+      topic,
+      event: { id: 'a1' },
+      error: expect.stringContaining('/cents'),
+    });
+    expect(await millrace().must('GET', `${path}/schema-faults`)).toMatchObject({
+      health: { state: 'faulty' },
+      rejected: [{ type: 'paid', detail: expect.stringMatching(/\/cents.*"[ab]1"/) }],
+    });
+
+    await rejected.retry(a1!.position, { data: { cents: 1200 } });
+    await rejected.discard(b1!.position);
+    await rowsLeft(0);
+    const events = (await stored()).filter(({ id }) => id !== 'probe');
+    expect(events.filter(({ id }) => id !== 'b2')).toMatchObject([
+      { id: 'a1', data: { cents: 1200 } },
+      { id: 'a2' },
+    ]);
+    expect(events).toHaveLength(3);
+    await expect(rejected.retry(a1!.position)).rejects.toThrow('no rejected event');
+  });
+
   it('keeps a rejected event, and holds back only its key until it is corrected', async () => {
     await commit(['a1'], { time: new Date(0) });
     await pool.query("UPDATE millrace_outbox SET event = replace(event, $1, 'never')", [

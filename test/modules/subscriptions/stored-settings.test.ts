@@ -97,7 +97,7 @@ it.each([
 });
 
 it.each([
-  [{ queue: { leaseSeconds: 7 } }, ['breakerThreshold', 'consumerGroup']],
+  [{ queue: { leaseSeconds: 7 } }, ['breakerThreshold', 'consumerGroup', 'enforceSchemas']],
   [{ webhook: { url, timeoutSeconds: 7 } }, ['showInPortal']],
 ])('completes the row and the state of %j that lack %j', async (definition, lacking) => {
   const id = uniqueName('s');

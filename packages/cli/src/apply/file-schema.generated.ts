@@ -462,6 +462,12 @@ export const fileSchema: object = {
                 "minimum": 1024,
                 "maximum": 200000
               },
+              "enforceSchemas": {
+                "type": [
+                  "boolean",
+                  "null"
+                ]
+              },
               "payload": {
                 "type": [
                   "string",

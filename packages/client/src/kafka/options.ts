@@ -16,6 +16,7 @@ const OF_QUEUE = [
   'debounce',
   'deadLetterTopic',
   'outcomeTopic',
+  'enforceSchemas',
 ] as const;
 
 /** How the records of a topic are handled. */

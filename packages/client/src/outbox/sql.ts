@@ -83,6 +83,12 @@ CREATE INDEX ON ${reminders} (topic, key, position)`,
     }),
     add: `INSERT INTO ${table} (topic, key, event) VALUES ($1, $2, $3)`,
     ...relaying(table, leases, 1, nextEvents),
+    /** The oldest rows with an error, or only the row $1. */
+    rejected: `SELECT position::text, topic, event, error FROM ${table} o
+WHERE error IS NOT NULL AND position = coalesce($1::text::bigint, position) ORDER BY o.position LIMIT 100`,
+    /** Ends the pause of the rejected row $1, and gives it the event $2. */
+    retry: `UPDATE ${table} SET event = $2, retry_at = NULL WHERE position = $1::text::bigint RETURNING 1`,
+    discard: `DELETE FROM ${table} WHERE position = $1::text::bigint RETURNING 1`,
     /** Adds the lines $1 to those that identify the service, unless none of them is there yet. */
     claim: `INSERT INTO ${leases} AS l VALUES (3, $1) ON CONFLICT (id) DO UPDATE
 SET relay = (SELECT string_agg(DISTINCT line, chr(10)) FROM unnest(string_to_array(l.relay || chr(10) || excluded.relay, chr(10))) line)

@@ -266,9 +266,9 @@ export interface components {
                         readonly retentionSeconds?: number;
                         /** @description How much Kafka keeps per partition; -1: unlimited. */
                         readonly retentionBytes?: number;
-                        /** @description Count the schema faults of stored events. Off in a new topic. */
+                        /** @description Count the schema faults of stored events, also of Kafka producers' records. Off in a new topic. */
                         readonly checkSchemas?: boolean;
-                        /** @description Reject events that do not match their schema. Includes `checkSchemas`. */
+                        /** @description Reject events that do not match their schema. A Kafka producer's record becomes a dead letter instead. Includes `checkSchemas`. */
                         readonly enforceSchemas?: boolean;
                         /** @description Reject events whose type has no schema. Includes `enforceSchemas`. */
                         readonly requireSchemas?: boolean;
@@ -951,6 +951,8 @@ export interface components {
                             readonly resultSeconds?: number | null;
                             /** @description The largest result that is kept, in bytes of JSON. */
                             readonly maxResultBytes?: number | null;
+                            /** @description Whether a record that breaks a schema which its topic enforces becomes a dead letter. Null: yes, except with `consumerGroup`. */
+                            readonly enforceSchemas?: boolean | null;
                             /**
                              * @description `record`: workers get each Kafka record untouched, with all its headers, in place of the event's data. Not with a tenant or a transform.
                              * @enum {string|null}
@@ -1233,6 +1235,8 @@ export interface components {
                         readonly resultSeconds: number | null;
                         /** @description The largest result that is kept, in bytes of JSON. */
                         readonly maxResultBytes: number;
+                        /** @description Whether a record that breaks a schema which its topic enforces becomes a dead letter. Null: yes, except with `consumerGroup`. */
+                        readonly enforceSchemas: boolean | null;
                         /**
                          * @description `record`: workers get each Kafka record untouched, with all its headers, in place of the event's data. Not with a tenant or a transform.
                          * @enum {string}
@@ -1637,6 +1641,8 @@ export interface components {
                             readonly resultSeconds: number | null;
                             /** @description The largest result that is kept, in bytes of JSON. */
                             readonly maxResultBytes: number;
+                            /** @description Whether a record that breaks a schema which its topic enforces becomes a dead letter. Null: yes, except with `consumerGroup`. */
+                            readonly enforceSchemas: boolean | null;
                             /**
                              * @description `record`: workers get each Kafka record untouched, with all its headers, in place of the event's data. Not with a tenant or a transform.
                              * @enum {string}
@@ -2013,6 +2019,8 @@ export interface components {
                             readonly resultSeconds?: number | null;
                             /** @description The largest result that is kept, in bytes of JSON. */
                             readonly maxResultBytes?: number | null;
+                            /** @description Whether a record that breaks a schema which its topic enforces becomes a dead letter. Null: yes, except with `consumerGroup`. */
+                            readonly enforceSchemas?: boolean | null;
                             /**
                              * @description `record`: workers get each Kafka record untouched, with all its headers, in place of the event's data. Not with a tenant or a transform.
                              * @enum {string|null}
@@ -2327,6 +2335,8 @@ export interface components {
                             readonly resultSeconds?: number | null;
                             /** @description The largest result that is kept, in bytes of JSON. */
                             readonly maxResultBytes?: number | null;
+                            /** @description Whether a record that breaks a schema which its topic enforces becomes a dead letter. Null: yes, except with `consumerGroup`. */
+                            readonly enforceSchemas?: boolean | null;
                             /**
                              * @description `record`: workers get each Kafka record untouched, with all its headers, in place of the event's data. Not with a tenant or a transform.
                              * @enum {string|null}

@@ -63,6 +63,11 @@ export class MillraceOutbox<Events = AnyEvents> implements OnApplicationBootstra
     return this.box.cancel(...args);
   }
 
+  /** The events that the relay could not publish, for example because a schema rejects them. */
+  get rejected(): Outbox['rejected'] {
+    return this.box.rejected;
+  }
+
   onApplicationBootstrap(): void {
     this.relaying ??= this.box.relay({
       onError: (error, row) => {

@@ -49,7 +49,7 @@ const files = fields('url format compression partitionBy successMarker', {
 });
 const queue = fields(
   `leaseSeconds delaySeconds ordering deadLetterTopic outcomeTopic shareOutcomes resultSeconds
-   payload consumerGroup priorities maxResultBytes breakerThreshold`,
+   payload consumerGroup priorities maxResultBytes breakerThreshold enforceSchemas`,
   limit,
   limits,
   { retry: fields('maxAttempts backoffSeconds maxLostLeases') },
@@ -132,6 +132,8 @@ export const decidedFields = {
   ),
   schemaFaults: fields('checking', {
     faults: fields('type tenant reason count firstAt lastAt detail partition offset'),
+    rejected: fields('type tenant count firstAt lastAt detail'),
+    health: fields('state message isSample'),
   }),
   event: fields('messageId storedAt encodedWith dataText', key, position, {
     headers,

@@ -67,7 +67,12 @@ const errorUnlessQueue = (rows: readonly { readonly subscription: { readonly kin
 
 const hiddenParts: Partial<Record<ResponseName, readonly HiddenPart[]>> = {
   eventType: [content({ examples: () => [] }, 'manage', 'consume')],
-  schemaFaults: [content({ faults: { detail: text } }, 'manage')],
+  schemaFaults: [
+    content(
+      { faults: { detail: text }, rejected: { detail: text }, health: { message: toNull } },
+      'manage',
+    ),
+  ],
   event: [content({ event, headers: omit, dataText: omit, record: omit }, 'consume')],
   foundEvent: [content({ excerpt: toNull }, 'consume')],
   scheduledEvent: [content({ event: omit, error }, 'manage', 'publish')],

@@ -8,6 +8,8 @@ export interface SchemaRules {
   readonly checking: Exclude<SchemaChecking, 'off'>;
   /** Returns the validator for an event type, if the topic has one. @throws SchemaUnusable */
   readonly validatorOf: (type: string) => SchemaValidator | undefined;
+  /** Is told of each event for which `checkSchema` throws SchemaMismatch or SchemaMissing. */
+  readonly onRejected?: (event: CloudEvent, fault: EventFault) => void;
 }
 
 /** The event does not match its schema, its type has none, or the schema cannot be compiled. */
@@ -37,7 +39,8 @@ const faultOf = ({ type, data }: CloudEvent, rules: SchemaRules): EventFault | u
   return { reason: 'mismatch', detail, errors };
 };
 
-const onlyCheck = (event: CloudEvent, rules: SchemaRules): EventFault | undefined => {
+/** An event's fault, whatever the topic does about it. */
+export const onlyCheck = (event: CloudEvent, rules: SchemaRules): EventFault | undefined => {
   try {
     return faultOf(event, rules);
   } catch (error) {
@@ -45,6 +48,13 @@ const onlyCheck = (event: CloudEvent, rules: SchemaRules): EventFault | undefine
     return { reason: 'unusable', detail: error.message };
   }
 };
+
+/** Whether a topic keeps an event with this fault from its consumers. */
+export const isRejected = ({ reason }: EventFault, { checking }: Pick<SchemaRules, 'checking'>) =>
+  checking === 'require' || (checking === 'enforce' && reason !== 'missing');
+
+/** Marks a stored event whose fault is counted, so that no reader counts it again. It is no attribute. */
+export const COUNTED_HEADER = { name: 'ce_millrace-counted', value: Buffer.alloc(0) };
 
 /**
  * Checks an event against its schema. Data that is not JSON never matches; missing data counts as
@@ -58,6 +68,7 @@ export const checkSchema = (event: CloudEvent, rules: SchemaRules): EventFault |
   if (fault === undefined) return undefined;
   const { type } = event;
   const { reason, detail, errors } = fault;
+  if (isRejected(fault, rules)) rules.onRejected?.(event, fault);
   if (reason === 'mismatch')
     throw new SchemaMismatch(`${detail} Correct it, or turn off the topic's enforceSchemas.`, {
       type,

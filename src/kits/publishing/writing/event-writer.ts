@@ -10,6 +10,7 @@ import type { Quota } from '#lib/quota/quota.js';
 import { Quotas } from '#lib/quota/quotas.js';
 import type { TopicState } from '#model/topics/topic-state.js';
 import type { AcceptedEvent } from '../domain/accept-event.js';
+import { COUNTED_HEADER } from '../domain/check-schema.js';
 import {
   isNew,
   isRejectedWithoutKey,
@@ -90,7 +91,9 @@ export class EventWriter {
     accepted: readonly AcceptedEvent[],
     options?: PublishOptions,
   ): ReturnType<Store> {
-    const records = accepted.map(({ record }) => record);
+    const records = accepted.map(({ record, fault, isVerbatim }) =>
+      fault && !isVerbatim ? { ...record, headers: [...record.headers, COUNTED_HEADER] } : record,
+    );
     if (principal.tenant === null) return this.log.publisher.publish(topic, records, options);
     const release = this.buffer.take(holderOf(principal), bytesOf(accepted));
     if (release === undefined)

@@ -63,8 +63,8 @@ export class PublishMetrics {
   }
 
   /** Adds a stored event that failed its schema check. */
-  countFault(reason: string): void {
-    this.faults.inc({ reason });
+  countFault(reason: string, count = 1): void {
+    this.faults.inc({ reason }, count);
   }
 
   /** Adds a publication that deduplication has refused for now. */

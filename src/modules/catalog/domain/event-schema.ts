@@ -24,6 +24,9 @@ export interface SchemaSubject extends TypeDocumentation {
   /** Number of the newest schema. Numbers start at 1 and have no gaps; 0: there is none. */
   readonly newest: number;
   readonly schema: SchemaDocument | null;
+  /** See `SchemaState`. */
+  readonly since?: SchemaState['since'];
+  readonly earlier?: SchemaState['earlier'] | null;
   /** Increases with every change. */
   readonly version: number;
   readonly createdAt: Date;
@@ -81,4 +84,5 @@ export const schemaStateOf = (subject: SchemaSubject): SchemaState => ({
   version: subject.newest,
   compatibility: subject.compatibility,
   schema: subject.schema!,
+  ...(subject.since && { since: subject.since, earlier: subject.earlier ?? [] }),
 });

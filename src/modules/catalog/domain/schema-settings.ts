@@ -1,4 +1,5 @@
-import type { SchemaSettings } from '#model/topics/topic-state.js';
+import { schemaSteps } from '#model/topics/schema-history.js';
+import type { PortalBoundary, SchemaSettings, TopicState } from '#model/topics/topic-state.js';
 import { SchemaSettingsConflict } from './catalog.errors.js';
 
 /** Each step includes those before it. */
@@ -26,3 +27,14 @@ export function schemaSettings(
     requireSchemas: valueOf('requireSchemas'),
   };
 }
+
+/** Where each setting that is on has begun. One that is new begins at `end`. */
+export const schemaStarts = (
+  topic: SchemaSettings & Pick<TopicState, 'schemasSince'>,
+  end: PortalBoundary,
+): TopicState['schemasSince'] =>
+  Object.fromEntries(
+    schemaSteps
+      .filter((step) => topic[`${step}Schemas`])
+      .map((step) => [step, topic.schemasSince?.[step] ?? end]),
+  );

@@ -39,7 +39,10 @@ export interface KafkaFacts {
  * A topic in the catalog. Id, partitions, replication and retention are copies from Kafka, which
  * each read refreshes. During the creation, null means Kafka's default.
  */
-export interface Topic extends Pick<TopicState, 'attributesSince' | 'sampledAttributes'> {
+export interface Topic extends Pick<
+  TopicState,
+  'attributesSince' | 'sampledAttributes' | 'schemasSince'
+> {
   readonly uid: string;
   readonly name: string;
   readonly status: TopicStatus;
@@ -80,6 +83,7 @@ export const topicStateOf = (topic: Topic): TopicState =>
     kafkaTopicId: topic.kafkaTopicId ?? '',
     portalBoundary: topic.portalBoundary ?? null,
     attributesSince: topic.attributesSince ?? null,
+    schemasSince: topic.schemasSince ?? null,
     sampledAttributes: topic.sampledAttributes ?? null,
     retentionSeconds: topic.retentionSeconds ?? undefined,
     retentionBytes: topic.retentionBytes ?? undefined,

@@ -14,6 +14,8 @@ export class SchemaSubjectEntity implements SchemaSubject {
   @Column('text') compatibility!: CompatibilityMode;
   @Column('int') newest!: number;
   @Column('json', { nullable: true }) schema!: SchemaDocument | null;
+  @Column('json', { nullable: true }) since?: SchemaSubject['since'];
+  @Column('json', { nullable: true }) earlier?: SchemaSubject['earlier'];
   @Column('text') description!: string;
   @Column('text', {
     transformer: { to: (value) => value && JSON.stringify(value), from: parseKeepingDigits },

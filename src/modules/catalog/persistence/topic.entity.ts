@@ -38,6 +38,7 @@ export class TopicEntity implements Topic {
   @Column('json', { nullable: true }) typeFrom!: AttributePlace | null;
   @Column('json', { nullable: true }) attributesSince?: Topic['attributesSince'];
   @Column('json', { nullable: true }) sampledAttributes?: Topic['sampledAttributes'];
+  @Column('json', { nullable: true }) schemasSince?: Topic['schemasSince'];
   @Column('int') maxEventBytes!: number;
   @Column('int') deduplicationSeconds!: number;
   @Column('boolean') missing!: boolean;

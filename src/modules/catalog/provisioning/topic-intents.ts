@@ -5,6 +5,7 @@ import { schemasState, topicDeleted, topicsState } from '#kafka/contracts/catalo
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
 import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
+import { schemaStarts } from '../domain/schema-settings.js';
 import { isAsIntended } from '../domain/topic-change.js';
 import { topicStateOf, withFacts, type Topic } from '../domain/topic.js';
 import { SchemaStore } from '../persistence/schema.store.js';
@@ -86,7 +87,14 @@ export class TopicIntents {
     if (managed) await this.kafka.fitSegments(topic.name, facts);
     const beginning = { kafkaTopicId: facts.kafkaTopicId, offsets: {}, leaderEpochs: {} };
     const portalBoundary = managed && topic.portal ? beginning : null;
-    const active: Topic = { ...withFacts(topic, facts), status: 'active', managed, portalBoundary };
+    const schemasSince = managed && topic.checkSchemas ? schemaStarts(topic, beginning) : null;
+    const active: Topic = {
+      ...withFacts(topic, facts),
+      status: 'active',
+      managed,
+      portalBoundary,
+      schemasSince,
+    };
     await this.topics.update(tx.manager, active);
     tx.publishState(topicsState, active.uid, active.version, topicStateOf(active));
     return active;

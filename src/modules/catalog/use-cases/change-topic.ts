@@ -34,6 +34,7 @@ import {
 import { differs, topicStateOf, withFacts, type KafkaFacts, type Topic } from '../domain/topic.js';
 import { TopicStore } from '../persistence/topic.store.js';
 import { KafkaTopics } from '../provisioning/kafka-topics.js';
+import { SchemaStarts } from '../provisioning/schema-starts.js';
 import { CheckTopicUsers } from './check-topic-users.js';
 
 /** A topic as Kafka has it before a change, and after it. */
@@ -60,6 +61,7 @@ export class ChangeTopic {
     private readonly topics: TopicStore,
     private readonly kafka: KafkaTopics,
     private readonly positions: LogPositions,
+    private readonly schemaStarts: SchemaStarts,
     private readonly users: CheckTopicUsers,
     @InjectUnitOfWork('catalog') private readonly unitOfWork: UnitOfWork,
     @InjectStateTable(subscriptionsState)
@@ -94,7 +96,14 @@ export class ChangeTopic {
           ? topic.portalBoundary
           : await this.positions.fixStart(topic.name, 'latest');
       const starts = await this.attributeStarts(topic, input);
-      const stored = { ...changed, ...starts, portalBoundary, version: topic.version + 1 };
+      const schemasSince = await this.schemaStarts.of(changed);
+      const stored = {
+        ...changed,
+        ...starts,
+        portalBoundary,
+        schemasSince,
+        version: topic.version + 1,
+      };
       await this.topics.update(tx.manager, stored);
       tx.publishState(topicsState, uid, stored.version, topicStateOf(stored));
       return stored;

@@ -19,6 +19,7 @@ import { requireNewTopicName } from '../domain/topic-name.js';
 import { topicStateOf, withFacts, type KafkaFacts, type Topic } from '../domain/topic.js';
 import { TopicStore } from '../persistence/topic.store.js';
 import { KafkaTopics } from '../provisioning/kafka-topics.js';
+import { SchemaStarts } from '../provisioning/schema-starts.js';
 import { TopicIntents } from '../provisioning/topic-intents.js';
 
 /** See `PutTopicOptions`. */
@@ -35,6 +36,7 @@ export class CreateTopic {
     @InjectUnitOfWork('catalog') private readonly unitOfWork: UnitOfWork,
     @Inject(CLOCK) private readonly clock: Clock,
     private readonly memory: MemoryGuard,
+    private readonly schemaStarts: SchemaStarts,
   ) {}
 
   /**
@@ -112,7 +114,8 @@ export class CreateTopic {
     facts: KafkaFacts,
   ): Promise<Topic> {
     const portalBoundary = input.portal ? await this.positions.fixStart(name, 'latest') : null;
-    const topic = { ...this.adopted(name, input, facts), portalBoundary };
+    const adopted = this.adopted(name, input, facts);
+    const topic = { ...adopted, portalBoundary, schemasSince: await this.schemaStarts.of(adopted) };
     return this.unitOfWork.run(async (tx) => {
       await this.topics.insert(tx.manager, topic);
       tx.publishState(topicsState, topic.uid, topic.version, topicStateOf(topic));

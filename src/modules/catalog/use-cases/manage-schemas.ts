@@ -19,6 +19,7 @@ import { SchemaNotFound, CatalogReadOnly } from '../domain/catalog.errors.js';
 import type { SchemaSubject, SchemaVersion, SubjectSummary } from '../domain/event-schema.js';
 import { SchemaStore } from '../persistence/schema.store.js';
 import { TopicStore } from '../persistence/topic.store.js';
+import { SchemaStarts } from '../provisioning/schema-starts.js';
 import { InspectTopics } from './inspect-topics.js';
 
 /** An event type with a version of its schema, and how its topic uses schemas. */
@@ -45,6 +46,7 @@ export class ManageSchemas {
     private readonly schemas: SchemaStore,
     private readonly topics: TopicStore,
     @InjectUnitOfWork('catalog') private readonly unitOfWork: UnitOfWork,
+    private readonly starts: SchemaStarts,
   ) {}
 
   /** The topic of the portal that describes a type. @throws SchemaNotFound */
@@ -102,10 +104,12 @@ export class ManageSchemas {
     if (principal.tenant !== null) throw new CatalogReadOnly();
     const topic = await this.inspectTopics.stored(principal, name);
     await this.unitOfWork.run(async (tx) => {
-      await this.topics.lock(tx.manager, topic.uid);
+      const locked = await this.topics.lock(tx.manager, topic.uid);
       const subject = await this.schemas.find(topic.uid, type, tx.manager);
       if (subject === undefined) throw new SchemaNotFound(name, type);
       requireIfMatch(ifMatch, subject);
+      // Otherwise the type's older records would be judged by `*`, or count as having no schema.
+      if (locked && subject.schema !== null) await this.starts.restart(tx, locked);
       await this.schemas.remove(tx.manager, subject.uid);
       tx.publishState(schemasState, subject.uid, subject.version + 1, null);
       const details = { eventType: type, version: subject.newest };

@@ -14,6 +14,7 @@ import { MemoryGuard } from '#lib/health/memory-guard.js';
 import { CLOCK, type Clock } from '#lib/time/clock.js';
 import { compileSchema } from '#model/events/schema/compile-schema.js';
 import { TopicNotFound } from '#model/events/topic.errors.js';
+import { keptVersions } from '#model/topics/schema-history.js';
 import { schemaCheckingOf } from '#model/topics/topic-state.js';
 import { CatalogReadOnly, SchemaVersionConflict } from '../domain/catalog.errors.js';
 import { requireDecidable } from '../domain/compatibility/compatibility.js';
@@ -39,6 +40,7 @@ import {
 } from '../domain/type-documentation.js';
 import { SchemaStore } from '../persistence/schema.store.js';
 import { TopicStore } from '../persistence/topic.store.js';
+import { SchemaStarts } from '../provisioning/schema-starts.js';
 import type { FoundSchema } from './manage-schemas.js';
 
 /** Input of PutSchema. */
@@ -68,6 +70,7 @@ export class PutSchema {
     @InjectUnitOfWork('catalog') private readonly unitOfWork: UnitOfWork,
     @Inject(CLOCK) private readonly clock: Clock,
     private readonly memory: MemoryGuard,
+    private readonly starts: SchemaStarts,
   ) {}
 
   /** @throws the errors of the catalog and of src/kits/auth, SchemaInvalid, PreconditionFailed */
@@ -109,7 +112,7 @@ export class PutSchema {
     const revised = nextRevision(current, input, fits);
     if (revised !== current) {
       await this.checkExamples(tx, revised);
-      await this.save(tx, current, revised);
+      await this.save(tx, current, await this.withStart(current, revised));
       const fields = changedDocumentation(current, input);
       const details = {
         eventType: input.type,
@@ -132,6 +135,15 @@ export class PutSchema {
     if (affected.every(({ examples }) => examples.length === 0)) return;
     const validate = compileSchema(schema);
     for (const each of affected) requireMatchingExamples(each, validate);
+  }
+
+  /** A new version applies to the records that are written from now on. */
+  private async withStart(current: SchemaSubject, revised: SchemaSubject): Promise<SchemaSubject> {
+    const { newest: version, schema, since, earlier } = current;
+    if (revised.newest === version) return revised;
+    const former = schema === null ? [] : [{ version, schema, since }, ...(earlier ?? [])];
+    const end = await this.starts.end(revised.topic);
+    return { ...revised, since: end, earlier: keptVersions(former) };
   }
 
   private async save(tx: UnitOfWorkTransaction, current: SchemaSubject, revised: SchemaSubject) {

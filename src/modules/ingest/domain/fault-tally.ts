@@ -1,4 +1,5 @@
 import type { EventFault } from '#kits/publishing/domain/check-schema.js';
+import type { CloudEvent } from '#model/events/cloud-event.js';
 
 /** Publishers choose types, tenants and member names, so everything about faults has a limit. */
 export const faultLimits = { unsavedGroups: 5_000, groupsPerTopic: 1_000, days: 7 } as const;
@@ -8,12 +9,13 @@ const TENANT_LENGTH = 514;
 const TYPE_LENGTH = 256;
 const DETAIL_LENGTH = 600;
 
-/** The stored events of one topic, tenant and type that failed their check for one reason. */
+/** The events of one topic, tenant and type that failed their check for one reason. */
 export interface FaultGroup {
   readonly topicUid: string;
   readonly tenant: string | null;
   readonly type: string;
-  readonly reason: EventFault['reason'];
+  /** `rejected`: they were not stored, and so have no partition or offset. */
+  readonly reason: EventFault['reason'] | 'rejected';
   readonly count: number;
   readonly firstAt: Date;
   readonly lastAt: Date;
@@ -22,6 +24,18 @@ export interface FaultGroup {
   readonly partition: number;
   readonly offset: number;
 }
+
+/** The group of a single event. */
+export const groupOf = (
+  topicUid: string,
+  { tenant, type }: CloudEvent,
+  { reason, detail }: Pick<FaultGroup, 'reason' | 'detail'>,
+  { partition, offset }: Pick<FaultGroup, 'partition' | 'offset'>,
+  at: Date,
+): FaultGroup => {
+  const times = { count: 1, firstAt: at, lastAt: at };
+  return { topicUid, tenant: tenant ?? null, type, reason, detail, partition, offset, ...times };
+};
 
 /** Returns a copy, because a slice keeps the whole text in memory. Postgres cannot store NUL. */
 const shortened = (text: string, length: number): string =>

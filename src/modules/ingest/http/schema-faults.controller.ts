@@ -14,20 +14,32 @@ import { ListSchemaFaults, type SchemaFaultReport } from '../use-cases/list-sche
 
 const ofLastEvent = s.integer('Of the last event.');
 
-const faults = s.object({
+const group = {
   type: s.string(),
   tenant: s.nullable(s.string()),
-  reason: s.choice(faultReasons),
   count: s.integer(),
   firstAt: s.time(),
   lastAt: s.time(),
   detail: s.string('The first fault of the last event.'),
+};
+const faults = s.object({
+  ...group,
+  reason: s.choice(faultReasons),
   partition: ofLastEvent,
   offset: ofLastEvent,
 });
 const reportSchema = s.object({
   checking: s.choice(schemaCheckings, '`off`: nothing is counted now.'),
+  health: s.object({
+    state: s.choice(['healthy', 'faulty'], '`faulty`: a fault or a rejection in the last hour.'),
+    message: s.nullable(s.string('The last one in words.')),
+    isSample: s.boolean("Whether some of the Kafka producers' records were not checked."),
+  }),
   faults: s.array(faults),
+  rejected: s.array(
+    s.object(group),
+    "Events that a schema has rejected, such as an outbox's. Each attempt counts.",
+  ),
 });
 
 const fault = {
@@ -55,8 +67,13 @@ export class SchemaFaultsController {
   @Explain({
     summary: "Read a topic's schema faults",
     description:
-      "Counts stored events that failed their schema check, by type, tenant and reason. Returns up to 1,000 groups, the most recent first. A tenant's key gets only its own.",
-    response: { checking: 'check', faults: [fault] },
+      "Counts stored events that failed their schema check, also the records of Kafka producers, by type, tenant and reason. Returns up to 1,000 groups, the most recent first. A tenant's key gets only its own.",
+    response: {
+      checking: 'check',
+      health: { state: 'healthy', message: null, isSample: false },
+      faults: [fault],
+      rejected: [],
+    },
   })
   @ApiOkResponse({ schema: reportSchema })
   list(

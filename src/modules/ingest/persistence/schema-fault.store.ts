@@ -1,6 +1,6 @@
 import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
-import { DataSource } from 'typeorm';
+import { DataSource, type EntityManager } from 'typeorm';
 
 import type { ClearRequest } from '#kafka/contracts/tenant-deletion.contracts.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
@@ -9,7 +9,8 @@ import { queryEntities } from '#lib/database/entities.js';
 import { faultLimits, type FaultGroup } from '../domain/fault-tally.js';
 import { SchemaFaultEntity } from './schema-fault.entity.js';
 
-const EXPIRED = `last_at < now() - interval '${faultLimits.days} days'`;
+const OLDEST = `now() - interval '${faultLimits.days} days'`;
+const EXPIRED = `last_at < ${OLDEST}`;
 
 const ofLastEvent = (column: string): string =>
   `${column} = CASE WHEN f.last_at > excluded.last_at THEN f.${column} ELSE excluded.${column} END`;
@@ -37,8 +38,26 @@ const TRIM = `
     ) AS surplus
   ))`;
 
+/** It changes no row if another process has moved on from $6, where this check began. */
+const ADVANCE = `
+  INSERT INTO schema_checks AS c (topic_uid, topic_id, partition, next_offset, skipped_at)
+  VALUES ($1, $2, $3, $4, CASE WHEN $5 THEN now() END)
+  ON CONFLICT (topic_uid, topic_id, partition) DO UPDATE
+  SET next_offset = $4, checked_at = now(), skipped_at = coalesce(excluded.skipped_at, c.skipped_at)
+  WHERE c.next_offset = $6 RETURNING 1`;
+
+/** A partition whose records are checked. */
+export type CheckedPartition = readonly [topicUid: string, topicId: string, partition: number];
+
 /** A group in the list of its topic. */
 export type ListedFaults = Omit<FaultGroup, 'topicUid'>;
+
+async function addIn(manager: EntityManager, groups: readonly FaultGroup[]): Promise<void> {
+  await takeLock(manager, WRITE_LOCK);
+  await manager.query(`DELETE FROM schema_faults WHERE ${EXPIRED}`);
+  await manager.query(ADD, [JSON.stringify(groups)]);
+  await manager.query(TRIM, [[...new Set(groups.map(({ topicUid }) => topicUid))]]);
+}
 
 /** Adds up the schema faults of all processes. */
 @Injectable()
@@ -47,12 +66,52 @@ export class SchemaFaultStore {
 
   /** Adds counts. Removes surplus and expired groups, and so those of deleted topics. */
   async add(groups: readonly FaultGroup[]): Promise<void> {
-    await this.dataSource.transaction(async (manager) => {
-      await takeLock(manager, WRITE_LOCK);
-      await manager.query(`DELETE FROM schema_faults WHERE ${EXPIRED}`);
-      await manager.query(ADD, [JSON.stringify(groups)]);
-      await manager.query(TRIM, [[...new Set(groups.map(({ topicUid }) => topicUid))]]);
+    await this.dataSource.transaction((manager) => addIn(manager, groups));
+  }
+
+  /** The first offset that no check has passed; undefined: there was no check yet. */
+  async nextOffset(partition: CheckedPartition): Promise<number | undefined> {
+    const [row] = await this.dataSource.query<{ next: number }[]>(
+      `SELECT next_offset::float8 AS next FROM schema_checks
+       WHERE (topic_uid, topic_id, partition) = ($1, $2, $3)`,
+      [...partition],
+    );
+    return row?.next;
+  }
+
+  /**
+   * Adds the faults of some records together with the check's progress, so that each counts once.
+   * @param check `was` is what `nextOffset` has returned
+   * @returns false if another process was faster
+   */
+  addChecked(
+    partition: CheckedPartition,
+    check: { readonly was: number | undefined; readonly next: number; readonly skipped: boolean },
+    groups: readonly FaultGroup[],
+  ): Promise<boolean> {
+    return this.dataSource.transaction(async (manager) => {
+      const values = [...partition, check.next, check.skipped, check.was ?? -1];
+      const isOwn = (await manager.query<unknown[]>(ADVANCE, values)).length > 0;
+      if (isOwn && groups.length > 0) await addIn(manager, groups);
+      return isOwn;
     });
+  }
+
+  /** Whether checks have left records of a topic out, within the time for which faults are kept. */
+  async isSample(topicUid: string): Promise<boolean> {
+    const rows = await this.dataSource.query<unknown[]>(
+      `SELECT FROM schema_checks WHERE topic_uid = $1 AND skipped_at > ${OLDEST} LIMIT 1`,
+      [topicUid],
+    );
+    return rows.length > 0;
+  }
+
+  /** Removes the progress of other topics, once it is so old that they cannot be new ones. */
+  async keepChecksOf(topicUids: readonly string[]): Promise<void> {
+    await this.dataSource.query(
+      `DELETE FROM schema_checks WHERE topic_uid <> ALL($1::uuid[]) AND checked_at < ${OLDEST}`,
+      [topicUids],
+    );
   }
 
   /**

@@ -1,12 +1,13 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import type { AcceptedEvent } from '#kits/publishing/domain/accept-event.js';
+import type { AcceptedEvent, Admission } from '#kits/publishing/domain/accept-event.js';
+import type { SchemaRules } from '#kits/publishing/domain/check-schema.js';
 import { isNew, type PublishOutcome } from '#kits/publishing/domain/stored-events.js';
 import { PublishMetrics } from '#kits/publishing/writing/publish-metrics.js';
 import { TaskRunner } from '#lib/async/task-runner.js';
 import { CLOCK, type Clock } from '#lib/time/clock.js';
 import type { TopicState } from '#model/topics/topic-state.js';
-import { FaultTally } from '../domain/fault-tally.js';
+import { FaultTally, groupOf } from '../domain/fault-tally.js';
 import { SchemaFaultStore } from '../persistence/schema-fault.store.js';
 
 const SAVE_EVERY_MS = 500;
@@ -46,22 +47,21 @@ export class CountSchemaFaults {
     accepted.forEach(({ event, fault }, index) => {
       const position = outcomes[index];
       if (fault === undefined || !isNew(position)) return;
-      const now = this.clock.now();
       this.metrics.countFault(fault.reason);
-      this.tally.add({
-        topicUid: topic.uid,
-        tenant: event.tenant ?? null,
-        type: event.type,
-        reason: fault.reason,
-        count: 1,
-        firstAt: now,
-        lastAt: now,
-        detail: fault.detail,
-        partition: position.partition,
-        offset: position.offset,
-      });
+      this.tally.add(groupOf(topic.uid, event, fault, position, this.clock.now()));
       this.task.start();
     });
+  }
+
+  /** The same rules, which also count each event that a schema rejects. */
+  watching({ uid }: TopicState, admission: Admission): Admission {
+    const onRejected: SchemaRules['onRejected'] = (event, { detail }) => {
+      const fault = { reason: 'rejected', detail: `${detail} Its id is "${event.id}".` } as const;
+      this.tally.add(groupOf(uid, event, fault, { partition: -1, offset: -1 }, this.clock.now()));
+      this.task.start();
+    };
+    const { schemas } = admission;
+    return schemas ? { ...admission, schemas: { ...schemas, onRejected } } : admission;
   }
 
   /** After a failure, the counts wait for the next save. */

@@ -1,4 +1,4 @@
-import { Injectable } from '@nestjs/common';
+import { Inject, Injectable } from '@nestjs/common';
 
 import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
@@ -6,19 +6,24 @@ import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
 import { requireTopic } from '#kits/auth/permissions.js';
 import type { Principal } from '#kits/auth/principal.js';
+import { HIDDEN_DETAIL } from '#kits/publishing/record-schemas.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 import { TopicNotFound } from '#model/events/topic.errors.js';
 import {
   schemaCheckingOf,
   type SchemaChecking,
   type TopicState,
 } from '#model/topics/topic-state.js';
+import { schemaHealthOf, type SchemaHealth } from '../domain/schema-health.js';
 import { SchemaFaultStore, type ListedFaults } from '../persistence/schema-fault.store.js';
 import { CountSchemaFaults } from './count-schema-faults.js';
 
 /** A topic's faults. `checking` shows whether an empty list means that the events are valid. */
 export interface SchemaFaultReport {
   readonly checking: SchemaChecking;
+  readonly health: SchemaHealth;
   readonly faults: readonly ListedFaults[];
+  readonly rejected: readonly Omit<ListedFaults, 'reason' | 'partition' | 'offset'>[];
 }
 
 /** Lists the schema faults of a topic. A tenant's key gets only those of its own events. */
@@ -29,6 +34,7 @@ export class ListSchemaFaults {
   constructor(
     private readonly store: SchemaFaultStore,
     private readonly counts: CountSchemaFaults,
+    @Inject(CLOCK) private readonly clock: Clock,
     @InjectStateTable(topicsState) topics: StateTable<TopicState>,
   ) {
     this.topics = topics.indexBy(({ name }) => name);
@@ -40,12 +46,16 @@ export class ListSchemaFaults {
     const topic = await this.topics.lookup(name);
     if (topic === undefined) throw new TopicNotFound(name);
     await this.counts.flush();
-    const faults = await this.store.list(topic.uid, principal.tenant);
+    const stored = await this.store.list(topic.uid, principal.tenant);
     const hides = principal.tenant !== null && topic.customerTransform;
-    const detail = 'Only the operator can read the details, because the topic hides fields.';
+    const groups = hides ? stored.map((each) => ({ ...each, detail: HIDDEN_DETAIL })) : stored;
     return {
       checking: schemaCheckingOf(topic),
-      faults: hides ? faults.map((fault) => ({ ...fault, detail })) : faults,
+      health: schemaHealthOf(groups[0], await this.store.isSample(topic.uid), this.clock.now()),
+      faults: groups.filter(({ reason }) => reason !== 'rejected'),
+      rejected: groups
+        .filter(({ reason }) => reason === 'rejected')
+        .map(({ reason: _, partition: _p, offset: _o, ...rest }) => rest),
     };
   }
 }

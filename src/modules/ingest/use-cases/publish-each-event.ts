@@ -17,6 +17,7 @@ import { MillraceError } from '#lib/errors/millrace-error.js';
 import { requireUnreserved } from '#model/events/reserved-sources.js';
 import type { TopicState } from '#model/topics/topic-state.js';
 import type { Deduplication } from '../domain/deduplication.js';
+import { CountSchemaFaults } from './count-schema-faults.js';
 import { LimitReservations } from './limit-reservations.js';
 import { LimitTenantRates } from './limit-tenant-rates.js';
 import { PublishEvents, type Publication } from './publish-events.js';
@@ -82,13 +83,14 @@ export class PublishEachEvent {
     private readonly rules: TopicRules,
     private readonly reservations: LimitReservations,
     private readonly rates: LimitTenantRates,
+    private readonly faults: CountSchemaFaults,
   ) {}
 
   /** @throws those errors of `PublishEvents.execute` that concern the whole request */
   async execute(publication: Publication): Promise<PartialResult> {
     const { events, principal, deduplication, calls, senderWaits } = publication;
     const topic = await this.publish.topicOf(publication);
-    const admission = this.rules.admission(topic, principal.tenant);
+    const admission = this.faults.watching(topic, this.rules.admission(topic, principal.tenant));
     const checked = events.map((event, index) =>
       orRefusal((): Item => {
         requireUnreserved(event);

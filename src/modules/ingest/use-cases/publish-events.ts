@@ -92,7 +92,7 @@ export class PublishEvents {
   async execute(publication: Publication): Promise<StoredEvents> {
     const { topic: name, events, batch, principal } = publication;
     const topic = await this.topicOf(publication);
-    const admission = this.rules.admission(topic, principal.tenant);
+    const admission = this.faults.watching(topic, this.rules.admission(topic, principal.tenant));
     let accepted: readonly AcceptedEvent[];
     try {
       accepted = acceptAll(events, batch, admission);

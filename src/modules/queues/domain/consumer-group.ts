@@ -22,6 +22,7 @@ function reasonToWait({ kind, settings, status, filters }: SubscriptionState): s
     'has a concurrency of its own': settings.concurrency !== DEFAULT_CONCURRENCY,
     'has delaySeconds': settings.delaySeconds,
     'has debounce': settings.debounce,
+    'has enforceSchemas': settings.enforceSchemas,
   };
   return Object.entries(limits).find(([, isSet]) => isSet)?.[0] ?? null;
 }

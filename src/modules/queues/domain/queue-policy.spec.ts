@@ -51,6 +51,14 @@ describe("a consumer group's queue", () => {
     const policy = queuePolicy({ ...settings, consumerGroup: 'billing', ...change }, () => -1);
     expect(policy.ordersByKafkaKey).toBe(isShared);
   });
+
+  it.each([
+    [null, true],
+    [true, false],
+  ])('with enforceSchemas %s gets the records that break a schema: %s', (enforceSchemas, gets) => {
+    const ofGroup = { ...settings, consumerGroup: 'billing', enforceSchemas };
+    expect(queuePolicy(ofGroup, () => -1).ignoresSchemas).toBe(gets);
+  });
 });
 
 describe("a message's delay", () => {

@@ -66,6 +66,7 @@ export function queuePolicy(
     ordered: settings.ordering !== 'none',
     ...orderRulesOf(settings),
     hasGroup,
+    ignoresSchemas: !(settings.enforceSchemas ?? !hasGroup),
     breakerThreshold:
       settings.breakerThreshold ??
       (hasGroup ? GROUP_BREAKER_THRESHOLD : queueLimits.breakerThreshold.maximum),

@@ -8,6 +8,7 @@ import { NeedsScope } from '../session/needs-scope';
 import { useSession } from '../session/session';
 import { AdoptButton, offersAdoption } from './adoption';
 import { topicQuery, useTopicName } from './queries';
+import { SchemaHealth } from './schema-health';
 import { TopicBadges } from './topic-badges';
 import { checkingOf, retentionOf } from './topic-words';
 
@@ -105,6 +106,7 @@ export function TopicPage() {
       ) : (
         <>
           <Failure title="Could not load the topic's settings." error={error} onRetry={refetch} />
+          {data?.checkSchemas && <SchemaHealth topic={name} />}
           <Views topic={name} path={path} />
         </>
       )}

@@ -1,7 +1,7 @@
 import type { LaneRow, StoredBatch } from '#engine/core/checkpoint.js';
 import { Lane, type LaneSetup } from '#engine/core/lane.js';
 import type { LaneChanges, LaneJournal } from '#engine/core/lane/lane-journal.js';
-import { pushKind, type LaneKind } from '#engine/core/lane/lane-options.js';
+import { pushKind, type LaneKind, type Offer } from '#engine/core/lane/lane-options.js';
 import { DELIVERY_BYTES } from '#engine/core/lane/lane-reading.js';
 import type { LaneRule } from '#engine/core/lane/lane-rules.js';
 import { dueUnder, type BackoffWithEnd } from '#engine/core/retry-schedule.js';
@@ -180,10 +180,22 @@ export class BatchingLane extends Lane {
   constructor(
     options: LaneSetup,
     private readonly subscription: BatchingSubscription,
+    private readonly onRefused?: () => void,
   ) {
     super(options, batchingKind);
     this.batches = new LaneBatches(options.row?.batches ?? [], options.topicId, this.journal);
     this.rules.add(this.batches);
+  }
+
+  protected override add(offer: Offer, readAt: number): void {
+    const { offset, record, fault } = offer;
+    const isRefused = fault !== undefined && this.contents.deliveries.at(offset) === undefined;
+    super.add(offer, readAt);
+    const delivery = isRefused ? this.contents.deliveries.at(offset) : undefined;
+    // A stored batch is sent again with all its events.
+    if (!delivery?.isWaiting || (delivery as BatchMember).batch) return;
+    this.outcomes.giveUp(delivery, record, fault!);
+    this.onRefused?.();
   }
 
   override get nextDue(): number | undefined {

@@ -196,8 +196,9 @@ export class BatchingSubscriber extends PushSubscriber {
     return this.breaker.state === 'closed';
   }
 
-  override createLane(options: LaneSetup): Lane {
-    return new BatchingLane(options, this);
+  override createLane(options: LaneSetup, _partition: number, topic: string): Lane {
+    const onRefused = (): void => void (this.services.countsOf(topic).deadLetters += 1);
+    return new BatchingLane(options, this, onRefused);
   }
 
   protected override canTake(owned: SubscriberLane, now: number): boolean {

@@ -1,0 +1,19 @@
+import { useQuery } from '@tanstack/react-query';
+import { api } from '../../api/client';
+import { Failure, Notice } from '../../components';
+
+/** Warns of a topic's recent schema faults. Needs the ability `inspect`. */
+export function SchemaHealth({ topic }: { topic: string }) {
+  const { data, error, refetch } = useQuery({
+    queryKey: ['topic', topic, 'schema-faults'],
+    queryFn: ({ signal }) =>
+      api('GET', '/v1/topics/{topic}/schema-faults', { params: { topic }, signal }),
+  });
+  if (data?.health.state !== 'faulty')
+    return <Failure title="Could not load the schema faults." error={error} onRetry={refetch} />;
+  return (
+    <Notice tone="warn" title="Events break their schema.">
+      {data.health.message}
+    </Notice>
+  );
+}
