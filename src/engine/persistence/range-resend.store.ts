@@ -10,7 +10,7 @@ import {
 } from '#kits/subscriptions/persistence/operations.js';
 import { mayHaveRows } from '#lib/database/row-probe.js';
 import type { OperationState } from '#model/deliveries/delivery-shapes.js';
-import { WAITS_IN_MEMORY } from '../core/stored-states.js';
+import { IS_SENDING, WAITS_IN_MEMORY } from '../core/stored-states.js';
 import { earlyEndsWithin } from './early-ends.js';
 import { shareFloorsOf } from './floors.js';
 import { insertResends, type ChosenRecord } from './manual-retry.store.js';
@@ -46,12 +46,21 @@ export interface ResendPart {
   readonly rest: RangePlan;
 }
 
-/** SQL: the resend `r` of the operation `o` has started most of its previous part. */
+/** SQL: the event `e` of the operation `o` has not started. */
+const IS_UNSTARTED = `e.operation_id = o.id AND e.attempts = 0 AND e.lease IS NULL AND ${IS_SENDING} IS NOT TRUE`;
+
+/**
+ * SQL: the resend `r` of the operation `o` has started most of its previous part. The events of one
+ * ordered key count once, because that key may be stuck. Each failure takes storage, so a full one waits.
+ */
 const HAS_ROOM = `r.resent - o.delivered - o.failed < ${MOST_OPEN} AND (
-  SELECT count(*) FILTER (WHERE e.operation_id = o.id AND attempts = 0) <= r.part_events / 2
+  SELECT count(DISTINCT e.order_key) FILTER (WHERE ${IS_UNSTARTED})
+      + count(*) FILTER (WHERE ${IS_UNSTARTED} AND e.order_key IS NULL) <= r.part_events / 2
     AND coalesce(sum(octet_length(record_value)), 0) < ${MOST_BYTES}
   FROM pending_records e
-  WHERE e.subscription_uid = r.subscription_uid AND ${WAITS_IN_MEMORY} AND e.operation_id IS NOT NULL)`;
+  WHERE e.subscription_uid = r.subscription_uid AND ${WAITS_IN_MEMORY} AND e.operation_id IS NOT NULL)
+  AND NOT EXISTS (
+    SELECT FROM failure_shares s WHERE s.subscription_uid = r.subscription_uid AND s.level <> 'low')`;
 
 /** SQL: whether the subscription of the resend `r` was purged after that had started. */
 const IS_PURGED = `EXISTS (
@@ -105,7 +114,18 @@ export class RangeResendStore {
       );
       if (found === undefined) return;
       if (found.isPurged) return end(manager, resend, resend.resent, true);
-      const resent = resend.resent + (await insertResends(manager, resend, records));
+      // A job may have been cancelled while the part was read.
+      const [{ subscriptionUid }, { topic, topicId, ranges }] = [resend, plan];
+      const to = (records.at(-1)?.offset ?? ranges[0]!.from) + 1;
+      const ended = await earlyEndsWithin(manager, {
+        ...ranges[0]!,
+        to,
+        subscriptionUid,
+        topic,
+        topicId,
+      });
+      const wanted = records.filter(({ offset }) => !ended.has(offset));
+      const resent = resend.resent + (await insertResends(manager, resend, wanted));
       if (rest.ranges.length === 0) return end(manager, resend, resent, rest.hasGaps);
       // While events are left to read, the total stays above those that can finish.
       await manager.query(

@@ -134,10 +134,12 @@ export class ResendRange {
   }
 
   /** Selects the events that the subscription matches, except jobs whose delay has not ended. */
-  private chooserFor(view: SubscriptionState, { topic, topicId, subscribedOnly }: RangePlan) {
+  private chooserFor(view: SubscriptionState, plan: RangePlan) {
+    const { topic, topicId, subscribedOnly, fromMs = -Infinity, toMs = Infinity } = plan;
     const matcher = new SubscriptionMatcher(view);
     const policy = this.policies.policyOf(view);
     return async (record: LogRecord): Promise<ChosenRecord | undefined> => {
+      if (record.timestamp < fromMs || record.timestamp >= toMs) return undefined;
       const read = ReadEvent.of(record);
       const { tenant } = read.event;
       if (!isShownTo(view.tenant, read.event)) return undefined;

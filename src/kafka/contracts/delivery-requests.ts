@@ -147,6 +147,8 @@ const rangePlan = s.closed({
       leaderEpoch: s.integer(),
     }),
   ),
+  fromMs: s.optional(s.integer('Leaves out the records with an earlier timestamp.')),
+  toMs: s.optional(s.integer('Leaves out those with this timestamp or a later one.')),
   subscribedOnly: s.boolean('Leaves out the periods in which the webhook did not have the topic.'),
   total: s.integer('The events that a count has found.'),
   hasGaps: s.boolean('Whether events were gone when it came to them.'),

@@ -186,6 +186,54 @@ type Assignment = { topic: string; partition: number }[];
       },
     );
 
+    describe('with eachBatch', () => {
+      const runBatches = async (
+        { topic, consumer, seen }: Service,
+        handle: (payload: EachBatchPayload) => unknown,
+        more = {},
+      ) => {
+        await consumer.subscribe({ topics: [topic] });
+        const eachBatch = async (payload: EachBatchPayload) => {
+          seen.push(payload.batch.messages.map(({ value }) => value).join(''));
+          await handle(payload);
+        };
+        await consumer.run({ eachBatch, ...more });
+      };
+
+      it('gets a batch again after it has paused and returned', async () => {
+        const service = await setUp('a');
+        await runBatches(service, ({ pause }) => service.seen.length === 1 && pause()());
+        await service.untilCommitted(1);
+        expect(service.seen).toEqual(['a', 'a']);
+      });
+
+      it('commits its highest resolved offset by hand', async () => {
+        const service = await setUp('abc', { config: { 'enable.auto.commit': false } });
+        const handle = async ({
+          batch,
+          resolveOffset,
+          commitOffsetsIfNecessary,
+        }: EachBatchPayload) => {
+          for (const { offset } of batch.messages.toReversed()) resolveOffset(offset);
+          await commitOffsetsIfNecessary();
+        };
+        await runBatches(service, handle, { eachBatchAutoResolve: false });
+        await service.untilCommitted(3);
+        expect(service.seen.join('')).toBe('abc');
+      });
+
+      it('gets more records while it resolves none', async () => {
+        const service = await setUp('a');
+        const handle = ({ batch, resolveOffset }: EachBatchPayload) =>
+          batch.messages.length > 1 && resolveOffset('1');
+        await runBatches(service, handle, { eachBatchAutoResolve: false });
+        await eventually(() => service.seen.length, Boolean);
+        await service.send('b');
+        await service.untilCommitted(2);
+        expect(service.seen.at(-1)).toBe('ab');
+      });
+    });
+
     it('obeys an enable.auto.commit of the client, and commits what is handled if it is given no offsets', async () => {
       const common = { 'enable.auto.commit': false };
       const { consumer, run, commit, untilSeen } = await setUp('abcd', { common });

@@ -54,24 +54,27 @@ describe('the resend of a range to a queue', () => {
     const [from, to] = [Date.now() - 120_000, Date.now() - 60_000];
     await write(['a1'], { timestamp: String(from - 1) });
     await write(['a2', 'a3', 'b1'], { timestamp: String(from) });
+    await write(['x1'], { timestamp: String(from - 86_400_000) });
     await write(['b2'], { timestamp: String(to) });
-    await finish(5);
+    await write(['d1'], { timestamp: String(to - 1) });
+    await finish(7);
     await write(['a4']);
     const live = await worker.lease(1);
     const time = (ms: number) => ({ time: new Date(ms).toISOString() });
     const plan = await resend(id, { from: time(from), to: time(to), dryRun: true });
     expect(plan).toMatchObject({
-      total: 3,
+      total: 4,
       isExact: true,
-      partitions: [{ partition: 0, from: 1, to: 4 }],
+      hasGaps: false,
+      partitions: [{ partition: 0, from: 1 }],
     });
     const operation = await resend(id, { confirmation: plan.confirmation });
-    expect(await finish(1)).toEqual(['b1']);
+    expect(await finish(2)).toEqual(['b1', 'd1']);
     await write(['c1']);
     expect(await finish(1)).toEqual(['c1']);
     await worker.settle('ack', live);
     expect(await finish(2)).toEqual(['a2', 'a3']);
-    await ends(operation, { total: 3, delivered: 3, failed: 0 });
+    await ends(operation, { total: 4, delivered: 4, failed: 0 });
     expect(await resend(id, { confirmation: plan.confirmation })).toMatchObject({ status: 'done' });
     await client.waitUntilEmpty(id);
   });
@@ -108,6 +111,16 @@ describe('the resend of a range to a queue', () => {
     await client.queue(id).purge();
     await ends(operation, { total: 3_000, delivered: 0, failed: 3_000 });
     await client.waitUntilEmpty(id);
+  });
+
+  it('is not held up by running jobs, nor by those that wait for one key', async () => {
+    const keys = Array.from({ length: 40 }, (_, index) => String.fromCharCode(65 + index));
+    await write([...Array.from({ length: 40 }, (_, index) => `-${index}`), ...keys]);
+    const { id, worker } = await queueWith({ start: 'latest', queue: { ordering: 'key' } });
+    await resend(id, ALL);
+    const labels: string[] = [];
+    while (labels.length < 41) labels.push(...labelsOf(await worker.lease(1)));
+    expect(labels.sort()).toEqual(['-0', ...keys]);
   });
 
   it('names the consumers downstream on the command line, and takes only named partitions', async () => {

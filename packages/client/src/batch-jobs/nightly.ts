@@ -13,6 +13,7 @@ import {
   type RunningWorker,
   type WorkContext,
 } from '../work/handler.js';
+import { sleep } from '../signals.js';
 import type { WorkOptions } from '../work/options.js';
 import { Worker } from '../work/worker.js';
 import { addDays, dayAt, isDay, startOf } from './days.js';
@@ -47,6 +48,8 @@ export type NightlyWorkOptions = Pick<
   'leaseSeconds' | 'timeoutSeconds' | 'signal' | 'onError' | 'workerName'
 >;
 
+/** A run at midnight waits this long for the day's last events, which are still on their way. */
+const LATE_MS = 60_000;
 const JOB_FIELDS = ['topic', 'filter', 'tenant', 'allTenants', 'raw'] as const;
 const SLICE_FIELDS = ['sliceEvents', 'leaseSeconds', 'maxAttempts'] as const;
 /** Leaves room for a day and a hash in the 64 characters of a batch job's id. */
@@ -124,7 +127,8 @@ export class Nightly<Events = AnyEvents> {
 
   #nightOf({ id, data, event }: QueueMessage, context: WorkContext): Night<Events> {
     const { timezone } = this.#times;
-    const { day = addDays(dayAt(Date.parse(event.time!), timezone), -1) } = Object(data);
+    const { day: requested } = Object(data);
+    const day = requested ?? addDays(dayAt(Date.parse(event.time!), timezone), -1);
     if (!isDay(day)) throw new RejectMessage('The job names no day such as 2026-03-01.');
     const signal = AbortSignal.any([context.stopping, context.signal]);
     const [from, to] = [startOf(day, timezone), startOf(addDays(day, 1), timezone)];
@@ -134,8 +138,10 @@ export class Nightly<Events = AnyEvents> {
       if (hasRun) throw argumentInvalid('Call run only once in a night.');
       hasRun = true;
       await this.#requireKept(day, from, signal);
-      // Each attempt resumes the same batch job, unless a deployment has changed its definition.
-      const hash = await hashOf([id, timezone, this.#definition]);
+      const sinceEndMs = Date.now() - +to;
+      if (sinceEndMs >= 0 && sinceEndMs < LATE_MS) await sleep(LATE_MS - sinceEndMs, signal);
+      // A day's attempts and scheduled runs share a batch job, unless its definition has changed.
+      const hash = await hashOf([requested && id, timezone, this.#definition]);
       const job = { ...this.#definition, id: `${this.name}-${day}-${hash}`, from, to };
       return runBatchJob(this.#connection, job, handler, { ...options, signal });
     };

@@ -46,7 +46,7 @@ export async function runBatchJob<Result>(
   const body = { ...definition, from: positionOf(from), to: positionOf(to) };
   const job = await batchJobs.create(body, { signal, retry: true });
   const { id } = job;
-  if (job.status === 'failed') await batchJobs.retry(id, { signal });
+  if (job.status !== 'cancelled' && job.slices.failed > 0) await batchJobs.retry(id, { signal });
 
   const stop = new AbortController();
   const cancel = onAbort(signal, () => stop.abort(signal!.reason));

@@ -43,7 +43,7 @@ export class BatchReader extends KafkaReader<LocalBatch> {
     const began = rules.isolation.begin();
     const call = new LocalBatch(this.caller, partition, next, rules.autoResolves, {
       onDone: (done) => {
-        rules.isolation.succeeded(done.length, began);
+        rules.isolation.succeeded(done, began);
         records.batchDone(done);
         for (const { offset } of done) this.noteSuccess(records, offset, now);
       },
@@ -52,6 +52,8 @@ export class BatchReader extends KafkaReader<LocalBatch> {
         const isShared = failure && this.#fail(call, records, next, failure);
         halving.ended(call.batch.done, isShared ? next.length - call.batch.done : 0);
         this.goOn(records, failure);
+        // A handler that resolves nothing may be waiting for more records.
+        if (!failure && call.batch.done === 0) this.#release();
         this.#noteIdle();
       },
     });
@@ -70,7 +72,11 @@ export class BatchReader extends KafkaReader<LocalBatch> {
   #fail(call: LocalBatch, records: FetchedRecords, all: Fetched[], failure: CallFailure): boolean {
     const settlement = this.settlementOf(failure, call.lease);
     if (settlement === undefined) return false;
-    if (all.length > 1 || call.batch.done > 0) {
+    if (call.batch.done === all.length) {
+      this.host.logFailure(failure.error, { ...all.at(-1)!, attempts: 1 });
+      return false;
+    }
+    if (all.length > 1) {
       const text = halvingText(all.length, nameOf(this.caller.name), failure.error);
       if (!this.#halving.isSearching) this.host.logger.warn(text);
       return true;
@@ -88,7 +94,10 @@ export class BatchReader extends KafkaReader<LocalBatch> {
   }
 
   #noteIdle(): void {
-    if (!this.#isIdle) return;
+    if (this.#isIdle) this.#release();
+  }
+
+  #release(): void {
     this.#onIdle?.resolve();
     this.#onIdle = undefined;
   }

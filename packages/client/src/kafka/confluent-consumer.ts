@@ -123,6 +123,8 @@ export class ConfluentConsumer extends QueuedConsumer {
   #join: (() => void) | undefined;
   #session: ConfluentSession | undefined;
   #autoResolves = true;
+  /** In this client, a pause makes the partition's running batch stale. */
+  readonly #onPause = new Map<string, () => void>();
   #connecting: Promise<void> | undefined;
   #starting: Promise<void> | undefined;
   /** Set from `disconnect` on. It resolves when the last commit has been made. */
@@ -458,8 +460,8 @@ export class ConfluentConsumer extends QueuedConsumer {
       this.member?.passTo(batch, highest + 1);
       this.#commitSeek(batch);
     };
-    // With `autoCommit`, the client's own does nothing either.
-    payload.commitOffsetsIfNecessary = async () => {};
+    payload.commitOffsetsIfNecessary = async () =>
+      void (this.#autoCommit || (await this.#commit()));
     const pause = () => this.#pause(byTopic([batch]));
     await this.#callHandler(() => eachBatch(Object.assign(payload, { pause })));
   }
@@ -475,20 +477,30 @@ export class ConfluentConsumer extends QueuedConsumer {
     control: BatchControl,
     eachBatch: NonNullable<RunOptions['eachBatch']>,
   ) {
-    const { keepResolved: _, ...functions } = control;
+    const { keepResolved, makeStale, ...functions } = control;
     const last = Number(batch.lastOffset());
+    let highest = -1;
     const payload = {
       ...functions,
       batch,
       pause: () => this.#pause(byTopic([batch])),
-      commitOffsetsIfNecessary: async () => {},
+      commitOffsetsIfNecessary: async () => {
+        // With `autoCommit`, the client's own does nothing either.
+        if (this.#autoCommit) return;
+        keepResolved();
+        await this.#commit();
+      },
       resolveOffset: (offset: string) => {
-        control.resolveOffset(offset);
-        this.#noteHandled(batch, Number(offset));
+        highest = Math.max(highest, Number(offset));
+        control.resolveOffset(String(highest));
+        this.#noteHandled(batch, highest);
       },
     };
-    await this.#callHandler(() => eachBatch(payload));
-    if (this.#autoResolves) this.#noteHandled(batch, last);
+    this.#onPause.set(nameOf(batch), makeStale);
+    await this.#callHandler(() => eachBatch(payload)).finally(() => {
+      if (this.#onPause.get(nameOf(batch)) === makeStale) this.#onPause.delete(nameOf(batch));
+    });
+    if (this.#autoResolves && !control.isStale()) this.#noteHandled(batch, last);
   }
 
   async #callHandler(handler: () => unknown): Promise<void> {
@@ -538,8 +550,9 @@ export class ConfluentConsumer extends QueuedConsumer {
 
   #pause(topics: readonly Partitions[]): unknown {
     if (!this.#session) return this.#real.pause(topics);
-    const partitions = byTopic(this.#session.pause(topics));
-    return () => this.#resume(partitions);
+    const paused = this.#session.pause(topics);
+    for (const each of paused) this.#onPause.get(nameOf(each))?.();
+    return () => this.#resume(byTopic(paused));
   }
 
   #resume(topics: readonly Partitions[]): void {

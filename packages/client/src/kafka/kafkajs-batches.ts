@@ -32,7 +32,10 @@ export class KafkaJsBatches {
     private readonly settings: BatchCommits,
   ) {}
 
-  async call({ batch, pause }: Base, { keepResolved, ...control }: BatchControl): Promise<void> {
+  async call(
+    { batch, pause }: Base,
+    { keepResolved, ...control }: Omit<BatchControl, 'makeStale'>,
+  ): Promise<void> {
     const { autoResolves, commitsEarly, autoCommit } = this.settings;
     const [{ topic, partition }, last] = [batch, batch.lastOffset()];
     const note = (offset: string): void =>

@@ -1,4 +1,4 @@
-import type { MillraceError } from '../errors.js';
+import { endingOf } from '../work/batch-end.js';
 import { DEFAULT_TIMEOUT_SECONDS, type Task, type CallFailure } from '../work/runner.js';
 import type { Fetched } from './fetched-records.js';
 import type { Caller } from './local-call.js';
@@ -23,14 +23,16 @@ export class LocalBatch implements Task {
   readonly #ended = Promise.withResolvers<void>();
   /** Resolves after `onEnd`. */
   readonly ended = this.#ended.promise;
-  #hasEnded = false;
+  readonly returned: Task['returned'];
+  readonly threw: Task['threw'];
+  readonly timedOut: Task['timedOut'];
 
   constructor(
     caller: Caller,
     partition: Partition,
     fetched: readonly Fetched[],
     private readonly autoResolves: boolean,
-    private readonly listener: Listener,
+    listener: Listener,
   ) {
     this.timeoutSeconds = caller.queue.options.timeoutSeconds ?? DEFAULT_TIMEOUT_SECONDS;
     this.lease = new LocalLease(caller);
@@ -38,30 +40,19 @@ export class LocalBatch implements Task {
     this.batch = new MemberBatch(caller, partition, messages, 'kafka', (from, until) =>
       listener.onDone(fetched.slice(from, until)),
     );
+    const end = (failure?: CallFailure): void => {
+      this.batch.end(failure);
+      listener.onEnd(failure);
+      this.#ended.resolve();
+    };
+    ({
+      returned: this.returned,
+      threw: this.threw,
+      timedOut: this.timedOut,
+    } = endingOf(end, (reason) => this.lease.abort(reason)));
   }
 
   call(): unknown {
     return this.batch.call(this, () => this.lease.signal, this.autoResolves);
-  }
-
-  returned(): void {
-    this.#end();
-  }
-
-  threw(error: unknown): void {
-    this.#end({ error });
-  }
-
-  timedOut(error: MillraceError): void {
-    this.#end({ error, isTimeout: true });
-    this.lease.abort(error);
-  }
-
-  #end(failure?: CallFailure): void {
-    if (this.#hasEnded) return;
-    this.#hasEnded = true;
-    this.batch.end(failure);
-    this.listener.onEnd(failure);
-    this.#ended.resolve();
   }
 }

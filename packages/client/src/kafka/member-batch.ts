@@ -47,12 +47,14 @@ export class MemberBatch {
   async call(task: Task, signalOf: () => AbortSignal, autoResolves: boolean): Promise<void> {
     const { caller, partition } = this;
     const cutsShort = (does: boolean): boolean => does && (this.#isCutShort = true);
+    let isStale = false;
     const control: BatchControl = {
       heartbeat: heartbeatOf(signalOf, task, caller.queue.options),
       resolveOffset: (offset) => void (this.#resolved = Number(offset)),
       keepResolved: () => this.#keep(),
       isRunning: () => !cutsShort(partition.isClosed && !partition.isSought),
-      isStale: () => cutsShort(partition.isSought || signalOf().aborted),
+      makeStale: () => void (isStale = cutsShort(true)),
+      isStale: () => cutsShort(isStale || partition.isSought || signalOf().aborted),
     };
     await caller.session.handleBatch(caller.name, this.messages, control, this.source);
     if (autoResolves && !this.#isCutShort) this.#resolved = Infinity;

@@ -42,6 +42,8 @@ export interface BatchControl {
   resolveOffset(offset: string): void;
   /** Lets it count now, as a commit does. */
   keepResolved(): void;
+  /** Makes `isStale` true. */
+  makeStale(): void;
   isRunning(): boolean;
   isStale(): boolean;
 }

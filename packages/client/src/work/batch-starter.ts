@@ -11,6 +11,7 @@ import { BREAKER_OPEN } from './options.js';
 import { DEFAULT_TIMEOUT_SECONDS, type Runner, type Task, type CallFailure } from './runner.js';
 import type { Settlement } from './settler.js';
 import type { WorkerState } from './worker-state.js';
+import { endingOf } from './batch-end.js';
 
 /** After so many failures in a row, the other jobs go back, and the circuit breaker takes over. */
 const MOST_IN_A_ROW = 5;
@@ -72,7 +73,8 @@ export class BatchStarter<Data> {
       while (awaitExtensions() && !state.isStopping) await sleep(EXTENSION_POLL_MS);
       await new Promise<void>((resolve) =>
         this.runner.whenFree(() => {
-          const isOver = state.isStopping || (hasCalled && isolation.inARow >= MOST_IN_A_ROW);
+          const isOutage = hasCalled && !halving.isSearching && isolation.inARow >= MOST_IN_A_ROW;
+          const isOver = state.isStopping || isOutage;
           for (const job of waiting)
             if (isOver || job.lease.isLost || job.lease.revokedBy) this.#finish(job);
           const next = waiting.filter((job) => jobs.isOpen(job));
@@ -89,9 +91,10 @@ export class BatchStarter<Data> {
     const { state, isolation } = this;
     const { lease, receiver } = batch.at(-1)!;
     const [startedAt, aborter] = [isolation.begin(), new AbortController()];
-    let [hasEnded, done, unlisten] = [false, 0, undefined as (() => void) | undefined];
+    const done: QueueMessage[] = [];
+    let unlisten: (() => void) | undefined;
     const settle = (at: number, settlement: Settlement): void => {
-      if (settlement.verb === 'ack' && this.jobs.isOpen(batch[at]!)) done += 1;
+      if (settlement.verb === 'ack' && this.jobs.isOpen(batch[at]!)) done.push(batch[at]!.message);
       this.#finish(batch[at]!, settlement);
     };
     const context = {
@@ -106,17 +109,15 @@ export class BatchStarter<Data> {
       },
     };
     const end = (failure?: CallFailure): void => {
-      if (hasEnded) return;
-      hasEnded = true;
       unlisten?.();
       for (const job of batch) job.isRunning = false;
       own?.end(failure);
       isolation.succeeded(done, startedAt);
-      if (done > 0 && state.stallReasons.get(context.queue) === BREAKER_OPEN)
+      if (done.length > 0 && state.stallReasons.get(context.queue) === BREAKER_OPEN)
         state.stallReasons.delete(context.queue);
       const open = batch.filter((job) => this.jobs.isOpen(job));
-      const isShared = failure && this.#failed(open, batch.length, failure, halving);
-      halving.ended(done, isShared ? open.length : 0);
+      const isShared = failure && this.#failed(open, batch, failure, halving);
+      halving.ended(done.length, isShared ? open.length : 0);
       if (!isShared) for (const job of open) this.#finish(job);
       onEnd();
     };
@@ -126,12 +127,7 @@ export class BatchStarter<Data> {
         Math.max(DEFAULT_TIMEOUT_SECONDS, batch[0]!.message.leaseSeconds),
       deadline: Infinity,
       call: () => own!.call(),
-      returned: () => end(),
-      threw: (error) => end({ error }),
-      timedOut: (error) => {
-        end({ error, isTimeout: true });
-        aborter.abort(error);
-      },
+      ...endingOf(end, (reason) => aborter.abort(reason)),
     };
     const messages = batch.map(({ message }) => message);
     const own = state.membership
@@ -172,25 +168,25 @@ export class BatchStarter<Data> {
   }
 
   /** Deals with a call's error. @returns whether its open jobs come again in halves */
-  #failed(open: Job<Data>[], size: number, failure: CallFailure, halving: Halving): boolean {
+  #failed(open: Job<Data>[], batch: Job<Data>[], failure: CallFailure, halving: Halving): boolean {
     const { state } = this;
     const { error, isTimeout } = failure;
-    if (open.length === 0) return false;
-    const { lease, message, receiver } = open.at(-1)!;
+    const [size, { lease, message, receiver }] = [batch.length, open.at(-1) ?? batch.at(-1)!];
     // The stack of a timeout shows nothing but the runner's timer.
     const settlement = settlementFor(isTimeout ? (error as MillraceError).message : error);
     const isStop = state.isPastGrace || causedByAbort(error, lease.stopping.signal);
     if (isStop && !(size === 1 && settlement.verb === 'reject')) return false;
-    // A delay that the handler has chosen is about its dependency, so it holds for all.
-    if (size > 1 && !('delaySeconds' in settlement)) {
+    // A snooze blames no job, so it holds for all.
+    if (size > 1 && open.length > 0 && settlement.verb !== 'release') {
       if (!halving.isSearching)
         state.connection.logger.warn(halvingText(size, `the queue "${receiver.queue.id}"`, error));
       return true;
     }
     if (settlement.verb !== 'release') state.notify(error, message);
-    const ofAll = settlement.verb === 'nack' ? { ...settlement, mayBeOutage: true } : settlement;
-    const isKnown = message.attempts > 1;
-    const result = size > 1 ? ofAll : this.isolation.failedAlone(message, settlement, isKnown);
+    const isAlone = size === 1 && open.length === 1;
+    const result = isAlone
+      ? this.isolation.failedAlone(message, settlement, message.attempts > 1)
+      : settlement;
     for (const job of open) this.#finish(job, result);
     return false;
   }

@@ -3,6 +3,7 @@ import { jest } from '@jest/globals';
 import {
   Millrace,
   RejectMessage,
+  RetryMessage,
   SnoozeMessage,
   type BatchHandler,
   type BatchOptions,
@@ -126,6 +127,32 @@ describe('a worker of batches', () => {
     expect(calls.length).toBeLessThan(30);
   });
 
+  it('still isolates a job after another has failed many times in a row', async () => {
+    const waiting = [100];
+    for (const at of [1, 2, 3, 4]) setTimeout(() => waiting.push(100), at * 1_500);
+    setTimeout(() => waiting.push(...range(8)), 7_000);
+    const { except } = await run({ waiting }, (jobs) => {
+      if (jobs.some(({ offset }) => offset === 2 || offset === 100)) throw new Error('It is bad.');
+    });
+    expect([Object.keys(except), except[2]]).toEqual([
+      ['2', '100'],
+      ['spared', 'nack'],
+    ]);
+  });
+
+  it('delays only the job that a retry is about', async () => {
+    const { except } = await run({ waiting: range(4) }, failingAt(1, new RetryMessage(9)));
+    expect(except).toEqual({ 1: ['spared', 'nack'] });
+  });
+
+  it('logs an error that no job is left to carry', async () => {
+    const { errors } = await run({ waiting: [0] }, (jobs, { fail }) => {
+      fail(jobs[0]!, new RejectMessage('No.'));
+      throw new Error('The flush has failed.');
+    });
+    expect(errors).toContain('Error: The flush has failed.');
+  });
+
   it('rejects only the job that the verdict is about, but snoozes all', async () => {
     const rejected = await run({ waiting: range(4) }, failingAt(1, new RejectMessage('No.')));
     const snoozed = await run({ waiting: range(2) }, failingAt(1, new SnoozeMessage(9)));
@@ -148,14 +175,14 @@ describe('a worker of batches', () => {
     },
   );
 
-  it('halves a batch that outlasts its timeout, and aborts its signal', async () => {
-    const reasons: unknown[] = [];
+  it('halves a batch that outlasts its timeout, once its handler has ended', async () => {
+    const steps: unknown[] = [];
     const handle: BatchHandler = async (jobs, { signal }) => {
-      if (jobs.length > 1) await sleep(60_000, signal);
-      reasons.push(signal.reason?.code);
+      if (jobs.length > 1) await sleep(3_000);
+      steps.push(signal.reason?.code ?? jobs[0]!.offset);
     };
     const { except } = await run({ waiting: range(2) }, handle, { timeoutSeconds: 1 });
-    expect([except, reasons.includes('CLIENT.HANDLER_TIMEOUT')]).toEqual([{}, true]);
+    expect([except, steps]).toEqual([{}, ['CLIENT.HANDLER_TIMEOUT', 0, 1]]);
   });
 
   it('runs a job that may crash it with nothing beside it', async () => {

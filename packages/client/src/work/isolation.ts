@@ -40,10 +40,12 @@ export class Isolation {
     return this.#suspects.get(partition)?.has(offset) === true;
   }
 
-  succeeded(count: number, startedAt: number): void {
-    if (count === 0) return;
+  succeeded(done: readonly Place[], startedAt: number): void {
+    if (done.length === 0) return;
+    // A suspect runs alone.
+    if (done.length === 1) this.#suspects.get(done[0]!.partition)?.delete(done[0]!.offset);
     this.#workedAt = Math.max(this.#workedAt, startedAt);
-    this.#sinceFailure += count;
+    this.#sinceFailure += done.length;
     this.limit *= 2;
     [this.inARow, this.unproven] = [0, undefined];
   }

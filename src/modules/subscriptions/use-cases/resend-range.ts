@@ -9,7 +9,7 @@ import type { Principal } from '#kits/auth/principal.js';
 import { newOperationId } from '#kits/subscriptions/domain/operation.js';
 import { requireTopic } from '#kits/subscriptions/domain/require-topic.js';
 import { LogPositions } from '#kits/subscriptions/positions/log-positions.js';
-import { parseStart } from '#kits/subscriptions/positions/start-position.js';
+import { parseStart, startTimestamp } from '#kits/subscriptions/positions/start-position.js';
 import { operationEntry } from '#kits/telemetry/audit/audit-entry.js';
 import { messageOf } from '#lib/errors/message-of.js';
 import type { OperationState } from '#model/deliveries/delivery-shapes.js';
@@ -18,6 +18,9 @@ import type { Subscription } from '../domain/subscription.js';
 import { Confirmations, requireAlone, type TwoSteps } from '../kinds/confirmations.js';
 import { DeliveryKinds } from '../kinds/delivery-kinds.js';
 import { ReadSubscriptions } from './read-subscriptions.js';
+
+/** Producers set the timestamps, so records of a period may lie behind later ones. */
+const LATE_MS = 3_600_000;
 
 /** A range as unchecked JSON, or the confirmation of a dry run. */
 export interface RangeChoice extends TwoSteps {
@@ -84,17 +87,27 @@ export class ResendRange {
     );
     if (String(named) !== String(alsoNamed))
       throw new PositionInvalid('`from` and `to` must name the same partitions.');
-    const { topicId, ranges: all } = await this.positions.fixRange(view.topic, ...ends);
+    const [fromMs, toMs] = ends.map((end) =>
+      typeof end === 'object' && 'time' in end ? startTimestamp(end.time) : undefined,
+    );
+    const last = toMs === undefined ? ends[1] : { time: new Date(toMs + LATE_MS).toISOString() };
+    const { topicId, ranges: all } = await this.positions.fixRange(view.topic, ends[0], last);
+    const { offsets: oldest } = await this.positions.fixStart(view.topic, 'earliest');
     const ranges = all.filter(({ partition }) => named?.includes(String(partition)) ?? true);
-    if (ranges.some(({ from, to }) => from > to))
+    if (ranges.some(({ from, to }) => from > to) || (fromMs ?? 0) > (toMs ?? Infinity))
       throw new PositionInvalid('`from` must not be after `to`.');
     return {
       topic: view.topic,
       topicId,
       ranges: ranges.filter(({ from, to }) => from < to),
+      fromMs,
+      toMs,
       subscribedOnly: isHeldToPeriods(principal, view),
       total: 0,
-      hasGaps: false,
+      // The log no longer has the record before the period, so it may lack some of the period too.
+      hasGaps:
+        fromMs !== undefined &&
+        ranges.some(({ partition, from }) => from > 0 && from === oldest[partition]),
     };
   }
 
