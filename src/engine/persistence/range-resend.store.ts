@@ -49,13 +49,16 @@ export interface ResendPart {
 /** SQL: the event `e` of the operation `o` has not started. */
 const IS_UNSTARTED = `e.operation_id = o.id AND e.attempts = 0 AND e.lease IS NULL AND ${IS_SENDING} IS NOT TRUE`;
 
+/** SQL: the key behind which the event `e` of the resend `r` may wait. */
+const LINE = `CASE WHEN r.plan->>'isOrdered' = 'true' THEN e.order_key END`;
+
 /**
  * SQL: the resend `r` of the operation `o` has started most of its previous part. The events of one
  * ordered key count once, because that key may be stuck. Each failure takes storage, so a full one waits.
  */
 const HAS_ROOM = `r.resent - o.delivered - o.failed < ${MOST_OPEN} AND (
-  SELECT count(DISTINCT e.order_key) FILTER (WHERE ${IS_UNSTARTED})
-      + count(*) FILTER (WHERE ${IS_UNSTARTED} AND e.order_key IS NULL) <= r.part_events / 2
+  SELECT count(DISTINCT ${LINE}) FILTER (WHERE ${IS_UNSTARTED})
+      + count(*) FILTER (WHERE ${IS_UNSTARTED} AND ${LINE} IS NULL) <= r.part_events / 2
     AND coalesce(sum(octet_length(record_value)), 0) < ${MOST_BYTES}
   FROM pending_records e
   WHERE e.subscription_uid = r.subscription_uid AND ${WAITS_IN_MEMORY} AND e.operation_id IS NOT NULL)

@@ -130,7 +130,8 @@ export class ResendRange {
       from = slice.nextOffset;
     }
     const ranges = from < range!.to ? [...others, { ...range!, from }] : others;
-    return { records, rest: { ...plan, ranges, hasGaps } };
+    const isOrdered = this.policies.policyOf(view).ordered;
+    return { records, rest: { ...plan, ranges, hasGaps, isOrdered } };
   }
 
   /** Selects the events that the subscription matches, except jobs whose delay has not ended. */

@@ -147,6 +147,7 @@ const rangePlan = s.closed({
       leaderEpoch: s.integer(),
     }),
   ),
+  isOrdered: s.optional(s.boolean('Whether the last part has found the subscription ordered.')),
   fromMs: s.optional(s.integer('Leaves out the records with an earlier timestamp.')),
   toMs: s.optional(s.integer('Leaves out those with this timestamp or a later one.')),
   subscribedOnly: s.boolean('Leaves out the periods in which the webhook did not have the topic.'),
