@@ -105,6 +105,8 @@ describe('the resend of a range to a queue', () => {
     const operation = await resend(id, ALL);
     await worker.lease(1);
     await write(['live']);
+    // A count makes the queue read its topic to the end.
+    await millrace().must('GET', `/v1/subscriptions/${id}/counts`);
     let before = 1;
     while (labelsOf(await worker.lease(1))[0] !== 'live') before += 1;
     expect(before).toBeLessThan(200);

@@ -70,6 +70,11 @@ export class LaneOrder {
     return this.ready.bytes;
   }
 
+  /** Whether the delivery that has become ready last is a manual retry or a resend. */
+  get endsWithResend(): boolean {
+    return this.ready.last?.sharesTurn === true;
+  }
+
   /** Deliveries that are ready. */
   get size(): number {
     return this.ready.size;

@@ -112,7 +112,8 @@ export class LeasingLane extends Lane {
       readyCount >= Math.max(options.limits.catchUpReady, count) || order.readyBytes > bytes;
     const readsFar =
       this.contents.hasTenants || this.overflow.hasLevels || this.rules.readsAhead === 'records';
-    return isEnough && !readsFar;
+    // The resend of a range keeps enough jobs ready, so the backlog must get a turn after each part.
+    return isEnough && !readsFar && !order.endsWithResend;
   }
 
   get readyCount(): number {

@@ -150,10 +150,10 @@ describe("a key's next message waits until the end of an earlier one is stored",
 });
 
 describe('a resend', () => {
-  async function resend() {
-    const name = { subscriptionUid: UID, topicId: TOPIC_ID, offset: 0, operationId: 'resend' };
+  async function resend(offset = 0) {
+    const name = { subscriptionUid: UID, topicId: TOPIC_ID, offset, operationId: 'resend' };
     const blank = { orderKey: null, attempts: 0, backoff: null, summary: null, error: null };
-    const row = { ...name, ...blank, due: queue.now, record: queue.records[0]! };
+    const row = { ...name, ...blank, due: queue.now, record: queue.records[offset]! };
     expect(queue.store.model.resend(row)).toBe(true);
     while (await queue.store.hasRequests()) {
       queue.owner.engine.wake();
@@ -162,6 +162,30 @@ describe('a resend', () => {
     queue.store.outcome = 'stored';
     await pass(0);
   }
+
+  it('lets the backlog go between its parts', async () => {
+    const add = () => queue.publish({ key: undefined, type: 'a', delayMs: 0, bytes: 10 });
+    const take = async () => {
+      const demand = { maxEvents: 1, maxBytes: 1e6, waitMs: 0, leaseMs: null };
+      const events = eventsOf(await queue.owner.subscriber.receive(demand));
+      await settle(events, ACK);
+      await pass(0);
+      return events[0]!.offset;
+    };
+    for (let count = 0; count < 8; count += 1) add();
+    await start('');
+    for (let count = 0; count < 8; count += 1) await take();
+    for (let offset = 0; offset < 8; offset += 1) await resend(offset);
+    for (let count = 0; count < 30; count += 1) add();
+    await pass(0);
+    let backlog = 0;
+    for (let count = 0; count < 200 && backlog < 30; count += 1) {
+      const offset = await take();
+      if (offset < 8) await resend(offset);
+      else backlog += 1;
+    }
+    expect(backlog).toBe(30);
+  });
 
   it('repeats a message that was cancelled before the queue read it', async () => {
     queue.readError = DOWN;
