@@ -130,7 +130,10 @@ type Assignment = { topic: string; partition: number }[];
       const got: object[][] = [];
       for (const forTopic of [() => undefined, () => false as const]) {
         const { kafka, topic, run, untilSeen } = await setUp('a', { options: { forTopic } });
-        const record = { value: 'b', headers: { twice: ['x', 'y'], once: 'z' } };
+        const record = {
+          value: 'b',
+          headers: { twice: ['x', 'y'], once: 'z', none: null as never },
+        };
         await produce(millrace().installation.kafka.brokers, topic, [record]);
         const messages: object[] = [];
         await run(({ message: { key, value, headers, offset, size } }) =>

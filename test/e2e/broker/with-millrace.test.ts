@@ -1,3 +1,4 @@
+import { jest } from '@jest/globals';
 import { RejectMessage } from '@millrace/client';
 import { jobOf, withMillrace, type WithMillraceOptions } from '@millrace/client/kafka';
 import {
@@ -8,6 +9,7 @@ import {
   type EachMessagePayload,
 } from 'kafkajs';
 import { once } from 'node:events';
+import { createRequire } from 'node:module';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { uniqueName } from '../../support/client.js';
@@ -562,6 +564,24 @@ describe('code that worked on kafkajs, under withMillrace', () => {
     await services().withAdmin((admin) => admin.resetOffsets({ groupId, topic, earliest: true }));
     await run();
     expect(await untilSeen('AAAA')).toBe('AAAA');
+  });
+
+  it('asks the leader again when a follower lacks an offset, and skips nothing', async () => {
+    const { prototype } = createRequire(import.meta.url)('kafkajs/src/consumer/consumerGroup.js');
+    const fetch = jest.spyOn(prototype, 'fetch');
+    const { topic, groupId, send, run, untilSeen } = await setUp('a');
+    await run();
+    await untilSeen('A');
+    const group = (fetch.mock.contexts as any[]).find((each) => each.groupId === groupId);
+    fetch.mockRestore();
+    await send('b');
+    // With `rackId`, kafkajs notes a follower like this.
+    const followers = (group.preferredReadReplicasPerTopicPartition[topic] = {
+      0: { nodeId: 0, expireAt: Infinity },
+    });
+    await group.recoverFromOffsetOutOfRange({ topic, partition: 0 });
+    await send('c');
+    expect([followers, await untilSeen('ABC')]).toEqual([{}, 'ABC']);
   });
 
   it('waits in disconnect for a handler that runs', async () => {

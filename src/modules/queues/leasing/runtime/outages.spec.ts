@@ -153,7 +153,7 @@ describe('a resend', () => {
   async function resend(offset = 0) {
     const name = { subscriptionUid: UID, topicId: TOPIC_ID, offset, operationId: 'resend' };
     const blank = { orderKey: null, attempts: 0, backoff: null, summary: null, error: null };
-    const row = { ...name, ...blank, due: queue.now, record: queue.records[offset]! };
+    const row = { ...name, ...blank, due: null, record: queue.records[offset]! };
     expect(queue.store.model.resend(row)).toBe(true);
     while (await queue.store.hasRequests()) {
       queue.owner.engine.wake();
@@ -176,6 +176,7 @@ describe('a resend', () => {
     await start('');
     for (let count = 0; count < 8; count += 1) await take();
     for (let offset = 0; offset < 8; offset += 1) await resend(offset);
+    queue.owner.subscriber['awake'].get(0)!.lane['reading'].goBehind('full', 8);
     for (let count = 0; count < 30; count += 1) add();
     await pass(0);
     let backlog = 0;
