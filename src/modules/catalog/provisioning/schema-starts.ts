@@ -55,8 +55,10 @@ export class SchemaStarts {
 
   /** A topic of an earlier release has the settings without a start. */
   private async startOlder(): Promise<void> {
-    for (const { uid, checkSchemas, schemasSince } of [...this.topics.values()]) {
-      if (!checkSchemas || schemasSince) continue;
+    const older = [...this.topics.values()].filter(
+      (each) => each.checkSchemas && !each.schemasSince,
+    );
+    for (const { uid } of older) {
       await this.unitOfWork.run(async (tx) => {
         const topic = await this.store.lock(tx.manager, uid);
         if (topic?.status === 'active' && !topic.schemasSince) await this.restart(tx, topic);

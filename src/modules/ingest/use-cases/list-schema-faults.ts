@@ -55,7 +55,14 @@ export class ListSchemaFaults {
       faults: groups.filter(({ reason }) => reason !== 'rejected'),
       rejected: groups
         .filter(({ reason }) => reason === 'rejected')
-        .map(({ reason: _, partition: _p, offset: _o, ...rest }) => rest),
+        .map(({ type, tenant, count, firstAt, lastAt, detail }) => ({
+          type,
+          tenant,
+          count,
+          firstAt,
+          lastAt,
+          detail,
+        })),
     };
   }
 }
