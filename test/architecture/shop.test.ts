@@ -20,13 +20,14 @@ describe('the tutorial', () => {
 });
 
 describe("the shop demo's check", () => {
-  const books = { paid: ['1'], mailed: ['1'], reported: ['1'], reportedCents: 5 };
+  const books = { paid: ['1'], mailed: ['1'], copied: ['1'], reported: ['1'], reportedCents: 5 };
 
   it.each([
     [{ mailed: ['1', '1'] }, []],
     [{ paid: ['1', '1'] }, ['Order 1 was paid 2 times.']],
     [{ paid: ['2'] }, ['Order 1 was paid 0 times.', 'Order 2 was paid, but never placed.']],
     [{ mailed: [] }, ['Order 1 was mailed 0 times.']],
+    [{ copied: [] }, ['Order 1 was copied 0 times.']],
     [{ reported: [] }, ['Order 1 was reported 0 times.']],
     [{ reportedCents: 4 }, ['The report has 4 of 5 cents.']],
   ])('checks %j', (change, faults) => {

@@ -19,6 +19,7 @@ describe('npm run demo -- shop', () => {
       const output = await demo.outputUpTo('Ctrl-C closes it');
       expect(output).toContain(ALL_WELL);
       expect(output).toMatch(/paid +100 +\([1-9]\d\d repeats skipped\)/);
+      expect(output).toMatch(/copied +100 /);
       const page = await fetch(/stays open at (\S+)\. /.exec(output)![1]!);
       expect(await page.text()).toContain('<h1>Orders</h1>');
 

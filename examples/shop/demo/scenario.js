@@ -21,10 +21,12 @@ async function settle(shop, findFaults) {
 
 async function readBooks(shop) {
   const payments = await shop.query('payments', 'SELECT order_id FROM payments');
+  const rows = await shop.query('analytics', 'SELECT id FROM orders');
   const report = await (await fetch(`${shop.url('reports')}/report`)).json();
   return {
     paid: payments.map((row) => row.order_id),
     mailed: shop.programs.mail.printed('mailed'),
+    copied: rows.map((row) => row.id),
     reported: report.orders,
     reportedCents: report.cents,
   };
@@ -54,12 +56,13 @@ async function replay(shop) {
 }
 
 async function printBooks(shop, orders) {
-  const { paid, mailed, reported, reportedCents } = await readBooks(shop);
+  const { paid, mailed, copied, reported, reportedCents } = await readBooks(shop);
   const receipts = new Set(mailed).size;
   console.log(`
 placed    ${orders.length}
 paid      ${paid.length}  (${shop.programs.payments.printed('skipped').length} repeats skipped)
 mailed    ${receipts}  (${mailed.length - receipts} sent again after a crash)
+copied    ${copied.length}  (in bulk inserts)
 reported  ${reported.length}  (${(reportedCents / 100).toFixed(2)} in sales)
 
 Every order was paid once, mailed and reported.`);
@@ -79,8 +82,8 @@ export async function badDay(shop, customers) {
 
   console.log('3. kill -9 payments. Orders wait in its queue.');
   await crash(shop, customers, ['payments']);
-  console.log('4. kill -9 mail and reports. Millrace retries the webhooks, and files wait.');
-  await crash(shop, customers, ['mail', 'reports']);
+  console.log('4. kill -9 mail, reports and analytics. Webhooks are retried, and the rest waits.');
+  await crash(shop, customers, ['mail', 'reports', 'analytics']);
   console.log('5. kill -9 Millrace. The shop still accepts orders, into its outbox.');
   await crash(shop, customers, ['millrace'], async () => {
     console.log('6. kill -9 orders too, with unsent events in that outbox.');

@@ -9,7 +9,9 @@ import { freePorts } from './ports.js';
 import { Program } from './program.js';
 import { wire } from './wiring.js';
 
-const SERVICES = ['orders', 'kafka/orders', 'payments', 'mail', 'reports', 'live'];
+const SERVICES = ['orders', 'kafka/orders', 'payments', 'mail', 'reports', 'analytics', 'live'];
+/** The services whose file has another name. */
+const FILES = { payments: 'payments/dist/main', analytics: 'analytics/orders' };
 const ROOT = join(import.meta.dirname, '../../..');
 
 /** The services, their Postgres and a Millrace, with all data in one temporary folder. */
@@ -79,8 +81,8 @@ export class Shop {
     const folder = join(this.#folder, 'database');
     await this.#start('postgres', 'scripts/postgres.mjs', { args: [folder] });
     this.#postgresUrl = await readFile(join(folder, 'url'), 'utf8');
-    await this.query('postgres', 'CREATE DATABASE orders');
-    await this.query('postgres', 'CREATE DATABASE payments');
+    for (const name of ['orders', 'payments', 'analytics'])
+      await this.query('postgres', `CREATE DATABASE ${name}`);
   }
 
   async #startMillrace() {
@@ -101,8 +103,7 @@ export class Shop {
   }
 
   #startService(name, secrets) {
-    const file = name === 'payments' ? 'payments/dist/main' : name;
-    return this.#start(name, `examples/shop/${file}.js`, {
+    return this.#start(name, `examples/shop/${FILES[name] ?? name}.js`, {
       execArgv: ['--import', import.meta.resolve('./end-with-demo.js')],
       env: {
         PORT: this.#ports[name],

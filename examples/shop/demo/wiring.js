@@ -16,6 +16,7 @@ const subscriptions = (mailUrl) => ({
     filter: only('order.paid'),
     batch: { maxSeconds: 2, files: { url: 'file:sales', format: 'ndjson' } },
   },
+  analytics: { kind: 'queue', filter: only('order.placed') },
   live: { kind: 'stream' },
 });
 
@@ -35,6 +36,7 @@ export async function wire(millrace, mailUrl, signal) {
   return {
     orders: await key({ scopes: ['publish'], topics: ['orders'] }),
     payments: await key({ scopes: ['publish', 'consume'], topics: ['orders'] }),
+    analytics: await key({ scopes: ['consume'], subscriptions: ['analytics'] }),
     live: await key({ scopes: ['consume'], subscriptions: ['live'] }),
     mail: { WEBHOOK_SECRET: await millrace.webhook('mail').secret({ signal }) },
   };
