@@ -105,7 +105,10 @@ async function measure(name, load, side) {
 }
 
 async function compare(name, load) {
-  const sides = Object.entries(load.client ? CONSUMERS : WORKERS);
+  // After a failure the queue sets the pace, whatever the handler costs. Leaving these out saves time.
+  const sides = Object.entries(load.client ? CONSUMERS : WORKERS).filter(
+    ([, { fails }]) => !(fails && load.client === 'confluent' && load.waitMs === 0),
+  );
   const results = sides.map(() => []);
   for (let round = 0; round < rounds; round += 1)
     for (const [at, [title, side]] of sides.entries())
