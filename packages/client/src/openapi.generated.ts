@@ -1,6 +1,6 @@
 /**
  * `npm run generate` generates this file from the OpenAPI document. Do not edit it.
- * Source: d2b00224f1a82fc1d31ababdc69a19c7a39291e4a221db5e7c1359f9df12e0c0
+ * Source: f58553633ce3981e78aa50a2b8ef82a18ba1e3c5712d3212ec4798a89a450546
  */
 export interface paths {
     "/livez": {
@@ -6416,62 +6416,6 @@ export interface components {
                 header?: string;
                 /** @description A path into the JSON value, with dots. */
                 field?: string;
-            } | null;
-            /** @description Where the topic ended when `tenantFrom` and `typeFrom` last changed. */
-            attributesSince?: {
-                tenant?: {
-                    kafkaTopicId: string;
-                    offsets: {
-                        [key: string]: number;
-                    };
-                    leaderEpochs: {
-                        [key: string]: number;
-                    };
-                };
-                type?: {
-                    kafkaTopicId: string;
-                    offsets: {
-                        [key: string]: number;
-                    };
-                    leaderEpochs: {
-                        [key: string]: number;
-                    };
-                };
-            } | null;
-            /** @description Where the topic ended when each use of its schemas began. Readers judge only later records. */
-            schemasSince?: {
-                check?: {
-                    kafkaTopicId: string;
-                    offsets: {
-                        [key: string]: number;
-                    };
-                    leaderEpochs: {
-                        [key: string]: number;
-                    };
-                };
-                enforce?: {
-                    kafkaTopicId: string;
-                    offsets: {
-                        [key: string]: number;
-                    };
-                    leaderEpochs: {
-                        [key: string]: number;
-                    };
-                };
-                require?: {
-                    kafkaTopicId: string;
-                    offsets: {
-                        [key: string]: number;
-                    };
-                    leaderEpochs: {
-                        [key: string]: number;
-                    };
-                };
-            } | null;
-            /** @description Whether any sampled plain record had these. Null: no sample had a plain record. */
-            sampledAttributes?: {
-                tenant: boolean;
-                type: boolean;
             } | null;
             /** @description Of key, headers and data together. */
             maxEventBytes: number;

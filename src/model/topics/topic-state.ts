@@ -73,8 +73,8 @@ const placeOf = (attribute: string) =>
 export const attributePlaces = { tenantFrom: placeOf('tenant'), typeFrom: placeOf('type') };
 export type AttributePlace = NonNullable<s.Infer<typeof attributePlaces.tenantFrom>>;
 
-/** A topic of the catalog. */
-export const topicStateSchema = s.object({
+/** The part of a topic's state that a list may show. */
+export const listedTopicSchema = s.object({
   uid: s.string(),
   name: s.string('The topic has the same name in Kafka.'),
   kafkaTopicId: s.string("Kafka's id of this incarnation."),
@@ -92,6 +92,16 @@ export const topicStateSchema = s.object({
   cloudEventsHeaders: s.optional(s.choice(headerModes)),
   copiedHeaders: s.optional(copiedHeaders),
   ...s.partial(attributePlaces),
+  maxEventBytes: s.integer({ minimum: 1, description: 'Of key, headers and data together.' }),
+  deduplicationSeconds: s.optional(s.integer('How long a repeated event is dropped; 0: never.')),
+  retentionSeconds: s.optional(s.integer('How long Kafka keeps events; -1: forever.')),
+  retentionBytes: s.optional(s.integer('How many bytes Kafka keeps per partition; -1: all.')),
+  createdAt: s.time(),
+});
+
+/** A topic of the catalog. */
+export const topicStateSchema = s.object({
+  ...listedTopicSchema.properties,
   attributesSince: s.optional(
     s.nullable(
       s.object(s.partial({ tenant: portalBoundarySchema, type: portalBoundarySchema })),
@@ -116,11 +126,6 @@ export const topicStateSchema = s.object({
       'Whether any sampled plain record had these. Null: no sample had a plain record.',
     ),
   ),
-  maxEventBytes: s.integer({ minimum: 1, description: 'Of key, headers and data together.' }),
-  deduplicationSeconds: s.optional(s.integer('How long a repeated event is dropped; 0: never.')),
-  retentionSeconds: s.optional(s.integer('How long Kafka keeps events; -1: forever.')),
-  retentionBytes: s.optional(s.integer('How many bytes Kafka keeps per partition; -1: all.')),
-  createdAt: s.time(),
 });
 export type TopicState = s.Infer<typeof topicStateSchema>;
 

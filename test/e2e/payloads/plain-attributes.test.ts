@@ -74,6 +74,14 @@ describe('a topic with tenantFrom and typeFrom', () => {
       topics: [topic],
     });
     expect(await tenantsIn(topic, millrace().as(key))).toEqual(['acme']);
+    const reader = await millrace().createKey({
+      tenant: 'acme',
+      scopes: ['read'],
+      topics: [topic],
+    });
+    const listed = await millrace().as(reader).must<Page<object>>('GET', '/v1/activity/topics');
+    expect(listed.data).toMatchObject([{ name: topic, tenantFrom: null }]);
+    expect(listed.data[0]).not.toHaveProperty('attributesSince');
 
     await put(topic, { tenantFrom: { field: 'seller' } });
     await write(topic, value);

@@ -7,7 +7,7 @@ import {
   subscriptionKinds,
   type SubscriptionKind,
 } from '#model/subscriptions/subscription-state.js';
-import { topicStateSchema } from '#model/topics/topic-state.js';
+import { listedTopicSchema } from '#model/topics/topic-state.js';
 import {
   subscriptionFiguresSchema,
   subscriptionList,
@@ -28,7 +28,7 @@ export const subscriptionListSchema = s.page(subscriptionFiguresSchema, {
 });
 
 const topic: s.Schema<TopicFigures> = s.named('TopicFiguresView', {
-  ...topicStateSchema.properties,
+  ...listedTopicSchema.properties,
   published: s.integer("Events that were stored. For a tenant's key: those of its tenant."),
   trend: trendField('published'),
   sizeBytes: s.nullable(s.integer("Of one replica. Null: unknown, or the key is a tenant's.")),

@@ -12,9 +12,10 @@ import {
   type ColumnOf,
   type PageRequest,
 } from '#lib/collections/sorted-page.js';
+import * as s from '#lib/json/schema.js';
 import { CLOCK, type Clock } from '#lib/time/clock.js';
 import { subscribedTopics, topicViews } from '#model/subscriptions/subscription-topics.js';
-import type { TopicState } from '#model/topics/topic-state.js';
+import { listedTopicSchema, type TopicState } from '#model/topics/topic-state.js';
 import { countOf } from '../../reading/visible-subscriptions.js';
 import { topicList, trendOf, type TopicRow } from '../domain/lists.js';
 import { LIST_MINUTES, minuteOf, startOf, TREND_STEP_MINUTES } from '../domain/minutes.js';
@@ -74,11 +75,17 @@ export class ListTopicFigures {
     const rows = topics
       .filter(({ name }) => contains(name, request.q))
       .map((topic) => ({
-        ...topic,
+        ...s.pick(listedTopicSchema, topic),
         published: flows.get(topic.uid)?.published ?? 0,
         sizeBytes: sizes?.get(topic.name) ?? null,
         subscriptions: countOf(subscribers.get(topic.uid) ?? []),
-        ...(!seesAll && { portalBoundary: null, customerTransform: null, copiedHeaders: null }),
+        ...(!seesAll && {
+          portalBoundary: null,
+          customerTransform: null,
+          copiedHeaders: null,
+          tenantFrom: null,
+          typeFrom: null,
+        }),
       }));
     const page = sortedPage<(typeof rows)[number], TopicListRequest['sort']>(
       rows,
