@@ -139,6 +139,46 @@ describe('code that worked on kafkajs, under withMillrace', () => {
     });
   });
 
+  it.concurrent.each([
+    [undefined, 'AB'],
+    [true, ''],
+  ])(
+    'with enforceSchemas %s gets %j of the records that break a schema',
+    async (enforceSchemas, got) => {
+      const { topic, send, run, seen, untilCommitted } = await setUp('', {
+        queue: { enforceSchemas },
+      });
+      await millrace().must('PUT', `/v1/topics/${topic}`, { json: { requireSchemas: true } });
+      await send('ab');
+      await run();
+      await untilCommitted(2);
+      expect(seen.join('')).toBe(got);
+    },
+  );
+
+  it.concurrent("gets a record's tenant and message id from Kafka as from its queue", async () => {
+    const { topic, run, untilSeen } = await setUp('', {
+      // With more attempts, the first retry would stay in memory.
+      queue: { retry: { backoffSeconds: [0], maxAttempts: 2 } },
+    });
+    await millrace().must('PUT', `/v1/topics/${topic}`, { json: { tenantFrom: { header: 't' } } });
+    const jobs: { source: string; id: string; tenant: unknown; headers: string[] }[] = [];
+    await run((payload) => {
+      const { source, job } = jobOf(payload)!;
+      const headers = Object.keys(payload.message.headers!);
+      jobs.push({ source, id: job.messageId, tenant: job.event.tenant, headers });
+      if (jobs.length === 1) throw new Error('Once.');
+    });
+    const record = { key: 'a', value: 'a', headers: { t: 'acme' } };
+    await produce(millrace().installation.kafka.brokers, topic, [record]);
+    await untilSeen('AA');
+    const same = { id: jobs[0]!.id, tenant: 'acme', headers: ['t'] };
+    expect(jobs).toMatchObject([
+      { ...same, source: 'kafka' },
+      { ...same, source: 'queue' },
+    ]);
+  });
+
   it.concurrent('pauses and resumes', async () => {
     const { topic, consumer, run, untilSeen, untilCommitted } = await setUp('abc');
     await run(({ message }) => message.offset === '0' && consumer.pause([{ topic }]));
