@@ -132,7 +132,7 @@ type Assignment = { topic: string; partition: number }[];
         const { kafka, topic, run, untilSeen } = await setUp('a', { options: { forTopic } });
         const record = {
           value: 'b',
-          headers: { twice: ['x', 'y'], once: 'z', none: null as never },
+          headers: { twice: ['x', 'y'], once: 'z' },
         };
         await produce(millrace().installation.kafka.brokers, topic, [record]);
         const messages: object[] = [];

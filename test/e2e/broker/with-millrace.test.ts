@@ -572,7 +572,9 @@ describe('code that worked on kafkajs, under withMillrace', () => {
     const { topic, groupId, send, run, untilSeen } = await setUp('a');
     await run();
     await untilSeen('A');
-    const group = (fetch.mock.contexts as any[]).find((each) => each.groupId === groupId);
+    const group = (fetch.mock.contexts as (typeof prototype)[]).find(
+      (each) => each.groupId === groupId,
+    );
     fetch.mockRestore();
     await send('b');
     // With `rackId`, kafkajs notes a follower like this.

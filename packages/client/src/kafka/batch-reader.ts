@@ -37,7 +37,8 @@ export class BatchReader extends KafkaReader<LocalBatch> {
     const [{ partition }, rules, halving] = [this, this.#rules, this.#halving];
     const size = this.mayAdmit && !halving.isSearching ? rules : undefined;
     let next = records?.batch(partition.number, size) ?? [];
-    if (this.failures.size > 0) next = next.filter(({ line }) => this.#mayRun(records!, line));
+    if (this.failures.size > 0)
+      next = next.filter((each) => this.#mayRun(records!, records!.lineOf(each)));
     next.length = Math.min(halving.sizeOf(next), rules.maxSize);
     if (records === undefined || next.length === 0) return this.#noteIdle();
     const began = rules.isolation.begin();
@@ -81,7 +82,7 @@ export class BatchReader extends KafkaReader<LocalBatch> {
       if (!this.#halving.isSearching) this.host.logger.warn(text);
       return true;
     }
-    const [{ line }, { isolation }] = [all[0]!, this.#rules];
+    const [line, { isolation }] = [records.lineOf(all[0]!), this.#rules];
     this.log(failure, settlement, call.lease, line);
     if (call.batch.isReplayed) return false;
     records.hold(line);

@@ -1,4 +1,4 @@
-import { ConfluentSession, type SessionConsumer } from './confluent-session.js';
+import { ConfluentSession, ownOf, type SessionConsumer } from './confluent-session.js';
 import type { MessagePayload } from './session.js';
 
 const PARTITION = { topic: 'orders', partition: 0 };
@@ -44,4 +44,11 @@ describe("a session on Confluent's client", () => {
   it('accepts a gap that comes twice, and all later ones', async () => {
     expect(await read(0, 2, 2, 4, 6)).toEqual({ passed: [0, 2, 4, 6], seeks: [0, 1] });
   });
+});
+
+it("gives a job's header without a value as an empty Buffer, like Confluent's client", () => {
+  const headers = { none: null, twice: [null, Buffer.from('a')] };
+  const record = { offset: '0', timestamp: '0', key: null, value: null, headers };
+  const empty = Buffer.alloc(0);
+  expect(ownOf(record, 'queue').headers).toEqual({ none: empty, twice: [empty, Buffer.from('a')] });
 });

@@ -447,7 +447,7 @@ export class ConfluentSession implements Session {
 }
 
 /** A record in the form that this client gives it. */
-function ownOf(given: KafkaMessage, source: 'kafka' | 'queue'): KafkaMessage {
+export function ownOf(given: KafkaMessage, source: 'kafka' | 'queue'): KafkaMessage {
   // Unlike kafkajs, this client gives each value its own memory, which a handler may transfer.
   const value = given.value && Buffer.from(new Uint8Array(given.value).buffer);
   if (source === 'kafka') return { ...given, value };

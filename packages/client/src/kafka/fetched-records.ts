@@ -17,7 +17,8 @@ export interface Line {
 /** A record that may run in a batch. */
 export interface Fetched extends Place {
   readonly record: KafkaMessage;
-  readonly line: Line;
+  /** Unset while the record is in the front. See `lineOf`. */
+  line: Line | undefined;
 }
 
 /** The largest batch that the service's own client would make. */
@@ -80,6 +81,11 @@ export class FetchedRecords {
   readonly #lines = new Map<Line['name'], Line>();
   /** The lines whose first record may start, by offset. */
   #ready: Line[] = [];
+  /**
+   * Admitted records of a batch, while there is no line. Most batches succeed, and lines would cost
+   * them as much as the fetch.
+   */
+  readonly #front: Fetched[] = [];
   #inLines = 0;
   readonly #detached = new WeakSet<KafkaMessage>();
   /** `fetchedUntil` at the last `detachOld`. */
@@ -96,14 +102,14 @@ export class FetchedRecords {
 
   /** The lowest unfinished offset. */
   get offset(): number {
-    let lowest = this.admittedUntil;
+    let lowest = this.#front[0]?.offset ?? this.admittedUntil;
     for (const { offset } of this.#lines.values()) lowest = Math.min(lowest, offset);
     return lowest;
   }
 
   /** Whether `next` may return a line. */
   hasNext(mayAdmit: boolean): boolean {
-    return this.#ready.length > 0 || (mayAdmit && this.#canAdmit);
+    return this.#ready.length + this.#front.length > 0 || (mayAdmit && this.#canAdmit);
   }
 
   /**
@@ -153,32 +159,40 @@ export class FetchedRecords {
    * @param size undefined: it admits no more records
    */
   batch(partition: number, size: BatchSize | undefined): Fetched[] {
-    let [count, bytes] = [0, 0];
-    for (const { records } of this.#ready)
-      for (const record of records)
-        [count, bytes] = [count + 1, bytes + sizeOf(record) - RECORD_BYTES];
+    const isPlain = this.#lines.size === 0;
+    const all = isPlain ? this.#front : this.#readyRecords(partition);
+    let count = all.length;
+    let bytes = all.reduce((sum, { record }) => sum + sizeOf(record) - RECORD_BYTES, 0);
     while (size && this.#canAdmit) {
       const fetch = this.#batches[0]!;
-      const isFirst = this.#ready.length === 0;
+      const isFirst = this.#ready.length + this.#front.length === 0;
       [count, bytes] = [count + fetch.records.length - fetch.at, bytes + fetch.bytes];
       if (!isFirst && (count > size.maxSize || bytes > size.maxBytes)) break;
       while (this.#batches[0] === fetch && this.#canAdmit) {
-        const line = this.#admit();
-        if (line) this.#ready.push(line);
+        const record = this.#takeNext();
+        if (record === undefined) continue;
+        const line = isPlain ? undefined : this.#lineUp(record);
+        if (isPlain) all.push({ partition, offset: Number(record.offset), record, line });
+        else if (line!.records.length === 1) this.#ready.push(line!);
       }
     }
-    const all: Fetched[] = [];
-    for (const line of this.#ready)
-      for (const record of line.records)
-        all.push({ partition, offset: Number(record.offset), record, line });
-    return all.sort((one, other) => one.offset - other.offset);
+    return isPlain ? all.slice() : this.#readyRecords(partition);
   }
 
   /** Finishes the first records of a batch. */
   batchDone(done: readonly Fetched[]): void {
-    for (const { line } of done) this.#finishFirst(line);
+    for (const { record } of this.#front.splice(0, done.length)) {
+      this.bytes -= sizeOf(record);
+      this.#inLines -= 1;
+    }
+    for (const { line } of done) if (line) this.#finishFirst(line);
     const ready = this.#ready.filter(({ records }) => records.length > 0);
     this.#ready = ready.sort((one, other) => one.offset - other.offset);
+  }
+
+  lineOf(fetched: Fetched): Line {
+    this.#lineUpFront();
+    return fetched.line!;
   }
 
   /** Keeps a line out of batches, until `again`. */
@@ -198,7 +212,8 @@ export class FetchedRecords {
    */
   detachOld(): void {
     const few = this.#batches.filter(({ records }) => records.length < FEW_RECORDS);
-    for (const { records } of [...this.#lines.values(), ...few])
+    const front = { records: this.#front.map(({ record }) => record) };
+    for (const { records } of [...this.#lines.values(), front, ...few])
       for (const record of records) {
         if (!record || Number(record.offset) >= this.#oldUntil || this.#detached.has(record))
           continue;
@@ -210,6 +225,7 @@ export class FetchedRecords {
 
   /** What is finished, in the short form of a mark. */
   position(): Position {
+    this.#lineUpFront();
     const { offset, admittedUntil: until, start } = this;
     if (until < start.until) return { offset, until: start.until, unfinished: start.unfinished };
     if (this.ordering === 'partition') return { offset, until: offset, unfinished: [] };
@@ -221,6 +237,7 @@ export class FetchedRecords {
 
   /** What is finished, with at most so many of the unfinished offsets. */
   finished(most = MOST_IN_LINES): { until: number; except: number[] } {
+    this.#lineUpFront();
     const all = [...this.#lines.values()]
       .flatMap(({ records }) => records.map(({ offset }) => Number(offset)))
       .sort((one, other) => one - other);
@@ -241,8 +258,29 @@ export class FetchedRecords {
     return this.#batches.length > 0 && this.#inLines < MOST_IN_LINES;
   }
 
+  #readyRecords(partition: number): Fetched[] {
+    const all = this.#ready.flatMap((line) =>
+      line.records.map((record) => ({ partition, offset: Number(record.offset), record, line })),
+    );
+    return all.sort((one, other) => one.offset - other.offset);
+  }
+
+  #lineUpFront(): void {
+    for (const each of this.#front.splice(0)) {
+      each.line = this.#lineUp(each.record);
+      if (each.line.records.length === 1) this.#ready.push(each.line);
+    }
+  }
+
   /** Admits the next record. @returns its line if that is a new one */
   #admit(): Line | undefined {
+    const record = this.#takeNext();
+    const line = record && this.#lineUp(record);
+    return line?.records.length === 1 ? line : undefined;
+  }
+
+  /** @returns the next record, unless it is finished. The caller must keep it. */
+  #takeNext(): KafkaMessage | undefined {
     const batch = this.#batches[0]!;
     const record = batch.records[batch.at]!;
     batch.records[batch.at++] = undefined;
@@ -251,9 +289,15 @@ export class FetchedRecords {
     this.admittedUntil = this.#batches.length > 0 ? offset + 1 : this.fetchedUntil;
     if (this.isFinished(offset, record.key)) return void (this.bytes -= sizeOf(record));
     this.#inLines += 1;
+    return record;
+  }
+
+  #lineUp(record: KafkaMessage): Line {
+    const offset = Number(record.offset);
     const name = lineNameOf(this.ordering, offset, record.key);
     const known = this.#lines.get(name);
-    if (known) return void known.records.push(record);
+    known?.records.push(record);
+    if (known) return known;
     const line = { name, records: [record], offset };
     this.#lines.set(name, line);
     return line;

@@ -269,11 +269,11 @@ export class Member {
     const early = partitions.find((each) => each.laterStart !== undefined);
     if (!early && failure?.how !== 'away') {
       if (isFailing) return ['failing', breakerIsOpen(id)];
-      const { unproven, inARow = 0 } = batches?.isolation ?? {};
-      const isOpen = (each: Partition): boolean =>
-        each.number === unproven!.partition && each.offset <= unproven!.offset;
-      const isStuck = unproven && inARow > 1 && partitions.some(isOpen);
-      return isStuck ? ['failing', mayBeOutage(id, unproven)] : ['queue', null];
+      const { unproven = [], inARow = 0 } = batches?.isolation ?? {};
+      const stuck = unproven.find(({ partition, offset }) =>
+        partitions.some((each) => each.number === partition && each.offset <= offset),
+      );
+      return stuck && inARow > 1 ? ['failing', mayBeOutage(id, stuck)] : ['queue', null];
     }
     const cause = early
       ? `The group's offset in partition ${early.number} lies before ${early.laterStart}, where the queue "${id}" starts.`

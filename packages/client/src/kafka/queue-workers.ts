@@ -97,6 +97,7 @@ export class QueueWorkers {
       inOrder: (queue.options.concurrency === 1 || batches !== undefined) && queue.hasToldRules,
       runner,
       batches: batches && {
+        maxSize: batches.maxSize,
         isolation: batches.isolation,
         turnsOf: (number) =>
           this.#turns.get(number) ?? this.#turns.set(number, new Slots(1)).get(number)!,
@@ -107,7 +108,7 @@ export class QueueWorkers {
       takeOver: (job, lease) => readers.get(job.partition)?.takeOver(job, lease),
       begin: (job, task) => this.#begin(job, task, worker),
     });
-    const size = batches && { maxSize: Math.min(batches.maxSize, MAX_MESSAGES) };
+    const size = batches && { maxSize: MAX_MESSAGES };
     const running = outsideContext(() => worker.start(queue.id, undefined, size));
     this.#current = worker;
     this.#running.set(worker, running);

@@ -63,8 +63,13 @@ export class BatchStarter<Data> {
     }
   }
 
-  async #runInTurn(waiting: Job<Data>[]): Promise<void> {
+  async #runInTurn(all: Job<Data>[]): Promise<void> {
     const { state, jobs, isolation } = this;
+    const most = state.membership?.batches?.maxSize ?? Infinity;
+    // Suspects go last, so that they neither split the others' batch nor hold it up.
+    const mayWait = (job: Job<Data>): boolean =>
+      isolation.isSuspect(job.message) && !this.#followers.has(job);
+    let waiting = [...all.filter((job) => !mayWait(job)), ...all.filter(mayWait)];
     const halving = new Halving(isolation);
     for (let hasCalled = false; waiting.length > 0; hasCalled = true) {
       // A handler that has blocked the event loop has also held up the extensions.
@@ -77,7 +82,7 @@ export class BatchStarter<Data> {
           const isOver = state.isStopping || isOutage;
           for (const job of waiting)
             if (isOver || job.lease.isLost || job.lease.revokedBy) this.#finish(job);
-          const next = waiting.filter((job) => jobs.isOpen(job));
+          const next = waiting.filter((job) => jobs.isOpen(job)).slice(0, most);
           if (next.length === 0) return resolve();
           const size = halving.sizeOf(next.map(({ message }) => message));
           this.#call(next.slice(0, size), halving, resolve);

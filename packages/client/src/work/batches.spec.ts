@@ -140,6 +140,13 @@ describe('a worker of batches', () => {
     ]);
   });
 
+  it('runs new jobs together, and before those that have failed', async () => {
+    const waiting = [0];
+    setTimeout(() => waiting.push(1, 0, 2), 3_000);
+    const { calls } = await run({ waiting }, failingAt(0));
+    expect(calls.slice(-2)).toEqual([[1, 2], [0]]);
+  });
+
   it('delays only the job that a retry is about', async () => {
     const { except } = await run({ waiting: range(4) }, failingAt(1, new RetryMessage(9)));
     expect(except).toEqual({ 1: ['spared', 'nack'] });

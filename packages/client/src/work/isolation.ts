@@ -12,6 +12,7 @@ export interface Place {
 
 /** So many suspects of a partition are remembered. One that is forgotten is only searched for again. */
 const MOST_SUSPECTS = 5_000;
+const MOST_LISTED = 50;
 
 /** What the calls of one handler have shown so far. */
 export class Isolation {
@@ -20,10 +21,10 @@ export class Isolation {
    * each success. So a long run of bad records costs one call each.
    */
   limit = Infinity;
-  /** How many records have failed alone since the last success. */
+  /** How often records that are not known to be bad have failed alone since the last success. */
   inARow = 0;
-  /** The last of them, unless it is known to be bad. */
-  unproven: Place | undefined;
+  /** The first few of those records. */
+  unproven: Place[] = [];
   #clock = 0;
   /** The latest start of a call that has succeeded. */
   #workedAt = 0;
@@ -47,7 +48,7 @@ export class Isolation {
     this.#workedAt = Math.max(this.#workedAt, startedAt);
     this.#sinceFailure += done.length;
     this.limit *= 2;
-    [this.inARow, this.unproven] = [0, undefined];
+    [this.inARow, this.unproven] = [0, []];
   }
 
   /**
@@ -66,9 +67,13 @@ export class Isolation {
     }
     if (settlement.verb !== 'nack') return settlement;
     const isBad = isKnown || suspects.get(offset)! < this.#workedAt;
+    if (isBad) return settlement;
     this.inARow += 1;
-    if (!isBad) this.unproven = { partition, offset };
-    return isBad ? settlement : { ...settlement, mayBeOutage: true };
+    const isListed = this.unproven.some(
+      (each) => each.partition === partition && each.offset === offset,
+    );
+    if (!isListed && this.unproven.length < MOST_LISTED) this.unproven.push({ partition, offset });
+    return { ...settlement, mayBeOutage: true };
   }
 }
 

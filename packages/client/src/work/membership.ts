@@ -23,6 +23,8 @@ export interface BatchCall {
 
 /** What a member with `eachBatch` adds to a worker. */
 export interface MemberBatches {
+  /** The most jobs of one call. The worker leases more at once. */
+  readonly maxSize: number;
   /** Shared with the batches from Kafka. */
   readonly isolation: Isolation;
   /** Lets the workers of a partition take turns. */
