@@ -116,7 +116,7 @@ export function selection(args) {
 /** The command that runs tests as this pass does. Variables of the caller's shell count too. */
 function commandOf({ env }) {
   const variables = Object.entries({ ...process.env, ...env })
-    .filter(([name]) => /^MILLRACE_TEST_(CASES|LAYOUT|SEED)$/.test(name))
+    .filter(([name]) => /^MILLRACE_TEST_(CASES|LAYOUT|SEED|VERSIONS)$/.test(name))
     .map(([name, value]) => `${name}=${value}`);
   return [...variables, 'npm test --'].join(' ');
 }

@@ -65,10 +65,10 @@ export const passes = {
       env: ALL_CASES,
     },
     {
-      name: 'A process per module',
+      name: "A process per module, with Redpanda's versions of Kafka's requests",
       takes: dependsOnLayout,
       workers: 2,
-      env: { MILLRACE_TEST_LAYOUT: 'split' },
+      env: { MILLRACE_TEST_LAYOUT: 'split', MILLRACE_TEST_VERSIONS: 'redpanda' },
       isRepeat: true,
     },
   ],

@@ -119,6 +119,8 @@ export async function tryKafka(env: NodeJS.ProcessEnv): Promise<readonly Check[]
   const warn = (text: string) =>
     checks.push({ name: 'configs', ok: true, detail: `Warning: ${text}` });
   try {
+    for (const text of await log.describeMissingRequests())
+      checks.push({ name: 'versions', ok: true, detail: `Warning: ${text}` });
     const lacking = await describeMissingPermissions(kafka);
     if (lacking) checks.push({ name: 'permissions', ok: false, detail: lacking });
     await new InternalTopics(log.admin, { warn, validateOnly: true }).ensure(topicsOfStart(names));

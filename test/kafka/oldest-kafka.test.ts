@@ -34,7 +34,7 @@ describe('The oldest Kafka', () => {
   );
 
   it.each([
-    ['2.8.2', [], 'Kafka 2.8, and Millrace needs Kafka 3.1'],
+    ['2.8.2', [], 'Metadata 12 (it has 0 to 11)'],
     ['3.1.2', ['inter.broker.protocol.version=2.7'], '2.7 or older. Millrace needs Kafka 3.1'],
   ])(
     'is named when the start refuses %s with %j',

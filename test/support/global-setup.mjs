@@ -5,6 +5,7 @@
  */
 import { memoryFolder } from './memory-folder.mjs';
 import { startTestKafka, startTestPostgres } from './servers.mjs';
+import { startVersionProxy } from './version-proxy.mjs';
 
 export default async function globalSetup() {
   const { env } = process;
@@ -15,5 +16,8 @@ export default async function globalSetup() {
   ]);
   if (postgres) env.MILLRACE_TEST_DATABASE_URL = postgres.url;
   if (kafka) env.MILLRACE_TEST_KAFKA = kafka.address;
-  globalThis.millraceTestServers = [postgres, kafka].filter(Boolean);
+  const proxy =
+    env.MILLRACE_TEST_VERSIONS === 'redpanda' && (await startVersionProxy(env.MILLRACE_TEST_KAFKA));
+  if (proxy) env.MILLRACE_TEST_KAFKA = proxy.address;
+  globalThis.millraceTestServers = [postgres, kafka, proxy].filter(Boolean);
 }

@@ -2,6 +2,7 @@ import type { HeaderMode } from '#model/topics/topic-state.js';
 import { KafkaAdmin } from './admin/kafka-admin.js';
 import { OffsetLookup } from './admin/offset-lookup.js';
 import { createsTopicsByItself } from './admin/topic-configs.js';
+import { describeLoss } from './cluster/api-versions.js';
 import { Cluster } from './cluster/cluster.js';
 import { TopicDirectory } from './cluster/topic-directory.js';
 import type {
@@ -99,6 +100,11 @@ export class KafkaEventLog implements EventLog {
   /** All topics that the user may see. Asks once. @throws LogUnavailable */
   async describeTopics(): Promise<readonly TopicDescription[]> {
     return [...(await this.cluster.topics(null, DESCRIBE_TIMEOUT_MS)).values()];
+  }
+
+  /** A sentence for each feature whose request Kafka lacks. @throws LogTooOld, LogUnavailable */
+  async describeMissingRequests(): Promise<readonly string[]> {
+    return (await this.cluster.missingRequests(DESCRIBE_TIMEOUT_MS)).map(describeLoss);
   }
 
   /** See `createsTopicsByItself`. Asks once. @throws LogUnavailable */

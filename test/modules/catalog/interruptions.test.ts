@@ -68,6 +68,17 @@ describe('after an interruption,', () => {
     expect((await call('PUT', name)).body).toMatchObject({ managed: false, kafkaTopicId: id });
   });
 
+  it('a topic that Kafka refuses to delete leaves the catalog, and can be adopted', async () => {
+    const name = uniqueName('topic');
+    await call('PUT', name);
+    catalog.breakNext('remove', 'before', new LogRequestInvalid('Kafka says no.'));
+    expect(await call('DELETE', `${name}?data=delete`)).toMatchObject({
+      status: 400,
+      body: { detail: expect.stringContaining('its records stay in Kafka') },
+    });
+    expect((await call('PUT', name)).body).toMatchObject({ managed: false });
+  });
+
   it('a different topic that another program created meanwhile is adopted', async () => {
     const name = uniqueName('topic');
     catalog.breakNext('make', 'before', outage);

@@ -11,6 +11,7 @@ import { errorName, ErrorCode } from '@millrace/kafka-protocol/error-codes.js';
 import { ConfigOperation, ResourceType } from '@millrace/kafka-protocol/messages/constants.js';
 import { offsetForLeaderEpochApi } from '@millrace/kafka-protocol/messages/offset-for-leader-epoch.js';
 import type { TopicOffsets, TopicPartition } from '#model/log/log-record.js';
+import { describeLoss } from '../cluster/api-versions.js';
 import type { Cluster } from '../cluster/cluster.js';
 import { retrying } from '../cluster/retrying.js';
 import { isBeingDeleted } from '../cluster/seen-topics.js';
@@ -25,7 +26,7 @@ import type {
   ValidatedTopic,
 } from '../event-log.js';
 import { CoordinatorFinder } from '../group/coordinator-finder.js';
-import { LogTopicGone, LogUnavailable } from '../log.errors.js';
+import { LogRequestInvalid, LogTopicGone, LogUnavailable } from '../log.errors.js';
 import { OffsetLookup } from './offset-lookup.js';
 import { fetchTopicConfigs, type TopicConfigs } from './topic-configs.js';
 import { assertSuccess } from './topic-errors.js';
@@ -292,6 +293,10 @@ export class KafkaAdmin implements LogAdmin {
     args: Arguments,
     resultsOf: (answer: Answer) => readonly { readonly errorCode: number }[],
   ): Promise<Answer> {
+    // Kafka would close the connection, and give no reason. A start has checked the creation.
+    if (api.key !== createTopicsV7.api.key)
+      for (const missing of await this.cluster.missingRequests(REQUEST_TIMEOUT_MS))
+        if (missing.key === api.key) throw new LogRequestInvalid(describeLoss(missing));
     return this.cluster.change(api, args, REQUEST_TIMEOUT_MS, resultsOf);
   }
 

@@ -1,4 +1,4 @@
-import { listOffsetsV7 } from '@platformatic/kafka/apis';
+import { listOffsetsV6 } from '@platformatic/kafka/apis';
 
 import { errorName, ErrorCode } from '@millrace/kafka-protocol/error-codes.js';
 import { Isolation } from '@millrace/kafka-protocol/messages/constants.js';
@@ -146,7 +146,7 @@ export class OffsetLookup {
       }));
       const answer = await this.cluster
         .connection(leader, 'ask')
-        .call(listOffsetsV7.api, [NOT_A_REPLICA, isolation, topics], TIMEOUT_MS);
+        .call(listOffsetsV6.api, [NOT_A_REPLICA, isolation, topics], TIMEOUT_MS);
       return answer.topics.flatMap((topic) =>
         topic.partitions.map(({ partitionIndex, errorCode, offset }) => ({
           topic: topic.name,

@@ -17,6 +17,7 @@ const invalid: ReadonlySet<number> = new Set([
   ErrorCode.INVALID_CONFIG,
   ErrorCode.INVALID_REQUEST,
   ErrorCode.POLICY_VIOLATION,
+  ErrorCode.TOPIC_DELETION_DISABLED,
 ]);
 
 /** Converts an error code about a topic; undefined: success. */

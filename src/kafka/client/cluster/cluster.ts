@@ -19,7 +19,14 @@ import {
   type Credentials,
 } from '../network/connection-options.js';
 import type { Throttles } from '../network/throttles.js';
-import { askVersions, requireSupported, type ApiVersions } from './api-versions.js';
+import {
+  askVersions,
+  commonVersion,
+  missingRequests,
+  requireSupported,
+  type ApiVersions,
+  type MissingRequest,
+} from './api-versions.js';
 import { LogHistory } from './log-history.js';
 import { retrying } from './retrying.js';
 import { SeenTopics } from './seen-topics.js';
@@ -127,8 +134,6 @@ export type Purpose =
   | 'commit'
   | 'quorum'
   | 'disks';
-
-const FETCH_KEY = 1;
 
 /** The brokers of a cluster, and a connection to each per purpose. */
 export class Cluster {
@@ -293,9 +298,16 @@ export class Cluster {
       .every((answer) => holds(topicsOfMetadata(answer, this.history).get(name)));
   }
 
-  /** The highest version of Fetch that the broker supports. Asks each broker once. */
-  async fetchVersion(broker: number, timeoutMs: number): Promise<number> {
-    return (await this.versionsOf(this.connection(broker, 'ask'), timeoutMs)).get(FETCH_KEY) ?? 0;
+  /** The newest version of a request that the broker and the client know. Asks each broker once. */
+  async version(broker: number, name: 'Produce' | 'Fetch', timeoutMs: number): Promise<number> {
+    return commonVersion(await this.versionsOf(this.connection(broker, 'ask'), timeoutMs), name)!;
+  }
+
+  /** The requests for single features that a broker lacks now. @throws LogTooOld, LogUnavailable */
+  async missingRequests(timeoutMs: number): Promise<readonly MissingRequest[]> {
+    return this.anyOf(async (broker) =>
+      missingRequests(requireSupported(await askVersions(broker, timeoutMs), broker.address)),
+    );
   }
 
   close(): void {

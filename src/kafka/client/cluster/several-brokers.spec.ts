@@ -1,7 +1,8 @@
 import { jest } from '@jest/globals';
-import { metadataV12 } from '@platformatic/kafka/apis';
+import { deleteTopicsV6, metadataV12 } from '@platformatic/kafka/apis';
 
 import { ErrorCode } from '@millrace/kafka-protocol/error-codes.js';
+import { REDPANDA } from '../../../../test/support/version-proxy.mjs';
 import { KafkaAdmin } from '../admin/kafka-admin.js';
 import { LogUnavailable } from '../log.errors.js';
 import { BrokerConnection } from '../network/broker-connection.js';
@@ -30,11 +31,12 @@ describe('a client of several brokers', () => {
     cluster = new Cluster({ brokers: ['kafka:1'], ssl: false });
     metadataAt = () => ({});
     creationAt = () => ({ errorCode: ErrorCode.NONE });
-    newestByKey = { 3: 12 };
+    newestByKey = {};
     jest.spyOn(BrokerConnection.prototype, 'send').mockImplementation(async () => {
-      const apis = Object.entries(newestByKey).map(([key, newest]) => ({
+      const apis = Object.entries(REDPANDA).map(([key, [oldest, newest]]) => ({
         key: Number(key),
-        newest,
+        oldest,
+        newest: newestByKey[Number(key)] ?? newest,
       }));
       return { errorCode: ErrorCode.NONE, apis } as never;
     });
@@ -43,6 +45,7 @@ describe('a client of several brokers', () => {
       api: unknown,
     ) {
       const { port } = this.address;
+      if (api === deleteTopicsV6.api) return { responses: [{ errorCode: 73 }] } as never;
       if (api !== metadataV12.api) return { topics: [creationAt(port)] } as never;
       return { brokers, controllerId: 1, topics: [orders(2)], ...metadataAt(port) } as never;
     });
@@ -85,15 +88,21 @@ describe('a client of several brokers', () => {
     expect(answers).toEqual([]);
   });
 
-  it.each([
-    ['3.0', { 2: 7, 3: 11 }],
-    ['2.8', { 2: 6, 3: 11 }],
-    ['2.7 or older', { 2: 5, 3: 9 }],
-  ])('refuses Kafka %s until its upgrade', async (release, versions) => {
-    newestByKey = versions;
-    await expect(describeOrders()).rejects.toThrow(`${release}, and Millrace needs Kafka 3.1`);
-    newestByKey = { 3: 12 };
+  it('refuses a Kafka with old requests until its upgrade', async () => {
+    newestByKey = { 3: 11, 9: 7 };
+    await expect(describeOrders()).rejects.toThrow(
+      'lacks Metadata 12 (it has 0 to 11), OffsetFetch 8 (it has 1 to 7).',
+    );
+    newestByKey = {};
     expect(await describeOrders()).toBeDefined();
+  });
+
+  it('does not take TOPIC_DELETION_DISABLED for an outage', async () => {
+    const admin = new KafkaAdmin(cluster, new TopicDirectory(cluster));
+    await expect(admin.deleteTopic('orders')).rejects.toMatchObject({
+      code: 'LOG.REQUEST_INVALID',
+      message: expect.stringContaining('TOPIC_DELETION_DISABLED'),
+    });
   });
 
   it('doubts even the first answer if the broker denies the witness', async () => {

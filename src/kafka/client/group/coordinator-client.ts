@@ -50,6 +50,8 @@ const UNKNOWN_EPOCH = -1;
 const NO_INSTANCE = null;
 const COMMIT_TIMEOUT_MS = 5_000;
 const LEAVE_TIMEOUT_MS = 2_000;
+/** Kafka does not name its shortest session, so a member that it refuses tries these in turn. */
+const LONGER_SESSIONS_MS = [10, 15, 20, 30, 45, 60, 120, 300].map((seconds) => seconds * 1_000);
 
 /**
  * Sends a group's requests to its coordinator. Joins and syncs wait for the other members, so they
@@ -61,6 +63,8 @@ export class CoordinatorClient {
     | { readonly broker: number; readonly connection: BrokerConnection }
     | undefined;
   private isClosed = false;
+  /** What Kafka is asked for. The member still counts its own, shorter session, which is safe. */
+  private longerSessionMs: number | undefined;
 
   constructor(
     private readonly cluster: Cluster,
@@ -79,13 +83,14 @@ export class CoordinatorClient {
   async join(memberId: string, metadata: Buffer): Promise<JoinResponse> {
     const { groupId, times } = this;
     const { sessionTimeoutMs, rebalanceTimeoutMs } = times;
+    const askedMs = this.longerSessionMs ?? sessionTimeoutMs;
     const protocols = [{ name: ASSIGNOR, metadata }];
     const answer = await this.ask(
       'join',
       joinGroupV6.api,
       [
         groupId,
-        sessionTimeoutMs,
+        askedMs,
         rebalanceTimeoutMs,
         memberId,
         NO_INSTANCE,
@@ -95,6 +100,10 @@ export class CoordinatorClient {
       ],
       sessionTimeoutMs,
     );
+    if (answer.errorCode === ErrorCode.INVALID_SESSION_TIMEOUT) {
+      this.longerSessionMs = LONGER_SESSIONS_MS.find((ms) => ms > askedMs);
+      if (this.longerSessionMs !== undefined) return this.join(memberId, metadata);
+    }
     const status = this.statusFor(answer.errorCode);
     const given = answer.memberId ?? memberId;
     const isLeader = status === 'member' && answer.leader === given;

@@ -34,7 +34,7 @@ export class BrokerLine {
   newestVersion(broker: number, { key }: Pick<ApiGrammar, 'key'>): number {
     const versions = this.versions.get(broker);
     if (versions === undefined) throw new LogUnavailable('It is unreachable.');
-    return versions.get(key) ?? -1;
+    return versions.get(key)?.newest ?? -1;
   }
 
   /** Sends a request once. @throws LogUnavailable */

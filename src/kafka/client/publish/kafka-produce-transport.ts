@@ -9,8 +9,6 @@ import type { ProducePart, ProduceResponse, ProduceTransport } from './ports.js'
 
 const ID_TIMEOUT_MS = 2_000;
 const ACKS_ALL = -1;
-/** The driver's own call encodes the records itself. Here, each attempt sends the same bytes. */
-const API = [produceApi, 8] as const;
 
 /** Sends batches over the cluster's produce connections. */
 export class KafkaProduceTransport implements ProduceTransport {
@@ -21,11 +19,14 @@ export class KafkaProduceTransport implements ProduceTransport {
     parts: readonly ProducePart[],
     timeoutMs: number,
   ): Promise<ProduceResponse> {
+    const began = performance.now();
+    const version = await this.cluster.version(leader, 'Produce', timeoutMs);
+    const leftMs = Math.max(1, timeoutMs - Math.floor(performance.now() - began));
     const connection = this.cluster.connection(leader, 'produce');
     const request = {
       transactionalId: null,
       acks: ACKS_ALL,
-      timeoutMs: Math.ceil(timeoutMs),
+      timeoutMs: Math.ceil(leftMs),
       topicData: Array.from(byTopic(parts), ([name, batches]) => ({
         name,
         partitionData: batches.map(({ partition, batch }) => ({
@@ -34,7 +35,9 @@ export class KafkaProduceTransport implements ProduceTransport {
         })),
       })),
     };
-    const { responses, throttleTimeMs } = await connection.send(API, request, timeoutMs);
+    // The driver's own call encodes the records itself. Here, each attempt sends the same bytes.
+    const api = [produceApi, version] as const;
+    const { responses, throttleTimeMs } = await connection.send(api, request, leftMs);
     const results = responses.flatMap(({ name, partitionResponses }) =>
       partitionResponses.map(({ index, errorCode, errorMessage, baseOffset }) => ({
         topic: name,

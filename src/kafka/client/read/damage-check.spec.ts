@@ -20,7 +20,7 @@ type Replica = StoredSegment | undefined;
 async function checkAt(
   offset: number,
   replicas: readonly Replica[],
-  { isCompacted = false, isTiered = false } = {},
+  { isCompacted = false, isTiered = false, remoteMs = 0 } = {},
 ) {
   const open = new Set<unknown>();
   const fetcher = {
@@ -37,11 +37,17 @@ async function checkAt(
     fetchOne: async (
       _address: unknown,
       { broker }: Pick<Leader, 'broker'>,
-      asked: { readonly offset: number; readonly maxBytes: number; readonly by: unknown },
+      asked: {
+        readonly offset: number;
+        readonly maxBytes: number;
+        readonly by: unknown;
+        readonly maxWaitMs?: number;
+      },
     ): Promise<FetchResult> => {
       const replica = replicas[broker];
       if (replica === undefined || !open.has(asked.by)) throw new LogUnavailable('no answer');
-      return replica.fetch(asked.offset, asked.maxBytes);
+      const result = replica.fetch(asked.offset, asked.maxBytes);
+      return (asked.maxWaitMs ?? 0) < remoteMs ? { ...result, records: Buffer.alloc(0) } : result;
     },
   };
   const info = {
@@ -128,6 +134,13 @@ describe('a damage check', () => {
   it('does not skip records that remote storage has not returned yet', async () => {
     const local = new StoredSegment(batches(10), 60);
     await expect(checkAt(30, [local], { isTiered: true })).rejects.toThrow(LogUnavailable);
+  });
+
+  it('gives remote storage the time to return records', async () => {
+    const remote = new StoredSegment(batches(10), 30);
+    expect(await checkAt(0, [remote], { isTiered: true, remoteMs: 2_000 })).toEqual([
+      { from: 0, next: 30, unreadable: undefined },
+    ]);
   });
 
   it('continues, and skips no readable batch, wherever one byte is wrong', async () => {

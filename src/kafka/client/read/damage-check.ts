@@ -59,6 +59,8 @@ async function nextReadableOffset(
 const FETCH_BYTES = 1024 * 1024;
 /** Kafka returns the first batch whole, even if it is larger. */
 const ONE_BATCH = 1;
+/** Kafka 3.6 and 3.7 give remote storage only the time that a fetch may wait. */
+const REMOTE_WAIT_MS = 4_000;
 
 /** Fetches from one partition over one connection. */
 type FetchAt = (offset: number, maxBytes: number) => Promise<FetchResult>;
@@ -100,25 +102,17 @@ export class DamageCheck {
       return await use(async (offset, maxBytes) => {
         const options = { offset, maxBytes, by: connection };
         const result = await this.fetcher.fetchOne(address, leader, options);
-        await this.assertNotDelayed(address, offset, result);
-        return result;
+        if (!isWithheld(result, offset) || !(await this.info.isTiered(address.topic)))
+          return result;
+        const patient = { ...options, maxWaitMs: REMOTE_WAIT_MS };
+        const remote = await this.fetcher.fetchOne(address, leader, patient);
+        if (!isWithheld(remote, offset)) return remote;
+        throw new LogUnavailable(
+          `Kafka's remote storage has not returned offset ${offset} of ${address.topic}/${address.partition} in time.`,
+        );
       });
     } finally {
       connection.close();
-    }
-  }
-
-  /** While remote storage is slow, Kafka returns an empty response without an error (KIP-405). */
-  private async assertNotDelayed(
-    { topic, partition }: PartitionAddress,
-    offset: number,
-    { errorCode, records, endOffset }: FetchResult,
-  ): Promise<void> {
-    const isEmpty = errorCode === ErrorCode.NONE && records.length === 0 && offset < endOffset;
-    if (isEmpty && (await this.info.isTiered(topic))) {
-      throw new LogUnavailable(
-        `Kafka does not return offset ${offset} of ${topic}/${partition} yet.`,
-      );
     }
   }
 
@@ -167,6 +161,10 @@ export class DamageCheck {
     return { chunks, endOffset, startOffset: Math.max(0, result.startOffset) };
   }
 }
+
+/** While remote storage is slow, Kafka returns an empty response without an error (KIP-405). */
+const isWithheld = ({ errorCode, records, endOffset }: FetchResult, offset: number): boolean =>
+  errorCode === ErrorCode.NONE && records.length === 0 && offset < endOffset;
 
 /** The base offset of a response's first batch; undefined: it has none. */
 const baseOffsetOf = ({ errorCode, records }: FetchResult): number | undefined =>

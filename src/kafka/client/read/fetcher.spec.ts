@@ -26,7 +26,7 @@ describe('a leader that does not respond', () => {
     const asked: string[] = [];
     const cluster = {
       history: { isEmpty: true },
-      fetchVersion: request.includes('versions') ? silence : async () => 13,
+      version: request.includes('versions') ? silence : async () => 13,
       connection: () => ({ send: silence }),
       topics: async ([name]: [string]) => {
         asked.push(name);
@@ -79,7 +79,7 @@ describe('a broker that withholds records because of a quota', () => {
       return { errorCode: 0, sessionId: 0, throttleTimeMs, responses: [] };
     };
     const history = { isEmpty: true };
-    const cluster = { history, fetchVersion: async () => 13, connection: () => ({ send }) };
+    const cluster = { history, version: async () => 13, connection: () => ({ send }) };
     return { asked, fetcher: new Fetcher(cluster as never, new TopicDirectory(cluster as never)) };
   }
   const limits = { maxWaitMs: 0, maxBytes: 1_000_000 };

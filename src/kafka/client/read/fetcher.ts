@@ -138,7 +138,7 @@ export class Fetcher {
 
   /** Whether the broker names topics by their ids in fetch requests. @throws LogUnavailable */
   async fetchesById(broker: number): Promise<boolean> {
-    const version = this.cluster.fetchVersion(broker, VERSION_TIMEOUT_MS);
+    const version = this.cluster.version(broker, 'Fetch', VERSION_TIMEOUT_MS);
     return (await this.answerOf(broker, version)) >= FETCH_BY_ID;
   }
 
@@ -195,7 +195,7 @@ export class Fetcher {
   }
 
   /**
-   * Fetches from one partition without waiting for new records. Kafka returns the first batch
+   * Fetches from one partition, by default without waiting. Kafka returns the first batch
    * whole, even if it exceeds `maxBytes`.
    * @param options.by see `fetch`
    * @throws LogUnavailable
@@ -203,11 +203,16 @@ export class Fetcher {
   async fetchOne(
     address: PartitionAddress,
     { broker, leaderEpoch }: Pick<Leader, 'broker' | 'leaderEpoch'>,
-    options: { offset: number; maxBytes: number; by: Purpose | BrokerConnection },
+    options: {
+      offset: number;
+      maxBytes: number;
+      by: Purpose | BrokerConnection;
+      maxWaitMs?: number;
+    },
   ): Promise<FetchResult> {
-    const { offset, maxBytes, by } = options;
+    const { offset, maxBytes, by, maxWaitMs = 0 } = options;
     const part = { ...address, leaderEpoch, offset, maxBytes };
-    const result = (await this.fetch(broker, by, { parts: [part], maxWaitMs: 0, maxBytes }))(part);
+    const result = (await this.fetch(broker, by, { parts: [part], maxWaitMs, maxBytes }))(part);
     if (result !== undefined) return result;
     throw new LogUnavailable(`Kafka returned nothing for ${address.topic}/${address.partition}.`);
   }

@@ -35,8 +35,11 @@ export class TopicIntents {
     try {
       return await this.finishLocked(topic.uid);
     } catch (error) {
-      if (error instanceof LogRequestInvalid) await this.undo(topic.uid);
-      throw error;
+      if (!(error instanceof LogRequestInvalid)) throw error;
+      await this.giveUp(topic);
+      if (topic.status === 'creating') throw error;
+      const outcome = 'Millrace has removed it from its catalog, but its records stay in Kafka.';
+      throw new LogRequestInvalid(`${error.message} ${outcome}`, {}, { cause: error });
     }
   }
 
@@ -92,11 +95,13 @@ export class TopicIntents {
     return active;
   }
 
-  /** Removes the intent to create a topic that Kafka rejects. */
-  private undo(uid: string): Promise<void> {
-    return this.unitOfWork.run(async ({ manager }) => {
-      const topic = await this.topics.lock(manager, uid);
-      if (topic?.status === 'creating') await this.topics.remove(manager, uid);
+  /** Removes an intent that Kafka rejects. A deletion has already removed the topic's schemas. */
+  private giveUp({ uid, status }: Topic): Promise<void> {
+    return this.unitOfWork.run(async (tx) => {
+      const topic = await this.topics.lock(tx.manager, uid);
+      if (topic?.status !== status) return;
+      if (status === 'creating') await this.topics.remove(tx.manager, uid);
+      else await this.forget(tx, topic, false);
     });
   }
 }

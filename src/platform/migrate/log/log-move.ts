@@ -284,12 +284,21 @@ export class LogMove {
     const address = { ...plan.address, topicId };
     const name = nameOf(address);
     const next = await target.offset(address, 'highWatermark');
-    const leader = target.cluster.open((await target.fetcher.locate(address)).broker);
+    const { broker } = await target.fetcher.locate(address);
+    const version = await target.cluster.version(broker, 'Produce', PATIENCE_MS);
+    const leader = target.cluster.open(broker);
     // Writing and reading back each count as half of the bytes.
     const half = plan.bytes / 2;
     const onOffset = (offset: number) =>
       this.report(name, (half * (offset - plan.start)) / (plan.end - plan.start));
-    const writer = new PartitionWriter(target, leader, address, this.fillersOf(name), next);
+    const writer = new PartitionWriter(
+      target,
+      leader,
+      version,
+      address,
+      this.fillersOf(name),
+      next,
+    );
     await writer.copy(this.source, plan, onOffset).finally(() => leader.close());
     const onBytes = (bytes: number) => this.report(name, half + Math.min(half, bytes / 2));
     const copy = await survey(target, address, { onBytes });

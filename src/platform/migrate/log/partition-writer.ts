@@ -34,6 +34,7 @@ export class PartitionWriter {
   constructor(
     private readonly target: KafkaSide,
     private readonly leader: BrokerConnection,
+    private readonly produceVersion: number,
     private readonly address: PartitionAddress,
     private readonly fillers: FillerTransaction,
     private next: number,
@@ -121,7 +122,11 @@ export class PartitionWriter {
     const acks = this.acksFor(bytes);
     const request = { transactionalId, acks, timeoutMs: PATIENCE_MS, topicData };
     this.sentBytes += bytes.length;
-    const { responses } = await this.leader.send([produceApi, 8], request, PATIENCE_MS);
+    const { responses } = await this.leader.send(
+      [produceApi, this.produceVersion],
+      request,
+      PATIENCE_MS,
+    );
     this.sentBytes -= bytes.length;
     const result = responses[0]?.partitionResponses[0];
     const what = `offset ${offset} of ${nameOf(this.address)}`;
