@@ -83,7 +83,7 @@ describe.each(Object.entries(CLIENTS))('eachBatch under withMillrace (%s)', (_, 
       ['works', null],
     ]);
     const { status } = await group.start(retrying(1, 1));
-    const reason = expect.stringContaining(`jobs reject ${group.queue} --partition 0 --offset 1`);
+    const reason = expect.stringContaining(`jobs reject ${group.queue} 0:1`);
     await untilMatches(status, { ok: false, topics: [{ state: 'failing', reason }] });
     expect(await group.deadLetters()).toEqual([]);
     const path = `/v1/queues/${group.queue}/jobs/-/reject?partition=0&offset=1`;

@@ -105,20 +105,6 @@ describe('millrace jobs show', () => {
   });
 });
 
-describe('millrace jobs reject', () => {
-  it('names a job by its position alone, and needs some name', async () => {
-    const fetch = jest.fn<Host['fetch']>(async () => Response.json({ state: 'dead' }));
-    await millrace('jobs reject q --partition 0 --offset 41 --reason bad', { fetch });
-    expect((await millrace('jobs reject q', { fetch })).stderr).toContain('name the job');
-    expect(fetch.mock.calls).toMatchObject([
-      [
-        expect.stringContaining('/q/jobs/-/reject?partition=0&offset=41'),
-        { body: '{"reason":"bad"}' },
-      ],
-    ]);
-  });
-});
-
 describe('millrace groups show', () => {
   const failing = { state: 'failing', message: 'The database is down.' };
 

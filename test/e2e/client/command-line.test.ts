@@ -8,6 +8,7 @@ import { jsonLines, startCommand } from '../../support/command-line.js';
 import { createKafkaTopic } from '../../support/create-kafka-topic.js';
 import { eventually } from '../../support/eventually.js';
 import { foreignKafka } from '../../support/kafka-groups.js';
+import { produce } from '../../support/produce.js';
 import {
   misbehave,
   Receiver,
@@ -465,15 +466,49 @@ sources:
     }
   });
 
+  it('names a plain Kafka record by its key or its position', async () => {
+    const topic = await millrace().createTopic({ partitions: 1 });
+    const [queue, key] = [uniqueName('queue'), uniqueName('order')];
+    const hook = await subscribe(topic, { retry: { maxAttempts: 1 } });
+    await millrace().must('PUT', `/v1/subscriptions/${queue}`, { json: { topic, kind: 'queue' } });
+    const records = [key, 'twice', 'twice', '0:0'].map((each) => ({ key: each, value: '{}' }));
+    await produce(millrace().installation.kafka.brokers, topic, records);
+    const one = async (line: string) => (await json(line))[0];
+    const refusal = async (line: string) => {
+      const { code, stderr } = await start(line).ended;
+      expect(code).toBe(1);
+      return stderr;
+    };
+
+    expect(await one(`jobs show ${queue} twice`)).toMatchObject({ offset: 2 });
+    expect(await one(`jobs show ${queue} 0:1`)).toMatchObject({ offset: 1 });
+    for (const name of ['twice', '0:0'])
+      expect(await refusal(`jobs cancel ${queue} ${name}`)).toContain('has 2 matches');
+    for (const name of [key, '0:1', 'twice']) await must(`jobs reject ${queue} ${name}`);
+    expect(await one(`dead-letters show ${queue} twice`)).toMatchObject({ offset: 2 });
+    expect(await one(`dead-letters show ${queue} 0:0`)).toMatchObject({ key });
+    for (const name of [key, `0:0 --topic ${topic}`])
+      expect(await one(`timeline ${name}`)).toMatchObject({
+        events: [{ position: { offset: 0 } }],
+      });
+    for (const name of [key, '0:0'])
+      expect(await one(`deliveries show ${hook.id} ${name}`)).toMatchObject({ offset: 0 });
+
+    for (const name of ['other', '0:9', '7:0'])
+      for (const command of ['jobs show', 'dead-letters show', 'deliveries show'])
+        expect(await refusal(`${command} ${queue} ${name}`)).toContain(`position "${name}"`);
+    for (const names of [`${key} other`, `msg_${'a'.repeat(26)}`])
+      expect(await refusal(`dead-letters retry ${queue} ${names}`)).toContain('No dead letter');
+    expect(await must(`dead-letters retry ${queue} twice 0:0`)).toContain('retried: 3.');
+  });
+
   it('lists and redrives dead letters, and shows their deliveries', async () => {
     const topic = await millrace().createTopic({ partitions: 1 });
     const hook = await subscribe(topic, { retry: { maxAttempts: 1 } });
     hook.respond(() => ({ status: 500 }));
-    const [letter] = await publishLabels(millrace(), topic, 'a1');
+    await publishLabels(millrace(), topic, 'a1');
     await hook.waitForDeadLetters(1);
     expect(await must(`dead-letters list ${hook.id}`)).toContain('answered 500');
-    const elsewhere = `${hook.id} ${letter!.messageId} --partition 0 --offset 1`;
-    expect(await must(`dead-letters retry ${elsewhere}`)).toContain('retried: 0.');
     expect((await start(`dead-letters retry ${hook.id} --wait`).ended).code).toBe(1);
     hook.respond(() => ({ status: 200 }));
     const [count, next] = (await must(`dead-letters retry ${hook.id} --dry-run`)).split(

@@ -1,12 +1,21 @@
 import type { Command } from 'commander';
 
+import { Failure, unless } from '../failure.js';
 import { finish } from '../operation.js';
-import { atLeast } from '../values.js';
+import {
+  deadLettersOf,
+  isMessageId,
+  NAME_FORMS,
+  noMatch,
+  withKeyOrPlace,
+  type Place,
+} from '../record-name.js';
 import { keyCellOf } from '../payload.js';
 import type { Session } from '../session.js';
 import { examples, facts, printableLines } from '../text.js';
 
 const PATH = '/v1/subscriptions/{id}/dead-letters';
+const NO_SCOPE = 'AUTH.SCOPE_MISSING';
 
 /** Adds `millrace dead-letters`. */
 export function addDeadLetters(program: Command, session: () => Session): void {
@@ -14,28 +23,31 @@ export function addDeadLetters(program: Command, session: () => Session): void {
     .command('dead-letters')
     .summary('list events that could not be delivered, and send them again')
     .description(
-      'An event of a queue or webhook becomes a dead letter when it has used up its attempts. Read its last error, fix the cause, and retry it.',
+      `An event of a queue or webhook becomes a dead letter when it has used up its attempts. Read its last error, fix the cause, and retry it. Name one by ${NAME_FORMS}.`,
     )
-    .addHelpText('after', examples('dead-letters list mail', 'dead-letters retry mail --wait'));
+    .addHelpText(
+      'after',
+      examples(
+        'dead-letters list mail',
+        'dead-letters retry mail --wait',
+        'dead-letters retry billing.orders 1042',
+      ),
+    );
   deadLetters
     .command('list <subscription>')
     .description('list them with their last errors')
     .action((id) => list(session(), id));
   deadLetters
-    .command('show <subscription> <id>')
+    .command('show <subscription> <name>')
     .description("show one with its event, and a queue's worker and stack trace")
-    .option('--partition <number>', 'see --offset', atLeast(0))
-    .option('--offset <number>', 'with --partition, choose among duplicates of one id', atLeast(0))
-    .action((id, messageId, position) => show(session(), { id, messageId }, position));
+    .action((id, name) => show(session(), id, name));
   deadLetters
-    .command('retry <subscription> [ids...]')
+    .command('retry <subscription> [names...]')
     .description('send all or the named ones again')
-    .option('--partition <number>', 'see --offset', atLeast(0))
-    .option('--offset <number>', 'with --partition, choose among duplicates of one id', atLeast(0))
     .option('--wait', 'wait until each is delivered or is a dead letter again')
     .option('--dry-run', 'count them without sending')
     .option('--confirm <confirmation>', 'send those that a dry run has counted, and no others')
-    .action((id, ids, options) => retry(session(), id, ids, options));
+    .action((id, names, options) => retry(session(), id, names, options));
 }
 
 const list = (session: Session, subscription: string) =>
@@ -53,39 +65,65 @@ const list = (session: Session, subscription: string) =>
     }),
   );
 
-interface Position {
-  readonly partition?: number;
-  readonly offset?: number;
+/** The newest dead letter with a name. */
+async function newestNamed(session: Session, id: string, name: string) {
+  const all = await deadLettersOf(session, id);
+  const withId = all.filter(({ eventId }) => eventId === name);
+  const found = withId.length > 0 ? withId : withKeyOrPlace(all, name);
+  if (found.length === 0) throw noMatch('dead letter', name);
+  if (found.length > 1) session.note(`This is the newest of ${found.length} with that name.`);
+  return found.at(-1)!;
 }
 
-async function show(session: Session, params: { id: string; messageId: string }, query: Position) {
-  const letter = await session.request('GET', `${PATH}/{messageId}`, { params, query });
+async function show(session: Session, id: string, name: string) {
+  const found = isMessageId(name) ? undefined : await newestNamed(session, id, name);
+  const letter = await session.request('GET', `${PATH}/{messageId}`, {
+    params: { id, messageId: found?.id ?? name },
+    query: { partition: found?.partition, offset: found?.offset },
+  });
   const { deadAt, attempts, error, debug, event } = letter;
   const text = facts({ deadAt, attempts, error: error.message, worker: debug?.worker, event });
   await session.show(letter, debug?.stack ? `${text}\n\n${printableLines(debug.stack)}` : text);
 }
 
-interface RetryOptions extends Position {
+interface RetryOptions {
   readonly wait?: boolean;
   readonly dryRun?: boolean;
   readonly confirm?: string;
 }
 
-async function retry(session: Session, id: string, ids: string[], options: RetryOptions) {
-  const { wait, dryRun, partition, offset, confirm: confirmation } = options;
+/** Replaces keys and positions with message ids. Nothing is sent if one of them matches nothing. */
+async function choiceOf(session: Session, id: string, names: string[]) {
+  if (names.length === 0) return {};
+  // A key that may retry but not list can only name ids.
+  const all = !names.every(isMessageId) && (await unless(NO_SCOPE, deadLettersOf(session, id)));
+  if (!all) return { ids: names };
+  let place: Place | undefined;
+  const ids = names.flatMap((name) => {
+    if (all.some((each) => each.id === name || each.eventId === name)) return name;
+    const found = withKeyOrPlace(all, name);
+    const [first] = found;
+    if (!first) throw noMatch('dead letter', name);
+    const duplicates = all.filter((each) => each.id === first.id);
+    if (first.key !== name && duplicates.length > 1) {
+      // A request takes one position.
+      if (names.length > 1) throw new Failure('usage', `${name} has a duplicate. Retry it alone.`);
+      place = { partition: first.partition, offset: first.offset };
+    }
+    return found.map((each) => each.id);
+  });
+  return { ids: [...new Set(ids)], ...place };
+}
+
+async function retry(session: Session, id: string, names: string[], options: RetryOptions) {
+  const { wait, dryRun, confirm: confirmation } = options;
   const state = confirmation === undefined ? ('dead' as const) : undefined;
-  const body = {
-    state,
-    ids: ids.length === 0 ? undefined : ids,
-    partition,
-    offset,
-    dryRun,
-    confirmation,
-  };
+  const body = { state, ...(await choiceOf(session, id, names)), dryRun, confirmation };
   const answer = await session.request('POST', '/v1/subscriptions/{id}/retry', {
     params: { id },
     body,
   });
+  if (names.length > 0 && answer.total === 0) throw noMatch('dead letter', names.join(' '));
   if ('confirmation' in answer) {
     const next = `millrace dead-letters retry ${id} --confirm ${answer.confirmation}`;
     await session.show(answer, `Dead letters: ${answer.total}. To send exactly these:\n${next}`);

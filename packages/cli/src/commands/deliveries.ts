@@ -1,6 +1,8 @@
 import type { components } from '@millrace/client';
 import { Option, type Command } from 'commander';
 
+import { codeOf } from '../failure.js';
+import { isMessageId, NAME_FORMS, noMatch, recordsNamed, type Place } from '../record-name.js';
 import type { Session } from '../session.js';
 import { examples, facts, printable, printableLines, stateText } from '../text.js';
 import { atLeast, duration } from '../values.js';
@@ -60,11 +62,11 @@ export function addDeliveries(program: Command, session: () => Session): void {
   deliveries
     .command('show')
     .argument('<subscription>')
-    .argument('<id>', "a message id, or the publisher's own id")
+    .argument('<name>', NAME_FORMS)
     .option('--source <source>', 'the source of an own id')
     .option('--tenant <tenant>', 'the tenant of an own id')
     .description("show an event's attempts, with a webhook's request or a queue's stack traces")
-    .action((id, deliveryId, query) => show(session(), { params: { id, deliveryId }, query }));
+    .action((id, name, query) => showNamed(session(), id, name, query));
 }
 
 const resultOf = ({ error, responseStatus, file }: Attempt) =>
@@ -130,7 +132,7 @@ function listAttempts(session: Session, id: string | undefined, options: ListOpt
 
 interface Named {
   readonly params: { id: string; deliveryId: string };
-  readonly query: { source?: string; tenant?: string };
+  readonly query: { source?: string; tenant?: string; topic?: string } & Partial<Place>;
 }
 
 async function showOfQueue(session: Session, page: components['schemas']['AttemptPageView']) {
@@ -141,10 +143,28 @@ async function showOfQueue(session: Session, page: components['schemas']['Attemp
   await session.show(page, texts.join('\n\n') || 'The log has no attempt of this job.');
 }
 
-async function show(session: Session, named: Named) {
-  const { kind } = await session.request('GET', '/v1/subscriptions/{id}', {
-    params: { id: named.params.id },
-  });
+/** Shows the delivery with this id, or else the newest one with this position or key. */
+async function showNamed(session: Session, id: string, name: string, scope: Named['query']) {
+  const subscription = await session.request('GET', '/v1/subscriptions/{id}', { params: { id } });
+  const isShown = (deliveryId: string, query: Named['query']) =>
+    show(session, subscription.kind, { params: { id, deliveryId }, query }).then(
+      () => true,
+      (error: unknown) => {
+        if (codeOf(error) !== 'DELIVERIES.NOT_FOUND' || isMessageId(name)) throw error;
+        return false;
+      },
+    );
+  if (await isShown(name, scope)) return;
+  const tenant = scope.tenant ?? subscription.tenant ?? undefined;
+  for (const topic of subscription.currentTopics ?? [subscription.topic])
+    for await (const found of recordsNamed(session, name, { topic, tenant })) {
+      const { messageId, partition, offset } = found;
+      if (await isShown(messageId, { topic, partition, offset })) return;
+    }
+  throw noMatch('delivery', name);
+}
+
+async function show(session: Session, kind: string, named: Named) {
   const page = await session.request('GET', `${DELIVERY}/attempts`, named);
   if (kind === 'queue') return showOfQueue(session, page);
   const found = await session.request('GET', DELIVERY, named);

@@ -1,24 +1,37 @@
-import { stringify, MillraceError } from '@millrace/client';
+import { stringify, MillraceError, type components } from '@millrace/client';
 import type { Command } from 'commander';
 
+import { codeOf, Failure, failureOf, unless } from '../failure.js';
+import { ambiguous, isMessageId, NAME_FORMS, noMatch, placeOf } from '../record-name.js';
 import { atLeast } from '../values.js';
 import { keyCellOf } from '../payload.js';
-import type { Session } from '../session.js';
+import { entriesOf, pagesOf, type Session } from '../session.js';
 import { examples, facts, printableLines, stateText } from '../text.js';
 
 const LIST = '/v1/queues/{id}/jobs';
 const PATH = `${LIST}/{jobId}` as const;
 const STATES = 'waiting, delayed, running, retrying, completed, dead, cancelled or skipped';
 
+const UNFINISHED = ['waiting', 'delayed', 'running', 'retrying'] as const;
+const NO_JOB = 'JOBS.NOT_FOUND';
+
+type Job = components['schemas']['JobView'];
+
+interface Scope {
+  readonly tenant?: string;
+  readonly source?: string;
+}
+
 /** Adds `millrace jobs`. */
 export function addJobs(program: Command, session: () => Session): void {
   const jobs = program
     .command('jobs')
     .summary('list the jobs of a queue, or find, cancel or reject one')
-    .description(
-      'Name a job by its message id, by the id that its event was published with, or by --partition and --offset.',
-    )
-    .addHelpText('after', examples('jobs show exports export-7 --tenant acme'));
+    .description(`Name a job by ${NAME_FORMS}.`)
+    .addHelpText(
+      'after',
+      examples('jobs show exports export-7 --tenant acme', 'jobs reject billing.orders 0:41'),
+    );
   jobs
     .command('list <queue>')
     .description('list the jobs, without leasing them')
@@ -31,23 +44,64 @@ export function addJobs(program: Command, session: () => Session): void {
     .action((id, options) => list(session(), id, options));
   const add = (name: string, description: string, run: typeof show) =>
     jobs
-      .command(`${name} <queue> [id]`)
+      .command(`${name} <queue> <job>`)
       .description(description)
       .option('--tenant <tenant>', "the event's tenant, if it has one")
       .option('--source <uri>', "the event's source, if you gave it one")
-      .option('--partition <number>', 'with --offset: where the event is', atLeast(0))
-      .option('--offset <number>', 'with --partition, it replaces the id', atLeast(0))
-      .action((id, jobId, query, command: Command) => {
-        if (jobId === undefined && query.offset === undefined)
-          command.error('error: name the job by its id, or by --partition and --offset');
-        return run(session(), { id, jobId: jobId ?? '-' }, query);
-      });
+      .action((id, job, query) => runNamed(session(), run, id, job, query));
   add('show', 'show its state, data, attempts, times, and result or last error', show);
   add('cancel', 'cancel it if it is waiting, or tell its worker to stop', cancel);
   add('reject', 'make it a dead letter if it is waiting', reject).option(
     '--reason <text>',
     "the dead letter's error, instead of the job's last one",
   );
+}
+
+/** Runs a command with a name as an id. If no job has that id, it is a key or a position. */
+async function runNamed(
+  session: Session,
+  run: typeof show,
+  id: string,
+  name: string,
+  query: Scope,
+) {
+  try {
+    return await run(session, { id, jobId: name }, query);
+  } catch (error) {
+    if (codeOf(error) !== NO_JOB || isMessageId(name)) throw error;
+    const job = await findJob(session, id, name, query, run !== show);
+    if (!job)
+      throw new Failure('failed', `${noMatch('job', name).message}\n${failureOf(error).message}`);
+    const { partition, offset } = job;
+    return run(session, { id, jobId: job.id }, { ...query, partition, offset });
+  }
+}
+
+/** The job at a position, or a key's newest one. A change takes a key's only unfinished one. */
+async function findJob(
+  session: Session,
+  id: string,
+  name: string,
+  scope: Scope,
+  isChange: boolean,
+) {
+  const { tenant, source } = scope;
+  const place = placeOf(name);
+  const there = { params: { id, jobId: '-' }, query: { tenant, source, ...place } };
+  const placed = place && (await unless(NO_JOB, session.request('GET', PATH, there)));
+  const found = placed ? [placed as Job] : [];
+  const pageOf = (state?: (typeof UNFINISHED)[number]) => async (page: object) => {
+    const query = { ...page, key: name, tenant, state };
+    const { data, nextCursor } = await session.request('GET', LIST, { params: { id }, query });
+    return { data: data.filter((job) => job.source === (source ?? job.source)), nextCursor };
+  };
+  if (isChange) for (const state of UNFINISHED) found.push(...(await entriesOf(pageOf(state))));
+  // A job that changes its state meanwhile is in two lists.
+  const jobs = [...new Map(found.map((job) => [`${job.partition}:${job.offset}`, job])).values()];
+  if (jobs.length > 1) throw ambiguous(name, jobs);
+  if (jobs[0]) return jobs[0];
+  for await (const [newest] of pagesOf(pageOf())) if (newest) return newest;
+  return undefined;
 }
 
 function list(session: Session, queue: string, options: { limit: number }) {

@@ -2,6 +2,7 @@ import type { TimelineEvent, TimelineOptions } from '@millrace/client';
 import type { Command } from 'commander';
 
 import { Failure } from '../failure.js';
+import { isMessageId, NAME_FORMS, recordsNamed } from '../record-name.js';
 import type { Session } from '../session.js';
 import { counted, examples, printable, stateText } from '../text.js';
 import { groupLineText } from './groups.js';
@@ -11,10 +12,11 @@ const MAX_INDENT = 20;
 /** Adds `millrace timeline`. */
 export function addTimeline(program: Command, session: () => Session): void {
   program
-    .command('timeline <id>')
+    .command('timeline <name>')
     .summary('show everything that an event caused')
-    .description('The id is a correlation id, or the message id of any event in the chain.')
+    .description(`Give a correlation id, or name any event of the chain by ${NAME_FORMS}.`)
     .option('--tenant <tenant>', 'needed if several tenants use the id; "" for no tenant')
+    .option('--topic <topic>', 'the topic of a key or a position')
     .option('--view <view>', 'folded, all or failed', 'folded')
     .addHelpText('after', examples('timeline order-1042 --tenant acme'))
     .action((id, options) => show(session(), id, options));
@@ -43,8 +45,25 @@ function linesOf(event: TimelineEvent, start: number): string[] {
     .map((line, at) => `${(at ? '' : time).padStart(13)}${indent}${line}`);
 }
 
-async function show(session: Session, id: string, options: TimelineOptions): Promise<void> {
-  const timeline = await session.client.timeline(id, { ...options, signal: session.signal });
+type Options = TimelineOptions & { readonly topic?: string };
+
+/** The chain with this id, or else that of the newest record with this name. */
+async function timelineOf(session: Session, name: string, { topic, ...options }: Options) {
+  const read = (id: string) => session.client.timeline(id, { ...options, signal: session.signal });
+  let timeline = await read(name);
+  if (timeline.totals.events > 0 || timeline.otherTenants.length > 0 || isMessageId(name))
+    return timeline;
+  for await (const { messageId } of recordsNamed(session, name, { topic, tenant: options.tenant }))
+    if (timeline.totals.events === 0) timeline = await read(messageId);
+    else if (!timeline.events.some((event) => event.messageId === messageId)) {
+      session.note('Older records with this key are not shown. "millrace find" lists them.');
+      break;
+    }
+  return timeline;
+}
+
+async function show(session: Session, id: string, options: Options): Promise<void> {
+  const timeline = await timelineOf(session, id, options);
   const { correlationId, events, totals, ended, otherTenants } = timeline;
   const unread = [...timeline.skippedTopics, ...timeline.unavailableModules];
   for (const name of unread) session.note(`Parts may be missing, because ${name} is unavailable.`);
@@ -56,7 +75,7 @@ async function show(session: Session, id: string, options: TimelineOptions): Pro
       'failed',
       unread.length > 0
         ? 'No match was found, but some data could not be read. Try again.'
-        : 'No event has this correlation id or message id. For a key or an id, use "millrace find".',
+        : 'No event has this correlation id, message id, id or key. A position needs --topic.',
     );
   const counts = Object.entries(totals)
     .filter(([, count]) => count > 0)

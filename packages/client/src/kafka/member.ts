@@ -25,7 +25,7 @@ const breakerIsOpen = (queue: string): string =>
   `Several records have failed with no success between, so the circuit breaker of the queue "${queue}" is open. Records wait until a probe succeeds.`;
 
 const mayBeOutage = (queue: string, { partition, offset }: Place): string =>
-  `The record at offset ${offset} of partition ${partition} fails, and no other has succeeded since. That may be an outage, so it uses no attempts. If it is bad, run "millrace jobs reject ${queue} --partition ${partition} --offset ${offset}".`;
+  `The record at offset ${offset} of partition ${partition} fails, and no other has succeeded since. That may be an outage, so it uses no attempts. If it is bad, run "millrace jobs reject ${queue} ${partition}:${offset}".`;
 
 /** How a consumer gets the records of one topic. */
 export interface TopicStatus {
