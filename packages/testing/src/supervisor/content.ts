@@ -24,6 +24,8 @@ const POLL_MS = 10;
  */
 export class Content {
   private readonly request: Session['request'];
+  /** A topic that the test removes from the catalog afterwards stays out. */
+  private readonly adopted = new Set<string>();
 
   constructor(
     private readonly addresses: Addresses,
@@ -62,8 +64,21 @@ export class Content {
         ...tenants.map((each) => this.removeTenant(each)),
       ]);
       const inUse = subscriptions.filter(({ id }) => isRead(id));
+      this.adopted.clear();
       await define(this.session(), this.definitionsWith(inUse, topics));
     });
+  }
+
+  /** Adopts the topics that Kafka's clients have created. */
+  async adoptTopics(): Promise<void> {
+    const offered = await entriesOf((query) =>
+      this.request('GET', '/v1/adoptable-topics', { query }),
+    );
+    for (const { name: topic } of offered.filter(({ name }) => !this.adopted.has(name))) {
+      const adoption = { params: { topic }, query: { adopt: true }, body: {} };
+      await unless('TOPICS.BUSY', this.request('PUT', '/v1/topics/{topic}', adoption));
+      this.adopted.add(topic);
+    }
   }
 
   /** A connection with the admin key. */
@@ -91,9 +106,12 @@ export class Content {
         name,
         definedPartOf(view),
       ]);
+    // An adopted topic keeps the records of earlier tests. A consumer group knows its own position.
+    const skipsRecords = ({ topic, queue }: Subscription) =>
+      !queue?.consumerGroup && present.some(({ name, managed }) => name === topic && !managed);
     const subscriptions = inUse.map((view) => [
       view.id,
-      { ...definedPartOf(view), start: 'earliest' },
+      { ...definedPartOf(view), start: skipsRecords(view) ? 'latest' : 'earliest' },
     ]);
     return {
       ...this.definitions,

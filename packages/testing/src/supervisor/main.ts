@@ -36,10 +36,14 @@ const commands = {
     return { ...addresses, url: await proxy.listen() };
   },
   reset: (): Promise<void> => content.reset(),
-  idle: async (options: WaitOptions) =>
-    new Progress(content.session(), proxy, databases, options).idle(),
-  makeDue: async (options: WaitOptions) =>
-    new Progress(content.session(), proxy, databases, options).makeDue(),
+  async idle(options: WaitOptions): Promise<void> {
+    await new Progress(content.session(), proxy, databases, options).idle();
+    await content.adoptTopics();
+  },
+  async makeDue(options: WaitOptions): Promise<void> {
+    await new Progress(content.session(), proxy, databases, options).makeDue();
+    await content.adoptTopics();
+  },
   redirect: (webhook: string, url: string) => redirect(content, webhook, url),
   secretsFor: (url: string) => secretsFor(content.session(), url),
   async createDatabase(): Promise<string> {

@@ -20,6 +20,8 @@ const CHECKING = ['compare', 'peek'];
 const GRACE_MS = 1_000;
 /** A worker that has found its queue missing gets this long to create and read it. */
 const CREATION_MS = 5_000;
+/** A Kafka consumer sends a heartbeat each second. After this silence, it has stopped. */
+const SILENCE_MS = 3_000;
 
 /** A request that has no complete response yet. */
 interface Call {
@@ -38,6 +40,10 @@ function callOf({ url, headers }: IncomingMessage, response: ServerResponse): Ca
   return { id, verb: isOfSqs ? 'receive' : verb, response };
 }
 
+/** As under `millrace dev`, a service may adopt any topic but another program's internal one. */
+const withAdoption = (path: string): string =>
+  /^\/v1\/topics\/[^_][^/?]*\?/.test(path) ? path.replace(/(?<=[?&])adopt=false(&|$)/, '') : path;
+
 /**
  * The address that tests use. It hides a reset from running workers and readers, which would end
  * at the 404 of their subscription, or at its refusal of their cursor.
@@ -52,6 +58,8 @@ export class ResetProxy {
   private readonly missedAt = new Map<string, number>();
   /** The queues of workers that have several. Such a worker leaves a queue alone until its turn. */
   private readonly watched = new Set<string>();
+  /** When a queue's Kafka consumer last sent a heartbeat. While healthy, it sends nothing else. */
+  private readonly beatAt = new Map<string, number>();
   private isInGrace = false;
   private held: Promise<unknown> | undefined;
 
@@ -99,14 +107,17 @@ export class ResetProxy {
     const streams = this.calls('events');
     for (const { response } of streams) response.destroy();
     for (const call of this.calls('receive')) this.endPoll(call);
-    const graceEndsAt = performance.now() + GRACE_MS;
+    const began = performance.now();
+    const graceEndsAt = began + GRACE_MS;
+    const mayBeat = (at: number) => at < began && performance.now() < at + SILENCE_MS;
     const isSaving = () => this.calls('commit', ...SETTLING).some(({ upstream }) => upstream);
     this.isInGrace = true;
     while (isSaving() || (this.busy.size > 0 && performance.now() < graceEndsAt)) await sleep(2);
+    while (this.beatAt.values().some(mayBeat)) await sleep(2);
     this.isInGrace = false;
     const ids = [...this.busy.values(), ...this.comingQueues(), ...streams.map(({ id }) => id)];
     this.busy.clear();
-    return ids;
+    return [...ids, ...this.beatAt.keys().filter((id) => this.beatAt.get(id)! >= began)];
   }
 
   /** A running worker asks again at once. It repeats the poll's acks, and the reset waits for them. */
@@ -122,8 +133,10 @@ export class ResetProxy {
   }
 
   private async forward(request: IncomingMessage, call: Call): Promise<void> {
-    const { method, url: path, headers } = request;
+    const { method, headers } = request;
+    const path = method === 'PUT' ? withAdoption(request.url!) : request.url;
     const { id, verb, response } = call;
+    if (verb === 'heartbeat') this.beatAt.set(id, performance.now());
     const isSettling = SETTLING.includes(verb);
     const hasResults = isSettling || verb === 'receive' || verb === 'commit';
     const body = hasResults ? await buffer(request) : undefined;
