@@ -28,7 +28,7 @@ describe("a test's path", () => {
     ['src/modules/shop/sending/runtime/faults.spec.ts', ['gate 1']],
     ['packages/broker/src/log.spec.ts', ['gate 1']],
     ['test/e2e/new.quick.test.ts', ['quick']],
-    ['test/e2e/core/new.test.ts', ['gate 1', 'gate split']],
+    ['test/e2e/core/new.test.ts', ['gate 1', 'gate split redpanda']],
     ['test/e2e/status/new.test.ts', ['slow 1']],
     ['test/e2e/modules/new.test.ts', ['gate 1']],
     ['test/e2e/broker/new.test.ts', ['gate 1']],
