@@ -4,6 +4,8 @@ import { errorClass } from '#lib/errors/millrace-error.js';
 export interface Versioned {
   readonly uid: string;
   readonly version: number;
+  /** How many of those changes no response shows. They must not fail a user's `If-Match`. */
+  readonly hiddenChanges?: number | undefined;
 }
 
 /**
@@ -22,7 +24,8 @@ export class PreconditionFailed extends errorClass(
 }
 
 /** The strong entity tag (RFC 9110, section 8.8.3) of an entity's state. */
-export const etagOf = ({ uid, version }: Versioned): string => `"${uid}-${version}"`;
+export const etagOf = ({ uid, version, hiddenChanges = 0 }: Versioned): string =>
+  `"${uid}-${version - hiddenChanges}"`;
 
 const tagsOf = (header: string): readonly string[] => header.split(',').map((tag) => tag.trim());
 

@@ -41,8 +41,12 @@ describe('a topic with tenantFrom and typeFrom', () => {
       (await millrace().must<SubscriptionView>('GET', `/v1/subscriptions/${id}`)).health
         .matchWarning;
     const shipped = { kind: 'order.shipped' };
+    const etag = async () =>
+      (await millrace().call('GET', `/v1/topics/${topic}`)).headers.get('etag');
+    const before = await etag();
     await write(topic, { n: 1, customer: { id: 'acme' } }, shipped);
     await untilPasses(async () => expect(await warning()).toContain('no tenant and no type'));
+    expect(await etag()).toMatch(before!);
 
     await untilPasses(async () =>
       expect((await put(topic, { ...byField, typeFrom: { header: 'kind' } })).status).toBe(200),

@@ -73,6 +73,8 @@ export interface Topic extends Pick<
   /** The topic was deleted in Kafka. */
   readonly missing: boolean;
   readonly version: number;
+  /** See `Versioned`. */
+  readonly hiddenChanges?: number;
   readonly createdAt: Date;
 }
 

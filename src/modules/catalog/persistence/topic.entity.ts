@@ -43,5 +43,6 @@ export class TopicEntity implements Topic {
   @Column('int') deduplicationSeconds!: number;
   @Column('boolean') missing!: boolean;
   @Column('int') version!: number;
+  @Column('int', { default: 0 }) hiddenChanges?: number;
   @Column('timestamptz') createdAt!: Date;
 }

@@ -43,7 +43,8 @@ export class NoteSampledAttributes {
       // The sample says nothing about a setting that has changed meanwhile.
       const isSame = isDeepStrictEqual(topic?.attributesSince, state.attributesSince ?? null);
       if (topic?.status !== 'active' || !isSame) return;
-      const stored = { ...topic, sampledAttributes, version: topic.version + 1 };
+      const hiddenChanges = (topic.hiddenChanges ?? 0) + 1;
+      const stored = { ...topic, sampledAttributes, hiddenChanges, version: topic.version + 1 };
       await this.store.update(tx.manager, stored);
       tx.publishState(topicsState, uid, stored.version, topicStateOf(stored));
     });

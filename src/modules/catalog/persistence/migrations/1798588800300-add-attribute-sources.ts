@@ -9,7 +9,7 @@ export class AddAttributeSources1798588800300 implements Migration {
   async up(runner: QueryRunner): Promise<void> {
     await runner.query(
       `ALTER TABLE topics ADD tenant_from json, ADD type_from json, ADD attributes_since json,
-         ADD sampled_attributes json`,
+         ADD sampled_attributes json, ADD hidden_changes integer NOT NULL DEFAULT 0`,
     );
   }
 }
