@@ -170,6 +170,19 @@ describe("the client's outbox", () => {
     await expect(rejected.retry(a1!.position)).rejects.toThrow('no rejected event');
   });
 
+  it('neither lists nor discards an event that has only met an outage', async () => {
+    await commit(['a1']);
+    const { rows } = await pool.query<{ position: string }>(
+      "UPDATE millrace_outbox SET error = 'Kafka is away.' RETURNING position::text",
+    );
+    const { rejected } = box();
+    expect(await rejected.list()).toEqual([]);
+    await expect(rejected.discard(rows[0]!.position)).rejects.toThrow('no rejected event');
+    relay({});
+    await rowsLeft(0);
+    expect(await labels()).toEqual(['a1']);
+  });
+
   it('keeps a rejected event, and holds back only its key until it is corrected', async () => {
     await commit(['a1'], { time: new Date(0) });
     await pool.query("UPDATE millrace_outbox SET event = replace(event, $1, 'never')", [

@@ -4,9 +4,9 @@ import type { CloudEvent } from '../events/events.js';
 import { parse, stringify } from '../json.js';
 import { known } from '../options.js';
 import { checkEvent } from './check-event.js';
-import type { Statements } from './sql.js';
+import { REFUSED, type Statements } from './sql.js';
 
-/** An event that the relay could not publish. It holds back the later events of its key. */
+/** An event that is refused, and not just delayed by an outage or a limit. It holds back the later events of its key. */
 export interface RejectedEvent {
   /** Names its row. */
   readonly position: string;
@@ -16,7 +16,7 @@ export interface RejectedEvent {
   readonly error: string;
 }
 
-/** Finds and repairs the events that an outbox cannot publish. */
+/** Finds and repairs the events of an outbox that are refused. */
 export interface RejectedEvents {
   /** Returns the oldest 100. */
   list(): Promise<RejectedEvent[]>;
@@ -36,8 +36,9 @@ type Stored = Record<keyof RejectedEvent, string>;
 
 /** @internal */
 export function rejectedEvents(query: Query, sql: Statements): RejectedEvents {
-  const find = async (position: string): Promise<Stored> => {
-    const [row] = /^\d+$/.test(position) ? await query<Stored>(sql.rejected, [position]) : [];
+  /** Each statement checks the refusal itself, because the relay may try the row meanwhile. */
+  const onRow = async (text: string, position: string, ...values: string[]): Promise<Stored> => {
+    const [row] = /^\d+$/.test(position) ? await query<Stored>(text, [position, ...values]) : [];
     requireThat(row, `The outbox has no rejected event at position ${position}.`);
     return row;
   };
@@ -46,20 +47,20 @@ export function rejectedEvents(query: Query, sql: Statements): RejectedEvents {
       (await query<Stored>(sql.rejected, [null])).map((row) => ({
         ...row,
         event: parse<CloudEvent>(row.event),
+        error: row.error.slice(REFUSED.length),
       })),
     async retry(position, changes = {}) {
       const { data } = known(changes, 'data');
-      let { topic, event } = await find(position);
+      let { topic, event } = await onRow(sql.rejected, position);
       if (data !== undefined) {
         const { data_base64: _, ...attributes } = parse<Record<string, unknown>>(event);
         event = stringify({ ...attributes, data });
         checkEvent(topic, event);
       }
-      await query(sql.retry, [position, event]);
+      await onRow(sql.retry, position, event);
     },
     async discard(position) {
-      await find(position);
-      await query(sql.discard, [position]);
+      await onRow(sql.discard, position);
     },
   };
 }

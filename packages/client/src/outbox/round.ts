@@ -5,7 +5,7 @@ import { parse } from '../json.js';
 import { outsideContext } from '../runtime.js';
 import { GIVES_UP, onAbort, within, type Attempts } from '../signals.js';
 import type { Reminder } from './reminders.js';
-import type { Row } from './sql.js';
+import { REFUSED, type Row } from './sql.js';
 
 /** Takes one row to Millrace. */
 export type Send = (row: Row, event: NewEvent, attempts: Attempts) => Promise<unknown>;
@@ -41,6 +41,10 @@ const OWN_FAULT = /^(AUTH\.(?!TOPIC|TENANT|ID)|CLIENT\.(CONNECTION|UNEXPECTED(?!
 const codeOf = (error: unknown): string => String((error as MillraceError | undefined)?.code);
 
 const isOverRate = (error: unknown): boolean => codeOf(error) === 'INGEST.TENANT_RATE_EXCEEDED';
+
+/** By code and status. Of a proxy's pages, only that of 413 is surely about the event. */
+const REFUSAL =
+  /^(CLIENT\.((ARGUMENT|EVENT)_INVALID |UNEXPECTED.* 413)|(?!CLIENT\.)\S+ 4(?!08|29))/;
 
 type StoredEvent = NewEvent &
   Partial<Record<'specversion' | 'partitionkey' | 'data_base64', string>>;
@@ -111,15 +115,16 @@ export async function publishRound(
         );
         return { row, reason, maxPauseSeconds: 0 };
       }
-      const isOwnFault =
-        limit.signal.aborted ||
-        OWN_FAULT.test(`${codeOf(error)} ${(error as MillraceError | undefined)?.status}`);
+      const { status, transient } = (error ?? {}) as Partial<MillraceError>;
+      const kind = `${codeOf(error)} ${status}`;
+      const isOwnFault = limit.signal.aborted || OWN_FAULT.test(kind);
+      const isRefused = !isOwnFault && !transient && REFUSAL.test(kind);
       const isReported = isOwnFault && round.hasOwnFault;
       round.hasOwnFault ||= isOwnFault;
       // A cancellation must reach Millrace before its event is due.
       const isUrgent = isOwnFault || row.obsolete || row.action === 'cancel';
       // An error may quote the event, and Postgres rejects this character.
-      reason = messageOf(error).replaceAll('\0', '');
+      reason = (isRefused ? REFUSED : '') + messageOf(error).replaceAll('\0', '');
       return {
         row,
         reason,

@@ -18,6 +18,10 @@ export interface Row {
  */
 const WAITS = `retry_at IS NOT NULL AND (retry_at BETWEEN now() AND now() + '2 min' OR error = ANY($3::text[]))`;
 
+/** Begins the error of a row that no repetition will publish, unless somebody changes something. */
+export const REFUSED = 'Refused: ';
+const IS_REFUSED = `starts_with(error, '${REFUSED}')`;
+
 const ADDED = 'extract(epoch FROM added_at)::text';
 
 /** The SQL of one outbox. */
@@ -83,12 +87,13 @@ CREATE INDEX ON ${reminders} (topic, key, position)`,
     }),
     add: `INSERT INTO ${table} (topic, key, event) VALUES ($1, $2, $3)`,
     ...relaying(table, leases, 1, nextEvents),
-    /** The oldest rows with an error, or only the row $1. */
+    /** The oldest refused rows, or only the row $1. */
     rejected: `SELECT position::text, topic, event, error FROM ${table} o
-WHERE error IS NOT NULL AND position = coalesce($1::text::bigint, position) ORDER BY o.position LIMIT 100`,
+WHERE ${IS_REFUSED} AND position = coalesce($1::text::bigint, position) ORDER BY o.position LIMIT 100`,
     /** Ends the pause of the rejected row $1, and gives it the event $2. */
-    retry: `UPDATE ${table} SET event = $2, retry_at = NULL WHERE position = $1::text::bigint RETURNING 1`,
-    discard: `DELETE FROM ${table} WHERE position = $1::text::bigint RETURNING 1`,
+    retry: `UPDATE ${table} SET event = $2, error = NULL, retry_at = NULL
+WHERE position = $1::text::bigint AND ${IS_REFUSED} RETURNING 1`,
+    discard: `DELETE FROM ${table} WHERE position = $1::text::bigint AND ${IS_REFUSED} RETURNING 1`,
     /** Adds the lines $1 to those that identify the service, unless none of them is there yet. */
     claim: `INSERT INTO ${leases} AS l VALUES (3, $1) ON CONFLICT (id) DO UPDATE
 SET relay = (SELECT string_agg(DISTINCT line, chr(10)) FROM unnest(string_to_array(l.relay || chr(10) || excluded.relay, chr(10))) line)
