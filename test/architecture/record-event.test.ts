@@ -56,10 +56,13 @@ const header = fc.oneof(
 const rule = fc
   .record({ offset: fc.constantFrom(9, 10) })
   .chain((start) => fc.constantFrom({ header: 'other', ...start }, { field: 'id', ...start }));
-const someRules = fc.option(fc.record({ tenant: rule, type: rule }, { requiredKeys: [] }), {
-  nil: undefined,
-  freq: 2,
-});
+const someRules = fc.option(
+  fc.record({ tenant: rule, type: rule, data: fc.constant({ offset: 0 }) }, { requiredKeys: [] }),
+  {
+    nil: undefined,
+    freq: 2,
+  },
+);
 
 it("gives a record from Kafka Millrace's message id, type, key, tenant and chain", () => {
   const key = fc.constantFrom(null, Buffer.from('k'), Buffer.from([0, 255]));
@@ -74,7 +77,12 @@ it("gives a record from Kafka Millrace's message id, type, key, tenant and chain
         const headers = pairs.map(([own, content]) => ({ name: own, value: Buffer.from(content) }));
         const record = { key: keyBytes, value: bytes };
         const found =
-          rules && attributesByRules(rules, { offset: 9, leaderEpoch: 4, value: bytes }, headers);
+          rules &&
+          attributesByRules(
+            rules,
+            { offset: 9, leaderEpoch: 4, timestamp: 1, value: bytes },
+            headers,
+          );
         const theirs = fromRecord({
           ...name,
           ...record,

@@ -1,6 +1,6 @@
 /**
  * `npm run generate` generates this file from the OpenAPI document. Do not edit it.
- * Source: f58553633ce3981e78aa50a2b8ef82a18ba1e3c5712d3212ec4798a89a450546
+ * Source: 92456121c645bad78b02a2b1520bb45dbaba931c6518ecc7e1464cbfeda1119d
  */
 export interface paths {
     "/livez": {
@@ -18493,7 +18493,7 @@ export interface operations {
                             startOffset: number;
                             /** @description Kafka's id of the topic. It is part of a plain record's message id. */
                             topicId: string;
-                            /** @description The topic's `tenantFrom` and `typeFrom`, if it has one. */
+                            /** @description The topic's `tenantFrom` and `typeFrom`, if it has ever had one. From `data` on, a plain record's value is never an event. */
                             attributeRules?: {
                                 tenant?: {
                                     header?: string;
@@ -18502,6 +18502,8 @@ export interface operations {
                                     offset: number;
                                     /** @description It also applies to the records of later leaders. */
                                     leaderEpoch?: number;
+                                    /** @description The earliest timestamp to which it applies, in Unix ms. */
+                                    time?: number;
                                 };
                                 type?: {
                                     header?: string;
@@ -18510,6 +18512,18 @@ export interface operations {
                                     offset: number;
                                     /** @description It also applies to the records of later leaders. */
                                     leaderEpoch?: number;
+                                    /** @description The earliest timestamp to which it applies, in Unix ms. */
+                                    time?: number;
+                                };
+                                data?: {
+                                    header?: string;
+                                    field?: string;
+                                    /** @description The first offset to which it applies. */
+                                    offset: number;
+                                    /** @description It also applies to the records of later leaders. */
+                                    leaderEpoch?: number;
+                                    /** @description The earliest timestamp to which it applies, in Unix ms. */
+                                    time?: number;
                                 };
                             };
                             /** @description Whether a job needs the queue: it has failed, has a long lease or was sent again, or a cancelled or dead one lies ahead. */

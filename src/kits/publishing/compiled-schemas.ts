@@ -13,7 +13,7 @@ import { SchemaUnusable } from './domain/admission.errors.js';
 /** Size of the cache, which drops the least recently used schema. */
 const MAX_COMPILED = 1_000;
 /** The schema of this type applies to all types without their own. */
-const ANY_TYPE = '*';
+export const ANY_TYPE = '*';
 
 const keyOf = (topicUid: string, type: string): string => `${topicUid}/${type}`;
 
@@ -45,6 +45,12 @@ export class CompiledSchemas implements OnModuleDestroy {
   validatorOf(topicUid: string, type: string): SchemaValidator | undefined {
     const schema = this.stateOf(topicUid, type);
     return schema === undefined ? undefined : this.validator(schema);
+  }
+
+  /** Whether a type had a schema of its own when a record was written. */
+  hasOwnAt(topicUid: string, type: string, record: RecordPlace): boolean {
+    const state = this.index.get(keyOf(topicUid, type));
+    return state !== undefined && versionAt(state, record) !== undefined;
   }
 
   /** Like `validatorOf`, with the schemas that a topic had when a record was written. */

@@ -71,6 +71,7 @@ const attributeRule = s.object({
   ...s.partial({ header: s.string(), field: s.string() }),
   offset: s.integer('The first offset to which it applies.'),
   leaderEpoch: s.optional(s.integer('It also applies to the records of later leaders.')),
+  time: s.optional(s.integer('The earliest timestamp to which it applies, in Unix ms.')),
 });
 
 const progressSchema = s.object({
@@ -90,8 +91,8 @@ const progressSchema = s.object({
   topicId: s.string("Kafka's id of the topic. It is part of a plain record's message id."),
   attributeRules: s.optional(
     s.object(
-      s.partial({ tenant: attributeRule, type: attributeRule }),
-      "The topic's `tenantFrom` and `typeFrom`, if it has one.",
+      s.partial({ tenant: attributeRule, type: attributeRule, data: attributeRule }),
+      "The topic's `tenantFrom` and `typeFrom`, if it has ever had one. From `data` on, a plain record's value is never an event.",
     ),
   ),
   isTroubled: s.boolean(

@@ -1,5 +1,6 @@
 /** A record's headers that are not part of its event: applications add them for their own use. */
 import { isUtf8 } from 'node:buffer';
+import { ADDED_HEADERS } from '../topics/attribute-sources.js';
 import { hasOnlyAttributes, holdsAttribute } from './codec/read-headers.js';
 import { headersRange, type KafkaHeader } from './codec/record-bytes.js';
 import { AttributeInvalid } from './event.errors.js';
@@ -56,4 +57,6 @@ export const headersNamed = (
 ): readonly KafkaHeader[] =>
   names.length === 0
     ? none
-    : record.headers.filter(({ name }) => names.includes(name.toLowerCase()));
+    : record.headers.filter(
+        ({ name }) => name !== ADDED_HEADERS && names.includes(name.toLowerCase()),
+      );

@@ -5,12 +5,14 @@ const at = (offset: number) => ({
   kafkaTopicId: 'T',
   offsets: { 0: offset },
   leaderEpochs: { 0: 1 },
+  time: offset * 100,
 });
 const record = (offset: number, more = {}) => ({
   topicId: 'T',
   partition: 0,
   leaderEpoch: 1,
   offset,
+  timestamp: 0,
   ...more,
 });
 
@@ -22,7 +24,8 @@ it('judges a record by the settings that were on when it was written', () => {
     'enforce',
   ]);
   expect(checkingAt(topic, record(0, { leaderEpoch: 2 }))).toBe('enforce');
-  expect(checkingAt(topic, record(0, { topicId: 'U' }))).toBe('enforce');
+  const inMirror = (timestamp: number) => checkingAt(topic, record(9, { topicId: 'U', timestamp }));
+  expect([499, 500, 800].map(inMirror)).toEqual([undefined, 'check', 'enforce']);
   expect(checkingAt({ enforceSchemas: true } as TopicState, record(9))).toBeUndefined();
 });
 

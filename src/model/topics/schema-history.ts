@@ -1,21 +1,29 @@
 /** Which schema applies to a record that is in the log already (docs/design/topics.md#schemas-on-reading). Pure. */
 import type { LogRecord } from '../log/log-record.js';
-import type { PortalBoundary, SchemaInForce, SchemaState, TopicState } from './topic-state.js';
+import type { RuleStart, SchemaInForce, SchemaState, TopicState } from './topic-state.js';
 
 /** The uses of a topic's schemas, from the mildest to the strictest. */
 export const schemaSteps = ['check', 'enforce', 'require'] as const;
 
 /** Where a record is. */
-export type RecordPlace = Pick<LogRecord, 'topicId' | 'partition' | 'offset' | 'leaderEpoch'>;
+export type RecordPlace = Pick<
+  LogRecord,
+  'topicId' | 'partition' | 'offset' | 'leaderEpoch' | 'timestamp'
+>;
 
 /** With the newest schema, which may have 512 KiB, these fit into a state record. */
 const EARLIER_BYTES = 256 * 1024;
 
-/** A later leader, or a recreated topic, may reuse the offsets before a boundary. */
-const isAfter = (boundary: PortalBoundary, record: RecordPlace): boolean =>
-  record.topicId !== boundary.kafkaTopicId ||
-  record.offset >= (boundary.offsets[record.partition] ?? 0) ||
-  record.leaderEpoch > (boundary.leaderEpochs[record.partition] ?? Infinity);
+/** A later leader may reuse the offsets before a start. A mirror or a recreated topic has others. */
+const isAfter = (start: RuleStart, record: RecordPlace): boolean =>
+  record.topicId === start.kafkaTopicId
+    ? record.offset >= (start.offsets[record.partition] ?? 0) ||
+      record.leaderEpoch > (start.leaderEpochs[record.partition] ?? Infinity)
+    : record.timestamp >= (start.time ?? -Infinity);
+
+/** Whether a type's schema was deleted after a record was written. */
+export const isDeletedSince = ({ schemasSince }: TopicState, type: string, record: RecordPlace) =>
+  schemasSince?.deleted?.some((each) => each.type === type && !isAfter(each.end, record)) === true;
 
 /** The strictest use of schemas that has been on since a record was written; undefined: none. */
 export const checkingAt = ({ schemasSince }: TopicState, record: RecordPlace) =>

@@ -50,6 +50,13 @@ const portalBoundarySchema = s.object({
 /** Where a topic ended when `portal` last changed. Customers' endpoints start or stop there. */
 export type PortalBoundary = s.Infer<typeof portalBoundarySchema>;
 
+const startSchema = s.object({
+  ...portalBoundarySchema.properties,
+  time: s.optional(s.integer('When it ended there, in Unix ms. Absent at its beginning.')),
+});
+/** Where a rule for a topic's records begins. In a mirror, with its other offsets, the time decides. */
+export type RuleStart = s.Infer<typeof startSchema>;
+
 /** The setting that cuts an event down before a customer sees it. */
 export const customerTransform = s.nullable(
   s.closed(cutFields),
@@ -104,17 +111,21 @@ export const topicStateSchema = s.object({
   ...listedTopicSchema.properties,
   attributesSince: s.optional(
     s.nullable(
-      s.object(s.partial({ tenant: portalBoundarySchema, type: portalBoundarySchema })),
-      'Where the topic ended when `tenantFrom` and `typeFrom` last changed.',
+      s.object(s.partial({ tenant: startSchema, type: startSchema, data: startSchema })),
+      'Where the topic ended when `tenantFrom` and `typeFrom` last changed. `data`: when either was first set.',
     ),
   ),
   schemasSince: s.optional(
     s.nullable(
       s.object(
         s.partial({
-          check: portalBoundarySchema,
-          enforce: portalBoundarySchema,
-          require: portalBoundarySchema,
+          check: startSchema,
+          enforce: startSchema,
+          require: startSchema,
+          deleted: s.array(
+            s.object({ uid: s.string(), type: s.string(), end: startSchema }),
+            'The schemas that were deleted since. Their earlier records are not judged.',
+          ),
         }),
       ),
       'Where the topic ended when each use of its schemas began. Readers judge only later records.',
@@ -160,7 +171,7 @@ const schemaInForce = {
   version: s.integer({ minimum: 1 }),
   schema: s.oneOf([s.anyObject(), s.boolean()]),
   since: s.optional(
-    s.nullable(portalBoundarySchema, 'Where the topic ended when it was registered, if known.'),
+    s.nullable(startSchema, 'Where the topic ended when it was registered, if known.'),
   ),
 };
 /** A version of a schema, and the first records to which it applies. */

@@ -109,9 +109,15 @@ describe('a topic with tenantFrom and typeFrom', () => {
 
   it.concurrent('gives a worker the record as it was written, and does not change under it', async () => {
     const topic = await newTopic(byField);
-    const queue = await millrace().createQueue(topic, { queue: { payload: 'record' } });
+    const recordHeaders = ['own', 'ce_millrace-added'];
+    const queue = await millrace().createQueue(topic, {
+      recordHeaders,
+      queue: { payload: 'record' },
+    });
     await write(topic, { customer: { id: 'acme' } }, { own: 'a' });
-    expect(await new QueueWorker(millrace(), queue).lease(1)).toMatchObject([
+    const jobs = await new QueueWorker(millrace(), queue).lease(1);
+    expect(JSON.stringify(jobs)).not.toContain('millrace-added');
+    expect(jobs).toMatchObject([
       { event: { tenant: 'acme' }, record: { headers: [['own', 'YQ==']] } },
     ]);
     expect((await put(topic, { tenantFrom: null })).body).toMatchObject({

@@ -3,9 +3,12 @@ import { randomInt } from 'node:crypto';
 import { Client } from 'pg';
 
 import { LogUnavailable } from '#kafka/client/log.errors.js';
+import { ADMIN } from '#kits/auth/principal.js';
 import type { TopicState } from '#model/topics/topic-state.js';
 import { SchemaFaultStore } from '#modules/ingest/persistence/schema-fault.store.js';
 import type { SchemaFaultReport } from '#modules/ingest/use-cases/list-schema-faults.js';
+import { PublishEachEvent } from '#modules/ingest/use-cases/publish-each-event.js';
+import { PublishEvents } from '#modules/ingest/use-cases/publish-events.js';
 import { eventually } from '../../support/eventually.js';
 import type { IngestApp } from './ingest-app.js';
 
@@ -92,6 +95,33 @@ export function schemaChecks(started: () => IngestApp): void {
     expect(await app.metrics()).toMatch(
       /^millrace_ingest_schema_faults_total\{reason="missing"\} [1-9]/m,
     );
+  });
+
+  it('marks the records that it has checked, with a header that is no attribute', async () => {
+    await publish({});
+    await publish(1);
+    const marked = { headers: { 'millrace-counted': expect.any(String) } };
+    expect(await app.stored(topic.name)).toMatchObject([marked, marked]);
+  });
+
+  it('counts no rejection for a repeat that succeeds', async () => {
+    const rules = { checkSchemas: true, enforceSchemas: true, deduplicationSeconds: 60 };
+    const strict = await app.createTopic(rules);
+    const publication = (id: string) => {
+      const event = { specversion: '1.0', id, source: '/a', type: 'paid', extensions: {} } as const;
+      return { topic: strict.name, events: [event], batch: true, principal: ADMIN };
+    };
+    const [all, each] = [app.app.get(PublishEvents), app.app.get(PublishEachEvent)];
+    await all.execute(publication('old'));
+    app.putSchema(strict, 'paid', false);
+    await all.execute(publication('old'));
+    expect((await each.execute(publication('old'))).refused.size).toBe(0);
+    await expect(all.execute(publication('new'))).rejects.toThrow('does not match');
+    expect((await each.execute(publication('new'))).refused.size).toBe(1);
+    expect(await app.client.must('GET', `/v1/topics/${strict.name}/schema-faults`)).toMatchObject({
+      rejected: [{ count: 2 }],
+    });
+    await app.log.admin.deleteTopic(strict.name);
   });
 
   it('does not count an event that Kafka did not acknowledge', async () => {

@@ -1,7 +1,12 @@
 import { attributesByRules, type AttributeRule } from './record-attributes.js';
 
 function tenantOf(rule: Partial<AttributeRule>, value: string | null, ...pairs: string[][]) {
-  const record = { offset: 5, leaderEpoch: 2, value: value === null ? null : Buffer.from(value) };
+  const record = {
+    offset: 5,
+    leaderEpoch: 2,
+    timestamp: 100,
+    value: value === null ? null : Buffer.from(value),
+  };
   const headers = pairs.map(([name, text]) => ({ name: name!, value: Buffer.from(text!) }));
   const found = attributesByRules({ tenant: { offset: 0, ...rule } }, record, headers);
   return found === undefined ? 'no rule' : found['tenant'];

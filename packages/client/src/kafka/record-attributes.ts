@@ -4,7 +4,7 @@
  */
 import { isUtf8 } from 'node:buffer';
 
-/** Where an attribute stands in the records of one partition. It has a header or a field. */
+/** Where an attribute stands in the records of one partition. It has a header or a field, except in `data`. */
 export interface AttributeRule {
   readonly header?: string | undefined;
   readonly field?: string | undefined;
@@ -12,15 +12,18 @@ export interface AttributeRule {
   readonly offset: number;
   /** The records of later leaders came after the rule, even if a truncated log reuses offsets. */
   readonly leaderEpoch?: number | undefined;
+  /** The earliest timestamp to which it applies. Set if the topic's offsets have been renumbered. */
+  readonly time?: number | undefined;
 }
 
-/** The rules of a partition. */
-export type AttributeRules = Partial<Readonly<Record<'tenant' | 'type', AttributeRule>>>;
+/** The rules of a partition. `data` begins with the topic's first rule, and outlasts the others. */
+export type AttributeRules = Partial<Readonly<Record<'tenant' | 'type' | 'data', AttributeRule>>>;
 
 /** The parts of a record that the rules read. */
 interface PlainRecord {
   readonly offset: number;
   readonly leaderEpoch: number;
+  readonly timestamp: number;
   readonly value: Buffer | null;
 }
 type Headers = readonly { readonly name: string; readonly value: Buffer }[];
@@ -80,11 +83,13 @@ export function attributesByRules(
 ): Record<string, string> | undefined {
   const inForce = Object.entries(rules).filter(
     ([, rule]) =>
-      record.offset >= rule.offset || record.leaderEpoch > (rule.leaderEpoch ?? Infinity),
+      (record.offset >= rule.offset || record.leaderEpoch > (rule.leaderEpoch ?? Infinity)) &&
+      record.timestamp >= (rule.time ?? -Infinity),
   );
   if (inForce.length === 0 || !isPlain(headers)) return undefined;
   const attributes: Record<string, string> = {};
   for (const [name, { header, field }] of inForce) {
+    if (name === 'data') continue;
     const found = header === undefined ? inField(record.value, field!) : inHeader(headers, header);
     if (typeof found === 'string' && TEXT.test(found)) attributes[name] = found;
   }

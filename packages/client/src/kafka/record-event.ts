@@ -85,7 +85,7 @@ export function eventOf(
     if (isValid(header.slice(3), text)) own[header.slice(3)] = text;
   }
   const leaderEpoch = message.batchContext?.partitionLeaderEpoch ?? message.leaderEpoch ?? -1;
-  const record = { offset: Number(offset), leaderEpoch, value };
+  const record = { offset: Number(offset), leaderEpoch, timestamp: Number(timestamp), value };
   const mayBeWhole = value && (!isBinary || EVENT_FORMAT.test(contentType ?? ''));
   const byRules = naming?.rules && attributesByRules(naming.rules, record, all);
   const attributes = byRules ?? { ...(mayBeWhole && envelopeOf(value, contentType)), ...own };

@@ -53,9 +53,6 @@ export const onlyCheck = (event: CloudEvent, rules: SchemaRules): EventFault | u
 export const isRejected = ({ reason }: EventFault, { checking }: Pick<SchemaRules, 'checking'>) =>
   checking === 'require' || (checking === 'enforce' && reason !== 'missing');
 
-/** Marks a stored event whose fault is counted, so that no reader counts it again. It is no attribute. */
-export const COUNTED_HEADER = { name: 'ce_millrace-counted', value: Buffer.alloc(0) };
-
 /**
  * Checks an event against its schema. Data that is not JSON never matches; missing data counts as
  * null.

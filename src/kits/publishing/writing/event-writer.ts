@@ -10,7 +10,7 @@ import type { Quota } from '#lib/quota/quota.js';
 import { Quotas } from '#lib/quota/quotas.js';
 import type { TopicState } from '#model/topics/topic-state.js';
 import type { AcceptedEvent } from '../domain/accept-event.js';
-import { COUNTED_HEADER } from '../domain/check-schema.js';
+import { withCountedMark } from '../domain/counted-mark.js';
 import {
   isNew,
   isRejectedWithoutKey,
@@ -52,11 +52,12 @@ export class EventWriter {
    * @throws the errors of `store`, if no event was stored
    */
   async write(
-    { name, uid }: TopicState,
+    topic: TopicState,
     accepted: readonly AcceptedEvent[],
     principal: Principal,
-    store: Store = (events) => this.send(principal, name, events),
+    store: Store = (events) => this.send(principal, topic, events),
   ): Promise<readonly PublishOutcome[]> {
+    const { name, uid } = topic;
     const outcomes = await (this.tracer === undefined
       ? store(accepted)
       : new PublishSpans(this.tracer, name, principal.tenant === null).around(accepted, store));
@@ -87,12 +88,12 @@ export class EventWriter {
    */
   send(
     principal: Principal,
-    topic: string,
+    { name: topic, checkSchemas }: TopicState,
     accepted: readonly AcceptedEvent[],
     options?: PublishOptions,
   ): ReturnType<Store> {
-    const records = accepted.map(({ record, fault, isVerbatim }) =>
-      fault && !isVerbatim ? { ...record, headers: [...record.headers, COUNTED_HEADER] } : record,
+    const records = accepted.map(({ record }) =>
+      checkSchemas ? withCountedMark(topic, record) : record,
     );
     if (principal.tenant === null) return this.log.publisher.publish(topic, records, options);
     const release = this.buffer.take(holderOf(principal), bytesOf(accepted));

@@ -3,7 +3,12 @@ import { isDeepStrictEqual } from 'node:util';
 import { FieldInvalid } from '#lib/http/request-errors.js';
 import { isPlainText } from '#model/events/attribute-values.js';
 import { sourcedAttributes } from '#model/topics/attribute-sources.js';
-import { ignoresHeaders, usesRegistry, type TopicInput } from '#model/topics/topic-state.js';
+import {
+  ignoresHeaders,
+  usesRegistry,
+  type RuleStart,
+  type TopicInput,
+} from '#model/topics/topic-state.js';
 import { HeadersInUse } from './catalog.errors.js';
 import type { Topic } from './topic.js';
 
@@ -35,6 +40,19 @@ export const movedAttributes = (topic: Topic, input: Pick<TopicInput, 'tenantFro
     const place = input[`${name}From`];
     return place !== undefined && !isDeepStrictEqual(place && { ...place }, topic[`${name}From`]);
   });
+
+/** A topic's `attributesSince` after these attributes have moved at `end`. */
+export function attributeStarts(
+  topic: Pick<Topic, 'tenantFrom' | 'typeFrom' | 'attributesSince'>,
+  moved: readonly (typeof sourcedAttributes)[number][],
+  end: RuleStart,
+): Topic['attributesSince'] {
+  const beginning = { kafkaTopicId: end.kafkaTopicId, offsets: {}, leaderEpochs: {} };
+  // A place without a start was given with the topic, and so has applied to all records.
+  const data = topic.tenantFrom || topic.typeFrom ? beginning : end;
+  const starts = Object.fromEntries(moved.map((name) => [name, end]));
+  return { data, ...topic.attributesSince, ...starts };
+}
 
 /**
  * Requires that a topic without headers promises nothing to tenants, and that no attribute stands in

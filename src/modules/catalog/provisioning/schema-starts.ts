@@ -1,4 +1,4 @@
-import { Injectable } from '@nestjs/common';
+import { Inject, Injectable } from '@nestjs/common';
 
 import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
@@ -7,9 +7,12 @@ import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable, InjectUnitOfWork } from '#kafka/transport/tokens.js';
 import { LogPositions } from '#kits/subscriptions/positions/log-positions.js';
 import { TaskRunner } from '#lib/async/task-runner.js';
+import { messageOf } from '#lib/errors/message-of.js';
+import { CLOCK, type Clock } from '#lib/time/clock.js';
 import { TopicNotFound } from '#model/events/topic.errors.js';
-import type { PortalBoundary, TopicState } from '#model/topics/topic-state.js';
-import { schemaStarts } from '../domain/schema-settings.js';
+import type { RuleStart, TopicState } from '#model/topics/topic-state.js';
+import type { SchemaSubject } from '../domain/event-schema.js';
+import { schemaStarts, startsWithout } from '../domain/schema-settings.js';
 import { topicStateOf, type Topic } from '../domain/topic.js';
 import { TopicStore } from '../persistence/topic.store.js';
 
@@ -23,20 +26,20 @@ export class SchemaStarts {
     private readonly positions: LogPositions,
     @InjectUnitOfWork('catalog') private readonly unitOfWork: UnitOfWork,
     @InjectStateTable(topicsState) private readonly topics: StateTable<TopicState>,
+    @Inject(CLOCK) private readonly clock: Clock,
     tasks: TaskRunner,
   ) {
     tasks.add({ name: 'Starting schema checks', everyMs: EVERY_MS, run: () => this.startOlder() });
   }
 
   /** Where a topic ends now. If Kafka lacks it, all its future records come later. */
-  async end(name: string): Promise<PortalBoundary> {
-    try {
-      return await this.positions.fixStart(name, 'latest');
-    } catch (error) {
+  async end(name: string): Promise<RuleStart> {
+    const end = await this.positions.fixStart(name, 'latest').catch((error: unknown) => {
       if (error instanceof TopicNotFound)
         return { kafkaTopicId: '', offsets: {}, leaderEpochs: {} };
       throw error;
-    }
+    });
+    return { ...end, time: this.clock.now().getTime() };
   }
 
   /** A topic's `schemasSince` after a change of its settings. */
@@ -44,25 +47,34 @@ export class SchemaStarts {
     return topic.checkSchemas ? schemaStarts(topic, await this.end(topic.name)) : null;
   }
 
-  /** Lets readers judge only the records from now on. The transaction must have locked the topic. */
-  async restart(tx: UnitOfWorkTransaction, topic: Topic): Promise<void> {
-    if (!topic.checkSchemas) return;
-    const schemasSince = await this.of({ ...topic, schemasSince: null });
-    const stored = { ...topic, schemasSince, version: topic.version + 1 };
-    await this.store.update(tx.manager, stored);
-    tx.publishState(topicsState, topic.uid, stored.version, topicStateOf(stored));
+  /** Lets readers pass the records of a schema that is deleted. The transaction must have locked the topic. */
+  async forget(tx: UnitOfWorkTransaction, topic: Topic, subject: SchemaSubject): Promise<void> {
+    if (topic.checkSchemas)
+      await this.save(tx, topic, startsWithout(topic, subject, await this.end(topic.name)));
   }
 
-  /** A topic of an earlier release has the settings without a start. */
-  private async startOlder(): Promise<void> {
+  /** A topic of an earlier release has the settings without a start. @throws AggregateError */
+  async startOlder(): Promise<void> {
     const older = [...this.topics.values()].filter(
       (each) => each.checkSchemas && !each.schemasSince,
     );
-    for (const { uid } of older) {
-      await this.unitOfWork.run(async (tx) => {
-        const topic = await this.store.lock(tx.manager, uid);
-        if (topic?.status === 'active' && !topic.schemasSince) await this.restart(tx, topic);
-      });
+    const failures: string[] = [];
+    for (const { uid, name } of older) {
+      await this.unitOfWork
+        .run(async (tx) => {
+          const topic = await this.store.lock(tx.manager, uid);
+          if (topic?.status === 'active' && topic.checkSchemas && !topic.schemasSince)
+            await this.save(tx, topic, await this.of(topic));
+        })
+        .catch((error: unknown) => failures.push(`${name}: ${messageOf(error)}`));
     }
+    if (failures.length > 0) throw new AggregateError(failures, failures.join(' '));
+  }
+
+  private async save(tx: UnitOfWorkTransaction, topic: Topic, schemasSince: Topic['schemasSince']) {
+    const hiddenChanges = (topic.hiddenChanges ?? 0) + 1;
+    const stored = { ...topic, schemasSince, hiddenChanges, version: topic.version + 1 };
+    await this.store.update(tx.manager, stored);
+    tx.publishState(topicsState, topic.uid, stored.version, topicStateOf(stored));
   }
 }

@@ -21,7 +21,7 @@ import {
   TopicBusy,
   TopicMissingInKafka,
 } from '../domain/catalog.errors.js';
-import { movedAttributes, requireUsableHeaders } from '../domain/header-mode.js';
+import { attributeStarts, movedAttributes, requireUsableHeaders } from '../domain/header-mode.js';
 import { schemaSettings } from '../domain/schema-settings.js';
 import {
   changedFields,
@@ -95,8 +95,12 @@ export class ChangeTopic {
         changed.portal === topic.portal
           ? topic.portalBoundary
           : await this.positions.fixStart(topic.name, 'latest');
-      const starts = await this.attributeStarts(topic, input);
-      const schemasSince = await this.schemaStarts.of(changed);
+      const starts = await this.movedPlaces(topic, input);
+      // The older records lose their type, and with it their schema.
+      const losesTypes = topic.typeFrom && movedAttributes(topic, input).includes('type');
+      const schemasSince = await this.schemaStarts.of(
+        losesTypes ? { ...changed, schemasSince: null } : changed,
+      );
       const stored = {
         ...changed,
         ...starts,
@@ -119,12 +123,11 @@ export class ChangeTopic {
   }
 
   /** A new place applies from the topic's end, so that it shows no older record to a tenant. */
-  private async attributeStarts(topic: Topic, input: TopicInput): Promise<Partial<Topic>> {
+  private async movedPlaces(topic: Topic, input: TopicInput): Promise<Partial<Topic>> {
     const moved = movedAttributes(topic, input);
     if (moved.length === 0) return {};
-    const end = await this.positions.fixStart(topic.name, 'latest');
-    const starts = Object.fromEntries(moved.map((name) => [name, end]));
-    return { attributesSince: { ...topic.attributesSince, ...starts }, sampledAttributes: null };
+    const end = await this.schemaStarts.end(topic.name);
+    return { attributesSince: attributeStarts(topic, moved, end), sampledAttributes: null };
   }
 
   private async lock(

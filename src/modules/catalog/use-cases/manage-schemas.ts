@@ -109,7 +109,7 @@ export class ManageSchemas {
       if (subject === undefined) throw new SchemaNotFound(name, type);
       requireIfMatch(ifMatch, subject);
       // Otherwise the type's older records would be judged by `*`, or count as having no schema.
-      if (locked && subject.schema !== null) await this.starts.restart(tx, locked);
+      if (locked && subject.schema !== null) await this.starts.forget(tx, locked, subject);
       await this.schemas.remove(tx.manager, subject.uid);
       tx.publishState(schemasState, subject.uid, subject.version + 1, null);
       const details = { eventType: type, version: subject.newest };

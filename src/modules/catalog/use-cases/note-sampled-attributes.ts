@@ -22,21 +22,22 @@ export class NoteSampledAttributes {
 
   /**
    * An attribute that was found once stays found, so a topic changes only a few times.
-   * @param isFull whether the sample is large enough to show that plain records have ceased
+   * @param isFull whether the sample is large enough to show that plain records have ceased. Its
+   *   CloudEvents then count instead, which ends a warning for good.
    */
   async execute(state: TopicState, records: readonly LogRecord[], isFull: boolean): Promise<void> {
     const { uid, name, sampledAttributes: known = null } = state;
     const hasSources = attributeSourcesOf(state) !== undefined;
-    const events = records
-      .filter(({ headers }) => (hasSources ? headers[0]?.name === ADDED_HEADERS : isPlain(headers)))
-      .map((record) => fromRecord(record));
+    const plain = records.filter(({ headers }) =>
+      hasSources ? headers[0]?.name === ADDED_HEADERS : isPlain(headers),
+    );
     const lacksAll = known !== null && !known.tenant && !known.type;
-    if (events.length === 0 && !(isFull && lacksAll)) return;
-    const found = {
+    if (plain.length === 0 && !(isFull && lacksAll)) return;
+    const events = (plain.length > 0 ? plain : records).map((record) => fromRecord(record));
+    const sampledAttributes = {
       tenant: known?.tenant === true || events.some(({ tenant }) => tenant !== undefined),
       type: known?.type === true || events.some(({ type }) => type !== name),
     };
-    const sampledAttributes = events.length === 0 ? null : found;
     if (isDeepStrictEqual(sampledAttributes, known)) return;
     await this.unitOfWork.run(async (tx) => {
       const topic = await this.store.lock(tx.manager, uid);

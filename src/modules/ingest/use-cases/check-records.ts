@@ -5,7 +5,6 @@ import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
-import { COUNTED_HEADER } from '#kits/publishing/domain/check-schema.js';
 import { RecordSchemas } from '#kits/publishing/record-schemas.js';
 import { PublishMetrics } from '#kits/publishing/writing/publish-metrics.js';
 import { TaskRunner } from '#lib/async/task-runner.js';
@@ -107,8 +106,7 @@ export class CheckRecords {
     const tally = new FaultTally();
     for (let record; (record = await peekUntil(scan, timeUp)); scan.take()) {
       const fault = this.schemas.faultOf(topic, record);
-      if (fault && !record.headers.some((header) => header.name === COUNTED_HEADER.name))
-        tally.add(groupOf(topic.uid, fromRecord(record), fault, record, this.clock.now()));
+      if (fault) tally.add(groupOf(topic.uid, fromRecord(record), fault, record, this.clock.now()));
     }
     const groups = tally.take();
     const next = Math.min(scan.position, end);

@@ -53,13 +53,21 @@ export class CountSchemaFaults {
     });
   }
 
-  /** The same rules, which also count each event that a schema rejects. */
-  watching({ uid }: TopicState, admission: Admission): Admission {
-    const onRejected: SchemaRules['onRejected'] = (event, { detail }) => {
-      const fault = { reason: 'rejected', detail: `${detail} Its id is "${event.id}".` } as const;
-      this.tally.add(groupOf(uid, event, fault, { partition: -1, offset: -1 }, this.clock.now()));
-      this.task.start();
-    };
+  /**
+   * The same rules, which also report each event that a schema rejects.
+   * @param defer gets the function that counts it. The event may yet succeed as a repeat.
+   */
+  watching(
+    { uid }: TopicState,
+    admission: Admission,
+    defer: (count: () => void) => void,
+  ): Admission {
+    const onRejected: SchemaRules['onRejected'] = (event, { detail }) =>
+      defer(() => {
+        const fault = { reason: 'rejected', detail: `${detail} Its id is "${event.id}".` } as const;
+        this.tally.add(groupOf(uid, event, fault, { partition: -1, offset: -1 }, this.clock.now()));
+        this.task.start();
+      });
     const { schemas } = admission;
     return schemas ? { ...admission, schemas: { ...schemas, onRejected } } : admission;
   }

@@ -32,6 +32,8 @@ interface Item {
   readonly accepted: AcceptedEvent;
   readonly key: Deduplication | undefined;
   readonly call: ClientCall | undefined;
+  /** Set if a schema has rejected it. */
+  readonly countRejection: (() => void) | undefined;
   /** Undefined: the event is still to be stored. */
   outcome: PublishOutcome | undefined;
 }
@@ -90,16 +92,21 @@ export class PublishEachEvent {
   async execute(publication: Publication): Promise<PartialResult> {
     const { events, principal, deduplication, calls, senderWaits } = publication;
     const topic = await this.publish.topicOf(publication);
-    const admission = this.faults.watching(topic, this.rules.admission(topic, principal.tenant));
+    const counts: (() => void)[] = [];
+    const rules = this.rules.admission(topic, principal.tenant);
+    const admission = this.faults.watching(topic, rules, (count) => counts.push(count));
     const checked = events.map((event, index) =>
       orRefusal((): Item => {
         requireUnreserved(event);
+        counts.length = 0;
         const { accepted, refusal } = checkEvent(event, admission);
-        return { accepted, key: deduplication?.[index], call: calls?.[index], outcome: refusal };
+        const [key, call] = [deduplication?.[index], calls?.[index]];
+        return { accepted, key, call, outcome: refusal, countRejection: counts[0] };
       }),
     );
     const items = checked.filter((item): item is Item => !(item instanceof Error));
     await this.refuseUnlessRepeated(topic, items, principal);
+    for (const item of items) if (item.outcome instanceof Error) item.countRejection?.();
     this.limitRates(items.filter(isOpen), principal);
     const open = items.filter(isOpen);
     if (open.length > 0) {

@@ -92,7 +92,9 @@ export class PublishEvents {
   async execute(publication: Publication): Promise<StoredEvents> {
     const { topic: name, events, batch, principal } = publication;
     const topic = await this.topicOf(publication);
-    const admission = this.faults.watching(topic, this.rules.admission(topic, principal.tenant));
+    let countRejection: (() => void) | undefined;
+    const rules = this.rules.admission(topic, principal.tenant);
+    const admission = this.faults.watching(topic, rules, (count) => (countRejection = count));
     let accepted: readonly AcceptedEvent[];
     try {
       accepted = acceptAll(events, batch, admission);
@@ -102,11 +104,14 @@ export class PublishEvents {
       // A refused request still succeeds if earlier requests have stored all of its events.
       const exemptsRepeats =
         refusal instanceof EventError || refusal instanceof TooManyReservations;
-      if (!(exemptsRepeats && isDeduplicated(topic, publication))) throw refusal;
-      accepted = acceptAll(events, batch, withoutTopicRules(admission));
-      const positions = await this.findRepeats(topic, accepted, publication);
-      if (!positions.every((position) => position !== undefined)) throw refusal;
-      return { topic: name, accepted, positions };
+      if (exemptsRepeats && isDeduplicated(topic, publication)) {
+        accepted = acceptAll(events, batch, withoutTopicRules(admission));
+        const positions = await this.findRepeats(topic, accepted, publication);
+        if (positions.every((position) => position !== undefined))
+          return { topic: name, accepted, positions };
+      }
+      countRejection?.();
+      throw refusal;
     }
     this.rates.admitAll(accepted, principal.tenant);
     return storedEvents(name, accepted, await this.storeAccepted(topic, accepted, publication));
@@ -186,10 +191,9 @@ export class PublishEvents {
     accepted: readonly AcceptedEvent[],
     caller: Caller,
   ): Promise<readonly PublishOutcome[]> {
-    const { name } = topic;
     const { principal, deduplication, partial, senderWaits } = caller;
     if (!isDeduplicated(topic, caller))
-      return this.writer.send(principal, name, accepted, { senderWaits });
+      return this.writer.send(principal, topic, accepted, { senderWaits });
     // These never wait for a quota: once a reservation has run out, a repeat would be stored too.
     const publication: OncePublication = {
       topic,
@@ -199,6 +203,6 @@ export class PublishEvents {
       holder: holderOf(principal),
       onReserved: (reservations) => this.reservations.count(principal.tenant, reservations),
     };
-    return this.once.execute(publication, (events) => this.writer.send(principal, name, events));
+    return this.once.execute(publication, (events) => this.writer.send(principal, topic, events));
   }
 }
