@@ -73,9 +73,10 @@ it("notes a schema's deletion for its type alone, and keeps the topic's ETag", a
 });
 
 it('judges no record that has lost its type', async () => {
-  const { path, startsAt } = await newTopic({ typeFrom: { header: 'a' } });
+  const { uid, path, startsAt } = await newTopic({ typeFrom: { header: 'a' } });
   await catalog.client.must('PUT', path, { json: { typeFrom: { header: 'b' } } });
   await startsAt(1);
+  expect(catalog.topics.get(uid)!.schemasSince!.check!.offsets).toEqual({ 0: 1 });
 });
 
 it('keeps its note on a topic of CloudEvents with occasional plain records', async () => {
