@@ -1,6 +1,7 @@
 import { escapeLiteral } from 'pg';
 
 import type { LogAdmin } from '#kafka/client/event-log.js';
+import { LogTopicGone } from '#kafka/client/log.errors.js';
 import { StartRefused } from '#lib/config/start-refused.js';
 import { requireSchema } from '#lib/database/migrate-schema.js';
 import { withSession, type Session } from '#lib/database/session.js';
@@ -23,7 +24,13 @@ export function kafkaGate(admin: LogAdmin, prefix: string): Gate {
   return {
     closedBy: async () =>
       (await admin.listTopics()).find((name) => name.startsWith(start))?.slice(start.length),
-    close: async (id) => void (await admin.createTopic({ name: start + id, partitions: 1 })),
+    async close(id) {
+      // A Kafka that deletes no topics would keep its gate closed for ever. It says so for any name.
+      await admin.deleteTopic(`${start}probe`).catch((error: unknown) => {
+        if (!(error instanceof LogTopicGone)) throw error;
+      });
+      await admin.createTopic({ name: start + id, partitions: 1 });
+    },
     open: (id) => admin.deleteTopic(start + id),
   };
 }

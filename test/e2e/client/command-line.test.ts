@@ -502,6 +502,26 @@ sources:
     expect(await must(`dead-letters retry ${queue} twice 0:0`)).toContain('retried: 3.');
   });
 
+  it("tells a tenant's own id from the key of another job", async () => {
+    const topic = await millrace().createTopic({ partitions: 1 });
+    const queue = await millrace().createQueue(topic, { allTenants: true });
+    const publish = (event: object) =>
+      millrace()
+        .library()
+        .publish(topic, { type: 'a', data: 1, ...event });
+    await publish({ id: 'order-42', tenant: 'acme' });
+    await publish({ key: 'order-42', tenant: 'globex' });
+    expect((await start(`jobs cancel ${queue} order-42`).ended).stderr).toContain(
+      '--tenant globex',
+    );
+    expect(await must(`jobs reject ${queue} order-42 --tenant acme`)).toContain('at 0:0');
+    const typo = await start(`dead-letters retry ${queue} order-42 msg_${'a'.repeat(26)}`).ended;
+    expect([typo.code, await must(`dead-letters retry ${queue} order-42`)]).toEqual([
+      1,
+      expect.stringContaining('retried: 1.'),
+    ]);
+  });
+
   it('lists and redrives dead letters, and shows their deliveries', async () => {
     const topic = await millrace().createTopic({ partitions: 1 });
     const hook = await subscribe(topic, { retry: { maxAttempts: 1 } });

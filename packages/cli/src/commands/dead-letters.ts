@@ -3,6 +3,7 @@ import type { Command } from 'commander';
 import { Failure, unless } from '../failure.js';
 import { finish } from '../operation.js';
 import {
+  ambiguous,
   deadLettersOf,
   isMessageId,
   NAME_FORMS,
@@ -15,6 +16,8 @@ import type { Session } from '../session.js';
 import { examples, facts, printableLines } from '../text.js';
 
 const PATH = '/v1/subscriptions/{id}/dead-letters';
+/** Millrace's limit for one request. */
+const MOST_NAMED = 1_000;
 const NO_SCOPE = 'AUTH.SCOPE_MISSING';
 
 /** Adds `millrace dead-letters`. */
@@ -96,11 +99,15 @@ interface RetryOptions {
 async function choiceOf(session: Session, id: string, names: string[]) {
   if (names.length === 0) return {};
   // A key that may retry but not list can only name ids.
-  const all = !names.every(isMessageId) && (await unless(NO_SCOPE, deadLettersOf(session, id)));
+  const isOneId = names.length === 1 && isMessageId(names[0]!);
+  const all = !isOneId && (await unless(NO_SCOPE, deadLettersOf(session, id)));
   if (!all) return { ids: names };
   let place: Place | undefined;
   const ids = names.flatMap((name) => {
-    if (all.some((each) => each.id === name || each.eventId === name)) return name;
+    const withId = all.filter((each) => each.id === name || each.eventId === name);
+    // Publishers of different tenants or sources may use the same id.
+    if (withId.some((each) => each.id !== withId[0]!.id)) throw ambiguous(name, withId);
+    if (withId[0]) return withId[0].id;
     const found = withKeyOrPlace(all, name);
     const [first] = found;
     if (!first) throw noMatch('dead letter', name);
@@ -112,7 +119,12 @@ async function choiceOf(session: Session, id: string, names: string[]) {
     }
     return found.map((each) => each.id);
   });
-  return { ids: [...new Set(ids)], ...place };
+  const distinct = [...new Set(ids)];
+  if (distinct.length > MOST_NAMED)
+    session.note(
+      `These are the oldest ${MOST_NAMED} of ${distinct.length}. Repeat the command for the others.`,
+    );
+  return { ids: distinct.slice(0, MOST_NAMED), ...place };
 }
 
 async function retry(session: Session, id: string, names: string[], options: RetryOptions) {

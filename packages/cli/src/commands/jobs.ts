@@ -6,7 +6,7 @@ import { ambiguous, isMessageId, NAME_FORMS, noMatch, placeOf } from '../record-
 import { atLeast } from '../values.js';
 import { keyCellOf } from '../payload.js';
 import { entriesOf, pagesOf, type Session } from '../session.js';
-import { examples, facts, printableLines, stateText } from '../text.js';
+import { examples, facts, printable, printableLines, stateText } from '../text.js';
 
 const LIST = '/v1/queues/{id}/jobs';
 const PATH = `${LIST}/{jobId}` as const;
@@ -65,15 +65,31 @@ async function runNamed(
   name: string,
   query: Scope,
 ) {
+  const runAt = ({ id: jobId, partition, offset }: Job) =>
+    run(session, { id, jobId }, { ...query, partition, offset });
+  const place = placeOf(name);
+  const there = {
+    params: { id, jobId: '-' },
+    query: { tenant: query.tenant, source: query.source, ...place },
+  };
+  const placed =
+    place && ((await unless(NO_JOB, session.request('GET', PATH, there))) as Job | undefined);
+  // A job that keeps failing must be within reach without a search of the topic and the backlog.
+  if (placed?.error && ['retrying', 'running'].includes(placed.state)) return runAt(placed);
   try {
     return await run(session, { id, jobId: name }, query);
   } catch (error) {
     if (codeOf(error) !== NO_JOB || isMessageId(name)) throw error;
-    const job = await findJob(session, id, name, query, run !== show);
+    const job = await findJob(session, id, name, query, placed, run !== show);
     if (!job)
       throw new Failure('failed', `${noMatch('job', name).message}\n${failureOf(error).message}`);
-    const { partition, offset } = job;
-    return run(session, { id, jobId: job.id }, { ...query, partition, offset });
+    // Otherwise a forgotten --tenant would turn one tenant's id into the key of another's job.
+    if (run !== show && job !== placed && job.tenant && query.tenant === undefined)
+      throw new Failure(
+        'usage',
+        printable(`The job with this key has a tenant. Pass --tenant ${job.tenant}.`),
+      );
+    return runAt(job);
   }
 }
 
@@ -83,20 +99,19 @@ async function findJob(
   id: string,
   name: string,
   scope: Scope,
+  placed: Job | undefined,
   isChange: boolean,
 ) {
   const { tenant, source } = scope;
-  const place = placeOf(name);
-  const there = { params: { id, jobId: '-' }, query: { tenant, source, ...place } };
-  const placed = place && (await unless(NO_JOB, session.request('GET', PATH, there)));
-  const found = placed ? [placed as Job] : [];
+  const found = placed ? [placed] : [];
   const pageOf = (state?: (typeof UNFINISHED)[number]) => async (page: object) => {
     const query = { ...page, key: name, tenant, state };
     const { data, nextCursor } = await session.request('GET', LIST, { params: { id }, query });
     return { data: data.filter((job) => job.source === (source ?? job.source)), nextCursor };
   };
-  if (isChange) for (const state of UNFINISHED) found.push(...(await entriesOf(pageOf(state))));
-  // A job that changes its state meanwhile is in two lists.
+  // A job that changes its state meanwhile is in two lists, or in none of the first round.
+  for (const state of isChange ? ([...UNFINISHED, 'running', 'retrying'] as const) : [])
+    found.push(...(await entriesOf(pageOf(state))));
   const jobs = [...new Map(found.map((job) => [`${job.partition}:${job.offset}`, job])).values()];
   if (jobs.length > 1) throw ambiguous(name, jobs);
   if (jobs[0]) return jobs[0];
@@ -159,7 +174,7 @@ async function lastFailureOf(session: Session, id: string, query: object) {
 async function cancel(session: Session, params: { id: string; jobId: string }, query: object) {
   const job = await session.request('POST', `${PATH}/cancel`, { params, query });
   const rest = job.reason === 'cancelling' ? ' Its worker has not stopped yet.' : '';
-  await session.show(job, `The job is cancelled.${rest}`);
+  await session.show(job, `The job is cancelled. It is at ${job.partition}:${job.offset}.${rest}`);
 }
 
 async function reject(
@@ -168,5 +183,5 @@ async function reject(
   { reason, ...query }: { reason?: string },
 ) {
   const job = await session.request('POST', `${PATH}/reject`, { params, query, body: { reason } });
-  await session.show(job, 'The job is a dead letter.');
+  await session.show(job, `The job is a dead letter. It is at ${job.partition}:${job.offset}.`);
 }

@@ -35,7 +35,7 @@ const REQUESTS = {
   DescribeGroups: { key: 15, versions: '5' },
   ListGroups: { key: 16, versions: '4', feature: 'listing consumer groups' },
   CreateTopics: { key: 19, versions: '7' },
-  DeleteTopics: { key: 20, versions: '6', feature: 'deleting a topic' },
+  DeleteTopics: { key: 20, versions: '6', feature: 'deleting a topic, and a move to this Kafka' },
   DeleteRecords: { key: 21, versions: '2', feature: 'a move to this Kafka' },
   InitProducerId: { key: 22, versions: '3' },
   OffsetForLeaderEpoch: { key: 23, versions: '3' },
