@@ -630,7 +630,7 @@ describe('code that worked on kafkajs, under withMillrace', () => {
     const { consumer, run, untilSeen, untilCommitted } = await setUp('a');
     const handler = Promise.withResolvers<void>();
     let stopping: AbortSignal;
-    await run((payload) => ((stopping = jobOf(payload)!.stopping), handler.promise));
+    await run((payload) => ((stopping = jobOf(payload)!.work.stopping), handler.promise));
     await untilSeen('A');
     const disconnected = consumer.disconnect();
     await eventually(() => stopping.aborted, Boolean);

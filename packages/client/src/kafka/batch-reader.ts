@@ -46,7 +46,7 @@ export class BatchReader extends KafkaReader<LocalBatch> {
       onDone: (done) => {
         rules.isolation.succeeded(done, began);
         records.batchDone(done);
-        for (const { offset } of done) this.noteSuccess(records, offset, now);
+        for (const { offset } of done) this.noteSuccess(offset, now);
       },
       onEnd: (failure) => {
         this.calls.length = 0;

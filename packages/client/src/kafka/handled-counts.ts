@@ -21,8 +21,13 @@ export class HandledCounts {
     this.#startedAt = Math.max(this.#startedAt, startedAt);
   }
 
+  /** The queue counts a success too, because its job is acknowledged. Later successes make up for that. */
+  takeBack(): void {
+    this.#succeeded -= 1;
+  }
+
   report(now: number): Counts | undefined {
-    if (this.#succeeded === 0) return undefined;
+    if (this.#succeeded <= 0) return undefined;
     const succeededMsAgo = Math.max(0, Math.ceil(now - this.#startedAt));
     const [succeeded, failed] = [Math.min(this.#succeeded, MOST), Math.min(this.#failed, MOST)];
     return { succeeded, failed, succeededMsAgo };

@@ -189,11 +189,9 @@ export abstract class KafkaReader<
   }
 
   /** @param startedAt that of its call */
-  protected noteSuccess(records: FetchedRecords, offset: number, startedAt: number): void {
+  protected noteSuccess(offset: number, startedAt: number): void {
     this.#inARow = 0;
-    const untold = this.failures.succeeded(offset);
-    // After a switch, the queue counts the ack of its job.
-    if (records === this.partition.records) this.partition.counts.succeeded(startedAt, untold);
+    this.partition.counts.succeeded(startedAt, this.failures.succeeded(offset));
   }
 
   /** Call it at the end of a call. */

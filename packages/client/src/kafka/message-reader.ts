@@ -62,7 +62,7 @@ export class MessageReader extends KafkaReader<LocalCall> {
     if (failure) this.#fail(call, failure);
     else {
       records.succeeded(line);
-      this.noteSuccess(records, run.offset, call.startedAt);
+      this.noteSuccess(run.offset, call.startedAt);
     }
     this.partition.end(run, !failure);
     this.goOn(records, failure);

@@ -403,6 +403,7 @@ export class Partition {
   takeSuccess(offset: number): boolean {
     const hasSucceeded = this.#lateSuccesses.delete(offset);
     if (hasSucceeded) this.#successes.add(offset);
+    if (hasSucceeded) this.counts.takeBack();
     return hasSucceeded;
   }
 
