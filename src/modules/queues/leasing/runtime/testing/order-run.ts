@@ -240,9 +240,9 @@ export class OrderRun {
 
   /** A request may wait for a checkpoint, and the simulation has no timer for those. */
   private saving<Result>(request: Promise<Result>): Promise<Result> {
-    const { promise, reject } = Promise.withResolvers<never>();
+    const { promise: broken, reject } = Promise.withResolvers<never>();
     // A save checks the lanes, and what it finds must fail the step, not escape from the timer.
     const timer = setInterval(() => void Promise.try(this.simulation.owner.save).catch(reject), 20);
-    return Promise.race([request, promise]).finally(() => clearInterval(timer));
+    return Promise.race([request, broken]).finally(() => clearInterval(timer));
   }
 }
