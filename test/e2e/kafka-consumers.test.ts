@@ -389,9 +389,20 @@ describe('a consumer with withMillrace', () => {
       await group.until('handled', ({ key, isJob }) => isJob && key === 'bad');
       expect(group.lines('handled').filter(({ key }) => key === 'slow')).toEqual([]);
       group.mend();
-      const before = group.lines('handled').at(-1)!.offset;
-      await group.until('handled', ({ offset, isJob }) => offset > before && !isJob, 10);
+      // On a busy machine, any job may keep its lease long enough to count as trouble. So none runs.
+      await group.finish();
+      await untilMatches(
+        () => group.admin.fetchOffsets({ groupId: group.id, topics: [group.topic] }),
+        [{ partitions: [{ metadata: expect.stringMatching(/^millrace1 k/) }] }],
+      );
+      await group.sendSome(10);
       expect(await group.finish()).toEqual(EXACT);
+      expect(
+        group
+          .lines('handled')
+          .slice(-10)
+          .filter(({ isJob }) => isJob),
+      ).toEqual([]);
       expect(group.lines('began').filter(({ key }) => key === 'slow')).toHaveLength(2);
     },
     KAFKAJS,
