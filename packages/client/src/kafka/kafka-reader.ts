@@ -1,6 +1,6 @@
 import { MillraceError } from '../errors.js';
 import { Alarm } from '../work/alarm.js';
-import { causedByAbort, settlementFor } from '../work/failure.js';
+import { causedByAbort, settlementAfter } from '../work/failure.js';
 import type { QueueMessage } from '../work/handler.js';
 import type { Lease } from '../work/lease.js';
 import type { CallFailure } from '../work/runner.js';
@@ -204,13 +204,10 @@ export abstract class KafkaReader<
   }
 
   /** @returns undefined if no record is at fault */
-  protected settlementOf(
-    { error, isTimeout }: CallFailure,
-    lease: LocalLease,
-  ): Settlement | undefined {
+  protected settlementOf(failure: CallFailure, lease: LocalLease): Settlement | undefined {
     const { session, name } = this.caller;
-    // The stack of a timeout shows nothing but the runner's timer.
-    const settlement = settlementFor(isTimeout ? (error as Error).message : error);
+    const { error, isTimeout } = failure;
+    const settlement = settlementAfter(failure);
     // To pause and throw is how kafkajs waits for a dependency.
     const isWaiting = !isTimeout && session.isPaused(name.topic, name.partition);
     const goesBack = isWaiting || causedByAbort(error, lease.stopping.signal);

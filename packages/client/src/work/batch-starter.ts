@@ -1,14 +1,13 @@
-import { messageOf, requireThat, type MillraceError } from '../errors.js';
+import { messageOf, requireThat } from '../errors.js';
 import { onAbort, sleep } from '../signals.js';
 import type { BatchContext, BatchHandler } from './batch-handler.js';
-import { causedByAbort, settlementFor } from './failure.js';
+import { causedByAbort, settlementAfter, settlementFor } from './failure.js';
 import type { QueueMessage } from './handler.js';
 import type { HeldJobs } from './held-jobs.js';
 import { Halving, Isolation } from './isolation.js';
 import type { Job } from './job.js';
 import type { BatchCall } from './membership.js';
-import { BREAKER_OPEN } from './options.js';
-import { DEFAULT_TIMEOUT_SECONDS, type Runner, type Task, type CallFailure } from './runner.js';
+import type { Runner, Task, CallFailure } from './runner.js';
 import type { Settlement } from './settler.js';
 import type { WorkerState } from './worker-state.js';
 import { endingOf } from './batch-end.js';
@@ -118,8 +117,7 @@ export class BatchStarter<Data> {
       for (const job of batch) job.isRunning = false;
       own?.end(failure);
       isolation.succeeded(done, startedAt);
-      if (done.length > 0 && state.stallReasons.get(context.queue) === BREAKER_OPEN)
-        state.stallReasons.delete(context.queue);
+      if (done.length > 0) state.noteSuccess(context.queue);
       const open = batch.filter((job) => this.jobs.isOpen(job));
       const isShared = failure && this.#failed(open, batch, failure, halving);
       halving.ended(done.length, isShared ? open.length : 0);
@@ -127,9 +125,7 @@ export class BatchStarter<Data> {
       onEnd();
     };
     const task: Task = {
-      timeoutSeconds:
-        state.options.timeoutSeconds ??
-        Math.max(DEFAULT_TIMEOUT_SECONDS, batch[0]!.message.leaseSeconds),
+      timeoutSeconds: state.timeoutSecondsOf(batch[0]!.message),
       deadline: Infinity,
       call: () => own!.call(),
       ...endingOf(end, (reason) => aborter.abort(reason)),
@@ -175,10 +171,9 @@ export class BatchStarter<Data> {
   /** Deals with a call's error. @returns whether its open jobs come again in halves */
   #failed(open: Job<Data>[], batch: Job<Data>[], failure: CallFailure, halving: Halving): boolean {
     const { state } = this;
-    const { error, isTimeout } = failure;
+    const { error } = failure;
     const [size, { lease, message, receiver }] = [batch.length, open.at(-1) ?? batch.at(-1)!];
-    // The stack of a timeout shows nothing but the runner's timer.
-    const settlement = settlementFor(isTimeout ? (error as MillraceError).message : error);
+    const settlement = settlementAfter(failure);
     const isStop = state.isPastGrace || causedByAbort(error, lease.stopping.signal);
     if (isStop && !(size === 1 && settlement.verb === 'reject')) return false;
     // A snooze blames no job, so it holds for all.

@@ -6,6 +6,7 @@ import {
   type RetryMessage,
 } from './handler.js';
 import type { Settlement } from './settler.js';
+import type { CallFailure } from './runner.js';
 
 /**
  * Millrace allows 1,000 characters for a failure's reason. The innermost cause gets up to twice
@@ -174,3 +175,7 @@ export function settlementFor(thrown: unknown): Settlement {
   if (code === REJECTED) return { verb: 'reject', reason, stack };
   return { verb: 'nack', reason, stack, ...(code === RETRY_REQUESTED && { delaySeconds }) };
 }
+
+/** The settlement for a failed call. A timeout's stack shows only the runner's timer, so it is left out. */
+export const settlementAfter = ({ error, isTimeout }: CallFailure): Settlement =>
+  settlementFor(isTimeout ? (error as Error).message : error);

@@ -1,17 +1,16 @@
 import { inContextOf } from '../events/trace.js';
 import { nextTurn } from '../signals.js';
-import { causedByAbort, settlementFor } from './failure.js';
+import { causedByAbort, settlementAfter, settlementFor } from './failure.js';
 import type { HeldJobs } from './held-jobs.js';
 import { handlerEnded, type Job } from './job.js';
 import { HandlerContext } from './lease.js';
 import type { MemberCall } from './membership.js';
 import { withMiddleware } from './middleware.js';
-import { BREAKER_OPEN } from './options.js';
 import { EARLY_JOBS, START_WITHIN_MS } from './prefetch.js';
 import { publishFor, type Publishes } from './publish-for.js';
 import { warnIfUngrouped } from './queue-list.js';
 import { entryOf } from './result.js';
-import { DEFAULT_TIMEOUT_SECONDS, type Runner, type Task } from './runner.js';
+import type { Runner, Task } from './runner.js';
 import type { Settlement } from './settler.js';
 import type { WorkerState } from './worker-state.js';
 
@@ -143,8 +142,7 @@ export class JobStarter<Data> {
       return first ? first.end(settlement) : settlement;
     };
     const task: Task = {
-      timeoutSeconds:
-        options.timeoutSeconds ?? Math.max(DEFAULT_TIMEOUT_SECONDS, message.leaseSeconds),
+      timeoutSeconds: state.timeoutSecondsOf(message),
       deadline: Infinity,
       call: () => {
         const handler =
@@ -154,7 +152,7 @@ export class JobStarter<Data> {
       },
       returned: (value) => {
         handlerEnded(job);
-        if (state.stallReasons.get(queue) === BREAKER_OPEN) state.stallReasons.delete(queue);
+        state.noteSuccess(queue);
         const max = value === undefined ? undefined : job.maxResultBytes;
         jobs.finish(job, end({ verb: 'ack' }), max ? entryOf(value, max) : undefined);
       },
@@ -163,8 +161,7 @@ export class JobStarter<Data> {
         this.#failed(job, error, end(settlementFor(error)));
       },
       timedOut: (error) => {
-        // Send only the error's message, because its stack shows nothing but the runner's timer.
-        const settlement = end(settlementFor(error.message));
+        const settlement = end(settlementAfter({ error, isTimeout: true }));
         if (!jobs.isOpen(job) || state.isPastGrace) return;
         jobs.finish(job, settlement);
         lease.revoke(error);

@@ -5,6 +5,7 @@ import type { Membership } from './membership.js';
 import { BREAKER_OPEN, stallText, type WorkOptions } from './options.js';
 import type { Received, Receiver } from './receiver.js';
 import type { Router } from './router.js';
+import { DEFAULT_TIMEOUT_SECONDS } from './runner.js';
 
 /** What the parts of a worker share: whether it stops, and how they wake it and tell its user. */
 export class WorkerState<Data> {
@@ -39,6 +40,15 @@ export class WorkerState<Data> {
 
   flush(): void {
     for (const receiver of this.receivers) receiver.flush();
+  }
+
+  timeoutSecondsOf({ leaseSeconds }: QueueMessage): number {
+    return this.options.timeoutSeconds ?? Math.max(DEFAULT_TIMEOUT_SECONDS, leaseSeconds);
+  }
+
+  /** A success closes the queue's circuit breaker, so its next opening is news again. */
+  noteSuccess(queue: string): void {
+    if (this.stallReasons.get(queue) === BREAKER_OPEN) this.stallReasons.delete(queue);
   }
 
   noteStall(queue: string, received: Received<Data>): void {
