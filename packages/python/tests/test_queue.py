@@ -118,7 +118,8 @@ def test_many_waits_share_requests_and_outlast_an_outage(millrace: Millrace, pro
     async def ask_all() -> list[Any]:
         jobs = await asyncio.gather(*(caller.add("double", n) for n in range(600)))
         with doubling.start_worker():
-            waits = [caller.result(job, timeout=600) for job in [*jobs, "missing"]]
+            waits = [caller.result(job, timeout=600) for job in jobs]
+            waits.append(caller.result("missing", timeout=600))
             return await asyncio.gather(*waits, return_exceptions=True)
 
     *values, missing = asyncio.run(ask_all())
