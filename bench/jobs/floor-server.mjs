@@ -41,7 +41,7 @@ function keepLog(port) {
       fdatasyncSync(file);
       socket.write(line.startsWith('r') ? `${line.slice(1)}\n` : 'null\n');
     });
-  }).listen(Number(port), '127.0.0.1', () => process.send('listening'));
+  }).listen(Number(port), '127.0.0.1', () => console.log('listening'));
 }
 
 /** The actions of one SQS queue. Concurrent calls share a request to its owner, and a reply. */
@@ -80,7 +80,7 @@ function sqsQueue({ store, hop, query }) {
 }
 
 async function serve(port, connectionString, logHost, logPort) {
-  await once(fork(import.meta.filename, [logPort]), 'message');
+  await once(fork(import.meta.filename, [logPort], { silent: true }).stdout, 'data');
   const log = connect({ host: logHost, port: Number(logPort), noDelay: true });
   const database = new Pool({ connectionString });
   await database.query(TABLES);

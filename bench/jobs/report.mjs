@@ -53,6 +53,20 @@ export const tableOf = (rows) =>
     })),
   );
 
+/** Returns a table of the median times of a job, in µs: in all, and each process's CPU time. */
+export function tableBySystem(ids, rounds) {
+  const lineOf = (id) => {
+    const micros = (read) => Math.round(1000 * median(rounds.map((round) => read(round[id]))));
+    const parts = ['client', 'application', 'broker', 'Postgres'];
+    return {
+      system: systems[id].name,
+      µs: `${micros(({ perSecond }) => 1000 / perSecond)}`,
+      ...Object.fromEntries(parts.map((part) => [part, `${micros((of) => of[part] ?? 0)}`])),
+    };
+  };
+  return formatTable(ids.filter((id) => rounds[0][id]).map(lineOf));
+}
+
 const [WIDTH, LINE, MIDDLE, DOUBLING] = [860, 26, 610, 62];
 const xOf = (ratio) => Math.round(MIDDLE + DOUBLING * Math.max(-3, Math.min(3, Math.log2(ratio))));
 const text = (x, y, anchor, content) =>

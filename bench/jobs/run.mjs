@@ -14,7 +14,7 @@ import { checkOut } from '../support/former-build.mjs';
 import { Worker } from '../support/worker.mjs';
 import { showSpread } from '../webhooks/table.mjs';
 import { FarLinks } from './far.mjs';
-import { chartOf, compare, tableOf } from './report.mjs';
+import { chartOf, compare, tableBySystem, tableOf } from './report.mjs';
 import { scenarios } from './scenarios.mjs';
 import { startSystem, systems } from './systems.mjs';
 
@@ -46,7 +46,7 @@ else wanted.add('before');
 const entrants = [];
 
 async function measure(name) {
-  const { systems: taking, warmUps = 1, atOnce, rows, ...scenario } = scenarios[name];
+  const { systems: taking, warmUps = 1, atOnce, bySystem, rows, ...scenario } = scenarios[name];
   const order = entrants.filter(({ system }) => taking.includes(system));
   const results = [];
   for (let round = 1 - warmUps; round <= rounds; round += 1) {
@@ -65,6 +65,7 @@ async function measure(name) {
     order.reverse();
     if (round > 0) results.push(figures);
   }
+  if (bySystem) console.log(`\n${tableBySystem(taking, results)}`);
   return rows.map((row) => compare(row, results));
 }
 
@@ -94,7 +95,7 @@ try {
   for (const { system, server } of entrants) console.log(`- ${system}: ${server.title}`);
   if (certificates) console.log(`- ${certificates.describeGroup()}`);
   if (far) console.log(`- each link adds ${(await far.addedMs()).toFixed(2)} ms to a round trip`);
-  console.log(`\n${tableOf(rows)}`);
+  if (rows.length > 0) console.log(`\n${tableOf(rows)}`);
   if (values.chart) await writeFile(values.chart, chartOf(rows));
 } finally {
   for (const { load, fronts = [], server } of entrants) {

@@ -4,6 +4,7 @@
  * - `systems` take part. `measure` gets one of them and the scale, and returns its figures.
  * - Each of the `rows` shows one figure, with the aims for its ratios to other systems.
  *   `own` names other figures of Millrace that serve as references.
+ * - `bySystem` prints all figures instead, with a line for each system.
  * - `warmUps` rounds do not count, one by default. The systems take turns, unless it says `atOnce`.
  */
 import { setTimeout as pause } from 'node:timers/promises';
@@ -12,6 +13,7 @@ import { cpuSecondsByName, processesUnder } from '../queues/processes.mjs';
 import { adminPage } from './admin-page.mjs';
 import { byIdScenarios } from './by-id.mjs';
 import { sendOpenLoop, setUpWebhooks } from './cold-start.mjs';
+import { layerSystems } from './layers.mjs';
 import { startSystem } from './systems.mjs';
 import { waitScenarios } from './waits.mjs';
 
@@ -198,6 +200,14 @@ export const scenarios = {
     rows: [rate('single jobs, published and handled', { bullmq: 2 })],
   },
   ...handleScenarios,
+  layers: {
+    systems: [...Object.keys(layerSystems), ...BUILDS],
+    measure: (entrant, scale) =>
+      run(entrant, 'publish', { kept: true, keepsQueue: true, ...inTurn(scale) }),
+    warmUps: 3,
+    bySystem: true,
+    rows: [],
+  },
   large: {
     systems: [...BUILDS, 'bullmq', 'floor'],
     measure: (entrant, scale) => run(entrant, 'single', { seconds: 3 * scale, bytes: 10_000 }),

@@ -15,6 +15,7 @@ import { createQueue } from '../support/create-queue.mjs';
 import { CLIENT as PG_BOSS, pgBoss } from '../queues/systems/pg-boss.mjs';
 import { startFarMillrace } from './far.mjs';
 import { floor } from './floor.mjs';
+import { layerSystems } from './layers.mjs';
 
 /** The version that bench/RESULTS.md measured. */
 const GRAPHILE = 'graphile-worker@0.17.3';
@@ -265,6 +266,7 @@ export const systems = {
     open: openPgBossGroups,
   },
   floor: { name: 'the floor', ...floor },
+  ...layerSystems,
 };
 
 /** Starts a system. `root` is a checkout of Millrace, and `far` the `FarLinks` of `--far`. */
