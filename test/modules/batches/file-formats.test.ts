@@ -36,7 +36,7 @@ it.each([
   ['DuckDB', /^ {2}'(\w+)': '/gm],
   ['pyarrow', /^ {4}\("(\w+)", /gm],
 ])('the docs give %s every column of NDJSON', (_, column) => {
-  const page = readFileSync(new URL('../../../docs/reference/files.md', import.meta.url), 'utf8');
+  const page = readFileSync(new URL('../../../docs/reference/batches.md', import.meta.url), 'utf8');
   expect([...page.matchAll(column)].map(([, name]) => name)).toEqual(
     Object.keys(rowOf(eventOf({}), [])),
   );
