@@ -83,7 +83,7 @@ describe('@millrace/client', () => {
 
   it('documents its own error codes', () => {
     const used = [...codesIn(readSources(root, 'packages/client/src'))];
-    const documented = read('docs/reference/client-details.md').match(/(?<=^\| `)CLIENT\.\w+/gm);
+    const documented = read('docs/reference/node.md').match(/(?<=^\| `)CLIENT\.\w+/gm);
     expect(documented).toEqual(used.filter((code) => code.startsWith('CLIENT.')).sort());
   });
 });

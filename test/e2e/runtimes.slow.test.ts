@@ -1,4 +1,4 @@
-/** The built client on each runtime that docs/reference/client-details.md names. */
+/** The built client on each runtime that docs/reference/node.md names. */
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
