@@ -19,7 +19,9 @@ describe('The oldest Kafka', () => {
       await cluster.start('3.1.2', 2);
       const { blocks } = readPages().find(({ path }) => path === 'README.md')!;
       const end = blocks.findIndex((block) => block.code.includes('expect_no_untracked_files'));
-      const [start, ...steps] = blocks.slice(0, end);
+      const first = blocks.findIndex((block) => block.notes['file']?.endsWith('/app.mjs'));
+      const [start] = blocks;
+      const steps = blocks.slice(first, end);
       // `npm run dev` would use the embedded broker.
       const code = 'start_millrace orders; export MILLRACE_API_KEY=$(< .millrace/admin.key)';
       const instead = { ...start!, code, notes: {} };
