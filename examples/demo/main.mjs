@@ -1,4 +1,4 @@
-/** `npm run demo`: sends real events all four ways, shows the one line, and leaves a busy console open. */
+/** `npm run demo`: sends real events all four ways, shows `withMillrace`, and leaves a busy console open. */
 import { withMillrace } from '../demo-millrace.mjs';
 import { untilCtrlC } from '../demo-support.mjs';
 import { deliverFourWays } from './four-ways.mjs';

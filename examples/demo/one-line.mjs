@@ -1,4 +1,4 @@
-/** A kafkajs service with the one line, which meets a bad record and then an outage of its database. */
+/** A kafkajs service with `withMillrace`, which meets a bad record and then an outage of its database. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { withMillrace } from '@millrace/client/kafka';
 import { Kafka } from 'kafkajs';

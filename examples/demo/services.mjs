@@ -1,5 +1,5 @@
 /**
- * The services of a shop. Some take jobs from queues, one has the one line, and two are plain Kafka
+ * The services of a shop. Some take jobs from queues, one uses `withMillrace`, and two are plain Kafka
  * consumers. One order is a bad record: it blocks a consumer, and is a queue's dead letter.
  */
 import { setTimeout as sleep } from 'node:timers/promises';

@@ -43,7 +43,7 @@ export async function cliPage() {
   const program = programOf({ env: {} });
   return blocks(
     '# CLI reference',
-    'Every command and option of `millrace`. Start with [the command line](../getting-started/command-line.md) if it is new to you. [CLI details](cli-details.md) covers positions, secrets and exit codes.',
+    'Every command and option of `millrace`. Start with [the command line](../getting-started/command-line.md) if it is new to you. [The command line reference](command-line.md) covers positions, secrets and exit codes.',
     table(
       ['Command', 'Purpose'],
       program.commands.map((each) => [

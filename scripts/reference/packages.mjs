@@ -9,7 +9,7 @@ const PACKAGES = {
   client: {
     title: 'Node client API reference',
     guide:
-      'For an introduction, read [the Node client](../getting-started/node-client.md). [Client details](client-details.md) covers runtimes, retries, the management methods and error codes. [QueueBody](rest/objects.md#queuebody) lists the settings of a queue.',
+      'For an introduction, read [the Node client](../getting-started/node-client.md). [The Node client reference](node.md) covers runtimes, retries, the management methods and error codes. [QueueBody](rest/objects.md#queuebody) lists the settings of a queue.',
   },
   nest: {
     title: 'NestJS API reference',

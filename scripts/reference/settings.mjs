@@ -11,7 +11,7 @@ export async function settingsPage() {
   const { variableSections } = await importSource('src/lib/config/declared-variables.ts');
   return blocks(
     '# Settings (environment variables)',
-    'You configure the server with environment variables or [a `.env` file](settings-details.md). All of them are optional: by default, Millrace starts its own Postgres and its own Kafka broker.',
+    'You configure the server with environment variables or [a `.env` file](deployment.md#the-file-env). All of them are optional: by default, Millrace starts its own Postgres and its own Kafka broker.',
     Object.entries(variableSections).flatMap(([title, variables]) => [
       `## ${title}`,
       table(

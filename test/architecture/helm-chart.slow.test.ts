@@ -19,7 +19,7 @@ const isPythonHere = await hasPython();
 
 const REQUIRED = { image: { repository: 'millrace' }, settings: { KAFKA_BROKERS: 'kafka:9092' } };
 const SPLIT = { ...REQUIRED, layout: 'split' };
-const PAGES = ['docs/operations/kubernetes.md', 'docs/reference/helm-chart.md'];
+const PAGES = ['docs/operations/kubernetes.md', 'docs/reference/deployment.md'];
 /** The values of all examples on the chart's pages. */
 const DOCUMENTED: object = Object.assign(
   {},

@@ -54,7 +54,6 @@ describe('the packaging', () => {
     'operations/production',
     'operations/sizing',
     'reference/capacity',
-    'reference/server-faults',
   ])('has each setting that docs/%s.md names', (page) => {
     const named = read(`docs/${page}.md`).match(/\bMILLRACE_[A-Z_]+/g)!;
     expect(named.filter((name) => !project.variables.has(name))).toEqual([]);

@@ -41,7 +41,7 @@ export async function startMovedService(deployment: Deployment, topic: string): 
   };
   await Promise.all(replicas.map(start));
   return {
-    kind: 'one line',
+    kind: 'withMillrace',
     received: () => arrived,
     check: (all) => [
       ...checkDelivery(all, arrived).faults,

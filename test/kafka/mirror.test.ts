@@ -1,4 +1,4 @@
-/** Follows docs/reference/mirror.md with two Apache Kafkas and MirrorMaker 2, and checks its claims. */
+/** Follows docs/reference/recovery.md#move-to-a-mirror-with-mirrormaker-2 with two Apache Kafkas and MirrorMaker 2, and checks its claims. */
 import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -19,7 +19,7 @@ import { whileRunning } from '../support/work-under-way/while-running.js';
 import { startApacheKafka } from './apache-kafka.mjs';
 import { whileMirroring } from './support/mirror-maker.js';
 
-const PAGE = 'docs/reference/mirror.md';
+const PAGE = 'docs/reference/recovery.md';
 const CLI = join(ROOT, 'packages/cli/bin/millrace.mjs');
 const JVM = ['-Xmx512m', '-XX:TieredStopAtLevel=1'];
 const TIME_LIMIT_MS = 600_000;

@@ -27,7 +27,7 @@ function payloadOf({ record, event: { data } }: FileEvent): TextOrBase64 {
   return [null, record.value?.length === 0 ? '' : null];
 }
 
-/** An event in the columns of docs/reference/files.md. Its JSON is a line of an NDJSON file. */
+/** An event in the columns of docs/reference/batches.md. Its JSON is a line of an NDJSON file. */
 export function rowOf(fileEvent: FileEvent, recordHeaders: readonly string[]) {
   const { record, event } = fileEvent;
   const isText = record.key !== null && isUtf8(record.key) && PLAIN.test(record.key.toString());

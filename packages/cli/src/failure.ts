@@ -1,6 +1,6 @@
 import { stringify, MillraceError } from '@millrace/client';
 
-/** The exit codes of docs/reference/cli-details.md. */
+/** The exit codes of docs/reference/command-line.md. */
 export const ExitCode = {
   done: 0,
   failed: 1,

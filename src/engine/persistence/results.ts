@@ -4,7 +4,7 @@ import { OF_KNOWN_SUBSCRIPTION } from '#kits/subscriptions/persistence/deleted-s
 import { arrayOf, columnsOf, lastOfEach } from '#lib/database/columns-of.js';
 import type { PartitionCheckpoint, ResultWrite } from '../core/checkpoint.js';
 import { withoutSeek } from '../core/stored-states.js';
-import { IS_OWNED, type Statement } from './floors.js';
+import { IS_OWNED, rowsOfArrays, type Statement } from './floors.js';
 
 /** One statement deletes at most so many results. */
 export const RESULTS_AT_ONCE = 1_000;
@@ -16,25 +16,24 @@ const TENANT = `left(tenant, 300)`;
 
 const VALUES = `value, error, attempts, started_ms, finished_ms, progress`;
 const FIELDS = `${KEY}, tenant, ${VALUES}, seconds`;
-const ARRAYS = `$1::uuid[], $2::text[], $3::int[], $4::bigint[], $5::text[], $6::text[], $7::text[],
-  $8::int[], $9::bigint[], $10::bigint[], $11::text[], $12::int[]`;
+const TYPES = 'uuid text int bigint text text text int bigint bigint text int'.split(' ');
 
 /**
- * SQL that stores job results. $13 is true if the values are the last errors of failed jobs. Such
+ * SQL that stores job results. $1 is true if the values are the last errors of failed jobs. Such
  * an error never replaces the result of a success.
  */
 const upsert = (rows: string, condition = 'true'): string => `
   INSERT INTO results (${KEY}, tenant, ${VALUES}, failed, expires_at)
-  SELECT ${KEY}, ${TENANT}, ${VALUES}, $13::boolean, now() + make_interval(secs => seconds)
+  SELECT ${KEY}, ${TENANT}, ${VALUES}, $1::boolean, now() + make_interval(secs => seconds)
   FROM ${rows} WHERE ${condition} AND ${OF_KNOWN_SUBSCRIPTION}
   ON CONFLICT (${KEY}) DO UPDATE
-  SET tenant = excluded.tenant, value = excluded.value, error = excluded.error, failed = $13,
+  SET tenant = excluded.tenant, value = excluded.value, error = excluded.error, failed = $1,
     attempts = excluded.attempts, started_ms = excluded.started_ms, finished_ms = excluded.finished_ms,
     progress = excluded.progress, stored_at = excluded.stored_at, expires_at = excluded.expires_at
-  WHERE results.failed OR NOT $13`;
+  WHERE results.failed OR NOT $1`;
 
-const ADD = upsert(`unnest(${ARRAYS}) AS w (${FIELDS})`);
-const ADD_OWNED = upsert(`unnest(${ARRAYS}, $14::text[]) AS w (${FIELDS}, topic)`, IS_OWNED);
+const ADD = upsert(`${rowsOfArrays(TYPES, 2)} AS w (${FIELDS})`);
+const ADD_OWNED = upsert(`${rowsOfArrays([...TYPES, 'text'], 2)} AS w (${FIELDS}, topic)`, IS_OWNED);
 
 type PartitionResult = ResultWrite & { readonly partition: number };
 
@@ -86,7 +85,7 @@ function resultsOf(checkpoints: readonly PartitionCheckpoint[]) {
 export function resultsWithFloors(checkpoints: readonly PartitionCheckpoint[]): Statement[] {
   const rows = lastOfEach(resultsOf(checkpoints), keyOf);
   if (rows.length === 0) return [];
-  const parameters = [...arraysOf(rows), false, arrayOf(rows.map(({ topic }) => topic))];
+  const parameters = [false, ...arraysOf(rows), arrayOf(rows.map(({ topic }) => topic))];
   return [{ name: 'results', sql: ADD_OWNED, parameters }];
 }
 
@@ -118,7 +117,7 @@ export async function writeResults(
   { failed }: { readonly failed: boolean },
 ): Promise<void> {
   if (all.length === 0) return;
-  await manager.query(ADD, [...arraysOf(lastOfEach(all, keyOf)), failed]);
+  await manager.query(ADD, [failed, ...arraysOf(lastOfEach(all, keyOf))]);
 }
 
 /**

@@ -89,7 +89,7 @@ export class LogNotStored extends logErrorClass('LOG.NOT_STORED', 'unavailable')
 }
 
 /**
- * Millrace has used up its [quota in Kafka](docs/reference/kafka-quotas.md), and Kafka makes it wait longer
+ * Millrace has used up its [quota in Kafka](docs/reference/kafka-cluster.md#quotas), and Kafka makes it wait longer
  * than the request can. The event was not stored.
  * @remedy Send again after `Retry-After`, or ask for a higher quota.
  */

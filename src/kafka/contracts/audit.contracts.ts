@@ -3,7 +3,7 @@ import { roles, scopes } from '#model/access/key-state.js';
 import * as sample from '#model/samples.js';
 import { defineEvent, defineRequest } from './contract.js';
 
-/** What the audit log records. docs/reference/audit-log.md explains each action. */
+/** What the audit log records. docs/reference/access.md#audit-log explains each action. */
 export const auditActions = [
   ...(['key.created', 'key.revoked', 'key.confirmed'] as const),
   ...(['sign-in.started', 'sign-in.ended'] as const),

@@ -64,7 +64,7 @@ const runtime = {
   },
   MILLRACE_IGNORE_ENV_FILE: {
     default: false,
-    about: '`true`: Millrace does not read [`.env`](settings-details.md).',
+    about: '`true`: Millrace does not read [`.env`](deployment.md#the-file-env).',
   },
   MILLRACE_DEV: {
     default: false,
@@ -73,7 +73,7 @@ const runtime = {
   },
   MILLRACE_DEV_ADVERTISE: {
     about:
-      '[`millrace dev --advertise`](cli-details.md#services-in-containers) sets it. If you set it yourself, `dev` ignores it, and `serve` refuses to start.',
+      '[`millrace dev --advertise`](command-line.md#services-in-containers) sets it. If you set it yourself, `dev` ignores it, and `serve` refuses to start.',
   },
   MILLRACE_NOTIFICATIONS_TOPIC: {
     default: 'millrace-notifications',
@@ -95,7 +95,7 @@ const keys = {
   MILLRACE_ENCRYPTION_KEY: {
     defaultText: 'generated at the first start',
     about:
-      '32 bytes, as 64 hexadecimal digits or in base64. Authenticates key records in Kafka and messages between modules, and encrypts secrets. For a [rotation](../operations/encryption-key.md): several, separated by commas; the first writes. [Back it up](settings-details.md#generated-keys), and give all processes the same value.',
+      '32 bytes, as 64 hexadecimal digits or in base64. Authenticates key records in Kafka and messages between modules, and encrypts secrets. For a [rotation](../operations/encryption-key.md): several, separated by commas; the first writes. [Back it up](deployment.md#generated-keys), and give all processes the same value.',
   },
   MILLRACE_ABANDON_ENCRYPTION_KEY: {
     about:
@@ -124,7 +124,7 @@ const storage = {
   MILLRACE_DISK_RESERVE_BYTES: {
     defaultText: '512 MB, at most a quarter of the disk',
     about:
-      'Free space in the data directory at which the embedded broker [refuses events](server-faults.md#a-full-disk). 0: it fills the disk.',
+      'Free space in the data directory at which the embedded broker [refuses events](recovery.md#a-full-disk). 0: it fills the disk.',
   },
   MILLRACE_ATTEMPTS: {
     default: true,
@@ -188,7 +188,7 @@ const destinations = {
   },
   MILLRACE_FILES_DIR: {
     about:
-      'The directory below which [`file:` destinations](files.md#directories) lie. Without it, they are refused. The modules `subscriptions` and `batches` need the same value.',
+      'The directory below which [`file:` destinations](batches.md#directories) lie. Without it, they are refused. The modules `subscriptions` and `batches` need the same value.',
   },
   MILLRACE_FILES_ALLOW_CIDRS: {
     about:
@@ -287,7 +287,7 @@ const kafka = {
   MILLRACE_KAFKA_COMMANDS: {
     default: true,
     about:
-      '`false`: no commands over Kafka, and no domain events that only your programs read. That [saves 26 topics](kafka-footprint.md).',
+      '`false`: no commands over Kafka, and no domain events that only your programs read. That [saves 26 topics](kafka-cluster.md#millraces-own-topics).',
   },
   MILLRACE_ABANDON_KAFKA: {
     about: 'The code that gives up [a lost Kafka](recovery.md#a-lost-kafka).',

@@ -77,7 +77,7 @@ function anotherKafka(modules: string, kafka: KafkaSettings): string {
     kafka.declaredRestore === undefined
       ? ''
       : ` MILLRACE_KAFKA_RESTORED does not help: a restored Kafka keeps its topic ids, but ${kafka.prefix}installation has another id here.`;
-  return `The database of ${modules} last ran with another Kafka or prefix than ${placeOf(kafka)}. Events that wait there would never be delivered.${inVain} Check KAFKA_BROKERS, MILLRACE_KAFKA_PREFIX and MILLRACE_DATA_DIR. To leave the embedded broker with its events, use "millrace migrate". To move to a mirror, follow docs/reference/mirror.md, or all its events are delivered again.`;
+  return `The database of ${modules} last ran with another Kafka or prefix than ${placeOf(kafka)}. Events that wait there would never be delivered.${inVain} Check KAFKA_BROKERS, MILLRACE_KAFKA_PREFIX and MILLRACE_DATA_DIR. To leave the embedded broker with its events, use "millrace migrate". To move to a mirror, follow docs/reference/recovery.md#move-to-a-mirror-with-mirrormaker-2, or all its events are delivered again.`;
 }
 
 /**

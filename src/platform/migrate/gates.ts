@@ -61,6 +61,6 @@ export const databaseGate = (url: string): Gate => ({
 export function requireOpen(server: string, closedBy: string | undefined): void {
   if (closedBy === undefined) return;
   throw new StartRefused(
-    `${server} has the data of an unfinished move. Run that "millrace migrate" again. If you have given it up, delete what it has copied: see docs/reference/migration.md#roll-back.`,
+    `${server} has the data of an unfinished move. Run that "millrace migrate" again. If you have given it up, delete what it has copied: see docs/reference/recovery.md#roll-back.`,
   );
 }

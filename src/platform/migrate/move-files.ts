@@ -29,7 +29,7 @@ export interface Move {
 const MOVING = 'moving';
 const VARIABLES = { kafka: 'KAFKA_BROKERS', postgres: 'DATABASE_URL' };
 const OPTIONS = { kafka: '--kafka', postgres: '--database' };
-const WAY_BACK = 'To go back, see docs/reference/migration.md#roll-back.';
+const WAY_BACK = 'To go back, see docs/reference/recovery.md#roll-back.';
 
 /** The servers that move. */
 export const serversIn = (targets: Targets) => Object.keys(targets) as Server[];

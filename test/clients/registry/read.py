@@ -1,7 +1,7 @@
 """Prints partition 0 of a topic as JSON: python read.py BROKER REGISTRY TOPIC.
 
 Each record has its bytes in base64, and under `read` what confluent-kafka's deserializers make of
-them, as JSON text in the forms of docs/reference/decoding.md. Python's libraries do all the decoding.
+them, as JSON text in the forms of docs/reference/topics.md#avro-and-protobuf-decoding. Python's libraries do all the decoding.
 """
 
 import json

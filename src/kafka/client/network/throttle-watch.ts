@@ -50,7 +50,7 @@ export class ThrottleWatch implements OnApplicationBootstrap {
   private get problem(): string | undefined {
     const slowed = this.throttles.recent.map((requests) => effects[requests]).join(' and ');
     if (slowed === '') return undefined;
-    return `Millrace has used up its quota in Kafka, which throttles its ${slowed}. See docs/reference/kafka-quotas.md.`;
+    return `Millrace has used up its quota in Kafka, which throttles its ${slowed}. See docs/reference/kafka-cluster.md#quotas.`;
   }
 
   private log(): void {

@@ -32,7 +32,7 @@ function jsonOf(value: unknown): string {
 const equals = (a: unknown, b: unknown): boolean =>
   a instanceof Exact && b instanceof Exact ? a.scaled === b.scaled : a === b;
 
-/** The rules of docs/reference/filters.md, without doubles. */
+/** The rules of docs/reference/subscriptions.md#filters, without doubles. */
 function reference(tests: Tests, root: unknown): boolean {
   return Object.entries(tests).every(([test, fields]) =>
     Object.entries(fields).every(([name, wanted]) => {

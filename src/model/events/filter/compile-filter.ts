@@ -44,7 +44,7 @@ export const predicateOf = (node: FilterNode): EventPredicate => {
 };
 
 /**
- * Compiles a filter expression (see docs/reference/filters.md). Null and undefined match every event.
+ * Compiles a filter expression (see docs/reference/subscriptions.md#filters). Null and undefined match every event.
  * @throws FilterInvalid, FilterDialectUnknown, FilterTooLarge
  */
 export const compileFilter = (expression: unknown): EventPredicate =>

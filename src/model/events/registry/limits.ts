@@ -1,4 +1,4 @@
-/** The bounds of decoding. docs/reference/decoding.md lists them. */
+/** The bounds of decoding. docs/reference/topics.md#avro-and-protobuf-decoding lists them. */
 export const LIMITS = {
   /** Of a schema's text, with its references. */
   schemaBytes: 1024 * 1024,

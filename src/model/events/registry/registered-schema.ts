@@ -1,4 +1,4 @@
-/** Turns a registry's schema into a function that decodes its records: docs/reference/decoding.md. */
+/** Turns a registry's schema into a function that decodes its records: docs/reference/topics.md#avro-and-protobuf-decoding. */
 import { messageOf } from '#lib/errors/message-of.js';
 import { QUOTE, SPACE } from '#lib/json/json-bytes.js';
 import { checkJson, spaceEnd, stringEnd } from '#lib/json/json-check.js';

@@ -235,7 +235,7 @@ export class SchemaSettingsConflict extends FieldInvalid {
 
 /**
  * The topic cannot begin or cease to [ignore CloudEvents headers](docs/kafka/stream-processors.md),
- * or cannot take [this `tenantFrom` or `typeFrom`](docs/reference/tenants-and-types.md). Events are under
+ * or cannot take [this `tenantFrom` or `typeFrom`](docs/reference/events.md#tenants-and-types-of-plain-records). Events are under
  * way, Millrace publishes there, or another setting of the topic rules it out.
  * @remedy Follow `detail`. `subscriptions`, `jobs`, `sources` or `field` name the obstacles.
  */

@@ -164,7 +164,7 @@ export class JobFinished extends errorClass('JOBS.FINISHED', 'conflict') {
 }
 
 /**
- * The job cannot be [rejected](docs/reference/jobs.md#reject-a-job), because a worker has it.
+ * The job cannot be [rejected](docs/reference/queues.md#reject-a-job), because a worker has it.
  * @remedy Repeat the request when its attempt has ended, or cancel the job.
  */
 export class JobRunning extends errorClass('JOBS.RUNNING', 'conflict') {
@@ -174,7 +174,7 @@ export class JobRunning extends errorClass('JOBS.RUNNING', 'conflict') {
 }
 
 /**
- * The job cannot be [rejected](docs/reference/jobs.md#reject-a-job), because it still waits in the
+ * The job cannot be [rejected](docs/reference/queues.md#reject-a-job), because it still waits in the
  * topic: behind a backlog, or in a partition that its consumer group reads from Kafka.
  * @remedy Repeat the request when the queue has got to the job, or cancel it.
  */

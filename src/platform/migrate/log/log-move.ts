@@ -261,7 +261,7 @@ export class LogMove {
     } catch (error) {
       if (!isRefusal(error)) throw error;
       throw new MigrationFailed(
-        `${error.message} A move must change each copy's configs, such as cleanup.policy and retention.ms. Allow that in Kafka's policy, or see docs/reference/migration.md#roll-back.`,
+        `${error.message} A move must change each copy's configs, such as cleanup.policy and retention.ms. Allow that in Kafka's policy, or see docs/reference/recovery.md#roll-back.`,
       );
     }
   }

@@ -1,4 +1,4 @@
-/** An event as a line of an NDJSON file, in the columns of docs/reference/files.md. */
+/** An event as a line of an NDJSON file, in the columns of docs/reference/batches.md. */
 import { CLOSE_BRACE, CLOSE_BRACKET, COLON, COMMA, QUOTE } from '#lib/json/json-bytes.js';
 import { Fragment, type JsonWriter } from '#lib/json/json-writer.js';
 import { ByteRange } from '#model/events/byte-range.js';

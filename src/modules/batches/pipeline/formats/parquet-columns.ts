@@ -1,4 +1,4 @@
-/** The columns of docs/reference/files.md in Parquet. binary-row.ts writes their cells in this order. */
+/** The columns of docs/reference/batches.md in Parquet. binary-row.ts writes their cells in this order. */
 import type { ColumnSource, SchemaElement } from 'hyparquet-writer';
 
 import { CellTable, entriesOf, type Decode } from './cells.js';
