@@ -144,6 +144,7 @@ services:
 
   # The profile `split` replaces the service above with a container per module, behind nginx:
   # `docker compose up gateway`. The modules share its volume, and so its keys.
+  # `npm run generate` writes these services and the gateway's `depends_on`.
   access: &module
     <<: *millrace
     profiles: [split]

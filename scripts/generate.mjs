@@ -42,6 +42,7 @@ const PARTS = {
     ),
   'cli-schema': () => updateBy('definitions-schema'),
   mark: () => updateBy('mark'),
+  modules: () => updateBy('module-lists'),
   contracts: () => updateBy('public-contracts'),
   reference: () => {
     const quietly = ['--no-save', '--prefer-offline', '--no-audit', '--no-fund'];

@@ -19,7 +19,15 @@ const startNode = (file, ...args) =>
 async function startLayers(layers) {
   const [port, logPort] = [await freePort(), await freePort()];
   const log = await (layers.includes('kafka')
-    ? startNode('packages/broker/bin/millrace-broker.mjs', '--port', logPort, '--data-dir', '.', '--fsync', 'always')
+    ? startNode(
+        'packages/broker/bin/millrace-broker.mjs',
+        '--port',
+        logPort,
+        '--data-dir',
+        '.',
+        '--fsync',
+        'always',
+      )
     : startNode('bench/jobs/floor-server.mjs', logPort));
   const server = await startNode('bench/jobs/layer-server.mjs', port, logPort, ...layers);
   return {

@@ -33,7 +33,10 @@ const upsert = (rows: string, condition = 'true'): string => `
   WHERE results.failed OR NOT $1`;
 
 const ADD = upsert(`${rowsOfArrays(TYPES, 2)} AS w (${FIELDS})`);
-const ADD_OWNED = upsert(`${rowsOfArrays([...TYPES, 'text'], 2)} AS w (${FIELDS}, topic)`, IS_OWNED);
+const ADD_OWNED = upsert(
+  `${rowsOfArrays([...TYPES, 'text'], 2)} AS w (${FIELDS}, topic)`,
+  IS_OWNED,
+);
 
 type PartitionResult = ResultWrite & { readonly partition: number };
 

@@ -56,7 +56,7 @@ const runtime = {
   MILLRACE_MODULES: {
     default: 'all',
     about:
-      'Modules that this process runs: `all`, or some of `access`, `catalog`, `ingest`, `scheduler`, `sources`, `subscriptions`, `streams`, `queues`, `sqs`, `webhooks`, `batches`, `activity`, `cluster`, separated by commas.',
+      'Modules that this process runs: `all`, or some of [their names](../../ARCHITECTURE.md#the-modules), separated by commas.',
   },
   MILLRACE_LOG_LEVEL: {
     default: 'info',

@@ -18,7 +18,9 @@ describe('the refusal of a Kafka', () => {
   });
 
   it('names the page on mirrors only for another Kafka', () => {
-    expect(refusalOf(false)).toContain('docs/reference/recovery.md#move-to-a-mirror-with-mirrormaker-2');
+    expect(refusalOf(false)).toContain(
+      'docs/reference/recovery.md#move-to-a-mirror-with-mirrormaker-2',
+    );
     expect(refusalOf(true)).not.toContain('mirror');
   });
 

@@ -9,7 +9,7 @@ export class EventTooLarge extends eventErrorClass('INGEST.EVENT_TOO_LARGE', 'to
 
 /**
  * The event's `delaySeconds` is not a number of seconds, its `runAt` is not a time, or it has both.
- * Or the delay is more than seven days, or more than the topic's `retentionSeconds`.
+ * Or the delay is more than seven days, or leaves too little of the topic's `retentionSeconds`.
  * @remedy Send a shorter delay without a unit, or raise the retention. See
  * [delays](docs/jobs/delayed-jobs.md), or [schedule the event](docs/events/scheduled-events.md).
  */
