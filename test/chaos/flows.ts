@@ -146,6 +146,12 @@ export async function createFlows(deployment: Deployment): Promise<Flow[]> {
     await storedOnce(deployment, 'scheduled'),
     await storedOnce(deployment, 'deduplicated'),
     await sqsFifo(deployment),
-    { plan: SERVICE, receivers: [await startMovedService(deployment, SERVICE.topic)] },
+    {
+      plan: SERVICE,
+      receivers: [
+        await startMovedService(deployment, SERVICE.topic, 'eachMessage'),
+        await startMovedService(deployment, SERVICE.topic, 'eachBatch'),
+      ],
+    },
   ];
 }

@@ -10,7 +10,11 @@ export const scheduledEventStatuses = ['waiting', 'publishing', 'published', 'fa
 
 /** The two ways to name a time. A request has one of them. */
 export const timeFields = {
-  publishAt: s.optional(s.time('At most ten years ahead. A time in the past means now.')),
+  publishAt: s.optional(
+    s.time(
+      'At most ten years ahead. A time in the past means now, but a change refuses one that is over five minutes old.',
+    ),
+  ),
   delaySeconds: s.optional(
     s.number({ minimum: 0, maximum: MAX_DELAY_SECONDS, description: 'From now.' }),
   ),
