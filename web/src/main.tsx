@@ -9,14 +9,19 @@ import { explain } from './api/explain';
 import { queryClient } from './api/query-client';
 import { router } from './app/router';
 import { Wording } from './components';
+import { Message } from './features/labels/message';
 import { followTheme } from './hooks/use-theme';
 
 const words = {
   product: 'Millrace',
-  explain: (error: unknown) => ({
-    text: explain(error),
-    code: error instanceof MillraceError ? error.code : undefined,
-  }),
+  explain(error: unknown) {
+    if (!(error instanceof MillraceError)) return { text: explain(error) };
+    const { topic, queue } = error.problem as { topic?: string; queue?: string };
+    return {
+      text: <Message text={explain(error)} topic={topic} subscription={queue} />,
+      code: error.code,
+    };
+  },
 };
 
 followTheme();

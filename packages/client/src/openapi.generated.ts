@@ -1,6 +1,6 @@
 /**
  * `npm run generate` generates this file from the OpenAPI document. Do not edit it.
- * Source: 92456121c645bad78b02a2b1520bb45dbaba931c6518ecc7e1464cbfeda1119d
+ * Source: 3d985e9ef435b6733f5cd7c064cec0bb6c9c0a023a342825a66c1a63e437ae96
  */
 export interface paths {
     "/livez": {
@@ -942,7 +942,7 @@ export interface paths {
         put?: never;
         /**
          * Create a source
-         * @description Without `id`, Millrace generates one: this is how a tenant's key creates a source. Returns 409 if the id is taken. The key also needs the right to publish to the topic.
+         * @description Without `id`, Millrace generates one: this is how a tenant's key creates a source. Returns 409 if the id is taken. The key also needs the right to publish to the topic. With the header `Idempotency-Key`, the generated id follows from that key, so a repeat creates nothing and returns the first result.
          */
         post: operations["SourcesController_create"];
         delete?: never;
@@ -1014,7 +1014,7 @@ export interface paths {
         put?: never;
         /**
          * Create a subscription
-         * @description Subscribes to a topic as a stream, queue, webhook or batch. By default, it gets only events from now on. Without `id`, Millrace generates one. Returns 409 if the id is taken.
+         * @description Subscribes to a topic as a stream, queue, webhook or batch. By default, it gets only events from now on. Without `id`, Millrace generates one. Returns 409 if the id is taken. With the header `Idempotency-Key`, the generated id follows from that key, so a repeat creates nothing and returns the first result.
          */
         post: operations["SubscriptionsController_create"];
         delete?: never;
@@ -1230,7 +1230,7 @@ export interface paths {
         put?: never;
         /**
          * Add an endpoint
-         * @description Creates a webhook with the default settings. It gets events from now on, from all present and future topics of the portal.
+         * @description Creates a webhook with the default settings. It gets events from now on, from all present and future topics of the portal. With the header `Idempotency-Key`, the generated id follows from that key, so a repeat creates nothing and returns the first result.
          */
         post: operations["PortalEndpointsController_create"];
         delete?: never;
@@ -2770,7 +2770,7 @@ export interface paths {
         put?: never;
         /**
          * Create a batch job
-         * @description Fixes a range of a topic and cuts it into slices for workers. With `files`, Millrace exports the range itself.
+         * @description Fixes a range of a topic and cuts it into slices for workers. With `files`, Millrace exports the range itself. With the header `Idempotency-Key`, the generated id follows from that key, so a repeat creates nothing and returns the first result.
          */
         post: operations["JobsController_create"];
         delete?: never;
@@ -5952,6 +5952,8 @@ export interface components {
                 readOnly?: boolean;
                 /** @description The names of changed fields. */
                 fields?: string[];
+                /** @description What has changed within those fields, such as `queue.leaseSeconds`. */
+                settings?: string[];
                 /** @description Of a schema. */
                 eventType?: string;
                 /** @description The schema's newest version; 0: the type has none. */

@@ -74,6 +74,9 @@ const details = s.object({
   linkId: s.optional(s.string('Of a portal link.')),
   readOnly: s.optional(s.boolean('Of a new portal link.')),
   fields: s.optional(s.array(s.string(), 'The names of changed fields.')),
+  settings: s.optional(
+    s.array(s.string(), 'What has changed within those fields, such as `queue.leaseSeconds`.'),
+  ),
   eventType: s.optional(s.string('Of a schema.')),
   version: s.optional(s.integer("The schema's newest version; 0: the type has none.")),
   dataDeleted: s.optional(s.boolean('Whether the events of a topic were deleted with it.')),

@@ -53,6 +53,21 @@ export async function getWithETag<P extends PathOf<'GET'>>(
 export const hasStatus = (error: unknown, status: number): boolean =>
   error instanceof MillraceError && error.status === status;
 
+/**
+ * A PUT would change what exists, so a form for something new reads its address first.
+ * @param what "The topic orders"
+ * @throws Error if `read` finds it
+ */
+export async function requireNew(what: string, read: Promise<unknown>): Promise<void> {
+  try {
+    await read;
+  } catch (error) {
+    if (hasStatus(error, 404)) return;
+    throw error;
+  }
+  throw new Error(`${what} already exists.`);
+}
+
 /** Whether Millrace has refused a change, and `force` would confirm it. */
 export const needsForce = (error: unknown): boolean =>
   error instanceof MillraceError &&

@@ -7,7 +7,10 @@ interface ButtonProps extends ComponentProps<'button'> {
   /** Without children, the button needs an `aria-label`. */
   icon?: IconName;
   small?: boolean;
-  /** Ignores clicks while the action runs. Unlike `disabled`, it keeps the focus. */
+  /**
+   * Ignores clicks while the action runs. Unlike `disabled`, it keeps the focus. Even if false, it
+   * ignores the second half of a double click, which can come after a fast response.
+   */
   busy?: boolean;
 }
 
@@ -19,7 +22,9 @@ export function Button(props: ButtonProps) {
       type="button"
       className={classes('button', variant, small && 'small', !children && 'square', className)}
       aria-disabled={busy || undefined}
-      onClick={busy ? (event) => event.preventDefault() : onClick}
+      onClick={(event) =>
+        busy || (busy === false && event.detail > 1) ? event.preventDefault() : onClick?.(event)
+      }
       {...rest}
     >
       {icon && <Icon name={icon} />}

@@ -107,10 +107,13 @@ export interface ConfirmProps extends DialogProps {
 export function Confirm(props: ConfirmProps) {
   const { action, onConfirm, danger, mustType, disabled, busy, error, children, ...dialog } = props;
   const [typed, setTyped] = useState('');
+  const [outdated, setOutdated] = useState<unknown>();
   return (
     <Dialog {...dialog}>
       <form
         className="stack"
+        // An error is about the input that was sent. Before a danger, it is what the user confirms.
+        onChange={() => danger || setOutdated(error)}
         onSubmit={(event) => {
           event.preventDefault();
           // React would pass it on to a form around the dialog's opener.
@@ -122,14 +125,14 @@ export function Confirm(props: ConfirmProps) {
         {mustType !== undefined && (
           <TextField label={`Type ${mustType} to confirm`} value={typed} onChange={setTyped} />
         )}
-        <Failure error={error} />
+        <Failure error={error !== outdated && error} />
         <div className="dialog-actions">
           <Button onClick={dialog.onClose}>Cancel</Button>
           <Button
             type="submit"
             variant={danger ? 'danger' : 'primary'}
             disabled={disabled || typed.trim() !== (mustType ?? '')}
-            busy={busy}
+            busy={busy ?? false}
           >
             {action}
           </Button>

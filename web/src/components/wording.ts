@@ -1,10 +1,10 @@
-import { createContext } from 'react';
+import { createContext, type ReactNode } from 'react';
 
 interface Words {
   /** Ends the window's title. */
   product?: string;
   /** An error in plain words, and its code if the reader has a use for it. */
-  explain: (error: unknown) => { text: string; code?: string };
+  explain: (error: unknown) => { text: ReactNode; code?: string };
 }
 
 /** The words in which the console and the portal differ. */

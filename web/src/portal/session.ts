@@ -98,7 +98,7 @@ export async function api<M extends Method, P extends PortalPath<M>>(
 ): Promise<ResponseOf<M, P>> {
   const used = access.get();
   if (used.state !== 'open') throw new RequestFailed('Your session has ended.', 401);
-  const headers = { authorization: `Bearer ${used.session.token}` };
+  const headers = { ...options.headers, authorization: `Bearer ${used.session.token}` };
   try {
     const answer = await request<M, P>(method, path, { ...options, headers });
     mayAskHost = true;

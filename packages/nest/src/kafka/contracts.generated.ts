@@ -2600,6 +2600,8 @@ export interface components {
                     readonly readOnly?: boolean;
                     /** @description The names of changed fields. */
                     readonly fields?: readonly string[];
+                    /** @description What has changed within those fields, such as `queue.leaseSeconds`. */
+                    readonly settings?: readonly string[];
                     /** @description Of a schema. */
                     readonly eventType?: string;
                     /** @description The schema's newest version; 0: the type has none. */

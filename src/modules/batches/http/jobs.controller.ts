@@ -3,6 +3,7 @@ import { ApiOkResponse, ApiResponse, ApiTags } from '@nestjs/swagger';
 import type { FastifyReply } from 'fastify';
 
 import { CurrentPrincipal } from '#kits/auth/current-principal.decorator.js';
+import { KeyedId, SAFE_TO_REPEAT } from '#kits/auth/keyed-id.js';
 import {
   OpenTo,
   pageOf,
@@ -68,8 +69,7 @@ export class JobsController {
   @RequireScope('manage')
   @Explain({
     summary: 'Create a batch job',
-    description:
-      'Fixes a range of a topic and cuts it into slices for workers. With `files`, Millrace exports the range itself.',
+    description: `Fixes a range of a topic and cuts it into slices for workers. With \`files\`, Millrace exports the range itself. ${SAFE_TO_REPEAT}`,
     request: definition,
     response: jobExample,
   })
@@ -78,9 +78,10 @@ export class JobsController {
   async create(
     @CurrentPrincipal() principal: Principal,
     @Body() body: CreateJobBody,
+    @KeyedId() keyedId: string | undefined,
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<JobView> {
-    const { job, created } = await this.createJob.execute(principal, body);
+    const { job, created } = await this.createJob.execute(principal, body, keyedId);
     setLocation(reply.code(created ? 201 : 200), `batch-jobs/${job.id}`);
     return this.show(principal, job);
   }

@@ -16,6 +16,7 @@ import { ApiResponse, ApiTags } from '@nestjs/swagger';
 import type { FastifyReply } from 'fastify';
 
 import { CurrentPrincipal } from '#kits/auth/current-principal.decorator.js';
+import { KeyedId, SAFE_TO_REPEAT } from '#kits/auth/keyed-id.js';
 import { OpenTo, pageOf, viewOf } from '#kits/auth/narrow-scopes/open-to.decorator.js';
 import type { Principal } from '#kits/auth/principal.js';
 import { RequireScope } from '#kits/auth/require-scope.decorator.js';
@@ -64,8 +65,7 @@ export class SourcesController {
   @RequireScope('manage')
   @Explain({
     summary: 'Create a source',
-    description:
-      "Without `id`, Millrace generates one: this is how a tenant's key creates a source. Returns 409 if the id is taken. The key also needs the right to publish to the topic.",
+    description: `Without \`id\`, Millrace generates one: this is how a tenant's key creates a source. Returns 409 if the id is taken. The key also needs the right to publish to the topic. ${SAFE_TO_REPEAT}`,
     request: bodyExample,
     response: sourceExample,
   })
@@ -74,10 +74,11 @@ export class SourcesController {
   async create(
     @CurrentPrincipal() principal: Principal,
     @Body() body: CreateSourceBody,
+    @KeyedId() keyedId: string | undefined,
     @Query() { dryRun = false }: DryRunQuery,
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<SourceView> {
-    const options = { id: body.id, isNew: true, dryRun };
+    const options = { id: body.id, keyedId, isNew: true, dryRun };
     const { source } = await this.putSource.execute(principal, inputOf(body), options);
     return this.show(reply, source, { created: true, dryRun });
   }

@@ -8,6 +8,7 @@ import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable, InjectUnitOfWork } from '#kafka/transport/tokens.js';
+import { AlreadyCreated } from '#kits/auth/keyed-id.js';
 import {
   requireChoiceOfId,
   requireScope,
@@ -38,9 +39,13 @@ import { requireVisible } from './manage-sources.js';
 /** Every process holds all sources in memory. The operator's keys have no such limit. */
 const MAX_SOURCES_OF_TENANT = 100;
 
+const generatedId = (uuid: string): string => `src-${uuid}`;
+
 interface PutOptions {
   /** Undefined: Millrace generates one. */
   readonly id: string | undefined;
+  /** The UUID for a generated id, from an idempotency key. A repeat returns the first source. */
+  readonly keyedId?: string | undefined;
   /** Whether a source with this id is an error. */
   readonly isNew?: boolean;
   readonly ifMatch?: string | undefined;
@@ -73,7 +78,7 @@ export class PutSource {
 
   /**
    * @throws ScopeMissing, TopicForbidden, TenantForbidden, IdForbidden, TopicNotFound,
-   * SourceNotFound, SourceIdTaken, FieldInvalid, TenantImmutable, TooManySources, PreconditionFailed,
+   * SourceNotFound, SourceIdTaken, AlreadyCreated, FieldInvalid, TenantImmutable, TooManySources, PreconditionFailed,
    * TenantRequired, TenantDeleted, MemoryFull
    */
   async execute(principal: Principal, input: SourceInput, options: PutOptions): Promise<PutResult> {
@@ -82,12 +87,17 @@ export class PutSource {
     requireScope(principal, 'publish');
     requireTopic(principal, topic);
     const found = await this.topics.lookup(topic);
+    const id = options.id ?? (options.keyedId && generatedId(options.keyedId));
     const write = async (tx: UnitOfWorkTransaction): Promise<PutResult> => {
       await this.fence.pass(tx.manager, [principal.tenant ?? input.tenant]);
-      const present = await this.lockPresent(tx, principal, options);
+      const first = id !== options.id ? await this.store.lockId(tx.manager, id!) : undefined;
+      if (first) requireVisible(principal, first);
+      const present = first ?? (await this.lockPresent(tx, principal, options));
       const source = await (present === undefined
-        ? this.create(tx, principal, input, options.id)
+        ? this.create(tx, principal, input, id)
         : this.change(tx, principal, input, present));
+      // This undoes the change.
+      if (first && source !== first) throw new AlreadyCreated(first.id);
       // Last, so that a dry run checks the definition also for a topic that does not exist yet.
       if (found === undefined) throw new TopicNotFound(topic);
       if (ignoresHeaders(found)) throw new HeadersIgnored();
@@ -134,7 +144,7 @@ export class PutSource {
     const source: Source = {
       ...input.definition,
       uid,
-      id: id ?? `src-${uid}`,
+      id: id ?? generatedId(uid),
       tenant,
       encryptedSecrets: input.secrets.map((secret) => this.cipher.encrypt(secret, uid)),
       activity: noActivity(createdAt),

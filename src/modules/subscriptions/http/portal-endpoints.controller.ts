@@ -2,6 +2,7 @@ import { Body, Controller, Delete, Get, Param, Patch, Post, Query } from '@nestj
 import { ApiResponse, ApiTags } from '@nestjs/swagger';
 
 import { CurrentPrincipal } from '#kits/auth/current-principal.decorator.js';
+import { KeyedId, SAFE_TO_REPEAT } from '#kits/auth/keyed-id.js';
 import { maxEndpointsOf } from '#kits/auth/portal-tokens.js';
 import { PortalRoute } from '#kits/auth/portal/portal-route.decorator.js';
 import type { Principal } from '#kits/auth/principal.js';
@@ -16,7 +17,6 @@ import { WebhookDefinitions } from '../kinds/webhook-definitions.js';
 import { ChangeStatus } from '../use-cases/change-status.js';
 import { ChangeSubscription } from '../use-cases/change-subscription.js';
 import { CheckEventTypes } from '../use-cases/check-event-types.js';
-import { CreateSubscription } from '../use-cases/create-subscription.js';
 import { DeleteSubscription } from '../use-cases/delete-subscription.js';
 import { ReadSubscriptions } from '../use-cases/read-subscriptions.js';
 import {
@@ -40,7 +40,6 @@ const { url, name, eventTypes } = endpointExample;
 @Controller('portal/endpoints')
 export class PortalEndpointsController {
   constructor(
-    private readonly createSubscription: CreateSubscription,
     private readonly subscriptions: ReadSubscriptions,
     private readonly changeSubscription: ChangeSubscription,
     private readonly deleteSubscription: DeleteSubscription,
@@ -71,8 +70,7 @@ export class PortalEndpointsController {
   @PortalRoute()
   @Explain({
     summary: 'Add an endpoint',
-    description:
-      'Creates a webhook with the default settings. It gets events from now on, from all present and future topics of the portal.',
+    description: `Creates a webhook with the default settings. It gets events from now on, from all present and future topics of the portal. ${SAFE_TO_REPEAT}`,
     request: { url, name, eventTypes },
     response: endpointExample,
   })
@@ -80,12 +78,13 @@ export class PortalEndpointsController {
   async create(
     @CurrentPrincipal() principal: Principal,
     @Body() body: CreateEndpointBody,
+    @KeyedId() keyedId: string | undefined,
   ): Promise<EndpointView> {
     const input = inputOfEndpoint(body);
     await this.checkEventTypes.execute(body.eventTypes ?? []);
     return this.show(
       principal,
-      await this.createSubscription.execute(principal, undefined, input, false),
+      await this.changeSubscription.createOnce(principal, keyedId, input, false),
     );
   }
 

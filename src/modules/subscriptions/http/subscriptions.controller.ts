@@ -18,6 +18,7 @@ import { ApiConsumes, ApiResponse, ApiTags } from '@nestjs/swagger';
 import type { FastifyReply } from 'fastify';
 
 import { CurrentPrincipal } from '#kits/auth/current-principal.decorator.js';
+import { KeyedId, SAFE_TO_REPEAT } from '#kits/auth/keyed-id.js';
 import { OpenTo, pageOf, viewOf } from '#kits/auth/narrow-scopes/open-to.decorator.js';
 import { hasScope, requireScope } from '#kits/auth/permissions.js';
 import type { Principal } from '#kits/auth/principal.js';
@@ -44,7 +45,6 @@ import { queueDefaults } from '../domain/queue-definition.js';
 import type { Subscription } from '../domain/subscription.js';
 import { SubscriptionViews } from '../kinds/subscription-views.js';
 import { ChangeSubscription } from '../use-cases/change-subscription.js';
-import { CreateSubscription } from '../use-cases/create-subscription.js';
 import { DeleteSubscription } from '../use-cases/delete-subscription.js';
 import { ReadSubscriptions } from '../use-cases/read-subscriptions.js';
 import {
@@ -61,7 +61,6 @@ import {
 @Controller('subscriptions')
 export class SubscriptionsController {
   constructor(
-    private readonly createSubscription: CreateSubscription,
     private readonly subscriptions: ReadSubscriptions,
     private readonly changeSubscription: ChangeSubscription,
     private readonly deleteSubscription: DeleteSubscription,
@@ -74,8 +73,7 @@ export class SubscriptionsController {
   @RequireScope('manage')
   @Explain({
     summary: 'Create a subscription',
-    description:
-      'Subscribes to a topic as a stream, queue, webhook or batch. By default, it gets only events from now on. Without `id`, Millrace generates one. Returns 409 if the id is taken.',
+    description: `Subscribes to a topic as a stream, queue, webhook or batch. By default, it gets only events from now on. Without \`id\`, Millrace generates one. Returns 409 if the id is taken. ${SAFE_TO_REPEAT}`,
     request: { id: 'mail', ...definitionExample },
     response: subscriptionExample,
   })
@@ -84,10 +82,11 @@ export class SubscriptionsController {
   async create(
     @CurrentPrincipal() principal: Principal,
     @Body() body: CreateSubscriptionBody,
+    @KeyedId() keyedId: string | undefined,
     @Query() { dryRun = false }: DryRunQuery,
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<SubscriptionView> {
-    const subscription = await this.createSubscription.execute(principal, body.id, body, dryRun);
+    const subscription = await this.changeSubscription.createOnce(principal, keyedId, body, dryRun);
     return this.show(reply, subscription, { created: true, dryRun });
   }
 

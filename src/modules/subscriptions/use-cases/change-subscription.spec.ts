@@ -28,6 +28,7 @@ function setTopic(seen: string | null, scopes: readonly string[]) {
     unused,
     { admin: { topicConfigs: async () => ({ 'cleanup.policy': 'compact' }) } } as never,
     { get() {}, indexBy: () => ({ get() {}, lookup: (name: string) => ({ name }) }) } as never,
+    unused,
   ).replace(
     {
       scopes: new Set(scopes),

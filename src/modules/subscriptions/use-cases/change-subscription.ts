@@ -6,11 +6,13 @@ import { subscriptionUpdated } from '#kafka/contracts/subscriptions.contracts.js
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import { AlreadyCreated } from '#kits/auth/keyed-id.js';
 import { requireSubscription, seesSubscription } from '#kits/auth/permissions.js';
 import type { Principal } from '#kits/auth/principal.js';
 import { LogPositions } from '#kits/subscriptions/positions/log-positions.js';
 import { SubscriptionNotFound } from '#kits/subscriptions/subscription.errors.js';
 import { auditEntry, subjectOf } from '#kits/telemetry/audit/audit-entry.js';
+import { changedSettings } from '#kits/telemetry/audit/changed-settings.js';
 import { recordAction } from '#kits/telemetry/audit/record-action.js';
 import { requireIfMatch } from '#lib/entities/etag.js';
 import { compileFilter } from '#model/events/filter/compile-filter.js';
@@ -58,10 +60,11 @@ import {
 import { SubscriptionSettings } from '../kinds/subscription-settings.js';
 import { SubscriptionTopics } from '../kinds/subscription-topics.js';
 import { SubscriptionViews } from '../kinds/subscription-views.js';
+import { WebhookEncryption } from '../kinds/webhook-encryption.js';
 import { DeletedTopics } from '../persistence/deleted-topics.js';
 import { requireVisible, SubscriptionWriter } from '../persistence/subscription-writer.js';
 import { SubscriptionStore } from '../persistence/subscription.store.js';
-import { CreateSubscription } from './create-subscription.js';
+import { CreateSubscription, generatedId } from './create-subscription.js';
 
 /** How a request applies its change. */
 export interface WriteOptions {
@@ -97,6 +100,7 @@ export class ChangeSubscription {
     private readonly kinds: DeliveryKinds,
     @Inject(EVENT_LOG) private readonly log: EventLog,
     @InjectStateTable(topicsState) private readonly topics: StateTable<TopicState>,
+    private readonly encryption: WebhookEncryption,
   ) {
     this.topicsByName = topics.indexBy(({ name }) => name);
   }
@@ -131,6 +135,33 @@ export class ChangeSubscription {
     }
     const edit = () => ({ ...input, tenant: input.tenant ?? principal.tenant });
     return { subscription: await this.replace(principal, id, edit, options), created: false };
+  }
+
+  /**
+   * Creates a subscription with the id of an idempotency key. A repeat returns the first one.
+   * @throws AlreadyCreated, and the errors of CreateSubscription and `replace`
+   */
+  async createOnce(
+    principal: Principal,
+    keyedId: string | undefined,
+    input: SubscriptionInput,
+    dryRun: boolean,
+  ): Promise<Subscription> {
+    try {
+      return await this.creation.execute(principal, input.id, input, dryRun, keyedId);
+    } catch (error) {
+      if (!(error instanceof SubscriptionIdTaken) || input.id || !keyedId) throw error;
+    }
+    const id = generatedId(keyedId);
+    const first = requireVisible(id, await this.store.findById(id), principal);
+    try {
+      const rehearsal = { ifMatch: undefined, dryRun: true };
+      const { subscription } = await this.put(principal, id, input, rehearsal);
+      if (changedFields(first, subscription).length === 0) return first;
+    } catch (error) {
+      if (!(error instanceof FieldImmutable)) throw error;
+    }
+    throw new AlreadyCreated(id);
   }
 
   /** Changes only the given fields (RFC 7396). @throws the errors of `replace` */
@@ -192,11 +223,19 @@ export class ChangeSubscription {
         if (fields.length === 0) return present;
         await this.requireNeededFilters(present, changed);
         const subject = subjectOf('subscription', present);
-        recordAction(tx, auditEntry(principal, 'subscription.changed', subject, { fields }));
+        const details = { fields, settings: this.changedSettings(present, changed) };
+        recordAction(tx, auditEntry(principal, 'subscription.changed', subject, details));
         return this.writer.update(tx, withHistory(present, changed), subscriptionUpdated, at);
       },
       dryRun,
     );
+  }
+
+  /** Any change of a webhook encrypts its secrets anew, so only their readable form compares. */
+  private changedSettings(present: Subscription, changed: Subscription): string[] {
+    const readable = ({ uid, kind, settings }: Subscription) =>
+      kind === 'webhook' ? this.encryption.readableDefinitionOf(uid, settings) : settings;
+    return changedSettings(present.kind, readable(present), readable(changed));
   }
 
   /** It asks another module while the row is locked, because each change brings the limit nearer. */

@@ -73,6 +73,9 @@ type Resumed = Pick<Subscription, 'requestedStart' | 'finished'>;
 const byTenant = (a: Creation, b: Creation): number =>
   (a.subscription.tenant ?? '') < (b.subscription.tenant ?? '') ? -1 : 1;
 
+/** The id of a subscription for which nobody has chosen one. */
+export const generatedId = (uuid: string): string => `sub-${uuid}`;
+
 /** Creates a subscription. Its start is converted to offsets before anybody can know of it. */
 @Injectable()
 export class CreateSubscription {
@@ -106,6 +109,7 @@ export class CreateSubscription {
   /**
    * @param chosenId undefined: Millrace generates one
    * @param dryRun whether to check the subscription without storing it
+   * @param keyedId the UUID for a generated id; default: the uid
    * @throws SubscriptionIdTaken, TooManyEndpoints, IdForbidden, UnknownKind, PositionInvalid,
    * TopicNotFound, TenantForbidden, TenantRequired, AllTenantsConflict, FilterInvalid,
    * RecordHeadersForbidden, QueueDelayInvalid, LogUnavailable, MemoryFull, and the errors of
@@ -116,9 +120,10 @@ export class CreateSubscription {
     chosenId: string | undefined,
     input: SubscriptionInput,
     dryRun: boolean,
+    keyedId?: string,
   ): Promise<Subscription> {
     const uid = newUid();
-    const id = chosenId ?? `sub-${uid}`;
+    const id = chosenId ?? generatedId(keyedId ?? uid);
     requireSubscription(principal, id);
     requireRightToTopics(principal, parseTopics(input));
     // The operator has chosen the ids that a key is limited to.

@@ -14,6 +14,7 @@ import {
   type Column,
 } from '../../components';
 import { useParam } from '../../hooks/use-param';
+import { mentionOf } from '../labels/labels';
 import { NeedsScope } from '../session/needs-scope';
 import { auditQuery, type Entry } from './queries';
 
@@ -77,10 +78,18 @@ const ACTIONS: Record<Entry['action'], string> = {
   'change.lost': 'Postgres lost a change',
 };
 
-const detailsOf = ({ details }: Entry): string =>
-  Object.entries(details)
+function detailsOf({ details: { fields = [], settings = [], ...others }, subject }: Entry): string {
+  const about = subject.type === 'subscription' ? 'any' : undefined;
+  const changed = fields
+    .flatMap((field) => {
+      const within = settings.filter((path) => path.startsWith(`${field}.`));
+      return within.length > 0 ? within : field;
+    })
+    .map((path) => mentionOf(path, about)?.label ?? path);
+  return Object.entries({ ...others, ...(changed.length > 0 && { changed }) })
     .map(([name, value]) => `${name}: ${[value].flat().join(', ')}`)
     .join('; ');
+}
 
 const COLUMNS: Column<Entry>[] = [
   {

@@ -10,8 +10,10 @@ import {
   type Closable,
 } from '../../components';
 import { useDraft } from '../../hooks/use-draft';
+import { useOnce } from '../../hooks/use-once';
 import { fromLocalInput } from '../../lib/format';
 import { useSession } from '../session/session';
+import { ALL_TENANTS } from '../subscriptions/form/model/common-settings';
 import { QUERY_KEY } from './job';
 
 const OUTPUTS = {
@@ -36,8 +38,10 @@ export function JobDialog({ onClose }: Closable) {
   const [allTenants, setAllTenants] = useState(false);
   const [raw, setRaw] = useState(false);
   const format = output === 'parquet' || output === 'ndjson' ? output : undefined;
+  const headers = useOnce();
   async function send() {
     const { id } = await api('POST', '/v1/batch-jobs', {
+      headers,
       body: {
         name: name || undefined,
         topic,
@@ -63,7 +67,7 @@ export function JobDialog({ onClose }: Closable) {
       {ownTenant === null && (
         <>
           <TextField label="Tenant" disabled={allTenants} {...field('tenant')} />
-          <Checkbox label="Events of all tenants" checked={allTenants} onChange={setAllTenants} />
+          <Checkbox label={ALL_TENANTS.label} checked={allTenants} onChange={setAllTenants} />
         </>
       )}
       <DateTimeField label="From" hint="Empty: the oldest event." {...field('from')} />

@@ -1,7 +1,16 @@
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query';
 import { useId, useState, type ReactNode } from 'react';
 import { api, type Schemas } from '../../api/client';
-import { Button, Confirm, Dialog, Empty, Failure, Loading, type Closable } from '../../components';
+import {
+  Button,
+  Confirm,
+  ConfirmRequest,
+  Dialog,
+  Empty,
+  Failure,
+  Loading,
+  type Closable,
+} from '../../components';
 import { useSetParams } from '../../hooks/use-param';
 import { plural } from '../../lib/format';
 import { NeedsScope } from '../session/needs-scope';
@@ -136,6 +145,8 @@ export function GroupActions({ id, muted, owner, topics, deadLetters }: GroupDet
   const { can } = useSession();
   // The dialog must outlast its button, which goes with the last dead letter or in an outage.
   const [retried, setRetried] = useState<GroupTopic[]>();
+  const [pausing, setPausing] = useState<GroupTopic['queues']>();
+  const refresh = useRefresh();
   if (!can('operate') || owner === 'millrace') return null;
   const queues = queuesOf(topics);
   const change = (verb: 'pause' | 'resume', some: typeof queues) => () =>
@@ -158,11 +169,23 @@ export function GroupActions({ id, muted, owner, topics, deadLetters }: GroupDet
       {retried && <RetryAllDialog topics={retried} onClose={() => setRetried(undefined)} />}
       {paused.length > 0 && <RequestButton label="Resume" send={change('resume', paused)} />}
       {running.length > 0 && (
-        <RequestButton
-          label="Pause"
-          title="Pauses all of its queues. Partitions that it reads from Kafka go on."
-          send={change('pause', running)}
-        />
+        <Button aria-haspopup="dialog" onClick={() => setPausing(running)}>
+          Pause
+        </Button>
+      )}
+      {pausing && (
+        <ConfirmRequest
+          title={`Pause ${id}?`}
+          action={`Pause ${plural(pausing.length, 'queue')}`}
+          send={() => change('pause', pausing)().finally(refresh)}
+          changes="activity"
+          onClose={() => setPausing(undefined)}
+        >
+          <p>
+            The service gets no jobs from its queues until you resume it. Partitions that it reads
+            from Kafka go on.
+          </p>
+        </ConfirmRequest>
       )}
       {/* A mute of an id with a star would be a pattern, and could silence all groups. */}
       {!id.includes('*') && (muted || topics.some(({ since }) => since)) && (

@@ -8,6 +8,7 @@ import { keyTextOf } from '../events/event-key';
 import { PanelLink, positionText, usePanel } from '../events/event-name';
 import { useSession } from '../session/session';
 import { LetterPanel } from '../subscriptions/detail/dead-letters/letter-panel';
+import { FaultText } from '../subscriptions/detail/fault';
 import { causeOf, FailureActions } from '../subscriptions/detail/overview/failures-panel';
 import { SubscriptionContext } from '../subscriptions/detail/use-subscription';
 import { subscriptionQuery } from '../subscriptions/queries';
@@ -139,7 +140,9 @@ const LETTER_COLUMNS: Column<Letter>[] = [
             {letter.topic} {letter.partition}:{letter.offset}
           </PanelLink>
         </div>
-        <div className="whole-text muted">{letter.error.message}</div>
+        <div className="whole-text muted">
+          <FaultText {...letter.error} subscription={letter.queue} />
+        </div>
       </>
     ),
   },

@@ -1,7 +1,8 @@
 import { useMutation } from '@tanstack/react-query';
 import { useState } from 'react';
-import { api } from '../../api/client';
+import { api, hasStatus } from '../../api/client';
 import { Button, Confirm, confirming, Dialog, Notice, TextView } from '../../components';
+import { newUuid } from '../../hooks/use-once';
 import { bodyOf, EMPTY_DRAFT, idFault } from './key-draft';
 import { KeyFields } from './key-fields';
 import { refreshKeys } from './queries';
@@ -9,8 +10,17 @@ import { refreshKeys } from './queries';
 /** Creates a key, and shows it once. */
 export function CreateKeyDialog({ onClose }: { onClose: () => void }) {
   const [draft, setDraft] = useState(EMPTY_DRAFT);
+  const [ownId] = useState(() => `key-${newUuid()}`);
   const create = useMutation({
-    mutationFn: () => api('POST', '/v1/keys', { body: bodyOf(draft) }),
+    mutationFn: () =>
+      api('POST', '/v1/keys', { body: bodyOf({ ...draft, id: draft.id || ownId }) }).catch(
+        (error: unknown) => {
+          if (draft.id || !hasStatus(error, 409)) throw error;
+          throw new Error(
+            `An earlier attempt has created ${ownId}, but the response with the key was lost. Revoke it, and create another.`,
+          );
+        },
+      ),
     onSettled: refreshKeys,
     // The cache must not keep the key after the dialog has closed.
     gcTime: 0,

@@ -53,7 +53,7 @@ export function bodyOf({
     ...(scopes.includes('publish') && publishTopics && { publishTopics: namesIn(publishTopics) }),
   };
   return {
-    id: id || undefined,
+    id,
     scopes,
     expiresAt: fromLocalInput(expires),
     sqs,

@@ -10,6 +10,8 @@ export type SystemMap = ResponseOf<'GET', '/v1/activity/map'>;
 export type MapNode = SystemMap['nodes'][number];
 export type MapEdge = SystemMap['edges'][number];
 
+const FEW_ARROWS = 5;
+
 /** The word for each kind of box. */
 export const KIND_NAMES: Record<MapNode['kind'], string> = {
   source: 'source',
@@ -41,6 +43,23 @@ export const stateOf = ({ state }: Part): { label: string; tone: Tone } | undefi
 
 /** Whether somebody should look at a box or an arrow. */
 export const isTroubled = (part: Part): boolean => isAlarming(stateOf(part)?.tone ?? 'neutral');
+
+/** Whether a box is in trouble, or has dead letters. */
+export const needsAttention = (node: MapNode): boolean => isTroubled(node) || node.deadLetters > 0;
+
+/** Only the boxes that need attention, with the arrows on which they are stuck, or with all of a few. */
+export function troubleOf({ nodes, edges }: SystemMap): Pick<SystemMap, 'nodes' | 'edges'> {
+  const shown = nodes.filter(needsAttention).flatMap(({ id }) => {
+    const own = edges.filter(({ from, to }) => from === id || to === id);
+    const stuck = own.filter(isTroubled);
+    return stuck.length > 0 ? stuck : own.length <= FEW_ARROWS ? own : [];
+  });
+  const ends = new Set(shown.flatMap(({ from, to }) => [from, to]));
+  return {
+    nodes: nodes.filter((node) => needsAttention(node) || ends.has(node.id)),
+    edges: [...new Set(shown)],
+  };
+}
 
 /** The page of a box. */
 export function pageOf({ kind, name }: MapNode): LinkProps {

@@ -13,7 +13,7 @@ import {
   type MapNode,
 } from './boxes';
 import { keyOf, placesOf, type Parts, type Sized } from './graph';
-import { linesOf } from './label';
+import { linesOf, shortened } from './label';
 import { Zoom } from './zoom';
 
 const LINE = 17;
@@ -25,12 +25,13 @@ const RATE_WIDTH = 76;
 
 const pen = document.createElement('canvas').getContext('2d')!;
 
-const linesIn = (node: MapNode) => linesOf(titleOf({ ...node, forTenants: false }));
+const linesIn = (node: MapNode, prefix: string) =>
+  linesOf(shortened(titleOf({ ...node, forTenants: false }), prefix));
 
 /** A box is as large as its name needs. */
-function sizeOf(node: MapNode): Sized {
+function sizeOf(node: MapNode, prefix: string): Sized {
   pen.font = `500 14px ${getComputedStyle(document.body).fontFamily}`;
-  const lines = linesIn(node);
+  const lines = linesIn(node, prefix);
   const text = Math.ceil(Math.max(...lines.map((line) => pen.measureText(line).width)));
   const [width, height] = [text + 2 * PADDING, lines.length * LINE];
   return node.kind === 'topic'
@@ -38,7 +39,8 @@ function sizeOf(node: MapNode): Sized {
     : { id: node.id, width: Math.max(DETAIL_WIDTH, width), height: height + LINE + PADDING };
 }
 
-function Box({ node, x, y, width, height }: Sized & { node: MapNode; x: number; y: number }) {
+function Box(props: Sized & { node: MapNode; prefix: string; x: number; y: number }) {
+  const { node, prefix, x, y, width, height } = props;
   const { id, kind, name, message, perSecond, deadLetters } = node;
   const [title, state] = [titleOf(node), stateOf(node)];
   const isTopic = kind === 'topic';
@@ -65,7 +67,7 @@ function Box({ node, x, y, width, height }: Sized & { node: MapNode; x: number; 
         </title>
         <rect width={width} height={height} rx={isTopic ? 12 : 5} />
         <text className="map-name">
-          {linesIn(node).map((line, at) => (
+          {linesIn(node, prefix).map((line, at) => (
             <tspan key={at} x={PADDING} y={(at + 1) * LINE + (isTopic ? 0 : 2)}>
               {line}
             </tspan>
@@ -114,9 +116,9 @@ function Arrow({ edge, path, label }: { edge: MapEdge; path: string; label: obje
   );
 }
 
-/** The boxes and arrows as a picture. Its layout changes only when one comes or goes. */
-export function Drawing({ parts: { nodes, edges } }: { parts: Parts<MapNode, MapEdge> }) {
-  const sizes = nodes.map(sizeOf);
+/** The boxes, without `prefix`, and arrows as a picture. Its layout changes only when one comes or goes. */
+export function Drawing({ nodes, edges, prefix }: Parts<MapNode, MapEdge> & { prefix: string }) {
+  const sizes = nodes.map((node) => sizeOf(node, prefix));
   const shape = JSON.stringify([sizes, edges.map(({ from, to }) => ({ from, to }))]);
   const { width, height, corners, arrows } = useMemo(
     () => placesOf(...(JSON.parse(shape) as Parameters<typeof placesOf>)),
@@ -137,11 +139,13 @@ export function Drawing({ parts: { nodes, edges } }: { parts: Parts<MapNode, Map
       >
         <path d="M0 0l8 4-8 4z" />
       </marker>
-      {edges.map((edge) => (
-        <Arrow key={keyOf(edge)} edge={edge} {...arrows.get(keyOf(edge))!} />
-      ))}
+      {edges
+        .toSorted((one, other) => +isTroubled(one) - +isTroubled(other))
+        .map((edge) => (
+          <Arrow key={keyOf(edge)} edge={edge} {...arrows.get(keyOf(edge))!} />
+        ))}
       {nodes.map((node, at) => (
-        <Box key={node.id} node={node} {...sizes[at]!} {...corners.get(node.id)!} />
+        <Box key={node.id} node={node} prefix={prefix} {...sizes[at]!} {...corners.get(node.id)!} />
       ))}
     </Zoom>
   );

@@ -1,5 +1,6 @@
 import { useQuery } from '@tanstack/react-query';
 import { getRouteApi, Link } from '@tanstack/react-router';
+import { useState } from 'react';
 import { api } from '../../api/client';
 import {
   Button,
@@ -17,20 +18,24 @@ import { useDebounced } from '../../hooks/use-debounced';
 import { useSetParams } from '../../hooks/use-param';
 import { formatCount, formatRate } from '../../lib/format';
 import { NeedsGroups } from '../groups/group-actions';
+import { withLabels } from '../labels/labels';
 import { DeadLetters } from '../subscriptions/health';
 import {
   EVIDENCE,
   isTroubled,
   KIND_NAMES,
+  needsAttention,
   pageOf,
   stateOf,
   titleOf,
+  troubleOf,
   type MapEdge,
   type MapNode,
   type SystemMap,
 } from './boxes';
 import { Drawing } from './drawing';
 import { around, keyOf, type Parts } from './graph';
+import { sharedPrefix } from './label';
 import './map.css';
 
 const route = getRouteApi('/app/map');
@@ -38,6 +43,8 @@ const route = getRouteApi('/app/map');
 const REFRESH_MS = 5_000;
 /** A layout of more boxes and arrows takes seconds, and nobody could read it. */
 const MAX_DRAWN = 600;
+/** More boxes do not fit a window, so some of the trouble could be out of sight. */
+const MAX_AT_A_GLANCE = 24;
 const MAX_SHORTCUTS = 8;
 
 type MapParts = Parts<MapNode, MapEdge>;
@@ -86,11 +93,17 @@ function Arrows({ parts: { nodes, edges } }: { parts: MapParts }) {
   return <Table label="Arrows of the map" columns={columns} rows={rows} rowKey={keyOf} />;
 }
 
-function Picture({ parts }: { parts: MapParts }) {
+function Picture({ parts, map }: { parts: MapParts; map: SystemMap }) {
+  const prefix = sharedPrefix(map.nodes.filter(({ kind }) => kind === 'topic').map(titleOf));
   return (
     <>
-      <Drawing parts={parts} />
+      <Drawing {...parts} prefix={prefix} />
       <p className="muted small">
+        {prefix && (
+          <>
+            “…” stands for <code>{prefix}</code>{' '}
+          </>
+        )}
         Rates cover the last minutes. Drag to move, and zoom with Ctrl and the wheel. A dashed arrow
         is learnt from recent events. What a service writes without Millrace's client is not known.
       </p>
@@ -101,7 +114,7 @@ function Picture({ parts }: { parts: MapParts }) {
 /** On a large map, the trouble may be out of sight. */
 function Shortcuts({ nodes }: SystemMap) {
   const troubled = nodes
-    .filter((node) => isTroubled(node) || node.deadLetters > 0)
+    .filter(needsAttention)
     .sort((one, other) => Number(isTroubled(other)) - Number(isTroubled(one)));
   if (troubled.length === 0) return null;
   return (
@@ -130,11 +143,17 @@ function MapView({ map }: { map: SystemMap }) {
   const text = useDebounced(q?.trim().toLowerCase());
   const setParams = useSetParams();
   const focused = text ? undefined : map.nodes.find(({ id }) => id === centre);
+  const isLargeAndTroubled = map.nodes.length > MAX_AT_A_GLANCE && map.nodes.some(needsAttention);
+  // Trouble that begins later must not replace the map that somebody is reading.
+  const [openedOnTrouble] = useState(isLargeAndTroubled);
+  const onlyTrouble = openedOnTrouble && isLargeAndTroubled && !text && !centre && !view;
   const parts = text
     ? around(map, (node) => titleOf(node).toLowerCase().includes(text))
     : focused
       ? around(map, (node) => node === focused)
-      : map;
+      : onlyTrouble
+        ? troubleOf(map)
+        : map;
   const isTooLarge = parts.nodes.length + parts.edges.length > MAX_DRAWN;
   if (map.nodes.length === 0)
     return (
@@ -147,8 +166,13 @@ function MapView({ map }: { map: SystemMap }) {
       <search className="toolbar">
         <SearchField label="Search the map" />
         {focused && (
-          <Button icon="close" onClick={() => setParams({ around: undefined })}>
+          <Button icon="close" onClick={() => setParams({ around: 'all' })}>
             Neighbours of {titleOf(focused)}
+          </Button>
+        )}
+        {onlyTrouble && (
+          <Button variant="primary" onClick={() => setParams({ around: 'all' })}>
+            Show all {formatCount(map.nodes.length)} boxes
           </Button>
         )}
         <Button onClick={() => setParams({ view: view ? undefined : 'table' })}>
@@ -157,7 +181,8 @@ function MapView({ map }: { map: SystemMap }) {
       </search>
       {map.omissions.length > 0 && <Notice tone="warn">{map.omissions.join(' ')}</Notice>}
       <Shortcuts {...map} />
-      {focused?.message && <p>{focused.message}</p>}
+      {focused?.message && <p>{withLabels(focused.message, 'any')}</p>}
+      {onlyTrouble && <p>This is only the part of the map that needs attention.</p>}
       {isTooLarge && !view && (
         <Notice>This is too much for a picture. Search for a part of it.</Notice>
       )}
@@ -166,7 +191,7 @@ function MapView({ map }: { map: SystemMap }) {
       ) : view || isTooLarge ? (
         <Arrows parts={parts} />
       ) : (
-        <Picture key={text || focused?.id} parts={parts} />
+        <Picture key={text || centre} parts={parts} map={map} />
       )}
     </>
   );

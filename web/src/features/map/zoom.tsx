@@ -3,7 +3,7 @@ import {
   useEffectEvent,
   useRef,
   useState,
-  type PointerEvent,
+  type ComponentProps,
   type ReactNode,
 } from 'react';
 import { flushSync } from 'react-dom';
@@ -15,11 +15,25 @@ const LARGEST = 2;
 /** A small picture may grow a little, so that it does not sit in an empty frame. */
 const LARGEST_FIT = 1.25;
 /** Below this, names are too small to read. */
-const READABLE = 0.64;
+const READABLE = 0.92;
+/** A click may move the mouse by so many pixels. */
+const TREMOR = 4;
 
 /** Moves the picture with the mouse. Fingers and the keyboard scroll the frame by themselves. */
-function drag({ currentTarget, buttons, pointerType, movementX, movementY }: PointerEvent): void {
-  if (buttons === 1 && pointerType === 'mouse') currentTarget.scrollBy(-movementX, -movementY);
+function useDragging(): ComponentProps<'div'> {
+  const distance = useRef(0);
+  return {
+    onPointerDown: () => (distance.current = 0),
+    onPointerMove({ currentTarget, buttons, pointerType, movementX, movementY }) {
+      if (buttons !== 1 || pointerType !== 'mouse') return;
+      distance.current += Math.hypot(movementX, movementY);
+      currentTarget.scrollBy(-movementX, -movementY);
+    },
+    // A box is a link, which the browser would drag out, or open at the end of the move.
+    onDragStart: (event) => event.preventDefault(),
+    onClickCapture: (event) =>
+      event.detail > 0 && distance.current > TREMOR && event.preventDefault(),
+  };
 }
 
 interface Props {
@@ -36,6 +50,7 @@ interface Props {
  */
 export function Zoom({ width, height, startAt, children }: Props) {
   const frame = useRef<HTMLDivElement>(null);
+  const dragging = useDragging();
   const [room, setRoom] = useState<{ width: number; height: number }>();
   const [chosen, choose] = useState<number | 'whole'>();
   const [across, down] = room ? [room.width / width, room.height / height] : [1, 1];
@@ -91,7 +106,7 @@ export function Zoom({ width, height, startAt, children }: Props) {
 
   return (
     <div className="panel map">
-      <div className="map-frame" ref={frame} onPointerMove={drag}>
+      <div className="map-frame" ref={frame} {...dragging}>
         <svg
           role="group"
           aria-label="Map"
@@ -110,7 +125,7 @@ export function Zoom({ width, height, startAt, children }: Props) {
           Zoom out
         </Button>
         <Button small disabled={scale <= whole} onClick={() => choose('whole')}>
-          Show all
+          Fit the window
         </Button>
       </div>
     </div>

@@ -1,5 +1,5 @@
 import { useQuery } from '@tanstack/react-query';
-import { api, getWithETag, hasStatus, type Schemas } from '../../api/client';
+import { api, getWithETag, requireNew, type Schemas } from '../../api/client';
 import { explain } from '../../api/explain';
 import {
   ConfirmRequest,
@@ -14,6 +14,7 @@ import {
 import { useDraft } from '../../hooks/use-draft';
 import { useDryRun } from '../../hooks/use-dry-run';
 import { readJson } from '../../lib/json';
+import { Message } from '../labels/message';
 import { useSession } from '../session/session';
 import { addressOf, QUERY_KEY, Runs, type Schedule } from './schedule';
 
@@ -44,24 +45,18 @@ function requestOf({ id, tenant, event, cron, timezone, ...settings }: Draft) {
   return { ...addressOf({ id, tenant }), body };
 }
 
-/** PUT would replace a schedule that has the id. */
-async function create(draft: Draft) {
-  try {
-    await api('GET', PATH, addressOf(draft));
-  } catch (error) {
-    if (hasStatus(error, 404)) return api('PUT', PATH, requestOf(draft));
-    throw error;
-  }
-  throw new Error(`The schedule ${draft.id} already exists. Choose another id.`);
-}
-
 function Preview({ draft }: { draft: Draft }) {
   const request = requestOf(draft);
   const isComplete = draft.id && draft.topic && draft.cron && request.body.event;
   const { data, error } = useDryRun('schedule', isComplete ? request : undefined, (input, signal) =>
     api('PUT', PATH, { ...input, query: { ...input.query, dryRun: true }, signal }),
   );
-  if (error) return <Notice tone="warn">{explain(error)}</Notice>;
+  if (error)
+    return (
+      <Notice tone="warn">
+        <Message text={explain(error)} topic={draft.topic} />
+      </Notice>
+    );
   if (!data?.nextRuns.length) return null;
   return (
     <Notice title={`The next runs, in ${data.timezone}`}>
@@ -77,10 +72,10 @@ export function ScheduleDialog({
 }: Closable & { stored?: { body: Schedule; etag: string } }) {
   const { tenant } = useSession();
   const { draft, field } = useDraft(draftOf(stored?.body));
-  const send = () =>
-    stored
-      ? api('PUT', PATH, { ...requestOf(draft), headers: { 'if-match': stored.etag } })
-      : create(draft);
+  async function send() {
+    if (!stored) await requireNew(`The schedule ${draft.id}`, api('GET', PATH, addressOf(draft)));
+    await api('PUT', PATH, { ...requestOf(draft), headers: stored && { 'if-match': stored.etag } });
+  }
   return (
     <ConfirmRequest
       wide

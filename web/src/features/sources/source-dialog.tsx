@@ -9,6 +9,7 @@ import {
   type Closable,
 } from '../../components';
 import { useDraft } from '../../hooks/use-draft';
+import { useOnce } from '../../hooks/use-once';
 import { readJson } from '../../lib/json';
 import { useSession } from '../session/session';
 import { PROVIDERS, QUERY_KEY, type Source } from './source';
@@ -71,6 +72,7 @@ export function SourceDialog(props: Closable & { stored?: { body: Source; etag: 
   const { draft, field } = useDraft(draftOf(stored?.body));
   const choosesOwner = useSession().tenant === null && !stored;
   const navigate = useNavigate();
+  const once = useOnce();
   async function send() {
     const body = bodyOf(draft);
     if (stored) {
@@ -78,6 +80,7 @@ export function SourceDialog(props: Closable & { stored?: { body: Source; etag: 
       return api('PUT', '/v1/sources/{id}', { params: { id: draft.id }, headers, body });
     }
     const { id } = await api('POST', '/v1/sources', {
+      headers: once,
       body: { ...body, id: draft.id || undefined, secrets: body.secrets ?? [] },
     });
     return navigate({ to: '/sources/$id', params: { id } });

@@ -23,6 +23,7 @@ import {
 } from '../../components';
 import { useParam } from '../../hooks/use-param';
 import { formatBytes, formatCount, plural } from '../../lib/format';
+import { withLabels } from '../labels/labels';
 import { NeedsScope } from '../session/needs-scope';
 import { useSession } from '../session/session';
 import { PROVIDERS, QUERY_KEY, SourceChip, SourceUrl, type Source } from './source';
@@ -77,13 +78,13 @@ function Details(source: Source) {
   return (
     <>
       {health.state === 'failing' && (
-        <Notice tone="bad" title={health.message ?? undefined}>
+        <Notice tone="bad" title={withLabels(health.message ?? '')}>
           It started failing <Time value={health.since} relative />, and is healthy again when it
           accepts a request.
         </Notice>
       )}
       {health.state === 'warning' && (
-        <Notice tone="warn" title={health.message ?? undefined}>
+        <Notice tone="warn" title={withLabels(health.message ?? '')}>
           This began <Time value={health.since} relative />.
         </Notice>
       )}

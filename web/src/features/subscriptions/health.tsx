@@ -1,5 +1,6 @@
 import { Chip, Time, type Tone } from '../../components';
 import { formatCount, formatTime, plural } from '../../lib/format';
+import { withLabels } from '../labels/labels';
 import type { Subscription } from './queries';
 
 /** The health of a subscription. Millrace assesses it, and the console only shows it. */
@@ -20,7 +21,10 @@ export function HealthChip({ health }: { health: Health | null }) {
   if (!health) return <Chip title="The module that delivers it is not responding.">Unknown</Chip>;
   const { label, tone } = HEALTH[health.state];
   return (
-    <Chip tone={tone} title={`Since ${formatTime(health.since)}. ${health.message ?? ''}`.trim()}>
+    <Chip
+      tone={tone}
+      title={`Since ${formatTime(health.since)}. ${withLabels(health.message ?? '', 'any')}`.trim()}
+    >
       {label}
     </Chip>
   );

@@ -1,23 +1,12 @@
 import { useNavigate } from '@tanstack/react-router';
 import { useState } from 'react';
-import { api, getWithETag, hasStatus } from '../../api/client';
+import { api, getWithETag, requireNew } from '../../api/client';
 import { ConfirmRequest, JsonEditor, TextField, type Closable } from '../../components';
 import { useDraft } from '../../hooks/use-draft';
 import { readJson } from '../../lib/json';
 import { hasMetadata, QUERY_KEY, type Tenant } from './tenant';
 
 const limitOf = (text: string): number | null => (text === '' ? null : Number(text));
-
-/** A PUT replaces a tenant, so the form of a new one must not use an id that exists. */
-async function requireUnused(id: string): Promise<void> {
-  try {
-    await api('GET', '/v1/tenants/{id}', { params: { id } });
-  } catch (error) {
-    if (hasStatus(error, 404)) return;
-    throw error;
-  }
-  throw new Error('A tenant with this id exists. Choose another id.');
-}
 
 const definitionOf = ({ name, metadata, limits }: Tenant) =>
   JSON.stringify([name, metadata, limits]);
@@ -50,7 +39,8 @@ export function TenantDialog({ onClose, ...given }: Props) {
   const { id, name, endpoints, rate, notes } = draft;
   const metadata = readJson(notes);
   async function send() {
-    if (!stored) await requireUnused(id);
+    if (!stored)
+      await requireNew(`The tenant ${id}`, api('GET', '/v1/tenants/{id}', { params: { id } }));
     const headers = stored && { 'if-match': await tagOfUnchanged(stored) };
     const body = {
       name: name || null,

@@ -1,25 +1,28 @@
 import { useMutation } from '@tanstack/react-query';
 import { useNavigate } from '@tanstack/react-router';
-import { api } from '../../api/client';
+import { api, requireNew } from '../../api/client';
 import { Confirm, confirming, TextField } from '../../components';
 import { useDraft } from '../../hooks/use-draft';
 import { useSession } from '../session/session';
 
-/** Creates or adopts a topic. It sends no setting that could change an existing one. */
+/** Creates a topic, or adopts one that only Kafka has. */
 export function NewTopicDialog({ onClose }: { onClose: () => void }) {
   const { draft, field } = useDraft({ topic: '', partitions: '', replicas: '' });
   const { topic, partitions, replicas } = draft;
   const navigate = useNavigate();
   const { topics, readsTopic } = useSession();
   const create = useMutation({
-    mutationFn: () =>
-      api('PUT', '/v1/topics/{topic}', {
-        params: { topic },
+    async mutationFn() {
+      const params = { topic };
+      await requireNew(`The topic ${topic}`, api('GET', '/v1/topics/{topic}', { params }));
+      return api('PUT', '/v1/topics/{topic}', {
+        params,
         body: {
           partitions: Number(partitions) || undefined,
           replicationFactor: Number(replicas) || undefined,
         },
-      }),
+      });
+    },
     onSuccess: ({ name }) => navigate({ to: '/topics/$topic', params: { topic: name } }),
   });
   return (

@@ -65,6 +65,7 @@ export const topicRoutes = [
     createRoute({
       getParentRoute,
       path: 'settings',
+      validateSearch: textParams('setting'),
       component: lazyRouteComponent(() => import('./settings/settings-view'), 'SettingsView'),
     }),
   ]),

@@ -1,6 +1,7 @@
 import { useQuery } from '@tanstack/react-query';
 import { api } from '../../api/client';
 import { Failure, Notice } from '../../components';
+import { Message } from '../labels/message';
 
 /** Warns of a topic's recent schema faults. Needs the ability `inspect`. */
 export function SchemaHealth({ topic }: { topic: string }) {
@@ -13,7 +14,7 @@ export function SchemaHealth({ topic }: { topic: string }) {
     return <Failure title="Could not load the schema faults." error={error} onRetry={refetch} />;
   return (
     <Notice tone="warn" title="Events break their schema.">
-      {data.health.message}
+      <Message text={data.health.message ?? ''} />
     </Notice>
   );
 }

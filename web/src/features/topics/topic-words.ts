@@ -32,3 +32,17 @@ export const CHECKINGS = {
   enforce: 'Refuse events that do not match',
   require: 'Also refuse types without a schema',
 };
+
+/** The labels of a topic's settings, by their names in the API. */
+export const TOPIC_LABELS = {
+  requireTenant: 'Require a tenant',
+  openToTenants: 'Open to tenants',
+  portal: 'Show in the portal',
+  customerTransform: 'Customers see',
+  deduplicationSeconds: 'Drop duplicates for',
+  maxEventBytes: 'Largest event',
+  cloudEventsHeaders: 'CloudEvents headers',
+  decode: 'Decode with the schema registry',
+  retentionSeconds: 'Keep events for',
+  retentionBytes: 'Keep per partition',
+};

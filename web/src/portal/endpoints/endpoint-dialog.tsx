@@ -1,6 +1,7 @@
 import { useMutation } from '@tanstack/react-query';
 import { useState } from 'react';
 import { Checkbox, Confirm, Loaded, TextField, type Closable } from '../../components/portable';
+import { useOnce } from '../../hooks/use-once';
 import { useCatalogue } from '../catalogue/queries';
 import { hrefOf, navigate } from '../route';
 import { api } from '../session';
@@ -31,10 +32,10 @@ const fieldsOf = ({ url, name, events, chosen }: Draft) => ({
   eventTypes: { all: null, chosen: chosen.toSorted(), custom: undefined }[events],
 });
 
-function create(draft: Draft): Promise<Endpoint> {
+function create(draft: Draft, headers: Record<string, string>): Promise<Endpoint> {
   const { name, ...fields } = fieldsOf(draft);
   const body = { ...fields, name: name ?? undefined };
-  return api('POST', '/v1/portal/endpoints', { body });
+  return api('POST', '/v1/portal/endpoints', { body, headers });
 }
 
 /** Sends only the changes, so that it undoes nothing that a colleague has saved meanwhile. */
@@ -65,11 +66,12 @@ export function EndpointDialog({ endpoint, onClose }: Closable & { endpoint?: En
   const showChange = useShowChange();
   const [opened] = useState(() => draftOf(endpoint));
   const [draft, setDraft] = useState(opened);
+  const once = useOnce();
   const save = useMutation({
     async mutationFn() {
       const fault = faultOf(draft);
       if (fault) throw new Error(fault);
-      const saved = await (endpoint ? change(endpoint.id, opened, draft) : create(draft));
+      const saved = await (endpoint ? change(endpoint.id, opened, draft) : create(draft, once));
       await showChange(saved.id, saved);
       return saved;
     },

@@ -6,6 +6,7 @@ import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import { AlreadyCreated } from '#kits/auth/keyed-id.js';
 import { requireChoiceOfId, requireTopic, tenantFor } from '#kits/auth/permissions.js';
 import type { Principal } from '#kits/auth/principal.js';
 import { showFiles, type FilesInput } from '#kits/file-settings/domain/files-definition.js';
@@ -73,22 +74,23 @@ export class CreateJob {
   }
 
   /**
-   * @throws JobIdTaken, IdForbidden, TopicNotFound, PositionInvalid, TooManySlices, TopicForbidden,
+   * @param keyedId the id if the request gives none, from an idempotency key
+   * @throws JobIdTaken, AlreadyCreated, IdForbidden, TopicNotFound, PositionInvalid, TooManySlices, TopicForbidden,
    *   TenantForbidden, TenantRequired, AllTenantsConflict, FilterInvalid, LogUnavailable, and the
    *   errors of FilesDefinitions.create
    */
-  async execute(principal: Principal, input: JobInput): Promise<Creation> {
+  async execute(principal: Principal, input: JobInput, keyedId?: string): Promise<Creation> {
     requireTopic(principal, input.topic);
     requireChoiceOfId(principal, input.id);
     const uid = newUid();
-    const id = input.id ?? idOfName(principal, input.name) ?? uid;
+    const id = input.id ?? idOfName(principal, input.name) ?? keyedId ?? uid;
     const definition = await this.design(principal, uid, input);
     // A repeat does not fix the range again: the topic may have outgrown the limit of slices.
     const isNew = (await this.jobs.find(principal, id)) === undefined;
     const created = isNew && (await this.insert(principal, uid, id, definition));
     const job = await this.jobs.find(principal, id);
     if (job === undefined || !isDeepStrictEqual(comparable(job.definition), comparable(definition)))
-      throw new JobIdTaken(id);
+      throw id === keyedId ? new AlreadyCreated(id) : new JobIdTaken(id);
     if (definition.files !== null) this.runner.wake();
     return { job: await this.jobs.progress(job), created };
   }

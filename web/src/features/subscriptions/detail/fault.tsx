@@ -1,17 +1,26 @@
 import type { Schemas } from '../../../api/client';
 import { TextView } from '../../../components';
+import { Message } from '../../labels/message';
 
 type Fault = Schemas['AttemptFaultView'];
 
 /** Each error of a handler has this code, so it adds nothing to the message. */
 const HANDLER_FAILED = 'QUEUES.RETURNED';
 
+/** A fault's message. A handler's own words stay as they are. */
+export const FaultText = ({
+  code,
+  message,
+  subscription,
+}: Pick<Fault, 'code' | 'message'> & { subscription?: string }) =>
+  code === HANDLER_FAILED ? message : <Message text={message} subscription={subscription} />;
+
 /** Why an attempt failed, with the start of the receiver's answer. */
 export function FaultView({ fault }: { fault: Fault }) {
   return (
     <>
       <p className="small">
-        {fault.message}{' '}
+        <FaultText {...fault} />{' '}
         {fault.code !== HANDLER_FAILED && <code className="muted">{fault.code}</code>}
       </p>
       {fault.answer && <TextView label="The receiver's response" text={fault.answer} />}
@@ -23,7 +32,8 @@ export function FaultView({ fault }: { fault: Fault }) {
 export function FaultCell({ fault }: { fault: Fault }) {
   return (
     <>
-      {fault.message} {fault.answer && <span className="name-detail mono">{fault.answer}</span>}
+      <FaultText {...fault} />{' '}
+      {fault.answer && <span className="name-detail mono">{fault.answer}</span>}
     </>
   );
 }

@@ -13,6 +13,7 @@ export const subscriptionFormRoutes = [
   createRoute({
     getParentRoute: () => appRoute,
     path: 'subscriptions/$id/edit',
+    validateSearch: textParams('setting'),
     component: lazyRouteComponent(() => import('./edit-page'), 'EditPage'),
   }),
 ] as const;

@@ -1,5 +1,6 @@
 import { useEffect, useRef, type ReactNode } from 'react';
 import { Button, Facts, Failure, Panel } from '../../../components';
+import { useLinkedControl } from '../../labels/message';
 import { DeliveryPanel } from './delivery-panel';
 import { FilterPanel } from './filter-panel';
 import { IdentityPanel } from './identity-panel';
@@ -37,6 +38,7 @@ export function SubscriptionForm({ form, cancel, conflict }: SubscriptionFormPro
   useEffect(() => {
     element.current?.querySelector<HTMLElement>('[aria-invalid=true], .field-error')?.focus();
   }, [submits]);
+  useLinkedControl();
   return (
     <form
       ref={element}

@@ -8,6 +8,7 @@ import { applicable, bodyOf, repeatedHeader, textsOf, type Draft } from './model
 import { faultsOf } from './model/faults';
 import { textOf, type Setting, type Texts } from './model/setting';
 import { useDryRun } from '../../../hooks/use-dry-run';
+import { useOnce } from '../../../hooks/use-once';
 import type { Version } from './version-query';
 
 type Options = { query?: { dryRun: true }; headers?: Record<string, string>; signal?: AbortSignal };
@@ -23,9 +24,10 @@ function write(stored: Subscription | undefined, body: object, options: Options)
 }
 
 function useSave(body: object, onSaved: (saved: Subscription) => unknown, version?: Version) {
+  const once = useOnce();
   return useMutation({
     mutationFn: () =>
-      write(version?.body, body, { headers: version && { 'if-match': version.etag } }),
+      write(version?.body, body, { headers: version ? { 'if-match': version.etag } : once }),
     onSuccess: (saved) => {
       queryClient.setQueryData(subscriptionQuery(saved.id).queryKey, saved);
       return onSaved(saved);

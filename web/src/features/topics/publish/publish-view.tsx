@@ -1,5 +1,5 @@
 import { useMutation } from '@tanstack/react-query';
-import { useId, useMemo } from 'react';
+import { useId, useMemo, useState } from 'react';
 import { api } from '../../../api/client';
 import {
   Button,
@@ -12,6 +12,7 @@ import {
   TextField,
 } from '../../../components';
 import { useDraft } from '../../../hooks/use-draft';
+import { newUuid } from '../../../hooks/use-once';
 import { compactJson, readJson } from '../../../lib/json';
 import { indentJson } from '../../../lib/json-tokens';
 import type { EventPosition } from '../../events/queries';
@@ -23,11 +24,12 @@ import { useSchema } from './use-schema';
 
 const BLANK = { id: '', type: '', key: '', tenant: '', payload: '{\n  "test": true\n}' };
 
-function send(topic: string, { payload, ...attributes }: typeof BLANK) {
+function send(topic: string, { payload, ...attributes }: typeof BLANK, key: string) {
   const query = Object.fromEntries(Object.entries(attributes).filter(([, value]) => value));
   return api('POST', '/v1/topics/{topic}/events', {
     params: { topic },
     query,
+    headers: { 'idempotency-key': key },
     body: readJson(payload).value,
   });
 }
@@ -38,7 +40,9 @@ function Stored({ duplicate, ...position }: EventPosition & { duplicate?: boolea
   );
   return (
     <Notice tone={duplicate ? 'warn' : 'good'} action={link}>
-      {duplicate ? 'Millrace has dropped this duplicate.' : 'Millrace has stored the event.'}
+      {duplicate
+        ? 'Millrace already had this event, and has not stored it again.'
+        : 'Millrace has stored the event.'}
     </Notice>
   );
 }
@@ -48,14 +52,22 @@ export function PublishView() {
   const topic = useTopicName();
   const { tenant } = useSession();
   const typesId = useId();
-  const { draft, field } = useDraft(BLANK);
+  // It stays the same only while an attempt may have stored this event unnoticed.
+  const [key, setKey] = useState(newUuid);
+  const { draft, field } = useDraft(BLANK, () => {
+    setKey(newUuid());
+    if (!publish.isPending) publish.reset();
+  });
   const lookup = useSchema(topic, draft.type || topic);
   const { schema, example } = lookup;
   const faults = useMemo(
     () => (schema?.schema === undefined ? [] : schemaFaults(schema.schema, draft.payload)),
     [schema, draft.payload],
   );
-  const publish = useMutation({ mutationFn: () => send(topic, draft) });
+  const publish = useMutation({
+    mutationFn: (): ReturnType<typeof send> => send(topic, draft, key),
+    onSuccess: () => setKey(newUuid()),
+  });
   return (
     <div className="columns">
       <Panel

@@ -1,4 +1,5 @@
 import { Empty, Failure, JsonView, Loading, Panel } from '../../../components';
+import { Message } from '../../labels/message';
 import type { useSchema } from './use-schema';
 
 type Lookup = ReturnType<typeof useSchema>;
@@ -28,7 +29,11 @@ export function SchemaPanel(lookup: Lookup) {
     <Panel
       title="Schema"
       description={
-        schema && `Version ${schema.version} for the type ${schema.type}. ${schema.notice}`
+        schema && (
+          <>
+            Version {schema.version} for the type {schema.type}. <Message text={schema.notice} />
+          </>
+        )
       }
     >
       <Content {...lookup} />

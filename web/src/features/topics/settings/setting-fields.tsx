@@ -2,7 +2,7 @@ import type { ReactNode } from 'react';
 import type { Schemas } from '../../../api/client';
 import { Checkbox, Panel, SelectField, TextArea, TextField } from '../../../components';
 import { plural } from '../../../lib/format';
-import { CHECKINGS } from '../topic-words';
+import { CHECKINGS, TOPIC_LABELS as LABELS } from '../topic-words';
 import { AmountField } from './amount-field';
 import { UNITS, type AmountName, type Draft } from './settings';
 
@@ -59,21 +59,25 @@ export function SettingFields({ topic, draft, onEdit, readOnly }: Props) {
     <Panel>
       <Group title="Tenants">
         <Checkbox
-          label="Require a tenant"
+          label={LABELS.requireTenant}
           hint="Refuses events without a tenant, and subscriptions that name neither one nor all tenants."
           {...flag('requireTenant')}
         />
         <Checkbox
-          label="Open to tenants"
+          label={LABELS.openToTenants}
           hint="Tenants' keys that name no topics can publish here and read their own events, within their scopes."
           {...flag('openToTenants')}
         />
         <Checkbox
-          label="Show in the portal"
+          label={LABELS.portal}
           hint="Customers can read the event types, and add endpoints that get their own events."
           {...flag('portal')}
         />
-        <SelectField label="Customers see" options={CUSTOMERS_SEE} {...field('customersSee')} />
+        <SelectField
+          label={LABELS.customerTransform}
+          options={CUSTOMERS_SEE}
+          {...field('customersSee')}
+        />
         {draft.customersSee !== 'all' && (
           <TextArea
             label="Fields"
@@ -89,25 +93,25 @@ export function SettingFields({ topic, draft, onEdit, readOnly }: Props) {
       <Group title="Publishing">
         <SelectField label="Schemas" options={CHECKINGS} {...field('checking')} />
         <AmountField
-          label="Drop duplicates for"
+          label={LABELS.deduplicationSeconds}
           hint="Stores an event with the same tenant, source and id once, for 7 days at most. Publishing then needs Postgres."
           {...amount('deduplicationSeconds')}
         />
         <AmountField
-          label="Largest event"
+          label={LABELS.maxEventBytes}
           hint="Key, headers and payload together."
           {...amount('maxEventBytes')}
         />
       </Group>
       <Group title="Reading">
         <SelectField
-          label="CloudEvents headers"
+          label={LABELS.cloudEventsHeaders}
           hint={headersHint(topic)}
           options={HEADER_MODES}
           {...field('cloudEventsHeaders')}
         />
         <Checkbox
-          label="Decode with the schema registry"
+          label={LABELS.decode}
           hint="Turns Avro and Protobuf into JSON, including for existing subscriptions. It needs SCHEMA_REGISTRY_URL."
           {...flag('decodes')}
         />
@@ -126,13 +130,13 @@ export function SettingFields({ topic, draft, onEdit, readOnly }: Props) {
           </p>
         )}
         <AmountField
-          label="Keep events for"
+          label={LABELS.retentionSeconds}
           hint="Older events are deleted, even if a subscription has not delivered them."
           {...amount('retentionSeconds')}
           disabled={fixedInKafka}
         />
         <AmountField
-          label="Keep per partition"
+          label={LABELS.retentionBytes}
           hint="Above this size, the oldest events are deleted."
           {...amount('retentionBytes')}
           disabled={fixedInKafka}

@@ -2,6 +2,7 @@ import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query';
 import { useState } from 'react';
 import { api, getWithETag, hasStatus, needsForce, type Schemas } from '../../../api/client';
 import { Button, Confirm, Failure, Form, Loaded, Notice } from '../../../components';
+import { useLinkedControl } from '../../labels/message';
 import { useChangesCatalog, useTopicName } from '../queries';
 import { DeletePanel } from './delete-panel';
 import { SettingFields } from './setting-fields';
@@ -32,7 +33,12 @@ function useSettings({ body: topic, etag }: Stored) {
       if (saved) setEdits((now) => (now === edits ? {} : now));
     },
   });
-  return { draft, changed: Object.keys(changes).length > 0, risks, save, setEdits };
+  function edit(next: typeof edits) {
+    // The error, and its offer to save anyway, were about other changes.
+    if (save.isError) save.reset();
+    setEdits(next);
+  }
+  return { draft, changed: Object.keys(changes).length > 0, risks, save, edits, edit };
 }
 
 function Risks({ deletes, reorders }: ReturnType<typeof risksOf>) {
@@ -51,7 +57,8 @@ function Risks({ deletes, reorders }: ReturnType<typeof risksOf>) {
 
 function SettingsForm(stored: Stored) {
   const { body: topic } = stored;
-  const { draft, changed, risks, save, setEdits } = useSettings(stored);
+  const { draft, changed, risks, save, edits, edit } = useSettings(stored);
+  useLinkedControl();
   const [asking, setAsking] = useState(false);
   const mayChange = useChangesCatalog();
   // Any PUT creates a managed topic again that Kafka has lost.
@@ -72,7 +79,7 @@ function SettingsForm(stored: Stored) {
         topic={topic}
         draft={draft}
         readOnly={!mayChange}
-        onEdit={(edit) => setEdits((edits) => ({ ...edits, ...edit }))}
+        onEdit={(part) => edit({ ...edits, ...part })}
       />
       {mayChange && (
         <div className="settings-actions stack">
@@ -94,7 +101,7 @@ function SettingsForm(stored: Stored) {
             {changed && needsForce(save.error) && (
               <Button onClick={() => save.mutate(true)}>Save anyway</Button>
             )}
-            {changed && <Button onClick={() => setEdits({})}>Discard</Button>}
+            {changed && <Button onClick={() => edit({})}>Discard</Button>}
             <output className="muted small">{save.isSuccess && !changed && 'Saved.'}</output>
           </div>
         </div>

@@ -54,7 +54,10 @@ export function TestDialog({ onClose }: Closable) {
         hint="A CloudEvent. Millrace adds missing attributes."
         rows={6}
         value={text}
-        onChange={setText}
+        onChange={(typed) => {
+          setText(typed);
+          if (send.isSuccess) send.reset();
+        }}
       />
       {send.data && <Result {...send.data} />}
     </Confirm>

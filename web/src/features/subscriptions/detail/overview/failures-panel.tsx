@@ -19,6 +19,7 @@ import { nounsOf } from '../../kinds';
 import { retryNow, useOperation } from '../actions/use-operation';
 import { DeleteLettersDialog } from '../dead-letters/delete-letters-dialog';
 import { RetryDialog } from '../dead-letters/retry-dialog';
+import { FaultText } from '../fault';
 import { useSubscription } from '../use-subscription';
 import '../detail.css';
 
@@ -43,7 +44,9 @@ function Cause(group: Group) {
       >
         {type}
       </Link>
-      <div className="failure-message">{causeOf(group)}</div>
+      <div className="failure-message">
+        <FaultText code={group.code} message={causeOf(group)} />
+      </div>
       {debug && <div className="failure-message muted">{debug.stack}</div>}
     </>
   );

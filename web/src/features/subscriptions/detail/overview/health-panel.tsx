@@ -2,8 +2,10 @@ import { Link } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
 import { Failure, Loaded, Panel, Time } from '../../../../components';
 import { formatTime } from '../../../../lib/format';
+import { Message } from '../../../labels/message';
 import { HEALTH, LosesAt, lossText } from '../../health';
 import { nounsOf } from '../../kinds';
+import { FaultText } from '../fault';
 import { useStats, useSubscription, type SubscriptionStats } from '../use-subscription';
 import { useBlockingJobs } from './blocking-jobs';
 import { findingsOf, type Finding } from './findings';
@@ -18,11 +20,14 @@ const ADVICE: Record<string, string> = {
 
 function Line(line: Omit<Finding, 'advice'> & { advice: ReactNode }) {
   const { tone, title, advice, tab, state } = line;
-  const { id } = useSubscription();
+  const { id, kind } = useSubscription();
   return (
     <li className={`tone-${tone}`}>
       <div>
-        <strong>{title}</strong> <span className="muted">{advice}</span>
+        <strong>{title}</strong>{' '}
+        <span className="muted">
+          {typeof advice === 'string' ? <Message text={advice} kind={kind} /> : advice}
+        </span>
       </div>
       {tab && (
         <Link to={`/subscriptions/$id/${tab}`} params={{ id }} search={{ state }}>
@@ -59,8 +64,8 @@ function Assessed({ stats }: { stats?: SubscriptionStats | null }) {
           title={`It has been ${state} since ${formatTime(since)}.`}
           advice={
             <>
-              {message} {state !== 'failing' && ADVICE[reason ?? '']}{' '}
-              {losesAt && <LosesAt time={losesAt} />}
+              <Message text={message ?? ''} kind={kind} />{' '}
+              {state !== 'failing' && ADVICE[reason ?? '']} {losesAt && <LosesAt time={losesAt} />}
             </>
           }
         />
@@ -115,7 +120,7 @@ function LastFailure({ stats }: { stats: SubscriptionStats }) {
       title="Last failure:"
       advice={
         <>
-          <Time value={at} relative />. {error.message}
+          <Time value={at} relative />. <FaultText {...error} />
           {error.answer && <code className="truncate">{error.answer}</code>}
         </>
       }

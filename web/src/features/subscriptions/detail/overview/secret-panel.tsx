@@ -48,15 +48,20 @@ function Secrets() {
   );
 }
 
+const newSecret = () =>
+  `whsec_${btoa(String.fromCharCode(...crypto.getRandomValues(new Uint8Array(32))))}`;
+
 function RotateDialog({ onClose, onRotated }: Closable & { onRotated: () => void }) {
   const { id, uid } = useSubscription();
   const [seconds, setSeconds] = useState(86_400);
+  // A repeat with the same secret rotates nothing.
+  const [secret, setSecret] = useState(newSecret);
   const client = useQueryClient();
   const rotate = useMutation({
     mutationFn: () =>
       api('POST', '/v1/subscriptions/{id}/secret/rotate', {
         params: { id },
-        body: { previousExpiresInSeconds: seconds },
+        body: { secret, previousExpiresInSeconds: seconds },
       }),
     gcTime: 0,
     onSuccess: async () => {
@@ -74,13 +79,16 @@ function RotateDialog({ onClose, onRotated }: Closable & { onRotated: () => void
       onClose={onClose}
     >
       <p>
-        Millrace generates a new secret. Give it to the receiver before the old one expires, or the
+        The webhook gets a new secret. Give it to the receiver before the old one expires, or the
         receiver will reject requests.
       </p>
       <SelectField
         label="The old secret expires"
         value={String(seconds)}
-        onChange={(value) => setSeconds(Number(value))}
+        onChange={(value) => {
+          setSeconds(Number(value));
+          setSecret(newSecret());
+        }}
         options={{ '0': 'Now', '3600': 'In 1 hour', '86400': 'In 1 day', '604800': 'In 7 days' }}
       />
     </Confirm>

@@ -52,7 +52,8 @@ describe('the request of a draft', () => {
     const sent = (text: string, maxAttempts: number | null) =>
       JSON.stringify(bodyOf(typed(text), { queue: { retry: { maxAttempts } } } as Subscription));
     expect(sent('unlimited', 10)).toBe('{"queue":{"retry":{"maxAttempts":null}}}');
-    expect(sent('', 10)).toBe('{"queue":{"retry":{}}}');
+    expect(sent('', 10)).toBe('{}');
+    expect(sent('', null)).toBe('{"queue":{"retry":{"maxAttempts":10}}}');
     expect(sent('unlimited', null)).toBe('{}');
     expect(bodyOf(typed(''))).toEqual({ kind: 'queue' });
   });

@@ -1,4 +1,5 @@
 import { MillraceError } from '@millrace/client';
+import { withLabels, type About } from '../../../labels/labels';
 import { RECORD_HEADERS } from './common-settings';
 import { valueOf, type Texts } from './setting';
 
@@ -45,10 +46,9 @@ function pathOf({ code, problem }: MillraceError, texts: Texts): string | undefi
 }
 
 /** A message stands below its control, so it needs no name from the API as its subject. */
-const plain = (message: string): string =>
-  message
+const plain = (message: string, { kind }: Texts): string =>
+  withLabels(message.replace(/^`?[a-z][\w.]*`? (?=must|may|needs|cannot)/, 'This '), kind as About)
     .replaceAll('`', '')
-    .replace(/^[a-z][\w.]* (?=must|may|needs|cannot)/, 'This ')
     .replace(/\.?$/, '.');
 
 /** Millrace's objections by the path of their settings. Other errors have none. */
@@ -57,6 +57,6 @@ export function faultsOf(error: unknown, texts: Texts): Texts {
   const listed = error.problem['errors'] as { path: string; message: string }[] | undefined;
   const faults = listed ?? [{ path: pathOf(error, texts), message: error.message }];
   return Object.fromEntries(
-    faults.flatMap(({ path, message }) => (path ? [[path, plain(message)]] : [])),
+    faults.flatMap(({ path, message }) => (path ? [[path, plain(message, texts)]] : [])),
   );
 }

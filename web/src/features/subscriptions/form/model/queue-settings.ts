@@ -17,6 +17,7 @@ export const QUEUE: readonly Group[] = [
         label: 'Max attempts',
         hint: 'After this many failures, the job is dead. Or "unlimited".',
         type: 'limit',
+        whenEmpty: 10,
       },
       { path: 'queue.ordering', label: 'Order', choices: ORDERINGS },
       { path: 'queue.priorities', label: 'Run jobs by their priority', type: 'flag' },
@@ -43,6 +44,7 @@ export const QUEUE: readonly Group[] = [
         hint: 'After this many crashes, the job is dead. Or "attempts": each counts as one.',
         type: 'limit',
         nullWord: 'attempts',
+        whenEmpty: 3,
       },
       {
         path: 'queue.breakerThreshold',

@@ -4,7 +4,7 @@ import { readJson } from '../../../../lib/json';
 /** The content of the form's controls, by the path of each setting. Empty: the default. */
 export type Texts = Readonly<Record<string, string | undefined>>;
 
-/** A control of the form. It has no limits and no default, because Millrace knows those. */
+/** A control of the form. Millrace knows its limits and its default. */
 export interface Setting {
   /** Its path in a request, such as `webhook.retry.jitter`. */
   readonly path: string;
@@ -14,6 +14,8 @@ export interface Setting {
   readonly type?: keyof typeof READERS;
   /** How a `limit` spells null. Default: `unlimited`. */
   readonly nullWord?: string;
+  /** The default of a `limit`, which no request can ask for, because null means something else. */
+  readonly whenEmpty?: number;
   /** Labels by value. */
   readonly choices?: Readonly<Record<string, string>>;
   readonly required?: boolean;
@@ -68,11 +70,12 @@ const READERS = {
   json: (text: string) => readJson(text).value ?? text,
 };
 
-/** The value that a control's text stands for; null: the default. An empty `limit` is not sent. */
-export function valueOf({ type = 'text', nullWord = UNLIMITED }: Setting, text = ''): unknown {
+/** The value that a control's text stands for; null: the default. */
+export function valueOf(setting: Setting, text = ''): unknown {
+  const { type = 'text', nullWord = UNLIMITED, whenEmpty = null } = setting;
   if (type === 'limit' && text.trim().toLowerCase() === nullWord) return null;
   if (text.trim() !== '') return READERS[type](text.trim());
-  return type === 'limit' ? undefined : null;
+  return whenEmpty;
 }
 
 function valueAt(path: string, subscription: object | undefined): unknown {

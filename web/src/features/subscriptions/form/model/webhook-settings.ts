@@ -27,6 +27,7 @@ export const WEBHOOK: readonly Group[] = [
         label: 'Max attempts',
         hint: 'After this many failures, the delivery is dead.',
         type: 'limit',
+        whenEmpty: 10,
       },
       {
         path: 'webhook.retry.backoffSeconds',

@@ -1,0 +1,59 @@
+import { Link, useMatch, useParams } from '@tanstack/react-router';
+import { useEffect } from 'react';
+import { useParam } from '../../hooks/use-param';
+import { useSession } from '../session/session';
+import { partsOf, type About, type Mention } from './labels';
+
+interface Owners {
+  topic?: string;
+  subscription?: string;
+}
+
+function Control({ label, owner, ...owners }: Mention & Owners) {
+  const name = owner && owners[owner];
+  const { can, tenant } = useSession();
+  if (!name || !can('manage') || (owner === 'topic' && tenant)) return `“${label}”`;
+  const page =
+    owner === 'topic'
+      ? ({ to: '/topics/$topic/settings', params: { topic: name } } as const)
+      : ({ to: '/subscriptions/$id/edit', params: { id: name } } as const);
+  return (
+    <Link
+      {...page}
+      search={{ setting: label.split(':')[0] }}
+      resetScroll={false}
+      className="in-text"
+    >
+      “{label}”
+    </Link>
+  );
+}
+
+/**
+ * A message of the server, whose settings have their labels and link to their controls. By default,
+ * they are those of the page's topic or subscription.
+ */
+export function Message({ text, kind, ...given }: Owners & { text: string; kind?: About }) {
+  const { topic } = useParams({ strict: false });
+  const page = useMatch({ from: '/app/subscriptions/$id', shouldThrow: false });
+  const owners = {
+    topic: given.topic ?? topic,
+    subscription: given.subscription ?? page?.params.id,
+  };
+  return partsOf(text, kind ?? (owners.subscription ? 'any' : undefined)).map((part, at) =>
+    typeof part === 'string' ? part : <Control key={at} {...part} {...owners} />,
+  );
+}
+
+/** Focuses the control that a `Message` has linked to. */
+export function useLinkedControl(): void {
+  const [setting] = useParam('setting');
+  useEffect(() => {
+    if (!setting) return;
+    const fields = document.querySelectorAll('form :is(.field, .checkbox, fieldset)');
+    const field = [...fields].find(({ textContent }) => textContent.startsWith(setting));
+    field?.closest('details')?.setAttribute('open', '');
+    field?.querySelector<HTMLElement>('input, textarea, button')?.focus();
+    field?.scrollIntoView({ block: 'center' });
+  }, [setting]);
+}
