@@ -165,7 +165,7 @@ describe('60 topics with long names, and twelve services', () => {
   });
 
   it('have a map with whole names and one box for each, which fits and zooms', async () => {
-    const page = await harness.open('/map');
+    const page = await harness.open('/map?around=all');
     await page.locator('.map-from-events').nth(39).waitFor({ state: 'attached' });
     expect(await page.locator('.map-box').filter({ hasNotText: 'notifications' }).count()).toBe(72);
     expect(await page.locator('.map-name').allTextContents()).toContain(CODE_REQUEST);
@@ -177,7 +177,7 @@ describe('60 topics with long names, and twelve services', () => {
     await look(page, 'services-map');
     const scrolls = `(({ scrollWidth, scrollHeight, clientWidth, clientHeight }) =>
       scrollWidth > clientWidth || scrollHeight > clientHeight)(document.querySelector('.map-frame'))`;
-    await press(page, 'Show all');
+    await press(page, 'Fit the window');
     await page.waitForFunction(`!${scrolls}`);
     await press(page, 'Zoom in');
     await page.waitForFunction(scrolls);
@@ -213,6 +213,9 @@ describe('60 topics with long names, and twelve services', () => {
     await page.keyboard.press('Escape');
 
     await press(page, 'Pause');
+    await look(page, 'service-pause');
+    expect(await page.getByText('Paused', { exact: true }).count()).toBe(0);
+    await press(page, 'Pause 5 queues');
     await rowsOf(page, 'Topics').filter({ hasText: 'Paused' }).nth(4).waitFor();
     await press(page, 'Resume');
     await page.getByRole('button', { name: 'Resume' }).waitFor({ state: 'detached' });

@@ -1,10 +1,11 @@
 import type { Consumer } from 'kafkajs';
+import type { Page } from 'playwright-core';
 
 import { uniqueName } from '../support/client.js';
 import { startInstallation } from '../support/installation.js';
 import { foreignKafka, stuckConsumer } from '../support/kafka-groups.js';
 import { produce } from '../support/produce.js';
-import { untilMatches } from '../support/until-passes.js';
+import { untilMatches, untilPasses } from '../support/until-passes.js';
 import {
   expectGoodLooks,
   expectHostileAsText,
@@ -12,6 +13,7 @@ import {
   HOSTILE,
   useConsole,
 } from './support/index.js';
+import { saveScreenshot } from './support/looks.js';
 import { expectRows, press, rowsOf } from './support/subscription-page.js';
 
 const harness = useConsole(() =>
@@ -68,6 +70,7 @@ describe('a system of 50 topics', () => {
   it('has a map that leads to the trouble, and that a search narrows down', async () => {
     const page = await harness.open('/map');
     const boxes = page.locator('.map-box');
+    await page.getByRole('button', { name: /^Show all \d+ boxes$/ }).click();
     await page.locator('.map-from-events').nth(39).waitFor({ state: 'attached' });
     expect(await boxes.filter({ hasNotText: 'notifications' }).count()).toBe(91);
     await expectGoodLooks(page, 'map-50');
@@ -123,5 +126,106 @@ describe('a system of 50 topics', () => {
     const headers = page.getByRole('table', { name: 'Events' }).getByRole('columnheader');
     expect(await headers.allTextContents()).toEqual(['Event', 'Payload', 'Stored']);
     await expectGoodLooks(page, 'topic-plain-records');
+  });
+});
+
+describe('40 topics with a long prefix, and eight services', () => {
+  const PREFIX = 'com.acme.prod.eu-west-1.';
+  const areas = ['checkout', 'billing', 'shipping', 'stock', 'search', 'mail', 'fraud', 'returns'];
+  const steps = ['placed', 'checked', 'approved', 'changed', 'cancelled'];
+  const topics = areas.flatMap((area) => steps.map((step) => `${PREFIX}${area}.order-${step}.v1`));
+  const services = areas.map((area) => `${area}-service`);
+  const stuck = [services[0]!, services[7]!];
+  const consumers: Consumer[] = [];
+  /** It does not see the topics of the tests above. */
+  let key: string;
+
+  /** Each reads the topics of its area, and one of each of three others. */
+  async function startService(groupId: string, index: number): Promise<void> {
+    const own = topics.slice(index * 5, index * 5 + 5);
+    const others = [7, 16, 28].map((distance) => topics[(index * 5 + distance) % 40]!);
+    const kafka = foreignKafka(harness.millrace.installation.kafka.brokers, groupId);
+    const consumer = kafka.consumer({ groupId, maxWaitTimeInMs: 500 });
+    consumers.push(consumer);
+    await consumer.connect();
+    await consumer.subscribe({ topics: [...own, ...others], fromBeginning: true });
+    await consumer.run({
+      async eachMessage({ topic, message, pause }) {
+        if (!stuck.includes(groupId) || topic !== own[0] || message.offset === '0') return;
+        pause();
+        throw new Error('It cannot go on.');
+      },
+    });
+  }
+
+  beforeAll(async () => {
+    const { millrace } = harness;
+    for (const topic of topics) {
+      await millrace.createTopic({ partitions: 1 }, topic);
+      await produce(millrace.installation.kafka.brokers, topic, [{ value: '1' }, { value: '2' }]);
+    }
+    await Promise.all(services.map(startService));
+    key = await millrace.createKey({ scopes: ['inspect'], topics });
+    await untilPasses(async () => {
+      const { nodes, edges } = await millrace
+        .as(key)
+        .must<Record<'nodes' | 'edges', { state?: string }[]>>('GET', '/v1/activity/map');
+      expect([nodes.length, edges.length]).toEqual([48, 64]);
+      expect(edges.filter(({ state }) => state === 'stuck')).toHaveLength(2);
+    });
+  });
+  afterAll(() => Promise.all(consumers.map((consumer) => consumer.disconnect())));
+
+  async function open(path: string, name: string): Promise<Page> {
+    const prepare = (page: Page) => page.setViewportSize({ width: 1280, height: 720 });
+    const page = await harness.open(path, { key, prepare });
+    await page.locator('.map-box').first().waitFor();
+    for (const colorScheme of ['dark', 'light'] as const) {
+      await page.emulateMedia({ colorScheme });
+      await page.locator(`html[data-theme=${colorScheme}]`).waitFor();
+      await saveScreenshot(page, `${name}-1280-${colorScheme}`);
+    }
+    return page;
+  }
+
+  it('have a map that opens with all the trouble in view, and without the prefix', async () => {
+    const page = await open('/map', 'map-40-trouble');
+    const names = await page.locator('.map-name').allTextContents();
+    expect(names.toSorted()).toEqual(
+      [...stuck, '…checkout.order-placed.v1', '…returns.order-placed.v1'].toSorted(),
+    );
+    await expectText(page, `“…” stands for ${PREFIX}`);
+    const hidden = `[...document.querySelectorAll('.map-box')].filter((box) => {
+      const { x, y, width, height } = box.getBoundingClientRect();
+      return !box.contains(document.elementFromPoint(x + width / 2, y + height / 2));
+    }).length`;
+    expect(await page.evaluate(hidden)).toBe(0);
+    await expectGoodLooks(page, 'map-40');
+    await press(page, 'Show all 48 boxes');
+    await page.locator('.map-box').nth(47).waitFor({ state: 'attached' });
+  });
+
+  it('have a whole map that is readable, free of buttons, and moves when a box is dragged', async () => {
+    const page = await open('/map?around=all', 'map-40-whole');
+    const pixels = `14 * document.querySelector('.map-frame > svg').getScreenCTM().a`;
+    expect(await page.evaluate(pixels)).toBeGreaterThan(12.5);
+    const frame = page.locator('.map-frame');
+    const { y, height } = (await frame.boundingBox())!;
+    expect((await page.locator('.map-zoom').boundingBox())!.y).toBeGreaterThanOrEqual(y + height);
+
+    const scrolled = () => page.evaluate<number>(`document.querySelector('.map-frame').scrollTop`);
+    await page.evaluate(`document.querySelector('.map-frame').scrollTo(0, 0)`);
+    const boxes = await Promise.all(
+      (await page.locator('.map-topic').all()).map((each) => each.boundingBox()),
+    );
+    const grabbed = boxes.find((box) => box!.y > y + 150 && box!.y < y + height - 40)!;
+    await page.mouse.move(grabbed.x + 30, grabbed.y + 10);
+    await page.mouse.down();
+    await page.mouse.move(grabbed.x + 30, grabbed.y - 90, { steps: 10 });
+    await page.mouse.up();
+    expect(await scrolled()).toBeGreaterThan(90);
+    expect(page.url()).toContain('/map');
+    await page.mouse.click(grabbed.x + 30, grabbed.y - 90);
+    await page.waitForURL(`**/topics/${PREFIX}*`);
   });
 });

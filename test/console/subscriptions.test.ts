@@ -1,8 +1,15 @@
+import { once } from 'node:events';
+import { createServer } from 'node:https';
+import type { AddressInfo } from 'node:net';
+import type { TLSSocket } from 'node:tls';
 import type { Page } from 'playwright-core';
 
-import { certificate, privateKey } from '../support/certificate.js';
+import { certificate, localCertificate, localKey, privateKey } from '../support/certificate.js';
 import { uniqueName } from '../support/client.js';
 import { eventually } from '../support/eventually.js';
+import { misbehave, Receiver } from '../support/receiver.js';
+import { S3StandIn } from '../support/s3-stand-in.js';
+import { untilMatches } from '../support/until-passes.js';
 import {
   choose,
   expectGoodLooks,
@@ -14,6 +21,7 @@ import {
   publishAll,
   useConsole,
 } from './support/index.js';
+import { loseResponse, LOST } from './support/lost-response.js';
 import { press } from './support/subscription-page.js';
 
 const harness = useConsole();
@@ -150,7 +158,7 @@ describe('subscription form', () => {
       await choose(page, `Limit each ${group}`, 'On');
     }
     await fill(page, { 'At once, for each tenant': '2', 'At once, for each key': '3' });
-    await expectFault(page, 'At once, for each key', 'is above perTenant.concurrency');
+    await expectFault(page, 'At once, for each key', 'is above “At once, for each tenant”');
     await expectGoodLooks(page, 'limits-form');
     await fill(page, { 'At once, for each key': '1' });
     const id = await create(page);
@@ -204,7 +212,7 @@ describe('subscription form', () => {
     const id = uniqueName('secured');
     const page = await harness.open(`/new-subscription?topic=${strict}`, { allowErrors });
     await fill(page, { Id: id, URL: url });
-    await expectFault(page, 'Tenant', 'allTenants');
+    await expectFault(page, 'Tenant', '“It gets the events of all tenants”');
     await page.getByRole('checkbox', { name: 'It gets the events of all tenants' }).check();
     await unfold(page, 'OAuth 2.0');
     await choose(page, 'Bearer token', 'From client credentials');
@@ -355,5 +363,195 @@ describe('subscription list', () => {
 
     const key = await millrace.createKey({ scopes: ['consume'] });
     await expectText(await harness.open('/subscriptions', { key }), 'the scope manage');
+  });
+});
+
+describe('subscriptions of a topic with a long name', () => {
+  const afterLoss = new RegExp(`${allowErrors.source}|${LOST.source}|status of 409`);
+  let topic: string;
+  let tenant: string;
+  const read = (id: string) => harness.millrace.must('GET', `/v1/subscriptions/${id}`);
+  const ofTenant = () => harness.millrace.must('GET', `/v1/subscriptions?tenant=${tenant}`);
+
+  beforeEach(async () => {
+    tenant = uniqueName('acme');
+    topic = `com.acme.prod.eu-west-1.checkout.${uniqueName('order-placed')}.v1`;
+    await harness.millrace.createTopic({ partitions: 1, openToTenants: true, portal: true }, topic);
+  });
+
+  it.each(['the operator', 'a tenant'])(
+    'are created once by %s after a lost response',
+    async (by) => {
+      const rights = { scopes: ['manage'], ...(by === 'a tenant' && { tenant }) };
+      const page = await harness.open(`/new-subscription?topic=${topic}&tenant=${tenant}`, {
+        key: await harness.millrace.createKey(rights),
+        allowErrors: afterLoss,
+      });
+      await loseResponse(page, '/v1/subscriptions');
+      await fill(page, { URL: url });
+      await press(page, 'Create subscription');
+      await expectText(page, 'Millrace is not responding.');
+      await fill(page, { Name: 'Changed' });
+      await press(page, 'Create subscription');
+      await expectText(page, 'An earlier attempt has already created this');
+      await fill(page, { Name: '' });
+      await press(page, 'Create subscription');
+      await expectText(page, 'whsec_');
+      expect(await ofTenant()).toMatchObject({ data: [{ name: null }] });
+    },
+  );
+
+  it('are created once in the portal after a lost response', async () => {
+    const { millrace } = harness;
+    await millrace.must('PUT', `/v1/tenants/${tenant}`, { json: {} });
+    const link = await millrace.must<{ url: string }>(
+      'POST',
+      `/v1/tenants/${tenant}/portal-links`,
+      { json: {} },
+    );
+    const page = await harness.visit(link.url, {
+      allowErrors: /ERR_CONNECTION_RESET|status of 503/,
+    });
+    await loseResponse(page, '/v1/portal/endpoints');
+    await press(page, 'Add endpoint');
+    await page.getByLabel('Endpoint URL').fill(url);
+    await press(page.getByRole('dialog'), 'Add endpoint');
+    await expectText(page, 'The server is not responding.');
+    await press(page.getByRole('dialog'), 'Add endpoint');
+    await page.getByRole('dialog').waitFor({ state: 'detached' });
+    expect(await ofTenant()).toMatchObject({ data: [{ webhook: { url } }] });
+  });
+
+  it('get one new secret from a rotation whose response was lost', async () => {
+    const id = await harness.millrace.createWebhook(topic, { url }, { tenant });
+    const page = await harness.open(`/subscriptions/${id}`, { allowErrors: LOST });
+    await loseResponse(page, `/v1/subscriptions/${id}/secret/rotate`);
+    await press(page, 'Rotate');
+    await press(page, 'Rotate the secret');
+    await expectText(page, 'Millrace is not responding.');
+    await press(page, 'Rotate the secret');
+    await expectText(page, 'whsec_');
+    expect(await read(`${id}/secret`)).toMatchObject({ secrets: [{}, {}] });
+  });
+
+  it.each([
+    ['queue', {}, { maxAttempts: null, maxLostLeases: 7 }, ['Max attempts', 'Max lost leases']],
+    ['webhook', { url }, { maxAttempts: 2 }, ['Max attempts']],
+  ])(
+    'give an emptied limit of a %s its default, and the audit log its label',
+    async (kind, base, retry, labels) => {
+      const id = uniqueName(kind);
+      const put = (query: string, settings: object) =>
+        harness.millrace.must('PUT', `/v1/subscriptions/${id}${query}`, {
+          json: { topic, tenant, kind, [kind]: settings },
+        });
+      const defaults = (await put('?dryRun=true', base))[kind];
+      await put('', { ...base, retry });
+      const page = await harness.open(`/subscriptions/${id}/edit`);
+      await page.locator('summary', { hasText: /^(Delays, limits|Retries and limits)/ }).click();
+      await fill(page, Object.fromEntries(labels.map((label) => [label, ''])));
+      await save(page);
+      expect((await read(id))[kind]).toEqual(defaults);
+      await untilMatches(() => harness.millrace.must('GET', `/v1/activity/audit?subject=${id}`), {
+        data: [{ action: 'subscription.changed' }, {}],
+      });
+      await page.goto(`/console/audit?subject=${id}`);
+      await page.getByText(`changed: ${labels.join(', ')}`, { exact: true }).waitFor();
+      await expectGoodLooks(page, `audit-${kind}`);
+    },
+  );
+
+  it('lead from a failure to the folded setting that it names', async () => {
+    const receiver = await Receiver.listen();
+    try {
+      receiver.respond(() => misbehave.hang());
+      const webhook = { url: receiver.url, timeoutSeconds: 1, retry: { maxAttempts: 1 } };
+      const id = await harness.millrace.createWebhook(topic, webhook, { tenant });
+      await harness.millrace.publish(topic, {}, { tenant });
+      await untilMatches(() => read(`${id}/dead-letters`), { data: [{}] });
+      const page = await harness.open(`/subscriptions/${id}`);
+      const link = page.getByRole('link', { name: '“Timeout (seconds)”' }).first();
+      await link.waitFor();
+      await expectGoodLooks(page, 'failure-with-label');
+      expect(await page.getByText('timeoutSeconds').count()).toBe(0);
+      await link.click();
+      await field(page, 'Timeout (seconds)').and(page.locator(':focus')).waitFor();
+    } finally {
+      await receiver.close();
+    }
+  });
+
+  it('write files to the S3 bucket of their form', async () => {
+    const s3 = await S3StandIn.start();
+    const id = uniqueName('lake');
+    try {
+      const page = await harness.open(
+        `/new-subscription?topic=${topic}&tenant=${tenant}&kind=batch`,
+        { allowErrors },
+      );
+      await unfold(page, 'Size of files');
+      await fill(page, {
+        Id: id,
+        Destination: 's3://lake/orders',
+        'S3 endpoint': s3.settings.endpoint,
+        'Access key id': s3.settings.accessKeyId,
+        'Secret access key': s3.settings.secretAccessKey,
+        'Events per file': '1',
+      });
+      await choose(page, 'Format', 'NDJSON');
+      await press(page, 'Create subscription');
+      await page.waitForURL(`**/subscriptions/${id}`);
+      await harness.millrace.publish(topic, { order: 7 }, { tenant });
+      await untilMatches(
+        async () => s3.uploads,
+        [{ headers: { authorization: expect.stringContaining(s3.settings.accessKeyId) } }],
+      );
+    } finally {
+      await harness.millrace.call('POST', `/v1/subscriptions/${id}/pause`);
+      await s3.stop();
+    }
+  });
+
+  it('deliver with the OAuth client and the certificate of their form', async () => {
+    const seen: object[] = [];
+    const tls = { cert: localCertificate, key: localKey, ca: certificate, requestCert: true };
+    const server = createServer(tls, ({ url: path, headers, socket }, response) => {
+      const client = (socket as TLSSocket).getPeerCertificate().subject.CN;
+      seen.push({ path, client, authorization: headers.authorization });
+      response.setHeader('content-type', 'application/json');
+      response.end('{"access_token":"granted","token_type":"Bearer"}');
+    });
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    const origin = `https://127.0.0.1:${(server.address() as AddressInfo).port}`;
+    try {
+      const page = await harness.open(`/new-subscription?topic=${topic}`, { allowErrors });
+      await page.getByLabel('It gets the events of all tenants').check();
+      await unfold(page, 'OAuth 2.0');
+      await choose(page, 'Bearer token', 'From client credentials');
+      await page.getByLabel('The token request uses the client certificate').check();
+      await unfold(page, 'Client certificate');
+      await choose(page, 'Mutual TLS', 'On');
+      await fill(page, {
+        URL: `${origin}/hook`,
+        'Token URL': `${origin}/token`,
+        'Client id': 'shop',
+        'Client secret': 'hush',
+        Certificate: certificate,
+        'Private key': privateKey,
+        'Trusted certificate authorities': localCertificate,
+      });
+      await press(page, 'Create subscription');
+      await expectText(page, 'whsec_');
+      await harness.millrace.publish(topic, {}, { tenant });
+      await untilMatches(
+        async () => seen,
+        [
+          { path: '/token', client: 'hooks.test', authorization: `Basic ${btoa('shop:hush')}` },
+          { path: '/hook', client: 'hooks.test', authorization: 'Bearer granted' },
+        ],
+      );
+    } finally {
+      server.close().closeAllConnections();
+    }
   });
 });

@@ -64,7 +64,7 @@ describe('the pages of tenants', () => {
     await press('New tenant');
     await dialog.getByLabel('Id', { exact: true }).fill(id);
     await press('Create the tenant');
-    await expectText(dialog, 'A tenant with this id exists.');
+    await expectText(dialog, 'already exists.');
 
     // An endpoint without a name and an id of its own goes by its host.
     const topic = await millrace.createTopic({ partitions: 1 });

@@ -16,6 +16,7 @@ import {
   HOSTILE,
   useConsole,
 } from './support/index.js';
+import { loseResponse, LOST } from './support/lost-response.js';
 import { expectRows, press, rowsOf } from './support/subscription-page.js';
 
 let registry: RegistryStandIn;
@@ -184,7 +185,7 @@ describe('the ways into a topic', () => {
     await link(page, 'Publish').click();
     await fill(page, { Id: 'twice' });
     await press(page, 'Publish the event');
-    await expectText(page, 'Millrace has dropped this duplicate.');
+    await expectText(page, 'Millrace already had this event');
   });
 
   it('moves and cancels scheduled events', async () => {
@@ -309,5 +310,104 @@ describe('the ways into a topic', () => {
     await chooseAction(page, 'Delete');
     await confirm(page, 'Delete the source');
     await expectText(page, 'There are no sources yet.');
+  });
+});
+
+describe('a topic with a long name', () => {
+  const allowErrors = new RegExp(`${LOST.source}|status of 4(00|09|22)`);
+  const listed = async (list: string) =>
+    (await harness.millrace.must<{ data: { topic?: string }[] }>('GET', `${list}?limit=100`)).data;
+
+  beforeEach(async () => {
+    topic = `com.acme.prod.eu-west-1.checkout.${uniqueName('order-placed')}.v1`;
+    path = `/v1/topics/${await harness.millrace.createTopic({ partitions: 1 }, topic)}`;
+  });
+
+  it('is neither opened nor changed by the form for a new one', async () => {
+    const page = await harness.open('/topics');
+    await press(page, 'New topic');
+    await fill(page, { Name: topic, Partitions: '2' });
+    await press(page, 'Create the topic');
+    await expectText(page.getByRole('alert'), `The topic ${topic} already exists.`);
+    await expectGoodLooks(page, 'topic-taken');
+    await fill(page, { Name: `${topic}.new` });
+    await page.getByRole('alert').waitFor({ state: 'detached' });
+    expect(await harness.millrace.must('GET', path)).toMatchObject({ partitions: 1 });
+  });
+
+  it('gets one event from a double click, and one from a repeat after a lost response', async () => {
+    const page = await harness.open(`/topics/${topic}/publish`, { allowErrors });
+    await page.getByRole('button', { name: 'Publish the event' }).hover();
+    // The second click comes after the response, as on a fast machine.
+    for (const clickCount of [1, 2]) {
+      await page.mouse.down({ clickCount });
+      await page.mouse.up({ clickCount });
+      await expectText(page, 'Millrace has stored the event.');
+    }
+    await loseResponse(page, `${path}/events`);
+    await fill(page, { Payload: '2' });
+    await press(page, 'Publish the event');
+    await expectText(page, 'Millrace is not responding.');
+    await press(page, 'Publish the event');
+    await expectText(page, 'Millrace already had this event');
+    await press(page, 'Publish the event');
+    await expectText(page, 'Millrace has stored the event.');
+    expect(await listed(`${path}/events`)).toMatchObject(
+      [{ test: true }, 2, 2].map((data) => ({ event: { data } })),
+    );
+  });
+
+  it('links from a refusal to the setting, and drops the refusal when the payload matches', async () => {
+    const { millrace } = harness;
+    await millrace.must('PUT', path, { json: { enforceSchemas: true } });
+    await millrace.must('PUT', `${path}/schemas/paid`, { json: { schema: { required: ['id'] } } });
+    const page = await harness.open(`/topics/${topic}/publish`, { allowErrors });
+    const refusal = page.getByRole('alert');
+    await fill(page, { Type: 'paid' });
+    await press(page, 'Publish anyway');
+    await expectText(refusal, 'Schemas: Refuse events that do not match');
+    await expectGoodLooks(page, 'publish-refused');
+    await fill(page, { Payload: '{"id":1}' });
+    await expectText(page, 'The payload matches the schema.');
+    expect(await refusal.count()).toBe(0);
+    await fill(page, { Payload: '{}' });
+    await press(page, 'Publish anyway');
+    await refusal.getByRole('link').click();
+    await page.locator('.select:focus', { hasText: 'Refuse events that do not match' }).waitFor();
+  });
+
+  it.each([
+    ['/sources', 'New source', 'Save the source'],
+    ['/batch-jobs', 'New batch job', 'Start the batch job'],
+  ])('gets one entry in %s after a lost response', async (list, opener, action) => {
+    const page = await harness.open(list, { allowErrors });
+    await loseResponse(page, `/v1${list}`);
+    await press(page, opener);
+    await fill(page, { Topic: topic, Name: 'First' });
+    if (list === '/batch-jobs') await choose(page, 'Output', 'My workers claim its slices');
+    await press(page, action);
+    await expectText(page, 'Millrace is not responding.');
+    await fill(page, { Name: 'Second' });
+    await press(page, action);
+    await expectText(page, 'An earlier attempt has already created this');
+    await fill(page, { Name: 'First' });
+    await press(page, action);
+    await page.waitForURL(`**${list}/*`);
+    const own = (await listed(`/v1${list}`)).filter((each) => each.topic === topic);
+    expect(own).toMatchObject([{ name: 'First' }]);
+  });
+
+  it('gets one key after a lost response, which the form says to revoke', async () => {
+    const page = await harness.open('/keys', { allowErrors });
+    await loseResponse(page, '/v1/keys');
+    await press(page, 'New key');
+    await page.getByLabel(/^consume/).check();
+    await fill(page, { Topics: topic });
+    await press(page, 'Create the key');
+    await expectText(page, 'Millrace is not responding.');
+    await press(page, 'Create the key');
+    await expectText(page, 'the response with the key was lost. Revoke it');
+    const keys = await listed('/v1/keys');
+    expect(keys.filter((key) => JSON.stringify(key).includes(topic))).toHaveLength(1);
   });
 });

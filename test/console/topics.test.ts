@@ -37,7 +37,7 @@ describe('topics', () => {
   it('creates a topic, lists its subscriptions, and finds it by name', async () => {
     await topicWith([]);
     const topic = uniqueName('orders.eu');
-    const page = await harness.open('/topics');
+    const page = await harness.open('/topics', { allowErrors: /status of 404/ });
     await press(page, 'New topic');
     await field(page, 'Name').fill(topic);
     await field(page, 'Partitions').fill('2');

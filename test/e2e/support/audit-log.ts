@@ -55,7 +55,7 @@ export function describeAuditLog(millrace: () => MillraceClient): void {
       ]);
       expect(found[3]).toMatchObject({
         subject: { type: 'subscription', id, topic, tenant: 'acme' },
-        details: { fields: ['webhook'] },
+        details: { fields: ['webhook'], settings: ['webhook.headers'] },
       });
       expect(JSON.stringify(found)).not.toMatch(/hush|whsec_|mr_/);
     });

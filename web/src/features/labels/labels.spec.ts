@@ -5,6 +5,7 @@ it.each([
   ['It keeps to its maxPerSecond.', 'webhook', 'It keeps to its “Requests per second”.'],
   ['It keeps to its maxPerSecond.', 'queue', 'It keeps to its “Jobs per second”.'],
   ['Set `files.s3.accessKeyId`.', 'batch', 'Set “Access key id”.'],
+  ['It is above `perTenant.concurrency`.', 'queue', 'It is above “At once, for each tenant”.'],
   ['Lower its debounce.seconds.', 'queue', 'Lower its “Quiet time (seconds)”.'],
   [
     'Set "allTenants": true to go on.',

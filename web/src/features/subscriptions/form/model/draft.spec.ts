@@ -1,6 +1,6 @@
 import type { Subscription } from '../../queries';
-import { bodyOf, newDraft, repeatedHeader } from './draft';
-import type { Texts } from './setting';
+import { bodyOf, newDraft, repeatedHeader, settingsOf } from './draft';
+import { valueOf, type Texts } from './setting';
 
 const stored = {
   filter: { exact: { type: 'a', source: 'b' } },
@@ -56,6 +56,11 @@ describe('the request of a draft', () => {
     expect(sent('', null)).toBe('{"queue":{"retry":{"maxAttempts":10}}}');
     expect(sent('unlimited', null)).toBe('{}');
     expect(bodyOf(typed(''))).toEqual({ kind: 'queue' });
+  });
+
+  it.each(['queue', 'webhook', 'batch'] as const)('sends each emptied number of a %s', (kind) => {
+    const numbers = settingsOf(kind).filter(({ type }) => type === 'number' || type === 'limit');
+    expect(numbers.map((setting) => valueOf(setting, ''))).not.toContain(undefined);
   });
 
   it('keeps a header whose field is empty, and detects one that is added again', () => {
