@@ -11,7 +11,10 @@ describe('the page Cluster', () => {
   let topic: string;
 
   beforeAll(async () => {
-    topic = await harness.millrace.createTopic({ partitions: 1 });
+    topic = await harness.millrace.createTopic(
+      { partitions: 1 },
+      `com.acme.prod.eu-west-1.checkout.${uniqueName('order-placed')}.v1`,
+    );
   });
 
   it('leads from the brokers and the quorum to the partitions of a topic', async () => {

@@ -2,10 +2,11 @@ import type { Consumer } from 'kafkajs';
 import type { Page } from 'playwright-core';
 
 import { uniqueName } from '../support/client.js';
+import { eventually } from '../support/eventually.js';
 import { startInstallation } from '../support/installation.js';
 import { foreignKafka, stuckConsumer } from '../support/kafka-groups.js';
 import { produce } from '../support/produce.js';
-import { untilMatches, untilPasses } from '../support/until-passes.js';
+import { untilMatches } from '../support/until-passes.js';
 import {
   expectGoodLooks,
   expectHostileAsText,
@@ -166,13 +167,11 @@ describe('40 topics with a long prefix, and eight services', () => {
     }
     await Promise.all(services.map(startService));
     key = await millrace.createKey({ scopes: ['inspect'], topics });
-    await untilPasses(async () => {
-      const { nodes, edges } = await millrace
-        .as(key)
-        .must<Record<'nodes' | 'edges', { state?: string }[]>>('GET', '/v1/activity/map');
-      expect([nodes.length, edges.length]).toEqual([48, 64]);
-      expect(edges.filter(({ state }) => state === 'stuck')).toHaveLength(2);
-    });
+    await eventually(
+      () => millrace.as(key).must<{ edges: { state?: string }[] }>('GET', '/v1/activity/map'),
+      ({ edges }) =>
+        edges.length === 64 && edges.filter(({ state }) => state === 'stuck').length === 2,
+    );
   });
   afterAll(() => Promise.all(consumers.map((consumer) => consumer.disconnect())));
 

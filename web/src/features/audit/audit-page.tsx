@@ -80,13 +80,10 @@ const ACTIONS: Record<Entry['action'], string> = {
 
 function detailsOf({ details: { fields = [], settings = [], ...others }, subject }: Entry): string {
   const about = subject.type === 'subscription' ? 'any' : undefined;
-  const changed = fields
-    .flatMap((field) => {
-      const within = settings.filter((path) => path.startsWith(`${field}.`));
-      return within.length > 0 ? within : field;
-    })
-    .map((path) => mentionOf(path, about)?.label ?? path);
-  return Object.entries({ ...others, ...(changed.length > 0 && { changed }) })
+  const groups = settings.map((path) => path.split('.')[0]);
+  const paths = [...fields.filter((field) => !groups.includes(field)), ...settings];
+  const changed = new Set(paths.map((path) => mentionOf(path, about)?.label.split(':')[0] ?? path));
+  return Object.entries({ ...others, ...(changed.size > 0 && { changed: [...changed] }) })
     .map(([name, value]) => `${name}: ${[value].flat().join(', ')}`)
     .join('; ');
 }

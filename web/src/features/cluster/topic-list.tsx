@@ -22,8 +22,9 @@ const columns: Column<Topic>[] = [
   {
     header: 'Topic',
     sort: 'name',
+    wide: true,
     cell: ({ name }) => (
-      <Link to="/cluster/partitions" search={{ topic: name }}>
+      <Link className="whole-text" to="/cluster/partitions" search={{ topic: name }}>
         {name}
       </Link>
     ),

@@ -37,7 +37,8 @@ const OF_DIALOGS = new Map(
 );
 
 /** A name in camel case, or a path, with its quotes and a value of true. */
-const NAME = /([`"]?\b(?:[a-z]\w*\.)*(?:[a-z]+[A-Z]\w*(?:\.[a-z]\w*)*|debounce\.seconds)\b[`"]?(?:: true)?)/;
+const NAME =
+  /([`"]?\b(?:[a-z]\w*\.)*(?:[a-z]+[A-Z]\w*(?:\.[a-z]\w*)*|debounce\.seconds)\b[`"]?(?:: true)?)/;
 
 /** The control of a setting's name or path; undefined if the console has none, or several. */
 export function mentionOf(name: string, about?: About): Mention | undefined {

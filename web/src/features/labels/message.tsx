@@ -9,10 +9,9 @@ interface Owners {
   subscription?: string;
 }
 
-function Control({ label, owner, ...owners }: Mention & Owners) {
-  const name = owner && owners[owner];
+function Control({ label, owner, name }: Mention & { name: string }) {
   const { can, tenant } = useSession();
-  if (!name || !can('manage') || (owner === 'topic' && tenant)) return `“${label}”`;
+  if (!can('manage') || (owner === 'topic' && tenant)) return `“${label}”`;
   const page =
     owner === 'topic'
       ? ({ to: '/topics/$topic/settings', params: { topic: name } } as const)
@@ -40,9 +39,11 @@ export function Message({ text, kind, ...given }: Owners & { text: string; kind?
     topic: given.topic ?? topic,
     subscription: given.subscription ?? page?.params.id,
   };
-  return partsOf(text, kind ?? (owners.subscription ? 'any' : undefined)).map((part, at) =>
-    typeof part === 'string' ? part : <Control key={at} {...part} {...owners} />,
-  );
+  return partsOf(text, kind ?? (owners.subscription ? 'any' : undefined)).map((part, at) => {
+    if (typeof part === 'string') return part;
+    const name = part.owner && owners[part.owner];
+    return name ? <Control key={at} {...part} name={name} /> : `“${part.label}”`;
+  });
 }
 
 /** Focuses the control that a `Message` has linked to. */

@@ -88,7 +88,7 @@ function Box(props: Sized & { node: MapNode; prefix: string; x: number; y: numbe
         </text>
       </Link>
       <Link to="/map" search={{ around: id }} aria-label={`Show the neighbours of ${title}`}>
-        <title>Show only its neighbours</title>
+        <title>{`Show the neighbours of ${title}`}</title>
         <g className="map-focus" transform={`translate(${width - 17} ${height - 12})`}>
           <circle r="12" />
           <path d="M-4 0a4 4 0 1 0 8 0 4 4 0 1 0-8 0M-7 0h3M4 0h3M0-7v3M0 4v3" />
