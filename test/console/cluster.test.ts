@@ -26,6 +26,10 @@ describe('the page Cluster', () => {
     await page.getByLabel('Topic name').fill(topic);
     await expectText(page, /^1 in all/);
     await expectGoodLooks(page, 'cluster-topics');
+    await page.setViewportSize({ width: 1200, height: 720 });
+    await page.waitForFunction(
+      `[...document.querySelectorAll('.table, .wide')].every((box) => box.scrollWidth <= box.clientWidth + 1)`,
+    );
     await page.getByRole('link', { name: topic }).click();
     await expectText(page.getByRole('table', { name: 'Partitions' }), 'healthy');
     await choose(page, 'State', 'Offline');

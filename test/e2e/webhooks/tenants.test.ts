@@ -40,7 +40,13 @@ describe('a tenant', () => {
     const audit = `/v1/activity/audit?subject=${encodeURIComponent(id)}`;
     await untilMatches(() => millrace().must('GET', audit, { key }), {
       data: [
-        { action: 'tenant.changed', details: { fields: ['metadata', 'limits'] } },
+        {
+          action: 'tenant.changed',
+          details: {
+            fields: ['metadata', 'limits'],
+            settings: expect.arrayContaining(['limits.endpoints']),
+          },
+        },
         { action: 'tenant.created' },
       ],
     });

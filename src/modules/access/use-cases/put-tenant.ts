@@ -6,7 +6,7 @@ import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
 import { requireUnlimited } from '#kits/auth/permissions.js';
 import type { Principal } from '#kits/auth/principal.js';
 import { auditEntry, tenantSubject } from '#kits/telemetry/audit/audit-entry.js';
-import { changedSettings } from '#kits/telemetry/audit/changed-settings.js';
+import { detailsOfChange } from '#kits/telemetry/audit/changed-settings.js';
 import { recordAction } from '#kits/telemetry/audit/record-action.js';
 import { requireIfMatch } from '#lib/entities/etag.js';
 import { newUid } from '#lib/entities/ids.js';
@@ -98,7 +98,7 @@ export class PutTenant {
     if (fields.length === 0) return { tenant: present, created: false };
     const tenant = { ...present, ...definition, version: present.version + 1 };
     await this.store.save(tx, tenant);
-    const details = { fields, settings: changedSettings('limits', present.limits, tenant.limits) };
+    const details = detailsOfChange(fields, 'limits', present.limits, tenant.limits);
     recordAction(tx, auditEntry(principal, 'tenant.changed', tenantSubject(tenant), details));
     return { tenant, created: false };
   }

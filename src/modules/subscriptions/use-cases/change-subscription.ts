@@ -12,7 +12,7 @@ import type { Principal } from '#kits/auth/principal.js';
 import { LogPositions } from '#kits/subscriptions/positions/log-positions.js';
 import { SubscriptionNotFound } from '#kits/subscriptions/subscription.errors.js';
 import { auditEntry, subjectOf } from '#kits/telemetry/audit/audit-entry.js';
-import { changedSettings } from '#kits/telemetry/audit/changed-settings.js';
+import { detailsOfChange } from '#kits/telemetry/audit/changed-settings.js';
 import { recordAction } from '#kits/telemetry/audit/record-action.js';
 import { requireIfMatch } from '#lib/entities/etag.js';
 import { compileFilter } from '#model/events/filter/compile-filter.js';
@@ -223,7 +223,8 @@ export class ChangeSubscription {
         if (fields.length === 0) return present;
         await this.requireNeededFilters(present, changed);
         const subject = subjectOf('subscription', present);
-        const details = { fields, settings: this.changedSettings(present, changed) };
+        const [before, after] = [this.readable(present), this.readable(changed)];
+        const details = detailsOfChange(fields, present.kind, before, after);
         recordAction(tx, auditEntry(principal, 'subscription.changed', subject, details));
         return this.writer.update(tx, withHistory(present, changed), subscriptionUpdated, at);
       },
@@ -232,10 +233,8 @@ export class ChangeSubscription {
   }
 
   /** Any change of a webhook encrypts its secrets anew, so only their readable form compares. */
-  private changedSettings(present: Subscription, changed: Subscription): string[] {
-    const readable = ({ uid, kind, settings }: Subscription) =>
-      kind === 'webhook' ? this.encryption.readableDefinitionOf(uid, settings) : settings;
-    return changedSettings(present.kind, readable(present), readable(changed));
+  private readable({ uid, kind, settings }: Subscription): object | null {
+    return kind === 'webhook' ? this.encryption.readableDefinitionOf(uid, settings) : settings;
   }
 
   /** It asks another module while the row is locked, because each change brings the limit nearer. */

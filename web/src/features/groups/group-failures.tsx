@@ -67,7 +67,7 @@ const CAUSE_COLUMNS: Column<Cause>[] = [
         <>
           <div className="whole-text">
             <Link to="/subscriptions/$id/jobs" params={{ id: queue }} search={{ group: id }}>
-              {causeOf(cause)}
+              <FaultText code={cause.code} message={causeOf(cause)} kind="queue" />
             </Link>
           </div>
           <div className="whole-text muted">

@@ -3,17 +3,18 @@ import { TextView } from '../../../components';
 import { Message } from '../../labels/message';
 
 type Fault = Schemas['AttemptFaultView'];
+type Props = Pick<Fault, 'code' | 'message'> & { kind?: 'queue'; subscription?: string };
 
 /** Each error of a handler has this code, so it adds nothing to the message. */
 const HANDLER_FAILED = 'QUEUES.RETURNED';
 
 /** A fault's message. A handler's own words stay as they are. */
-export const FaultText = ({
-  code,
-  message,
-  subscription,
-}: Pick<Fault, 'code' | 'message'> & { subscription?: string }) =>
-  code === HANDLER_FAILED ? message : <Message text={message} subscription={subscription} />;
+export const FaultText = ({ code, message, kind, subscription }: Props) =>
+  code === HANDLER_FAILED ? (
+    message
+  ) : (
+    <Message text={message} kind={kind} subscription={subscription} />
+  );
 
 /** Why an attempt failed, with the start of the receiver's answer. */
 export function FaultView({ fault }: { fault: Fault }) {
