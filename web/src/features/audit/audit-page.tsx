@@ -14,6 +14,7 @@ import {
   type Column,
 } from '../../components';
 import { useParam } from '../../hooks/use-param';
+import { mentionOf } from '../labels/labels';
 import { NeedsScope } from '../session/needs-scope';
 import { auditQuery, type Entry } from './queries';
 
@@ -77,10 +78,15 @@ const ACTIONS: Record<Entry['action'], string> = {
   'change.lost': 'Postgres lost a change',
 };
 
-const detailsOf = ({ details }: Entry): string =>
-  Object.entries(details)
+function detailsOf({ details: { fields = [], settings = [], ...others }, subject }: Entry): string {
+  const about = subject.type === 'subscription' ? 'any' : undefined;
+  const groups = settings.map((path) => path.split('.')[0]);
+  const paths = [...fields.filter((field) => !groups.includes(field)), ...settings];
+  const changed = new Set(paths.map((path) => mentionOf(path, about)?.label.split(':')[0] ?? path));
+  return Object.entries({ ...others, ...(changed.size > 0 && { changed: [...changed] }) })
     .map(([name, value]) => `${name}: ${[value].flat().join(', ')}`)
     .join('; ');
+}
 
 const COLUMNS: Column<Entry>[] = [
   {
