@@ -1,6 +1,6 @@
 /**
  * `npm run generate` generates this file from the OpenAPI document. Do not edit it.
- * Source: 92456121c645bad78b02a2b1520bb45dbaba931c6518ecc7e1464cbfeda1119d
+ * Source: 9139150087cc0f3a122ba88e2b135e35e84089b0aded3790477c773bbf07ac31
  */
 export interface paths {
     "/livez": {
@@ -15534,6 +15534,8 @@ export interface operations {
                                 tenant: string | null;
                                 /** @enum {string} */
                                 status: "active" | "paused" | "disabled" | "broken";
+                                /** @description Only for a queue that gives this group its retries. */
+                                consumerGroup?: string;
                             };
                             match: {
                                 /** @enum {string} */
@@ -15701,6 +15703,8 @@ export interface operations {
                                     tenant: string | null;
                                     /** @enum {string} */
                                     status: "active" | "paused" | "disabled" | "broken";
+                                    /** @description Only for a queue that gives this group its retries. */
+                                    consumerGroup?: string;
                                 };
                                 match: {
                                     /** @enum {string} */
@@ -15838,7 +15842,7 @@ export interface operations {
                 from?: string;
                 /** @description Exclusive. Default: now. */
                 to?: string;
-                /** @description A message id, or a part of an event's id, key, subject or payload. */
+                /** @description A message id, or a part of an event's id, key, subject, payload, extensions or Kafka headers. A tenant's key searches no headers. */
                 q?: string;
                 /** @description An event's whole id, key, message id or correlation id. In a large log, this is much quicker than `q`. */
                 exact?: string;
@@ -15912,7 +15916,7 @@ export interface operations {
                              * @description The time of the Kafka record.
                              */
                             storedAt: string | null;
-                            /** @description The payload around `q`, or its start. Null: it is binary. */
+                            /** @description The payload or the header around `q`, or the payload's start. Null: it is binary. */
                             excerpt: string | null;
                         }[];
                         /** @description Continues the search, also after an empty page. Null: it is complete. */
@@ -16024,7 +16028,7 @@ export interface operations {
                              * @description The time of the Kafka record.
                              */
                             storedAt: string | null;
-                            /** @description The payload around `q`, or its start. Null: it is binary. */
+                            /** @description The payload or the header around `q`, or the payload's start. Null: it is binary. */
                             excerpt: string | null;
                         }[];
                         /** @description Continues the search, also after an empty page. Null: it is complete. */
@@ -17071,6 +17075,8 @@ export interface operations {
                                     tenant: string | null;
                                     /** @enum {string} */
                                     status: "active" | "paused" | "disabled" | "broken";
+                                    /** @description Only for a queue that gives this group its retries. */
+                                    consumerGroup?: string;
                                 };
                                 /**
                                  * @description `unknown`: Millrace cannot tell. See `reason`.

@@ -118,13 +118,20 @@ export const withVisibleDebugInfo = <Shown extends { readonly debug?: unknown }>
 type Reach = Pick<SubscriptionState, 'topic' | 'topics' | 'deletedTopics' | 'followsPortal'>;
 
 /**
- * A removed or deleted topic counts, because the webhook keeps its dead letters. No limit covers
- * the future topics of the portal, which a key could send to its own URL.
+ * Whether a limit on topics can cover a webhook that follows the portal. A key with `manage` could
+ * send the portal's future topics to its own URL, but a tenant's support staff cannot.
+ */
+export const mayCoverPortal = (principal: Principal): boolean =>
+  principal.tenant !== null && hasScope(principal, 'inspect') && !hasScope(principal, 'manage');
+
+/**
+ * A removed or deleted topic counts, because the webhook keeps its dead letters.
  * `SubscriptionStore.list` has this in SQL.
  */
-function coversTopics({ subscriptionTopics: limit, portal }: Principal, reach: Reach): boolean {
+function coversTopics(principal: Principal, reach: Reach): boolean {
+  const { subscriptionTopics: limit, portal } = principal;
   if (limit === null) return true;
-  if (reach.followsPortal) return portal !== undefined;
+  if (reach.followsPortal && !mayCoverPortal(principal)) return portal !== undefined;
   if (reach.deletedTopics?.some((topic) => !limit.includes(topic))) return false;
   return (reach.topics ?? [reach]).every(({ topic }) => limit.includes(topic));
 }

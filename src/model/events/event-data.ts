@@ -43,12 +43,15 @@ const startsDocument = (bytes: Buffer): boolean => {
 // oxlint-disable-next-line no-control-regex -- the pattern searches for them
 const unreadable = /[\0-\x08\x0e-\x1a\x1c-\x1f]/;
 
+/** Whether people can read these bytes as text. */
+export const isReadable = (range: ByteRange): boolean =>
+  range.isUtf8() && !unreadable.test(range.bytes.toString('latin1'));
+
 /** Detects the form of bytes without a content type: a JSON object or array, or readable text. */
 function detect(range: ByteRange): DataForm {
-  const { bytes } = range;
-  const document = startsDocument(bytes) ? asJson(range) : undefined;
+  const document = startsDocument(range.bytes) ? asJson(range) : undefined;
   if (document !== undefined) return document;
-  return range.isUtf8() && !unreadable.test(bytes.toString('latin1')) ? 'text' : 'bytes';
+  return isReadable(range) ? 'text' : 'bytes';
 }
 
 function formOf(range: ByteRange, contentType: string | undefined): DataForm {

@@ -46,6 +46,12 @@ export const applicationHeaders = (record: {
     ? none
     : record.headers.filter(({ name }) => !holdsAttribute(name));
 
+/** Those that a reader may see. They belong to the producers, so a tenant sees none. */
+export const headersShownTo = (
+  tenant: string | null,
+  record: { readonly headers: readonly KafkaHeader[] },
+): readonly KafkaHeader[] => (tenant === null ? applicationHeaders(record) : none);
+
 /**
  * The headers of a record that have one of the names, in any case.
  * @param record without names, its headers are not read, because that would decode them

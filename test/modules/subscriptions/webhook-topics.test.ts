@@ -140,6 +140,21 @@ describe('a webhook with topics', () => {
     }
   });
 
+  it("is open to a tenant's key that has all of its topics and cannot change it", async () => {
+    const { id, path, call } = await create({ topics: 'portal', tenant: 'acme' });
+    const { currentTopics: topics } = (await call('GET')) as { currentTopics: string[] };
+    const finds = async (rights: Parameters<typeof app.as>[0]) => {
+      const client = app.as({ tenant: 'acme', topics, scopes: ['operate'], ...rights });
+      const list = await client.must<{ data: object[] }>('GET', `/v1/subscriptions?q=${id}`);
+      return [(await client.call('GET', path)).status, list.data.length];
+    };
+    expect(await finds({})).toEqual([200, 1]);
+    expect(await finds({ scopes: ['operate', 'manage'] })).toEqual([404, 0]);
+    expect(await finds({ topics: [...topics.slice(1), 'other'] })).toEqual([404, 0]);
+    expect(await finds({ tenant: 'globex' })).toEqual([404, 0]);
+    expect(await finds({ tenant: null })).toEqual([404, 0]);
+  });
+
   it('holds a key without its topics to the periods in which it had them', async () => {
     const { id, path, call } = await create({ topics: 'portal', tenant: 'acme' });
     const late = await app.createTopic();

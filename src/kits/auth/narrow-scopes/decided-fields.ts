@@ -100,7 +100,7 @@ const delivery = fields(
   { error, data: WHOLE },
 );
 const outcome = fields('state reason finished deliveredAt', {
-  subscription: fields('id kind tenant status'),
+  subscription: fields('id kind tenant status consumerGroup'),
   next: fields('step at'),
   attempts: attempt,
   error,

@@ -13,7 +13,7 @@ import { isShownTo } from '#model/events/codec/event-view.js';
 import { isBase64 } from '#model/events/codec/json-format.js';
 import { hasKey } from '#model/events/event-key.js';
 import { compileFilter, type EventPredicate } from '#model/events/filter/compile-filter.js';
-import { applicationHeaders } from '#model/events/record-headers.js';
+import { headersShownTo } from '#model/events/record-headers.js';
 import { encodingOf } from '#model/events/registry/encoding.js';
 import { TopicNotFound } from '#model/events/topic.errors.js';
 import type { LogRecord } from '#model/log/log-record.js';
@@ -57,17 +57,14 @@ export interface BrowseQuery extends BrowseWhere {
   readonly raw?: boolean;
 }
 
-/**
- * A record as the caller may see it. Only the operator sees headers that applications add, because
- * these belong to the producers.
- */
+/** A record as the caller may see it. */
 export const foundEvent = (
   { tenant }: Principal,
   record: LogRecord,
   event: CloudEvent,
 ): FoundEvent => {
   const { topic, partition, offset, timestamp } = record;
-  const shown = tenant === null ? applicationHeaders(record) : [];
+  const shown = headersShownTo(tenant, record);
   const stored = { storedAtMs: timestamp, encodedWith: encodingOf(record, event) };
   return { event, position: { topic, partition, offset, headers: shown, ...stored } };
 };

@@ -27,7 +27,8 @@ const subscribed = (field: keyof SubscribedTopic, column: string): string =>
 const TOPIC_NAMES = subscribed('topic', 's.topic');
 
 /** The rule of `seesSubscription` for a caller that is limited to topics. */
-const COVERED = `CASE WHEN s.follows_portal THEN CAST(:isPortal AS boolean)
+const COVERED = `CASE WHEN s.follows_portal AND NOT CAST(:mayCoverPortal AS boolean)
+  THEN CAST(:isPortal AS boolean)
   ELSE array_append(s.deleted_topics, s.topic) <@ CAST(:topics AS text[]) AND NOT EXISTS (
     SELECT FROM jsonb_array_elements(s.topics) entry WHERE entry ->> 'topic' <> ALL(:topics)) END`;
 
@@ -90,6 +91,7 @@ export interface SubscriptionQuery {
   readonly topics: readonly string[] | null;
   /** Whether the caller has a portal token. */
   readonly isPortal?: boolean;
+  readonly mayCoverPortal?: boolean;
   /** Whether the search may read the URLs of files. */
   readonly seesFiles?: boolean;
   readonly search: SubscriptionSearch;
@@ -143,8 +145,8 @@ export class SubscriptionStore {
       .limit(query.limit);
     if (query.tenant !== null) rows.andWhere('s.tenant = :tenant', { tenant: query.tenant });
     if (query.ids !== null) rows.andWhere('s.id = ANY(:ids)', { ids: query.ids });
-    const { topics, isPortal = false, seesFiles = false } = query;
-    if (topics !== null) rows.andWhere(COVERED, { topics, isPortal });
+    const { topics, isPortal = false, mayCoverPortal = false, seesFiles = false } = query;
+    if (topics !== null) rows.andWhere(COVERED, { topics, isPortal, mayCoverPortal });
     const { q, name, topic, kind, status, health, tenant: owner } = query.search;
     if (name !== undefined) rows.andWhere('s.name = :name', { name });
     if (topic !== undefined) rows.andWhere(`:topic = ANY(${TOPIC_NAMES})`, { topic });

@@ -1,6 +1,6 @@
 import { Injectable } from '@nestjs/common';
 
-import { hasScope, requireSubscription } from '#kits/auth/permissions.js';
+import { hasScope, mayCoverPortal, requireSubscription } from '#kits/auth/permissions.js';
 import type { Principal } from '#kits/auth/principal.js';
 import { byText, readPage, type Page } from '#lib/collections/paging.js';
 import type { Subscription } from '../domain/subscription.js';
@@ -27,10 +27,13 @@ export class ReadSubscriptions {
     query: SubscriptionSearch & { readonly limit: number; readonly cursor?: string },
   ): Promise<Page<Subscription>> {
     const { tenant, subscriptions: ids, subscriptionTopics: topics } = principal;
-    const isPortal = principal.portal !== undefined;
+    const portal = {
+      isPortal: principal.portal !== undefined,
+      mayCoverPortal: mayCoverPortal(principal),
+    };
     const seesFiles = hasScope(principal, 'manage');
     return readPage(query, byText('id'), (limit, afterId) =>
-      this.store.list({ tenant, ids, topics, isPortal, seesFiles, search: query, afterId, limit }),
+      this.store.list({ tenant, ids, topics, ...portal, seesFiles, search: query, afterId, limit }),
     );
   }
 }

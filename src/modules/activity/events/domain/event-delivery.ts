@@ -1,7 +1,10 @@
 import { briefError } from '#kits/subscriptions/domain/delivery-status.js';
 import type { DeliveryStatus } from '#model/deliveries/delivery-status.js';
 import { hasEnded, shownState, type ShownState } from '#model/deliveries/public-state.js';
-import type { SubscriptionState } from '#model/subscriptions/subscription-state.js';
+import {
+  consumerGroupOf,
+  type SubscriptionState,
+} from '#model/subscriptions/subscription-state.js';
 import type { Attempt } from '../../attempts/domain/attempt.js';
 import type { Match } from './match.js';
 import { outcomeOf, type Outcome } from './outcome.js';
@@ -11,12 +14,16 @@ export const SHOWN_ATTEMPTS = 20;
 
 /** A subscription, and whether it wants the event. */
 export interface MatchedSubscription {
-  readonly subscription: Pick<SubscriptionState, 'id' | 'kind' | 'tenant' | 'status'>;
+  readonly subscription: SubscriptionState;
   readonly match: Match;
 }
 
 /** What became of an event in one subscription. */
-export interface EventDelivery extends MatchedSubscription, Outcome {
+export interface EventDelivery extends Outcome {
+  readonly subscription: Pick<SubscriptionState, 'id' | 'kind' | 'tenant' | 'status'> & {
+    readonly consumerGroup?: string | undefined;
+  };
+  readonly match: Match;
   readonly finished: boolean;
   readonly deliveredAt: string | null;
   readonly attempts: readonly Attempt[];
@@ -53,7 +60,7 @@ export function eventDeliveryOf(
   const lastError =
     outcome.reason === 'removed' && attempts.findLast((each) => each.status === 'dead')?.error;
   return {
-    subscription: { id, kind, tenant, status },
+    subscription: { id, kind, tenant, status, consumerGroup: consumerGroupOf(subscription) },
     match,
     ...outcome,
     ...(lastError && { error: briefError(lastError) }),

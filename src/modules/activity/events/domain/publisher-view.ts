@@ -10,8 +10,8 @@ export const isWanted = ({ match }: Pick<EventDelivery, 'match'>): boolean =>
   match.result !== 'filtered' && match.result !== 'other-tenant';
 
 function outcomeOnly(delivery: EventDelivery, showsValues: boolean): EventDelivery {
-  const { subscription, state, finished, next, deliveredAt, progress, result, resultError } =
-    delivery;
+  const { state, finished, next, deliveredAt, progress, result, resultError } = delivery;
+  const { consumerGroup: _, ...subscription } = delivery.subscription;
   const match = { ...delivery.match, filter: null };
   const outcome = { subscription, match, state, finished, next, deliveredAt };
   // The errors of other kinds name endpoints and destinations.

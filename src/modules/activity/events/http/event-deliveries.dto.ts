@@ -57,6 +57,7 @@ export const outcomeFields = {
     kind: s.choice(subscriptionKinds),
     tenant: s.nullable(s.string(), "Null: the operator's."),
     status: s.choice(subscriptionStatuses),
+    consumerGroup: s.optional(s.string('Only for a queue that gives this group its retries.')),
   }),
   match: s.object({
     result: s.choice(matchResults),
@@ -199,7 +200,10 @@ export const foundSchema = s.object({
       topic: s.string(),
       tenant: s.nullable(s.string()),
       storedAt,
-      excerpt: s.nullable(s.string(), 'The payload around `q`, or its start. Null: it is binary.'),
+      excerpt: s.nullable(
+        s.string(),
+        "The payload or the header around `q`, or the payload's start. Null: it is binary.",
+      ),
     }),
   ),
   nextCursor: s.nullable(
@@ -250,7 +254,10 @@ export class FindEventQuery extends PageQuery {
 
 /** The query of `GET /v1/events`. */
 export class ListEventsQuery extends FindEventQuery {
-  @OptionalText(1024, "A message id, or a part of an event's id, key, subject or payload.")
+  @OptionalText(
+    1024,
+    "A message id, or a part of an event's id, key, subject, payload, extensions or Kafka headers. A tenant's key searches no headers.",
+  )
   readonly q?: string;
 
   @OptionalText(

@@ -7,6 +7,7 @@ import type { ChosenEvent, EventSummary } from '#model/deliveries/delivery-shape
 import { keyFieldsOf } from '#model/events/event-key.js';
 import { compileFilter } from '#model/events/filter/compile-filter.js';
 import { messageId } from '#model/events/message-id.js';
+import { headersShownTo } from '#model/events/record-headers.js';
 import { recordTime } from '#model/events/record-time.js';
 import { ReadableTopics } from '../../reading/readable-topics.js';
 import { excerptOf } from '../domain/event-text.js';
@@ -42,15 +43,16 @@ export class ListEvents {
         ? await this.topics.names(principal)
         : [(await this.topics.require(principal, query.topic)).name];
     return this.search.execute(principal, topics, query, (hit) =>
-      passes(hit.event) ? listed(hit, query.text) : undefined,
+      passes(hit.event) ? listed(principal, hit, query.text) : undefined,
     );
   }
 }
 
-function listed({ record, event }: Hit, text?: string): ListedEvent {
+function listed(viewer: Principal, { record, event }: Hit, text?: string): ListedEvent {
   const { topic, partition, offset, timestamp } = record;
   const { id: eventId, source, type, tenant = null } = event;
   const names = { messageId: messageId(topic, event), eventId, source, type, tenant };
   const position = { topic, partition, offset, storedAt: recordTime(timestamp) ?? null };
-  return { ...names, ...keyFieldsOf(event), ...position, excerpt: excerptOf(event, text) };
+  const excerpt = excerptOf(event, text, headersShownTo(viewer.tenant, record));
+  return { ...names, ...keyFieldsOf(event), ...position, excerpt };
 }

@@ -11,6 +11,7 @@ import type { EventPosition } from '#model/deliveries/delivery-status.js';
 import type { CloudEvent } from '#model/events/cloud-event.js';
 import { fromRecord } from '#model/events/codec/kafka-binding.js';
 import { isMessageId, messageId } from '#model/events/message-id.js';
+import { headersShownTo } from '#model/events/record-headers.js';
 import type { LogRecord } from '#model/log/log-record.js';
 import { hasTerm } from '../../lookups/domain/terms.js';
 import { BlockFilters } from '../../lookups/reading/block-filters.js';
@@ -20,7 +21,7 @@ import { LogSearch, type SearchTask } from '../reading/log-search.js';
 
 /** The conditions of a search. Times are Unix milliseconds. */
 export interface SearchQuery extends Pick<SearchTask<Hit>, 'firstOffset'> {
-  /** A message id, or a part of an event's id, key, subject or payload. */
+  /** A message id, or a part of an event's id, key, subject, payload or headers. */
   readonly text?: string;
   /** An event's whole id, key, message id or correlation id. Block filters make this quick. */
   readonly exact?: string;
@@ -124,7 +125,8 @@ export class SearchEvents {
       const event = await readOnce(this.decoder, record, viewer, ahead);
       if (event === undefined || (type && !hasType(event, type))) return undefined;
       if (exact && !hasTerm(topic, event, exact)) return undefined;
-      if (text && (isId || !hasText(event, text)) && !hasTerm(topic, event, text)) return undefined;
+      const hasPart = text && !isId && hasText(event, text, headersShownTo(viewer.tenant, record));
+      if (text && !hasPart && !hasTerm(topic, event, text)) return undefined;
       return select({ record, event, position: { topic, topicId, partition, offset } });
     };
   }

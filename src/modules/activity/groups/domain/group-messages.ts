@@ -102,7 +102,11 @@ export function messageOf(progress: TopicProgress): string | null {
         ? 'Its id or its members are those of a tool or of a single run, so it raises no alarm once they have left.'
         : 'It only has old commits. As far as Millrace has seen, it does not read this topic.';
     case 'unknown':
-      return 'Millrace cannot read its members, and has seen no new commit in this topic yet.';
+      if (members === null)
+        return 'Millrace cannot read its members, and has seen no new commit in this topic yet.';
+      return members === 0
+        ? 'Its members have left before a first commit. It may have been stopped, or its handler may hang on an event.'
+        : 'The topic has events, and it has committed nothing yet. It may have begun after them, or its handler may hang on one.';
     case 'healthy':
       return hintOf(progress);
   }

@@ -1,7 +1,7 @@
 import { encodeMark, type Mark } from '#model/deliveries/mark.generated.js';
 import type { GroupInfo } from '#model/log/cluster-info.js';
 import { assess, follow, waitingIn, type TopicProgress } from './group-progress.js';
-import { lineOf, topicViewOf } from './group-view.js';
+import { groupViewOf, lineOf, topicViewOf } from './group-view.js';
 import type { TopicReading } from './topic-reading.js';
 import {
   GroupSearch,
@@ -448,7 +448,7 @@ describe('a consumer group', () => {
         scene.commits = [];
         [scene.members, scene.firstMember] = [12, Math.min(step >> 2, 12)];
       },
-      { state: 'healthy', lag: null },
+      { state: 'unknown', lag: null },
     ],
     [
       'with a transactional producer that commits every minute',
@@ -599,6 +599,31 @@ describe('a new service that fails on its very first record', () => {
       'g',
       undefined,
     ]);
+  });
+
+  it('is not known while its handler hangs on an older record, and stays for a day without members', () => {
+    const scene = Object.assign(new Scene(), { commits: [] });
+    const isGone = (minutes = 0) =>
+      hasLeft(scene.progress!, scene.now + minutes * MINUTE_MS, scene.stuckMs);
+    scene.publish();
+    const { view } = scene.run(1);
+    expect(view).toMatchObject({ state: 'unknown', message: expect.stringContaining('may hang') });
+    const idle = Object.assign(new Scene(), { commits: [] }).run(1).view;
+    expect(idle.state).toBe('healthy');
+    expect(groupViewOf({ id: 'g', owner: 'other', muted: false }, [idle, view]).state).toBe(
+      'unknown',
+    );
+    scene.members = 0;
+    expect(scene.run(30).view).toMatchObject({
+      state: 'unknown',
+      message: expect.stringContaining('have left'),
+    });
+    expect([scene.news, isGone()]).toEqual([[], false]);
+    scene.publish();
+    expect([scene.run(30).news, isGone(), isGone(24 * 60)]).toEqual([['no-members'], false, true]);
+    scene.members = 1;
+    scene.commitAll();
+    expect(scene.run(1).view.state).toBe('healthy');
   });
 
   it('is remembered if Kafka drops its empty group between two starts', () => {

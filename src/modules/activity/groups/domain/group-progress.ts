@@ -338,6 +338,16 @@ function historyWith(history: readonly Point[], point: Point, windowMs: number):
 export const lagsBehind = (present: Point, earlier: Point): boolean =>
   present.end - present.lag < earlier.end;
 
+/**
+ * Whether a service has yet to make its first commit, in a topic that has events. Kafka does not tell
+ * whether it has begun after them, or hangs at one.
+ */
+export const owesFirstCommit = (progress: TopicProgress): boolean =>
+  progress.wasActive &&
+  !progress.isTemporary &&
+  progress.memberIds !== undefined &&
+  progress.partitions.some(({ mayBeEarlier, lag }) => mayBeEarlier || lag > 0);
+
 /** The one rule of a group's state. @param progress the result of `follow`, with its samples */
 export function assess(
   progress: TopicProgress,
@@ -414,7 +424,8 @@ function verdictOf(
     isDeserted(progress, now, stuckMs) || stopped.every(({ isUnassigned }) => isUnassigned);
   if (isStopped) return { state: lacksMembers ? 'no-members' : 'stuck', losesAt };
   const fallsBehind = !catchesUp && (wasInTrouble || present.lag > baseline.lag);
-  return { state: fallsBehind ? 'falling-behind' : 'healthy', losesAt };
+  if (fallsBehind) return { state: 'falling-behind', losesAt };
+  return { state: owesFirstCommit(progress) ? 'unknown' : 'healthy', losesAt };
 }
 
 /** Whether a group has had no member in a topic for longer than a restart takes. */

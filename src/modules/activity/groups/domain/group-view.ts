@@ -263,7 +263,12 @@ export function groupViewOf(
   const most = (values: number[]) => (values.length === 0 ? null : Math.max(...values));
   const worstBy = (weigh: (each: GroupTopicView) => number) =>
     topics.toSorted((one, other) => weigh(other) - weigh(one))[0];
-  const worst = worstBy(weightOf);
+  // A topic in which it has had nothing to commit does not prove that the group is well.
+  const worst = worstBy((each) =>
+    each.state === 'healthy' && each.lag === null
+      ? weightOf({ state: 'unknown', lag: -1 })
+      : weightOf(each),
+  );
   const { state, message, since, losesAt, stoppedAt } =
     worst ?? unwatchedTopic('', 'It reads no topic.');
   return {

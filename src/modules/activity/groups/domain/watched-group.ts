@@ -6,6 +6,7 @@ import {
   groupStates,
   isDeserted,
   isTrouble,
+  owesFirstCommit,
   unread,
   type GroupState,
   type GroupTrouble,
@@ -16,6 +17,9 @@ import {
 export const MAX_WATCHED = 1_000;
 /** How many other groups a sample reads, to find those that have begun to read a registered topic. */
 export const SEARCHED_AT_ONCE = 250;
+
+/** How long a service that has left before its first commit stays in sight: a night and a working day. */
+const UNCOMMITTED_MS = 86_400_000;
 
 /** A group that reads registered topics. It is stored as JSON. */
 export interface WatchedGroup {
@@ -110,10 +114,14 @@ export function unlisted(
   return { ...group, topics: group.topics.map((each) => unread(each, now)), missingSince };
 }
 
-/** Whether a group has neither members nor commits in a topic, and is not between two starts. */
+/**
+ * Whether a group has neither members nor commits in a topic, and is not between two starts. Kafka
+ * also removes a member whose handler hangs, so a service that owes its first commit gets longer.
+ */
 export const hasLeft = (progress: TopicProgress, now: number, stuckMs: number): boolean =>
   isDeserted(progress, now, stuckMs) &&
   progress.restarts === undefined &&
+  (!owesFirstCommit(progress) || now - progress.emptySince! >= UNCOMMITTED_MS) &&
   progress.partitions.every(({ commit }) => commit === null);
 
 /**

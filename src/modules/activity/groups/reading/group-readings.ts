@@ -27,6 +27,13 @@ export interface GroupsReading extends Omit<ChosenGroups, 'groups'> {
   }[];
 }
 
+/** Whether all brokers have listed their groups. */
+export const listsAll = ({ omissions }: Pick<ChosenGroups, 'omissions'>): boolean =>
+  omissions.every(({ part }) => part !== 'groups');
+
+const EMPTY = { type: 'classic', protocol: '', state: 'Empty', coordinator: -1 };
+const emptyGroup = (id: string): GroupInfo => ({ id, ...EMPTY, members: [], commits: [] });
+
 /** Asks Kafka for consumer groups, and for the bounds of the registered topics that they read. */
 @Injectable()
 export class GroupReadings implements OnModuleDestroy {
@@ -64,17 +71,21 @@ export class GroupReadings implements OnModuleDestroy {
   /**
    * @param choose picks the groups to read
    * @param formerTopics those of a group to read although it shows no sign of them now
+   * @param uncommitted the ids of groups that count as empty if Kafka has dropped them
    * @throws LogUnavailable, TransportUnavailable
    */
   async read(
     choose: (listed: readonly ListedGroup[]) => readonly ListedGroup[],
     formerTopics: (id: string) => readonly string[],
+    uncommitted: readonly string[],
   ): Promise<GroupsReading> {
     // Otherwise this process could forget the groups of a new topic that another one has found.
     if (!(await this.topics.caughtUp()))
       throw new TransportUnavailable('The table of topics is behind.');
     const found = await this.inspector.someGroups(choose);
-    const registered = found.groups.map((group) => {
+    const isListed = new Set(found.listed.map(({ id }) => id));
+    const dropped = listsAll(found) ? uncommitted.filter((id) => !isListed.has(id)) : [];
+    const registered = [...found.groups, ...dropped.map(emptyGroup)].map((group) => {
       const names = new Set([...topicsOf(group), ...formerTopics(group.id)]);
       return { group, names: [...names].filter((name) => this.isRegistered(name)).sort() };
     });

@@ -14,6 +14,7 @@ import {
   assess,
   BREAK_MS,
   follow,
+  owesFirstCommit,
   waitingIn,
   type GroupTrouble,
 } from '../domain/group-progress.js';
@@ -33,7 +34,7 @@ import {
 } from '../domain/watched-group.js';
 import { GroupStore, type GroupChange, type StoredGroup } from '../persistence/group.store.js';
 import { GroupQueues } from '../reading/group-queues.js';
-import { GroupReadings, type GroupsReading } from '../reading/group-readings.js';
+import { GroupReadings, listsAll, type GroupsReading } from '../reading/group-readings.js';
 
 const EVERY_MS = 15_000;
 
@@ -114,14 +115,16 @@ export class SampleGroups {
     const reading = await this.kafka.read(
       (listed) => this.choose(listed, stored),
       (id) => stored.get(id)?.group.topics.map(({ topic }) => topic) ?? [],
+      rows.flatMap(({ group }) => (group.topics.some(owesFirstCommit) ? group.id : [])),
     );
     const { now, listed } = reading;
     if (Math.abs(now - (this.last?.at ?? 0)) > BREAK_MS) this.watchedSince = now;
-    const isListed = new Set(listed.map(({ id }) => id));
-    const isComplete = reading.omissions.every(({ part }) => part !== 'groups');
+    const isListed = new Set(
+      [...listed, ...reading.groups.map(({ group }) => group)].map(({ id }) => id),
+    );
     const missing = rows
       .filter(({ group }) => !isListed.has(group.id))
-      .flatMap(({ group }) => unlisted(group, isComplete, this.graceMs, now) ?? []);
+      .flatMap(({ group }) => unlisted(group, listsAll(reading), this.graceMs, now) ?? []);
     const found = [...(await this.assessAll(reading, stored, queues)), ...missing];
     const rankOf = (group: WatchedGroup) => 2 * importanceOf(group) + Number(stored.has(group.id));
     const groups = found.sort((one, other) => rankOf(other) - rankOf(one)).slice(0, MAX_WATCHED);
