@@ -440,4 +440,12 @@ describe('the portal, on its own', () => {
     await page.reload();
     await expectText(portal, 'Open this page from your account');
   });
+
+  it('promises nothing to a customer who was deleted', async () => {
+    const tenant = uniqueName('customer');
+    const page = await harness.visit(await linkFor(tenant), { allowErrors: BUSY_OR_ENDED });
+    await page.getByRole('heading', { name: 'Endpoints', exact: true }).waitFor();
+    await harness.millrace.must('DELETE', `/v1/tenants/${tenant}`);
+    await expectText(page, 'It has expired, or your access has changed.');
+  });
 });

@@ -342,7 +342,7 @@ describe('an event', () => {
           route.continue({ url: `${route.request().url()}&limit=1` }),
         ),
     });
-    await field(page, 'Text in id, key or payload').fill(first!.messageId);
+    await field(page, 'Text in id, key, payload or header').fill(first!.messageId);
     await expectText(page, 'published more than once');
     expect(page.url()).toContain(first!.messageId);
     await page.getByRole('link', { name: 'issues.opened' }).first().click();

@@ -4,6 +4,7 @@ import { Header, ListBox, ListBoxItem, ListBoxSection } from 'react-aria-compone
 import { Input, TextField } from 'react-aria-components/TextField';
 import { Overlay } from './dialog';
 import { Icon, type IconName } from './icon';
+import { marked } from './payload';
 
 /** An entry of a `CommandPalette`. */
 export interface Command {
@@ -11,6 +12,8 @@ export interface Command {
   id: string;
   title: string;
   detail?: string;
+  /** A second line. */
+  excerpt?: string;
   icon: IconName;
   run: () => void;
 }
@@ -67,8 +70,12 @@ export function CommandPalette({
                     onAction={command.run}
                   >
                     <Icon name={command.icon} />
-                    <span className="truncate">{command.title}</span>{' '}
-                    <span className="truncate muted">{command.detail}</span>
+                    <div className="whole-text">
+                      {command.title} <span className="muted">{command.detail}</span>
+                      {command.excerpt && (
+                        <div className="truncate muted">{marked(command.excerpt, text.trim())}</div>
+                      )}
+                    </div>
                   </ListBoxItem>
                 ))}
               </ListBoxSection>

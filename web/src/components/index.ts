@@ -6,6 +6,7 @@ export { FilterEditor } from './filter-editor';
 export { Form } from './forms';
 export { PagedTable } from './paged-table';
 export { ListChanged, ListNotice, Pager } from './pager';
+export { marked } from './payload';
 export { TopicLink } from './topic-link';
 // This `Table` hides the portable one.
 export { ChoiceField, SearchField, Table } from './url-controls';

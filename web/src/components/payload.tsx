@@ -30,7 +30,7 @@ function More(props: { shown: number; of: number; unit: string; onMore: () => vo
 }
 
 /** Marks the first occurrence of `search`. */
-function marked(text: string, search: string): ReactNode {
+export function marked(text: string, search: string): ReactNode {
   const start = search ? text.toLowerCase().indexOf(search.toLowerCase()) : -1;
   if (start < 0) return text;
   const end = start + search.length;

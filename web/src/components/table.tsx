@@ -47,7 +47,7 @@ function Header<Row>({ column, sort: current, onSort }: Sorting & { column: Colu
   const { header, sort, numeric, hideHeader } = column;
   if (!sort || !onSort)
     return (
-      <th scope="col" className={classOf(column)}>
+      <th scope="col" className={classOf(column)} data-label={header}>
         <span className={hideHeader ? 'visually-hidden' : undefined}>{header}</span>
       </th>
     );

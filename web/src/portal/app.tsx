@@ -35,7 +35,7 @@ function Open() {
 const CLOSED = {
   'no-link': ['Open this page from your account', 'It needs a personal link.'],
   'link-refused': ['This link no longer works', 'A link works once, and for a limited time.'],
-  ended: ['Your session has ended', 'Your endpoints still get their events.'],
+  ended: ['Your session has ended', 'It has expired, or your access has changed.'],
 } as const;
 
 function Closed({ now }: { now: Exclude<Access, { state: 'open' }> }) {

@@ -1,6 +1,5 @@
 import { Notice } from '../../components';
-
-type CloudEvent = Record<string, unknown>;
+import type { CloudEvent } from './record-text';
 
 const ERRORS: Partial<Record<string, string>> = {
   'unknown-schema': 'The schema registry does not know its schema.',

@@ -5,7 +5,7 @@ import { Button, Empty, ListNotice, Loaded, Pager, Panel, SearchField } from '..
 import { useDebounced } from '../../hooks/use-debounced';
 import { useParam, useSetParams } from '../../hooks/use-param';
 import { formatCount } from '../../lib/format';
-import { GroupLines, StoppedNotice } from '../groups/group-lines';
+import { GroupLines, oneRowEach, StoppedNotice } from '../groups/group-lines';
 import { HiddenContents } from '../session/needs-scope';
 import { DeliveryRow } from './delivery-row';
 import { isMatch, summaryOf } from './delivery-words';
@@ -127,6 +127,7 @@ export function DeliveriesPanel({ position }: { position: EventPosition }) {
         </Empty>
       </Panel>
     );
+  const { lines, hasRow } = oneRowEach(deliveries.data?.groups ?? [], deliveries.data?.data ?? []);
   return (
     <Panel
       title="Deliveries"
@@ -142,12 +143,12 @@ export function DeliveriesPanel({ position }: { position: EventPosition }) {
               key={JSON.stringify([position, view])}
               latest={latest}
               position={position}
-              shows={subscription ? undefined : isMatch}
+              shows={subscription ? undefined : (row) => isMatch(row) && hasRow(row)}
             />
           )
         }
       </Loaded>
-      <GroupLines lines={deliveries.data?.groups ?? []} position={position} />
+      <GroupLines lines={lines} position={position} />
       <HiddenContents />
       {/* Millrace lists the matches first. */}
       <Pager

@@ -2,12 +2,12 @@ import { Link } from '@tanstack/react-router';
 import { Chip, EventLink } from '../../components';
 import { useSession } from '../session/session';
 import { nounsOf } from '../subscriptions/kinds';
-import { SubscriptionTitle } from '../subscriptions/title';
 import { CancelButton } from './cancel-button';
 import { meaningOf, STATES } from './delivery-words';
 import { positionText } from './event-name';
 import { MatchReason } from './match-reason';
 import type { EventPosition, EventDelivery } from './queries';
+import { ReaderLink } from './reader-link';
 import { ResendButton } from './resend-button';
 import { Steps } from './steps';
 import type { TimeAxis } from './time-axis';
@@ -95,22 +95,22 @@ export function WorkerValue({ label, value }: { label: string; value: unknown })
 
 /** What became of the event in one subscription. */
 export function DeliveryRow({ row, position, messageId, axis }: RowProps & { axis: TimeAxis }) {
-  const { id, kind, tenant, status } = row.subscription;
+  const { id, kind, tenant, status, consumerGroup } = row.subscription;
   const [label, tone] = STATES[row.state];
   // To send what a subscription has not asked for is as much as changing its filter.
   const maySend = useSession().can('manage') || row.match.result === 'matched';
   return (
-    <li className="delivery-row" aria-label={id}>
+    <li className="delivery-row" aria-label={consumerGroup ?? id}>
       <div className="stack">
         <div className="row">
           <h3>
-            <Link to="/subscriptions/$id" params={{ id }}>
-              <SubscriptionTitle id={id} />
-            </Link>
+            <ReaderLink {...row.subscription} />
           </h3>
           <Chip tone={tone}>{label}</Chip>
           <span className="muted small">
-            {[kind, tenant, status !== 'active' && status].filter(Boolean).join(' · ')}
+            {[consumerGroup ? 'consumer group' : kind, tenant, status !== 'active' && status]
+              .filter(Boolean)
+              .join(' · ')}
           </span>
         </div>
         <MatchReason row={row} />

@@ -78,7 +78,7 @@ export const meaningOf = ({ state, reason }: Pick<EventDelivery, 'state' | 'reas
   reason ? REASONS[reason] : (WITHOUT_REASON[state] ?? '');
 
 /** Whether a subscription wants the event, or may have wanted it. */
-export const isMatch = ({ match: { result } }: EventDelivery): boolean =>
+export const isMatch = ({ match: { result } }: Pick<EventDelivery, 'match'>): boolean =>
   result === 'matched' || result === 'unknown';
 
 /** How many subscriptions the event matched, and how many consumer groups its topic has. */

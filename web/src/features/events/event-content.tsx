@@ -14,18 +14,17 @@ import {
   TextView,
   Time,
 } from '../../components';
+import { readJson } from '../../lib/json';
 import { Hidden } from '../session/needs-scope';
 import { useSession } from '../session/session';
 import { DecodeNote, isDecoded } from './decoding';
 import { keyTextOf } from './event-key';
 import { recordNameOf, type Place } from './event-name';
 import { eventQuery, type EventPosition, type StoredEvent } from './queries';
+import { impliedTypeOf, payloadTextOf, textOf, type CloudEvent } from './record-text';
 
 const DAY_MS = 86_400_000;
 const TITLE_CHARACTERS = 120;
-
-/** A CloudEvent in its JSON format. */
-type CloudEvent = Record<string, unknown>;
 
 /** An event's type, short enough for a heading. A plain Kafka record has only its position. */
 export const titleOf = (type: unknown, id: unknown, place: Place | undefined): string =>
@@ -37,17 +36,27 @@ export function Subtitle({ id, position }: { id: unknown; position: EventPositio
   return typeof id === 'string' && <Id value={id} label="Copy the event's id" />;
 }
 
+function Bytes({ event, base64 }: { event: CloudEvent; base64: string }) {
+  const text = payloadTextOf(event);
+  const claimsJson = text && /[/+]json\s*(;|$)/i.test(String(event['datacontenttype']));
+  const note =
+    text === undefined ? 'Binary data, shown in base64.' : claimsJson && readJson(text).error;
+  return (
+    <>
+      {note && <p className="muted small">{note}</p>}
+      <TextView
+        text={text ?? base64}
+        label={text === undefined ? 'Payload in base64' : 'Payload'}
+      />
+    </>
+  );
+}
+
 function Data({ event }: { event: CloudEvent }) {
   const { data, data_base64: base64, millracetombstone: isTombstone } = event;
   if (isTombstone)
     return <Empty title="This event is a tombstone.">It marks its key as deleted.</Empty>;
-  if (typeof base64 === 'string')
-    return (
-      <>
-        <p className="muted small">Binary data, shown in base64.</p>
-        <TextView text={base64} label="Payload in base64" />
-      </>
-    );
+  if (typeof base64 === 'string') return <Bytes event={event} base64={base64} />;
   if (typeof data === 'string') return <TextView text={data} label="Payload" />;
   if (data === undefined) return <Empty title="This event has no payload." />;
   return <JsonView value={data} label="Payload" />;
@@ -64,7 +73,7 @@ export function Payload({ event, encodedWith }: { event: CloudEvent; encodedWith
 }
 
 function RawData({ stored: { topic, partition, offset } }: { stored: StoredEvent }) {
-  const query = useQuery(eventQuery({ topic, partition, offset }, true));
+  const query = useQuery(eventQuery({ topic, partition, offset }, { raw: true }));
   return (
     <Loaded query={query} what="the raw record">
       {({ event }) => <Data event={event} />}
@@ -99,19 +108,45 @@ interface DetailsProps {
   headers?: readonly { name: string; value?: string; valueBase64?: string }[];
 }
 
-/** The attributes of an event, without those that Millrace has made up for a plain record. */
-function attributesOf({ event, topic, ...place }: DetailsProps): [name: string, value: unknown][] {
-  const { data: _data, data_base64: _base64, specversion: _version, ...attributes } = event;
-  if (!recordNameOf(event['id'], place)) return Object.entries(attributes);
+/** The payload, the key and the notices show these. */
+const SHOWN_ELSEWHERE =
+  /^(data|data_base64|specversion|partitionkeybase64|millrace(tombstone|decodeerror))$/;
+
+/**
+ * The attributes of an event, without those that Millrace has made up for a plain record.
+ * @param hasAllHeaders whether the page shows the header `content-type`, if there is one
+ */
+function attributesOf({ event, topic, ...place }: DetailsProps, hasAllHeaders: boolean) {
+  const attributes = Object.entries(event).filter(([name]) => !SHOWN_ELSEWHERE.test(name));
+  if (!recordNameOf(event['id'], place)) return attributes;
   const madeUp: CloudEvent = {
     source: `/topics/${topic}`,
     type: topic,
-    datacontenttype: 'application/json',
+    datacontenttype: impliedTypeOf(event),
   };
-  // The record's key and its time have lines of their own.
-  const isShown = ([name, value]: [string, unknown]) =>
-    !['id', 'time', 'partitionkey'].includes(name) && value !== madeUp[name];
-  return Object.entries(attributes).filter(isShown);
+  // The record's key and its time have lines of their own. Without the payload, a type may be made up.
+  const hidesType = hasAllHeaders || !('data' in event || 'data_base64' in event);
+  const hidden = ['id', 'time', 'partitionkey', hidesType && 'datacontenttype'];
+  return attributes.filter(([name, value]) => !hidden.includes(name) && value !== madeUp[name]);
+}
+
+/** Whether the key may read a topic's records byte for byte. */
+function useReadsRecords(topic: string): boolean {
+  const { can, tenant, readsTopic } = useSession();
+  return can('browse') && tenant === null && readsTopic(topic);
+}
+
+/** All headers of a plain record, while its topic has it. An event's own lack those with attributes. */
+function useAllHeaders({ topic, partition, offset, messageId }: DetailsProps, isPlain: boolean) {
+  const enabled = useReadsRecords(topic) && isPlain;
+  const { data } = useQuery({
+    ...eventQuery({ topic, partition, offset }, { record: true }),
+    enabled,
+  });
+  if (data?.messageId !== messageId) return undefined;
+  return data.record?.headers.map(({ name, value }) =>
+    value === null ? { name, value: '(null)' } : { name, value: textOf(value), valueBase64: value },
+  );
 }
 
 const asCode = (texts: [name: string, value: unknown][]) =>
@@ -121,17 +156,21 @@ const asCode = (texts: [name: string, value: unknown][]) =>
 export function EventDetails({ of: stored }: { of: DetailsProps }) {
   const { event, messageId, partition, offset, storedAt, headers = [] } = stored;
   const isPlain = recordNameOf(event['id'], stored) !== undefined;
-  const lines = headers.map(
+  const allHeaders = useAllHeaders(stored, isPlain);
+  const lines = (allHeaders ?? headers).map(
     ({ name, value, valueBase64 }) => `${name}: ${value ?? `(base64) ${valueBase64}`}`,
   );
   return (
     <>
       <Facts
         facts={{
-          Key: isPlain && <code>{keyTextOf(stored) ?? '(none)'}</code>,
+          Key: (isPlain || stored.keyBase64 !== undefined) && (
+            <code>{keyTextOf(stored) ?? '(none)'}</code>
+          ),
+          Value: Boolean(event['millracetombstone']) && 'None (a tombstone)',
           Position: `Partition ${partition}, offset ${offset}`,
           Stored: storedAt && <Time value={storedAt} />,
-          ...asCode(attributesOf(stored)),
+          ...asCode(attributesOf(stored, allHeaders !== undefined)),
           'Message id': <Id value={messageId} label="Copy the message id" />,
         }}
       />
@@ -142,8 +181,7 @@ export function EventDetails({ of: stored }: { of: DetailsProps }) {
 
 /** Shows the command that copies a record into a local `millrace dev`, if the key may run it. */
 export function CopySection({ topic, partition, offset }: EventPosition) {
-  const { can, tenant, readsTopic } = useSession();
-  if (!can('browse') || tenant !== null || !readsTopic(topic)) return null;
+  if (!useReadsRecords(topic)) return null;
   return (
     <Section title="Debug it on your machine">
       <TextView

@@ -23,12 +23,17 @@ interface NameProps {
   topic?: string;
 }
 
+/** An event's type. A plain record has its topic there, and goes by its position instead. */
+export const typeOrRecordOf = ({ type, id, topic }: NameProps): string =>
+  (type === topic ? recordNameOf(id) : undefined) ?? type ?? 'Expired event';
+
 /** An event in a list: its type and its id. Only an expired event may lack them. */
 export function EventName({ type, id, topic }: NameProps) {
-  const record = recordNameOf(id);
-  if (record && type === topic) return <Name title={record} />;
-  const detail = id && <span className="mono">{id.replace(POSITION_ID, '$1:$2')}</span>;
-  return <Name title={type ?? 'Expired event'} detail={detail} />;
+  const title = typeOrRecordOf({ type, id, topic });
+  const detail = id && title !== recordNameOf(id) && (
+    <span className="mono">{id.replace(POSITION_ID, '$1:$2')}</span>
+  );
+  return <Name title={title} detail={detail} />;
 }
 
 /** A link that opens a side panel: it adds a search parameter to the page's URL. */

@@ -3,10 +3,9 @@ import { Link } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
 import { hasStatus } from '../../api/client';
 import { Chip, Loaded, Name, Section, SidePanel } from '../../components';
-import { GroupLines } from '../groups/group-lines';
+import { GroupLines, oneRowEach } from '../groups/group-lines';
 import { HiddenContents } from '../session/needs-scope';
 import { useSession } from '../session/session';
-import { SubscriptionTitle } from '../subscriptions/title';
 import { CancelButton } from './cancel-button';
 import { WorkerValue } from './delivery-row';
 import { isMatch, meaningOf, STATES, summaryOf } from './delivery-words';
@@ -26,22 +25,21 @@ import {
   type EventDeliveries,
   type EventDelivery,
 } from './queries';
+import { ReaderLink } from './reader-link';
 import { Steps } from './steps';
 
 /** An event's state in one subscription. If it has not arrived, this says why, and what comes next. */
 function Outcome({ row }: { row: EventDelivery }) {
-  const { id, tenant } = row.subscription;
+  const { id, tenant, consumerGroup } = row.subscription;
   const [label, tone] = STATES[row.state];
   const reason = [meaningOf(row), row.attempts.length === 0 && row.error?.message]
     .filter(Boolean)
     .join(' ');
   return (
-    <li className="outcome" aria-label={id}>
+    <li className="outcome" aria-label={consumerGroup ?? id}>
       <div className="row">
         <Chip tone={tone}>{label}</Chip>
-        <Link to="/subscriptions/$id" params={{ id }}>
-          <Name title={<SubscriptionTitle id={id} />} detail={tenant} />
-        </Link>
+        <Name title={<ReaderLink {...row.subscription} />} detail={tenant} />
       </div>
       {!isMatch(row) && <MatchReason row={row} />}
       {tone !== 'good' && (
@@ -69,6 +67,7 @@ const outcomesOf = ({ data }: EventDeliveries) =>
 export function Deliveries({ position, subscription }: Pick<Props, 'position' | 'subscription'>) {
   const query = useQuery(deliveriesQuery(position, { subscription }));
   if (hasStatus(query.error, 404)) return null;
+  const { lines, hasRow } = oneRowEach(query.data?.groups ?? [], query.data?.data ?? []);
   return (
     <Section title={subscription ? 'Attempts' : 'Deliveries'}>
       <Loaded query={query} what="the deliveries">
@@ -89,11 +88,13 @@ export function Deliveries({ position, subscription }: Pick<Props, 'position' | 
           ) : (
             <>
               <ul className="delivery-list stack" aria-label="Deliveries of the event">
-                {outcomesOf(deliveries).map((row) => (
-                  <Outcome key={row.subscription.id} row={row} />
-                ))}
+                {outcomesOf(deliveries)
+                  .filter(hasRow)
+                  .map((row) => (
+                    <Outcome key={row.subscription.id} row={row} />
+                  ))}
               </ul>
-              <GroupLines lines={deliveries.groups} position={position} />
+              <GroupLines lines={lines} position={position} />
               <p className="muted small">
                 {summaryOf(deliveries)}{' '}
                 {deliveries.nextCursor && 'The event’s page lists them all.'}

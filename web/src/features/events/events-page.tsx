@@ -83,7 +83,7 @@ export function EventSearch() {
   return (
     <>
       <search className="toolbar event-search">
-        <SearchField label={browses ? 'Text in id, key or payload' : 'Exact id or key'} />
+        <SearchField label={browses ? 'Text in id, key, payload or header' : 'Exact id or key'} />
         {seesTenants && <SearchField label="Tenant" param="tenant" />}
         <SearchField label="Type" param="type" placeholder="Type, or order.*" />
         <Button icon="calendar" aria-expanded={showsMore} onClick={() => setShowsMore(!showsMore)}>

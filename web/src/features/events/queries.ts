@@ -27,11 +27,11 @@ export type Search = Partial<
 /** The result of one request of a search. */
 export type SearchPage = ResponseOf<'GET', '/v1/events'>;
 
-/** One event. @param raw its record stays as it is, even if the topic decodes it */
-export const eventQuery = (params: EventPosition, raw?: true) =>
+/** One event. With `raw` it is not decoded, and with `record` it has its record's exact bytes. */
+export const eventQuery = (params: EventPosition, query: { raw?: true; record?: true } = {}) =>
   queryOptions({
-    queryKey: ['event', params, raw],
-    queryFn: ({ signal }) => api('GET', EVENT, { params, query: { raw }, signal }),
+    queryKey: ['event', params, query],
+    queryFn: ({ signal }) => api('GET', EVENT, { params, query, signal }),
   });
 
 /**

@@ -5,6 +5,7 @@ import {
   Empty,
   Failure,
   Loaded,
+  marked,
   Notice,
   Panel,
   Table,
@@ -29,23 +30,27 @@ const FEW_ROWS = 5;
 
 const keyOf = (row: Row) => `${positionText(row)}.${row.topic}`;
 
-const COLUMNS: Column<Row>[] = [
+const columnsOf = ({ q = '', topic }: Search): Column<Row>[] => [
   {
     header: 'Event',
     wide: true,
     cell: (row) => (
-      <PanelLink param="event" value={keyOf(row)}>
-        <EventName type={row.type} id={row.eventId} topic={row.topic} />
-      </PanelLink>
+      <>
+        <PanelLink param="event" value={keyOf(row)}>
+          <EventName type={row.type} id={row.eventId} topic={row.topic} />
+        </PanelLink>
+        {!topic && <div className="whole-text muted">{row.topic}</div>}
+      </>
     ),
   },
   { header: 'Tenant', cell: ({ tenant }) => tenant },
-  { header: 'Key', cell: keyTextOf },
-  { header: 'Topic', secondary: true, cell: ({ topic }) => topic },
+  { header: 'Key', cell: (row) => marked(keyTextOf(row) ?? '', q) },
   {
     header: 'Payload',
     cell: ({ tombstone, excerpt }) => (
-      <code className="muted">{tombstone ? 'Tombstone' : (excerpt ?? 'Binary data')}</code>
+      <code className="muted">
+        {marked(excerpt || (tombstone ? 'Tombstone' : (excerpt ?? 'Binary data')), q)}
+      </code>
     ),
   },
   { header: 'Chain', cell: ({ messageId }) => <TimelineButton messageId={messageId} /> },
@@ -79,6 +84,11 @@ function Findings({
   const text = search.q ?? search.exact;
   const rows = rowsOf(pages);
   const skipped = new Set(pages.flatMap(({ searched }) => searched.skippedTopics));
+  const isShown: Record<string, boolean> = {
+    Tenant: rows.some(({ tenant }) => tenant),
+    Key: rows.some(keyTextOf),
+    Payload: can('browse'),
+  };
   const empty =
     hasMore || skipped.size > 0 ? (
       <Empty title="No match so far." />
@@ -97,10 +107,10 @@ function Findings({
         </Notice>
       )}
       {!can('browse') && <Hidden what="Payloads" />}
-      <div className={can('browse') ? 'event-table found-events' : 'event-table'}>
+      <div className="event-table found-events">
         <Table
           label="Events"
-          columns={COLUMNS.filter(({ header }) => header !== 'Payload' || can('browse'))}
+          columns={columnsOf(search).filter(({ header }) => isShown[header] ?? true)}
           rows={rows}
           rowKey={keyOf}
           selectedKey={opened}

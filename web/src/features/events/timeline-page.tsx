@@ -28,6 +28,8 @@ function Tree({ timeline: { data, totals, ended } }: { timeline: Timeline }) {
   const { id, tenant, view } = route.useSearch();
   const times = data.flatMap(timesOf).sort();
   const axis = axisOf(null, times);
+  const readers = data.flatMap(({ deliveries }) => deliveries.map((each) => each.subscription));
+  const services = new Map(readers.map((each) => [each.id, each.consumerGroup]));
   return (
     <section className="panel timeline">
       <div className="row">
@@ -56,7 +58,7 @@ function Tree({ timeline: { data, totals, ended } }: { timeline: Timeline }) {
       <AxisLabels axis={axis} />
       <ol className="delivery-list" aria-label="Timeline">
         {data.map((event) => (
-          <TimelineRow key={event.messageId} event={event} axis={axis} start={times[0]!} />
+          <TimelineRow key={event.messageId} {...{ event, axis, services }} start={times[0]!} />
         ))}
       </ol>
     </section>

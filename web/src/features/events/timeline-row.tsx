@@ -1,10 +1,11 @@
 import { Link, useSearch } from '@tanstack/react-router';
 import { Chip, EventLink, Time } from '../../components';
 import { formatSeconds, formatTime, plural } from '../../lib/format';
-import { GroupLines } from '../groups/group-lines';
+import { GroupLines, oneRowEach } from '../groups/group-lines';
 import { meaningOf, STATES, STEPS } from './delivery-words';
-import { PanelLink, positionText } from './event-name';
+import { PanelLink, positionText, typeOrRecordOf } from './event-name';
 import type { Timeline } from './queries';
+import { ReaderLink } from './reader-link';
 import type { TimeAxis } from './time-axis';
 import { marksOf } from './track';
 
@@ -25,9 +26,7 @@ function Step({ step }: { step: Event['deliveries'][number] }) {
       <Chip tone={tone} title={meaningOf(step)}>
         {label}
       </Chip>
-      <Link to="/subscriptions/$id" params={{ id: subscription.id }}>
-        {subscription.id}
-      </Link>
+      <ReaderLink {...subscription} />
       {error && (
         <span className={failed ? 'timeline-error' : 'muted'}>
           {!failed && 'Earlier: '}
@@ -64,12 +63,19 @@ export function TimelineRow({
   event,
   axis,
   start,
+  services,
 }: {
   event: Event;
   axis: TimeAxis;
   start: string;
+  /** The consumer groups of queues, by the queue's id. */
+  services: ReadonlyMap<string, string | undefined>;
 }) {
-  const { type, topic, depth, at, position, reminder, causationId, foldedAfter } = event;
+  const { topic, depth, at, position, reminder, causationId, foldedAfter, publishedBy } = event;
+  const type = typeOrRecordOf({ ...event, id: event.eventId });
+  const source = event.source !== `/topics/${topic}` && event.source;
+  const publisher = publishedBy ? (services.get(publishedBy) ?? publishedBy) : source;
+  const { lines, hasRow } = oneRowEach(event.groups, event.deliveries);
   const seconds = (Date.parse(at) - Date.parse(start)) / 1000;
   const { id, tenant } = useSearch({ from: '/app/timelines' });
   const unfolded = { id, tenant, view: 'all', from: event.messageId };
@@ -91,7 +97,7 @@ export function TimelineRow({
               )}
             </strong>
             <span className="muted small">
-              by {event.publishedBy ?? event.source} in {topic}
+              {publisher && `by ${publisher} `}in {topic}
               {event.tenant && ` for ${event.tenant}`}
               {event.copies > 1 && `, stored ${event.copies} times`}
               {depth > MAX_INDENT && `, at depth ${depth}`}
@@ -114,7 +120,7 @@ export function TimelineRow({
               {reminder.error ?? <Time value={at} />}
             </div>
           )}
-          {event.deliveries.map((step) => (
+          {event.deliveries.filter(hasRow).map((step) => (
             <Step key={step.subscription.id} step={step} />
           ))}
           {position && event.moreDeliveries > 0 && (
@@ -122,19 +128,14 @@ export function TimelineRow({
               {plural(event.moreDeliveries, 'more subscription')}
             </EventLink>
           )}
-          {position && <GroupLines lines={event.groups} position={{ topic, ...position }} />}
+          {position && <GroupLines lines={lines} position={{ topic, ...position }} />}
           {position && event.moreGroups > 0 && (
             <EventLink position={{ topic, ...position }}>
               {plural(event.moreGroups, 'more consumer group')}
             </EventLink>
           )}
           {foldedAfter > 0 && (
-            <Link
-              className="button small"
-
-              to="/timelines"
-              search={unfolded}
-            >
+            <Link className="button small" to="/timelines" search={unfolded}>
               Show {plural(foldedAfter, 'more event')}
             </Link>
           )}

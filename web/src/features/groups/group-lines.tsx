@@ -1,5 +1,9 @@
+import { useQuery } from '@tanstack/react-query';
+import { api } from '../../api/client';
 import { Chip, EventLink, Notice, type Tone } from '../../components';
-import type { EventPosition, EventDeliveries } from '../events/queries';
+import { isMatch } from '../events/delivery-words';
+import type { EventPosition, EventDeliveries, EventDelivery } from '../events/queries';
+import { useSession } from '../session/session';
 import { GroupLink } from './group';
 
 type Line = EventDeliveries['groups'][number];
@@ -15,6 +19,25 @@ const LINES: Record<Line['state'], [label: string, tone: Tone, meaning: string]>
 interface Props {
   lines: readonly Line[];
   position: EventPosition;
+}
+
+type Delivery = Pick<EventDelivery, 'subscription'> & Partial<Pick<EventDelivery, 'match'>>;
+
+/**
+ * Gives each service one row: its queue's, which knows the outcome, or else its group's. A group
+ * that has stopped reads from Kafka, so its queue has nothing to say.
+ */
+export function oneRowEach(groups: readonly Line[], deliveries: readonly Delivery[]) {
+  const served = deliveries.flatMap(({ subscription, match }) =>
+    !match || isMatch({ match }) ? subscription.consumerGroup : [],
+  );
+  const lines = groups.filter(
+    ({ id, state, stoppedAtOffset }) =>
+      state === 'stopped' || stoppedAtOffset !== undefined || !served.includes(id),
+  );
+  const hasRow = ({ subscription }: Delivery) =>
+    !lines.some(({ id }) => id === subscription.consumerGroup);
+  return { lines, hasRow };
 }
 
 /** How far each consumer group is with an event, one on a line. */
@@ -46,16 +69,34 @@ export function GroupLines({ lines, position }: Props) {
   );
 }
 
+/** A sentence with a link to the partition's next event, if there is one. */
+function LaterCulprit({ topic, partition, offset }: EventPosition) {
+  const query = { partition, from: String(offset + 1), limit: 1 };
+  const { data } = useQuery({
+    queryKey: ['next event', topic, query],
+    queryFn: ({ signal }) =>
+      api('GET', '/v1/topics/{topic}/events', { params: { topic }, query, signal }),
+    enabled: useSession().can('findEvents'),
+  });
+  const next = data?.data[0];
+  return (
+    next && (
+      <>
+        A consumer that commits in batches can be failing on a later event of the same batch, such
+        as <EventLink position={next}>the next one</EventLink>.
+      </>
+    )
+  );
+}
+
 /** Says which groups are stopped at an event, and that it need not be the one to blame. */
 export function StoppedNotice({ lines, position }: Props) {
   return lines
     .filter(({ state }) => state === 'stopped')
     .map(({ id }) => (
       <Notice key={id} tone="warn" title={`The consumer group ${id} is stopped at this event.`}>
-        This is the first event after its last commit. A consumer that commits in batches can be
-        failing on a later event of the same batch, such as{' '}
-        <EventLink position={{ ...position, offset: position.offset + 1 }}>the next one</EventLink>.
-        The service's log has the error.
+        This is the first event after its last commit. <LaterCulprit {...position} /> The service's
+        log has the error.
       </Notice>
     ));
 }

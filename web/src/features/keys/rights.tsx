@@ -22,13 +22,15 @@ export function Limit({ names }: { names: string | readonly string[] | null }) {
 }
 
 /** The topics of a key. One that names only subscriptions can read no topic. */
-export function Topics({ topics, publishTopics, subscriptions, scopes }: Key) {
+export function Topics({ topics, publishTopics, subscriptions, scopes, tenant }: Key) {
   if (publishTopics?.length) {
     const only = `${publishTopics.join(', ')}, only to publish`;
     return topics?.length ? `${topics.join(', ')}; ${only}` : only;
   }
-  if (topics !== null || subscriptions === null) return <Limit names={topics} />;
-  return scopes.includes('publish') && !publishTopics ? 'All, only to publish' : 'None';
+  const all = tenant === null ? 'All' : 'Open to tenants';
+  if (topics !== null) return <Limit names={topics} />;
+  if (subscriptions === null) return <span className="muted">{all}</span>;
+  return scopes.includes('publish') && !publishTopics ? `${all}, only to publish` : 'None';
 }
 
 /** When a key expires, with a warning if that is soon or past, or if it is suspended. */

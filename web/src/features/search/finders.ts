@@ -1,6 +1,8 @@
 import { linkOptions, type NavigateOptions } from '@tanstack/react-router';
 import { api } from '../../api/client';
 import type { Command } from '../../components';
+import { keyTextOf } from '../events/event-key';
+import { typeOrRecordOf } from '../events/event-name';
 import { rowsOf } from '../events/queries';
 import type { useSession } from '../session/session';
 import { titleOf } from '../subscriptions/title';
@@ -14,10 +16,15 @@ export interface Found extends Omit<Command, 'run'> {
 export interface Finder {
   title: string;
   allowed: (session: ReturnType<typeof useSession>) => boolean;
+  /** The page that lists all matches. */
+  list: NavigateOptions['to'];
+  /** Returns more than `SHOWN` if there are more. */
   find: (text: string, signal: AbortSignal) => Promise<Found[]>;
 }
 
-const limit = 5;
+/** The palette has room for so many of each kind. */
+export const SHOWN = 5;
+const limit = SHOWN + 1;
 const LARGEST_PAGE = 500;
 
 async function topics(q: string, signal: AbortSignal): Promise<Found[]> {
@@ -35,7 +42,7 @@ async function subscriptions(q: string, signal: AbortSignal): Promise<Found[]> {
   return data.map(({ id, kind, topic, ...rest }) => ({
     id,
     title: titleOf({ id, ...rest }),
-    detail: `${titleOf({ id, ...rest }) === id ? '' : `${id} · `}${kind} of ${topic}`,
+    detail: `${[id, rest.queue?.consumerGroup].includes(titleOf({ id, ...rest })) ? '' : `${id} · `}${kind} of ${topic}`,
     icon: 'branches',
     link: linkOptions({ to: '/subscriptions/$id', params: { id } }),
   }));
@@ -92,10 +99,11 @@ export async function recentEvents(q: string, browses: boolean, signal: AbortSig
   const exact =
     browses && page.nextCursor && (await lookUp().catch((cause: unknown) => void (error = cause)));
   const found = rowsOf(exact ? [exact, page] : [page]).map(
-    ({ topic, partition, offset, type, tenant, key, excerpt }): Found => ({
+    ({ topic, partition, offset, type, eventId, tenant, excerpt, ...row }): Found => ({
       id: `${topic}/${partition}/${offset}`,
-      title: type,
-      detail: [tenant, key, `in ${topic}`, excerpt].filter(Boolean).join(' · '),
+      title: typeOrRecordOf({ type, id: eventId, topic }),
+      detail: `in ${topic}`,
+      excerpt: [tenant, keyTextOf(row), excerpt].filter(Boolean).join(' · '),
       icon: 'webhook',
       link: linkOptions({
         to: '/topics/$topic/events/$partition/$offset',
@@ -108,13 +116,29 @@ export async function recentEvents(q: string, browses: boolean, signal: AbortSig
 
 /** The searches that run as one types. */
 export const FINDERS: readonly Finder[] = [
-  { title: 'Topics', allowed: ({ can }) => can('inspect') || can('findEvents'), find: topics },
+  {
+    title: 'Topics',
+    allowed: ({ can }) => can('inspect') || can('findEvents'),
+    find: topics,
+    list: '/topics',
+  },
   {
     title: 'Tenants',
     allowed: ({ readsTenants, tenant }) => readsTenants && tenant === null,
     find: tenants,
+    list: '/tenants',
   },
-  { title: 'Consumer groups', allowed: ({ seesGroups }) => seesGroups, find: groups },
-  { title: 'Subscriptions', allowed: ({ can }) => can('inspect'), find: subscriptions },
-  { title: 'Keys', allowed: ({ can }) => can('admin'), find: keys },
+  {
+    title: 'Consumer groups',
+    allowed: ({ seesGroups }) => seesGroups,
+    find: groups,
+    list: '/groups',
+  },
+  {
+    title: 'Subscriptions',
+    allowed: ({ can }) => can('inspect'),
+    find: subscriptions,
+    list: '/subscriptions',
+  },
+  { title: 'Keys', allowed: ({ can }) => can('admin'), find: keys, list: '/keys' },
 ];

@@ -5,12 +5,20 @@ import { explain } from '../../api/explain';
 import { CommandPalette, type Closable, type Command } from '../../components';
 import { useDebounced } from '../../hooks/use-debounced';
 import { useSession } from '../session/session';
-import { FINDERS, recentEvents, type Found } from './finders';
+import { FINDERS, recentEvents, SHOWN, type Finder, type Found } from './finders';
 import { pageGroupsFor } from './pages';
 
 const TYPING_MS = 120;
 /** A search for events reads the log, so it waits for a longer pause and a longer text. */
 const SCAN_AFTER = { ms: 400, characters: 3 };
+
+/** The first matches, and the way to the others if there are more. */
+function firstOf(found: Found[], { title, list }: Finder, q: string): Found[] {
+  if (found.length <= SHOWN) return found;
+  const link = { to: list, search: { q } } as Found['link'];
+  const more: Found = { id: '', title: `More ${title.toLowerCase()}…`, icon: 'search', link };
+  return [...found.slice(0, SHOWN), more];
+}
 
 /** What each finder has for the text. It is empty while the text changes, so Enter opens nothing stale. */
 function useFound(text: string) {
@@ -28,7 +36,9 @@ function useFound(text: string) {
   const firstPending = results.findIndex(({ isPending }) => isPending);
   const ready = firstPending < 0 ? finders : finders.slice(0, firstPending);
   return {
-    groups: ready.map(({ title }, index) => [title, results[index]!.data ?? []] as const),
+    groups: ready.map(
+      (each, index) => [each.title, firstOf(results[index]!.data ?? [], each, text)] as const,
+    ),
     failed: finders.filter((_, index) => results[index]!.error).map(({ title }) => title),
     isPending: text !== settled || firstPending >= 0,
   };
@@ -49,11 +59,13 @@ function useEventScan(text: string) {
     if (error) return explain(error);
     if (!data) return 'Reading the newest events…';
     if (data.error) return `Could not search older events. ${explain(data.error)}`;
-    if (data.found.length > 0) return undefined;
+    if (data.found.length > SHOWN)
+      return `More than ${SHOWN} events match. Search all to see them.`;
+    if (data.found.length > 0) return !data.isComplete && 'Older events may match too.';
     if (!data.isComplete) return 'Not among the newest events.';
     return `No event has this ${browses ? 'text' : 'id or key'}.`;
   }
-  return { found: data?.found ?? [], status: isAsked && status() };
+  return { found: data?.found.slice(0, SHOWN) ?? [], status: isAsked && status() };
 }
 
 /** Finds pages, topics, tenants, subscriptions, keys and events. */

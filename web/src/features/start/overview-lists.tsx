@@ -32,7 +32,7 @@ function SubscriptionName({ concern, view }: { concern: Concern; view?: 'gaps' |
   const { seesGroups } = useSession();
   const topics = currentTopics.length === 1 ? currentTopics[0] : `${currentTopics.length} topics`;
   if (consumerGroup && seesGroups && view !== 'gaps')
-    return <Subject title={<GroupLink id={consumerGroup} />} detail={topic} />;
+    return <Subject title={<GroupLink id={consumerGroup} />} detail={topics} />;
   const tab = view === 'dead' ? nounsOf(kind).many : view;
   const link = (
     <Link
@@ -40,7 +40,7 @@ function SubscriptionName({ concern, view }: { concern: Concern; view?: 'gaps' |
       params={{ id }}
       search={view === 'dead' ? { state: view } : {}}
     >
-      <SubscriptionTitle id={id} name={name} />
+      <SubscriptionTitle id={id} name={name} consumerGroup={consumerGroup} />
     </Link>
   );
   return <Subject title={link} detail={tenant ?? topics} />;
@@ -178,6 +178,26 @@ const flowColumns: Column<Flow>[] = [
 
 const idOf = ({ id }: Concern) => id;
 
+const serviceOf = (row: Reader) => (isGroup(row) ? row.id : row.consumerGroup);
+const readerKey = (row: Reader) => (serviceOf(row) ? `group ${serviceOf(row)}` : row.id);
+
+/** Joins a service's rows, of which the first is the worst. It has a queue for each topic. */
+function byService<Row extends Reader>({ total, data }: { total: number; data: readonly Row[] }) {
+  const rows = [...Map.groupBy(data, readerKey).values()].map((own): Row => {
+    if (own.length === 1 || isGroup(own[0]!)) return own[0]!;
+    const queues = own as Concern[];
+    const sum = (of: (queue: Concern) => number) => queues.reduce((all, each) => all + of(each), 0);
+    const isExact = queues.every(({ undelivered }) => undelivered.isExact);
+    return {
+      ...own[0]!,
+      currentTopics: queues.map(({ topic }) => topic),
+      deadLetters: sum(({ deadLetters }) => deadLetters),
+      undelivered: { events: sum(({ undelivered }) => undelivered.events), isExact },
+    };
+  });
+  return { data: rows, total, listed: data.length };
+}
+
 /** Everything that somebody must act on. */
 export function Trouble({ overview }: { overview: Overview }) {
   const { unhealthy, unhealthyGroups: groups, withGaps, withDeadLetters, unavailable } = overview;
@@ -190,9 +210,9 @@ export function Trouble({ overview }: { overview: Overview }) {
       <TopList
         id="unhealthy"
         title="Needs attention"
-        list={readers}
+        list={byService(readers)}
         columns={healthColumns}
-        rowKey={(row) => (isGroup(row) ? `group ${row.id}` : row.id)}
+        rowKey={readerKey}
         empty={unavailable.length > 0 ? 'None found, but some data is unavailable.' : undefined}
       />
       <TopList id="gaps" title="Lost events" list={withGaps} columns={gapColumns} rowKey={idOf} />
@@ -200,9 +220,9 @@ export function Trouble({ overview }: { overview: Overview }) {
       <TopList
         id="dead-letters"
         title="Dead jobs and deliveries"
-        list={withDeadLetters}
+        list={byService(withDeadLetters)}
         columns={deadLetterColumns}
-        rowKey={idOf}
+        rowKey={readerKey}
       />
     </>
   );

@@ -8,7 +8,8 @@ interface TopListProps<Row> {
   id: string;
   title: string;
   actions?: ReactNode;
-  list: { total: number; data: readonly Row[] };
+  /** `listed`: how many of `total` the rows cover, if some of them sum up several. */
+  list: { total: number; data: readonly Row[]; listed?: number };
   columns: readonly Column<Row>[];
   rowKey: (row: Row) => string;
   /** What an empty list means. Without it, an empty list is absent. */
@@ -19,7 +20,7 @@ interface TopListProps<Row> {
 export function TopList<Row>(props: TopListProps<Row>) {
   const { id, title, actions, list, empty, columns, rowKey } = props;
   const steady = useSteadyRows(list.data, rowKey);
-  const { total, data } = list;
+  const { total, data, listed = data.length } = list;
   // A row that has left the list keeps its place and its name, but its figures are out of date.
   const current = columns.map((column, index) => ({
     ...column,
@@ -49,9 +50,10 @@ export function TopList<Row>(props: TopListProps<Row>) {
           columns={current}
           rowKey={rowKey}
         />
-        {total > data.length && (
+        {total > listed && (
           <p className="muted small">
-            The top {data.length} of {formatCount(total)}.
+            The top {listed} of {formatCount(total)}
+            {listed > data.length && ', summed up by service'}.
           </p>
         )}
       </Panel>

@@ -3,13 +3,17 @@ import { useSession } from '../session/session';
 import { subscriptionQuery, type Subscription } from './queries';
 
 type Titled = Pick<Subscription, 'id'> &
-  Partial<Pick<Subscription, 'name' | 'webhook' | 'batch'>> & { target?: string | null };
+  Partial<Pick<Subscription, 'name' | 'webhook' | 'batch' | 'queue'>> & {
+    target?: string | null;
+    consumerGroup?: string;
+  };
 
 const GENERATED_ID = /^sub-[\da-f]{8}-[\da-f-]{27}$/;
 
-/** The host of a subscription that has no name, and only a generated id. Else its name or id. */
-export function titleOf({ id, name, target, webhook, batch }: Titled): string {
-  if (name || !GENERATED_ID.test(id)) return name || id;
+/** A subscription's name, or its service's. Else its id, or its host if that id is generated. */
+export function titleOf({ id, name, target, webhook, batch, ...row }: Titled): string {
+  const given = name || row.consumerGroup || row.queue?.consumerGroup;
+  if (given || !GENERATED_ID.test(id)) return given || id;
   return target ?? (webhook ? new URL(webhook.url).host : batch?.files.url) ?? id;
 }
 

@@ -17,7 +17,7 @@ import {
   Stats,
   Time,
 } from '../../components';
-import { formatCount } from '../../lib/format';
+import { formatCount, plural } from '../../lib/format';
 import { useSession } from '../session/session';
 import { DeliveryTable, OpenedDelivery } from '../subscriptions/deliveries/delivery-table';
 import { SubscriptionList } from '../subscriptions/list/subscription-list';
@@ -97,6 +97,24 @@ function Figures(tenant: Tenant) {
   );
 }
 
+/** The figures count all of a tenant's endpoints, but its own key may see fewer. */
+function HiddenEndpoints({ id, health }: Tenant) {
+  const query = { tenant: id, kind: 'webhook', limit: 1 } as const;
+  const { data } = useQuery({
+    queryKey: [QUERY_KEY, 'endpoints', id, health?.endpoints],
+    queryFn: ({ signal }) => api('GET', '/v1/activity/subscriptions', { query, signal }),
+    enabled: useSession().tenant !== null,
+  });
+  if (!data || !health || data.total >= health.endpoints) return null;
+  return (
+    <Notice title={`Your key sees ${data.total} of ${plural(health.endpoints, 'endpoint')}.`}>
+      Ask an admin for a key that names all of their topics. For endpoints from the portal, those
+      are the portal's topics, and the key must have the scope inspect, browse or operate, but not
+      manage.
+    </Notice>
+  );
+}
+
 function LastDeliveries({ id }: { id: string }) {
   const query = { tenant: id, limit: LAST_DELIVERIES };
   const attempts = useQuery({
@@ -118,7 +136,7 @@ function LastDeliveries({ id }: { id: string }) {
             label="Last attempts"
             rows={data}
             titles={titles}
-            empty={<Empty icon="webhook" title="Its webhooks have no deliveries yet." />}
+            empty={<Empty icon="webhook" title="There are no attempts to show." />}
           />
         )}
       </Loaded>
@@ -147,6 +165,7 @@ function Details({ id, tenant }: { id: string; tenant: Tenant | null }) {
           Events and subscriptions can still name it. Register it to give it a name and limits.
         </Notice>
       )}
+      {tenant && <HiddenEndpoints {...tenant} />}
       <Panel title="Subscriptions">
         <SubscriptionList tenant={id} />
       </Panel>

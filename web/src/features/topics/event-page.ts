@@ -1,6 +1,7 @@
 import type { ResponseOf } from '@millrace/client';
 import { compactJson } from '../../lib/json';
 import { keyTextOf } from '../events/event-key';
+import { payloadTextOf } from '../events/record-text';
 
 /** A page of a topic's events. */
 export type EventPage = ResponseOf<'GET', '/v1/topics/{topic}/events'>;
@@ -16,8 +17,12 @@ const startOf = (text: string) => text.slice(0, PREVIEW_CHARACTERS).split('').jo
 /** Keeps only the start of the payload, so that a list of large events stays small. */
 export function rowOf(stored: EventPage['data'][number]) {
   const { partition, offset, storedAt, tombstone, event } = stored;
-  const bytes = stored.encodedWith ? 'Encoded with a schema' : 'Binary data';
-  const payload = 'data_base64' in event ? bytes : compactJson(event['data']);
+  const { data } = event;
+  const bytes = stored.encodedWith
+    ? 'Encoded with a schema'
+    : (payloadTextOf(event) ?? 'Binary data');
+  const payload =
+    'data_base64' in event ? bytes : typeof data === 'string' ? data : compactJson(data);
   return {
     partition,
     offset,

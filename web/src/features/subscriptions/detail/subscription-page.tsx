@@ -20,12 +20,12 @@ const route = getRouteApi('/app/subscriptions/$id');
 const crumbs = <Crumb to="/subscriptions">Subscriptions</Crumb>;
 
 function Header() {
-  const { id, name, kind, topic, health, webhook, batch } = useSubscription();
+  const { id, name, kind, topic, health, webhook, batch, queue } = useSubscription();
   const { data: stats } = useStats({ poll: true });
   const url = webhook?.url ?? batch?.files.url;
   return (
     <PageHeader
-      title={titleOf({ id, name, webhook, batch })}
+      title={titleOf({ id, name, webhook, batch, queue })}
       crumbs={
         kind === 'queue' || kind === 'webhook' ? (
           <Link to={`/${kind}s`}>{KINDS[kind].label}s</Link>

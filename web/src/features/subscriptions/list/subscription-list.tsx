@@ -42,7 +42,7 @@ function useConditions() {
 
 function NoSubscriptions({ scope, conditions }: { scope: Scope; conditions: object }) {
   const setParams = useSetParams();
-  const { seesGroups } = useSession();
+  const { seesGroups, topics, subscriptions } = useSession();
   const noun = scope.kind ?? 'subscription';
   const cleared = Object.fromEntries(Object.keys(conditions).map((name) => [name, undefined]));
   if (Object.values(conditions).some(Boolean))
@@ -52,6 +52,12 @@ function NoSubscriptions({ scope, conditions }: { scope: Scope; conditions: obje
         title={`No ${noun} matches.`}
         action={<Button onClick={() => setParams(cleared)}>Clear the filters</Button>}
       />
+    );
+  if (!scope.topic && (topics || subscriptions))
+    return (
+      <Empty icon="key" title={`Your key sees no ${noun}s.`}>
+        It is limited to some topics or subscriptions, so there may be others.
+      </Empty>
     );
   // The example would push the topic's consumer groups off the screen.
   if (scope.topic && seesGroups) return <Empty title="There are no subscriptions yet." />;

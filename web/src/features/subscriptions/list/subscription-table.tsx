@@ -30,8 +30,7 @@ const NOTHING = <span className="list-nothing muted">–</span>;
 
 function Title({ row }: { row: Row }) {
   const { id, target } = row;
-  // The id of a group's queue only repeats the group and the topic, which has its own column.
-  const title = row.name ?? row.consumerGroup ?? titleOf(row);
+  const title = titleOf(row);
   const isTarget = title === target;
   const link = (
     <Link
